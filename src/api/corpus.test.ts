@@ -19,7 +19,7 @@ const documents = readdirSync(directory).flatMap((file) =>
   }),
 );
 
-test.each(documents)('%s passes every station of the API', (_name, value) => {
+test.each(documents)('%s passes every stage of request handling', (_name, value) => {
   const resource = findKind(value.apiVersion, value.kind);
   if (!resource) throw new Error('no such kind');
   const given = { ...value, metadata: { ...value.metadata, ...(resource.namespaced ? { namespace: 'default' } : {}) } };
@@ -32,7 +32,7 @@ test.each(documents)('%s passes every station of the API', (_name, value) => {
 
   const time = '2026-11-21T09:00:00Z';
   const stored = updateManagedFields(object, undefined, { type: resource.type, manager: 'kubectl-create', time });
-  // Storing and reading again, and printing as YAML and reading that, change nothing.
+  // A round trip through storage or YAML changes nothing.
   const again = decodeRequest<ManagedObject>(
     { value: parseYaml(toYaml(stored))[0]?.value, strictErrors: [] },
     resource,
@@ -40,7 +40,8 @@ test.each(documents)('%s passes every station of the API', (_name, value) => {
   ).object;
   expect(again).toEqual(stored);
   expect(renderErrors(validateUpdate(resource.type, again, stored, resource.namespaced))).toBe('[]');
-  // Applying the same manifest changes nothing but ownership. (By force: "0.5" is not "500m" to the one who compares, nor an atomic list its defaulted self.)
+  // Applying the same manifest changes only ownership. It needs force, because "0.5" conflicts with "500m", and an
+  // atomic list with its defaulted form.
   const write = { type: resource.type, manager: 'kubectl', time, force: true };
   const applied = decodeRequest<ManagedObject>(
     { value: applyConfiguration(given, stored, write), strictErrors: [] },

@@ -1,10 +1,11 @@
-// Validation errors that name a field, and the paths they name it by (k8s.io/apimachinery/pkg/util/validation/field).
+// Field paths and validation errors (k8s.io/apimachinery/pkg/util/validation/field).
 //
-// Invariant: a path is immutable; child, index and key return new ones. Rendering follows upstream's wording, including how a bad value is shown.
+// Invariant: a path is immutable; child, index and key return new ones. Rendering follows upstream's wording, including
+// how a bad value is shown.
 
 import { joinErrors } from '../lib/errors.ts';
 
-/** A place in an object: spec.containers[0].ports, metadata.labels[app]. */
+/** The path of a field: spec.containers[0].ports, metadata.labels[app]. */
 export class FieldPath {
   readonly text: string;
 
@@ -47,7 +48,7 @@ type FieldErrorType =
 export interface FieldError {
   type: FieldErrorType;
   field: string;
-  /** The value that was wrong; absent for errors that show none. */
+  /** The invalid value, if the error shows one. */
   value?: unknown;
   detail: string;
 }
@@ -75,7 +76,7 @@ const valueless = new Set<FieldErrorType>([
   'InternalError',
 ]);
 
-/** Stands for a value that errors do not show. */
+/** A sentinel that omits the value from the message. */
 export const omitValue: unique symbol = Symbol('omitted');
 
 const items = (n: number, word: string) => `${n} ${word}${n === 1 ? '' : 's'}`;
@@ -147,7 +148,7 @@ export function renderErrorBody(error: FieldError): string {
 
 export const renderError = (error: FieldError): string => `${error.field}: ${renderErrorBody(error)}`;
 
-/** All of them as one message: alone as it is, several in brackets, repeated messages once (utilerrors.Aggregate). */
+/** Joins the distinct messages, in brackets if there are several (utilerrors.Aggregate). */
 export function renderErrors(errors: FieldErrorList): string {
   const messages = [...new Set(errors.map(renderError))];
   return joinErrors(messages);

@@ -64,7 +64,7 @@ describe('status', () => {
       { reason: 'FieldValueInvalid', message: 'Invalid value: "A": bad', field: 'spec.containers[0].name' },
     ]);
   });
-  test('from a body that is no Status', () => {
+  test('from a body that is not a Status', () => {
     expect(ApiError.from(503, 'gone fishing').reason).toBe('ServiceUnavailable');
     expect(ApiError.from(404, { kind: 'Status', message: 'm', code: 404 }).message).toBe('m');
   });
@@ -198,8 +198,8 @@ describe('quantity', () => {
       fc.property(text, ([whole, fraction, suffix]) => {
         const source = `${whole}.${fraction}${suffix}`;
         const canonical = canonicalQuantity(source);
-        // A binary amount is rounded up to a whole number when it is printed. Printed without a suffix ("15.625Ki" is "16000") it is read again as a decimal
-        // one ("16k"), as upstream.
+        // A binary amount is rounded up to a whole number when it is printed. Printed without a suffix ("15.625Ki" is
+        // "16000") it is read again as a decimal one ("16k"), as upstream.
         if (/i$/.test(canonical) || !suffix.endsWith('i')) expect(canonicalQuantity(canonical)).toBe(canonical);
         else expect(compareQuantity(canonicalQuantity(canonical), canonical)).toBe(0);
         if (suffix.endsWith('i'))

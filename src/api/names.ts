@@ -1,11 +1,12 @@
-// The syntax of names, label keys and values, ports and the like, with upstream's explanations (k8s.io/apimachinery/pkg/util/validation).
+// The syntax of names, label keys and values, ports and the like, with upstream's explanations
+// (k8s.io/apimachinery/pkg/util/validation).
 //
-// Every check returns the list of what is wrong, in upstream's words; empty means valid.
+// Every check returns a list of upstream's error messages; empty means valid.
 
 import { parseIp } from './util/ip.ts';
 
 const maxLength = (n: number) => `must be no more than ${n} characters`;
-/** Where upstream's newer checks of label keys and values say it. */
+/** The wording of upstream's newer label key and value checks. */
 const maxBytes = (n: number) => `must be no more than ${n} bytes`;
 const range = (low: number, high: number) => `must be between ${low} and ${high}, inclusive`;
 

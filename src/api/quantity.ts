@@ -1,7 +1,8 @@
 // resource.Quantity: amounts such as "500m", "1.5Gi", "2e3" (k8s.io/apimachinery/pkg/api/resource).
 //
-// A quantity is a whole number of billionths and the notation it is printed in. Parsing rounds away from zero to a billionth and caps at 2^63-1.
-// The canonical text has no fraction and the largest suffix that keeps it whole: "0.5" -> "500m", "1024Mi" -> "1Gi", "1.5Gi" -> "1536Mi".
+// A quantity is a whole number of billionths and the notation it is printed in. Parsing rounds away from zero to a
+// billionth and caps at 2^63-1. The canonical text has no fraction and the largest suffix that keeps it whole: "0.5" ->
+// "500m", "1024Mi" -> "1Gi", "1.5Gi" -> "1536Mi".
 
 import { attempt } from '../lib/errors.ts';
 import { memoize } from '../lib/memoize.ts';
@@ -89,7 +90,7 @@ export function formatQuantity(quantity: Quantity): string {
   return `${sign}${amount}${decimalSuffixes[step]}`;
 }
 
-/** The canonical text of what a manifest wrote. Throws a QuantityError. */
+/** The canonical text of a value in a manifest. Throws a QuantityError. */
 export const canonicalQuantity = (value: string | number): string => formatQuantity(parseQuantity(String(value)));
 
 /** A canonical quantity rounded up to thousandths, as amounts of resources are (SetDefaults_ResourceList). */

@@ -1,6 +1,7 @@
-// Every built-in resource that the API server serves: names, scope, verbs and subresources, as upstream's discovery tells them.
+// Every built-in resource that the API server serves: names, scope, verbs and subresources, as upstream's discovery
+// reports them.
 //
-// Invariant: rows of one group and version stand together, in the order in which discovery lists groups (core first).
+// Invariant: rows of one group and version are adjacent, in the order in which discovery lists groups (core first).
 // `type` is the interface in generated/types.ts and the key in the schema.
 
 import type { GroupKind, GroupResource } from './status.ts';

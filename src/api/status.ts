@@ -1,7 +1,9 @@
-// Errors as the API server reports them: metav1.Status objects with upstream's reason, code, message wording and details.
+// Errors as the API server reports them: metav1.Status objects with upstream's reason, code, message wording and
+// details.
 //
-// Every constructor follows the function of the same name in k8s.io/apimachinery/pkg/api/errors. An ApiError is thrown by components and turned into
-// a response body by the server; clients turn a response body back into an ApiError with `ApiError.from`.
+// Every constructor follows the function of the same name in k8s.io/apimachinery/pkg/api/errors. An ApiError is thrown
+// by components and turned into a response body by the server; clients turn a response body back into an ApiError with
+// `ApiError.from`.
 
 import { type FieldErrorList, renderErrorBody, renderErrors } from './field-error.ts';
 import type { Status, StatusCause, StatusDetails } from './generated/types.ts';
@@ -42,7 +44,9 @@ export class ApiError extends Error {
     return this.status.reason ?? '';
   }
 
-  /** The error in a response body, or a generic one (upstream's NewGenericServerResponse) when the body is no Status. */
+  /**
+   * The error in a response body, or a generic one (upstream's NewGenericServerResponse) when the body is not a Status.
+   */
   static from(code: number, body: unknown): ApiError {
     if (typeof body === 'object' && body !== null && (body as Status).kind === 'Status')
       return new ApiError(body as Status);
@@ -69,7 +73,7 @@ function resourceDetails(r: GroupResource, name: string, extra: StatusDetails = 
 export const newNotFound = (r: GroupResource, name: string): ApiError =>
   failure(404, 'NotFound', `${qualifiedResource(r)} ${quote(name)} not found`, resourceDetails(r, name));
 
-/** What the server answers on a path that serves nothing. */
+/** The response for an unknown path. */
 export const newPathNotFound = (): ApiError =>
   failure(404, 'NotFound', 'the server could not find the requested resource', {});
 
@@ -92,7 +96,7 @@ export const newConflict = (r: GroupResource, name: string, why: string): ApiErr
     resourceDetails(r, name),
   );
 
-/** The text of a lost compare-and-swap (registry/generic/registry.OptimisticLockErrorMsg). */
+/** The message for a failed compare-and-swap (registry/generic/registry.OptimisticLockErrorMsg). */
 export const optimisticLockMessage =
   'the object has been modified; please apply your changes to the latest version and try again';
 
@@ -139,7 +143,7 @@ export const newExpired = (message: string): ApiError => failure(410, 'Expired',
 export const newTooOldResourceVersion = (requested: string | number, oldest: string | number): ApiError =>
   newExpired(`too old resource version: ${requested} (${oldest})`);
 
-/** A resourceVersion that the server has not reached within the time it waits (storage.NewTooLargeResourceVersionError). */
+/** A resourceVersion that the server has not reached before its timeout (storage.NewTooLargeResourceVersionError). */
 export const newTooLargeResourceVersion = (requested: string | number, current: string | number, retry = 1): ApiError =>
   failure(504, 'Timeout', `Timeout: Too large resource version: ${requested}, current: ${current}`, {
     causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
@@ -154,7 +158,7 @@ export const newServiceUnavailable = (message: string): ApiError => failure(503,
 export const newInternalError = (message: string): ApiError =>
   failure(500, 'InternalError', `Internal error occurred: ${message}`, { causes: [{ message }] });
 
-/** An error that nobody gave a reason (responsewriters.ErrorToAPIStatus of an error that is no Status). */
+/** An error without a reason (responsewriters.ErrorToAPIStatus of a non-Status error). */
 export const newUnclassifiedError = (message: string): ApiError =>
   new ApiError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code: 500 });
 
@@ -171,10 +175,10 @@ export const newUnsupportedMediaType = (accepted: readonly string[]): ApiError =
 export const newNotAcceptable = (accepted: readonly string[]): ApiError =>
   failure(406, 'NotAcceptable', `only the following media types are accepted: ${accepted.join(', ')}`);
 
-/** A form that an answer does not have. */
+/** The response is not available in the requested representation. */
 export const newNotAcceptableForm = (message: string): ApiError => failure(406, 'NotAcceptable', message);
 
-/** A failure built from an HTTP code alone, as a client reports answers that are no Status. */
+/** A failure built from an HTTP code alone, as a client reports responses that are not a Status. */
 export function newGenericServerResponse(code: number, body: string): ApiError {
   const known: Record<number, [string, string]> = {
     400: ['BadRequest', 'the server rejected our request for an unknown reason'],
@@ -211,7 +215,7 @@ export function newGenericServerResponse(code: number, body: string): ApiError {
   );
 }
 
-/** The Status that answers a successful deletion whose object is gone at once. */
+/** The response to a deletion that removed the object immediately. */
 export function successStatus(details: StatusDetails): Status {
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
 }
@@ -223,7 +227,7 @@ export const isConflict = (error: unknown): error is ApiError => hasReason(error
 export const isInvalid = (error: unknown): error is ApiError => hasReason(error, 'Invalid');
 export const isForbidden = (error: unknown): error is ApiError => hasReason(error, 'Forbidden');
 
-/** The message of a Status in JSON, or the text if it is none. */
+/** The message of a JSON Status. Any other text is returned unchanged. */
 export function statusMessage(text: string): string {
   try {
     return (JSON.parse(text) as { message?: string }).message ?? text;

@@ -1,4 +1,5 @@
-// Times and durations as the API writes and prints them (metav1.Time, MicroTime, Duration; k8s.io/apimachinery/pkg/util/duration).
+// Times and durations as the API writes and prints them (metav1.Time, MicroTime, Duration;
+// k8s.io/apimachinery/pkg/util/duration).
 //
 // Instants are milliseconds since the epoch; nothing here reads a clock.
 
@@ -32,7 +33,7 @@ export const formatTime = (milliseconds: number): string => `${new Date(millisec
 export const formatMicroTime = (milliseconds: number): string =>
   `${new Date(milliseconds).toISOString().slice(0, 23)}000Z`;
 
-/** The error Go's time.Parse gives for what is no RFC 3339 time, as decoders report it. */
+/** The error Go's time.Parse gives for an invalid RFC 3339 time, as decoders report it. */
 export function parseTimeError(text: string): string {
   const layout = '2006-01-02T15:04:05Z07:00';
   const parts: [RegExp, string][] = [
@@ -60,7 +61,10 @@ export function parseTimeError(text: string): string {
   return `parsing time ${quoted}: day out of range`;
 }
 
-/** An age as tables print it: 45s, 3m12s, 15m, 5h2m, 2d3h, 11d, 2y40d (duration.HumanDuration). Negative beyond clock skew: <invalid>. */
+/**
+ * An age as tables print it: 45s, 3m12s, 15m, 5h2m, 2d3h, 11d, 2y40d (duration.HumanDuration). Negative beyond clock
+ * skew: <invalid>.
+ */
 export function humanDuration(milliseconds: number): string {
   const seconds = Math.trunc(milliseconds / 1000);
   if (seconds < -1) return '<invalid>';

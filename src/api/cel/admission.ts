@@ -1,4 +1,5 @@
-// The variables that admission policies and matchConditions may name, with their types (apiserver/pkg/admission/plugin/cel).
+// The variables that admission policies and matchConditions can reference, with their types
+// (apiserver/pkg/admission/plugin/cel).
 
 import { type Environment, environmentOf } from './index.ts';
 import { boolType, dynType, listOf, mapOf, objectType, opaque, stringType, type Type } from './types.ts';
@@ -65,7 +66,7 @@ const namespaceType = fields(
 
 const patchType = fields('JSONPatch', text('op'), text('path'), text('from'), ['value', dynType]);
 
-/** Types that mutations build: JSONPatch, and Object with whatever is in it. */
+/** The types that mutations construct: JSONPatch, Object and its nested types. */
 const mutationStructs = (name: string): Type | undefined =>
   name === 'JSONPatch' ? patchType : name === 'Object' || name.startsWith('Object.') ? opaque(name) : undefined;
 
@@ -76,11 +77,11 @@ export interface Scope {
   mutation?: boolean;
   /** The type of the objects, where it is known. */
   object?: Type;
-  /** spec.variables that come before, with their types. */
+  /** The types of the preceding spec.variables. */
   variables: ReadonlyMap<string, Type>;
 }
 
-/** What expressions may name in such a scope. */
+/** The CEL environment for a scope. */
 export function admissionEnvironment({
   params,
   authorizer,

@@ -1,4 +1,5 @@
-// The syntax tree of an expression. Operators are calls with cel-go's names (_+_, _[_], !_); macros over ranges are folds.
+// The syntax tree of an expression. Operators are calls with cel-go's names (_+_, _[_], !_); macros over ranges are
+// folds.
 
 export type FoldKind =
   | 'all'
@@ -62,9 +63,9 @@ export interface Fold {
   readonly at: number;
   readonly fold: FoldKind;
   readonly range: Expr;
-  /** One: items of a list or keys of a map; two: index or key, and value. */
+  /** One variable binds a list item or map key. Two bind the index or key, and the value. */
   readonly vars: readonly [string] | readonly [string, string];
-  /** The filter of map, transformList and transformMap with one more argument. */
+  /** The optional filter argument of map, transformList and transformMap. */
   readonly filter?: Expr;
   readonly body: Expr;
 }

@@ -39,7 +39,7 @@ function failure(text: string): string {
   return 'compiled';
 }
 
-describe('what expressions mean', () => {
+describe('evaluation', () => {
   test.each([
     ['1 + 2 * 3 - -4', 11],
     ['7 / 2 + 7 % 4', 6],
@@ -125,7 +125,7 @@ describe('what expressions mean', () => {
   });
 });
 
-describe('what goes wrong when it runs', () => {
+describe('runtime errors', () => {
   test.each([
     ['1 / 0', 'error: division by zero'],
     ['int(self.name)', "error: type conversion error from 'string' to 'int'"],
@@ -139,7 +139,7 @@ describe('what goes wrong when it runs', () => {
     expect(run(text)).toBe(expected);
   });
 
-  test('too much work is stopped', () => {
+  test('evaluation stops at the cost limit', () => {
     const many = '[0,1,2,3,4,5,6,7,8,9]';
     const { error } = compile(`${many}.all(a, ${many}.all(b, ${many}.all(c, a >= 0)))`, environment).run(
       variables,
@@ -149,7 +149,7 @@ describe('what goes wrong when it runs', () => {
   });
 });
 
-describe('what does not compile', () => {
+describe('compile errors', () => {
   test.each([
     ['self.foo == 1', "ERROR: <input>:1:5: undefined field 'foo'\n | self.foo == 1\n | ....^"],
     [
@@ -194,7 +194,7 @@ describe('what does not compile', () => {
   });
 });
 
-test('names are known by where they come from', () => {
+test('name resolution', () => {
   expect([...compile('[1].all(flag, flag > 0)', environment).references]).toEqual([]);
   expect([...compile('flag && self.replicas > 0', environment).references]).toEqual(['flag', 'self']);
 });

@@ -1,4 +1,4 @@
-// Gives every part of an expression its type, or says what is wrong with it in cel-go's words (cel-go's checker).
+// Type-checks an expression, with the error messages of cel-go's checker.
 
 import { type Expr, type Fold, qualifiedName } from './ast.ts';
 import type { Environment, Overload } from './environment.ts';
@@ -63,7 +63,7 @@ export interface Checked {
   type: Type;
   types: ReadonlyMap<Expr, Type>;
   calls: ReadonlyMap<Expr, ResolvedCall>;
-  /** The variables of the environment that it names. */
+  /** The declared variables that the expression references. */
   references: ReadonlySet<string>;
 }
 
@@ -153,7 +153,7 @@ class Checker {
     }
   }
 
-  /** A chain of names that begins with no variable may be the name of a type. */
+  /** A qualified name that does not start with a variable may be a type name. */
   #typeConstant(expr: Expr): boolean {
     const name = qualifiedName(expr);
     return name !== undefined && typeNames.has(name) && !this.#variable(name.split('.')[0] as string);

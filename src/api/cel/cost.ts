@@ -1,5 +1,5 @@
-// What calls cost, in the units in which Kubernetes limits expressions (apiserver/pkg/cel/library/cost.go and cel-go's cost models): the same rules with
-// the sizes that values have when an expression runs, and with the largest sizes that their schema allows when it is judged beforehand.
+// The cost of calls (apiserver/pkg/cel/library/cost.go and cel-go's cost models). The same rules apply to actual sizes
+// at run time, and to the schema's maximum sizes in static estimates.
 
 const traversal = 0.1;
 const perPattern = 0.25;
@@ -11,7 +11,7 @@ export const scan = (size: number, factor = 1) => Math.ceil(size * factor * trav
 export const product = (a: number, b: number) => (a === 0 || b === 0 ? 0 : a * b);
 const patternCost = (text: number, pattern: number) => product(scan(text + 1), Math.ceil(pattern * perPattern));
 
-/** Functions that walk their first argument: how often. */
+/** How many times each function traverses its first argument. */
 const walking: Record<string, number> = {
   url: 1,
   lowerAscii: 1,
@@ -33,7 +33,10 @@ const walking: Record<string, number> = {
   format: 1,
 };
 
-/** `sizes` and `kinds` (of types) are those of all arguments, the receiver first. `textItems`: one is declared as a list of strings or bytes. */
+/**
+ * `sizes` and `kinds` (of types) are those of all arguments, the receiver first. `textItems`: one is declared as a list
+ * of strings or bytes.
+ */
 export function callCost(name: string, sizes: readonly number[], kinds: readonly string[], textItems = false): number {
   const [a = 1, b = 1] = sizes;
   const texts = kinds.map((kind) => kind === 'string' || kind === 'bytes');

@@ -1,4 +1,5 @@
-// What selectors of devices may name (k8s.io/dynamic-resource-allocation/cel): device.driver, device.attributes["domain"].name, device.capacity["domain"].name.
+// The CEL environment of device selectors (k8s.io/dynamic-resource-allocation/cel): device.driver,
+// device.attributes["domain"].name, device.capacity["domain"].name.
 
 import { type Compiled, CompileError, compile, type Environment, environmentOf } from './index.ts';
 import { boolType, dynType, formatType, mapOf, objectType, opaque, stringType, type Type } from './types.ts';
@@ -17,7 +18,7 @@ export const deviceEnvironment: Environment = environmentOf([
   ],
 ]);
 
-/** Answers what is wrong as text. */
+/** Returns an error message if compilation fails. */
 export function compileSelector(expression: string): Compiled | string {
   try {
     const { type, ...rest } = compile(expression, deviceEnvironment);

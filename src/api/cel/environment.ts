@@ -1,4 +1,4 @@
-// What an expression may name: variables with their types, and functions with their overloads.
+// The declarations available to an expression: variables with their types, and functions with their overloads.
 
 import { pushTo } from '../../lib/maps.ts';
 import { parseSignature, type Signature, type Type } from './types.ts';
@@ -21,7 +21,10 @@ export function functionTable(...groups: readonly (readonly Declaration[])[]): M
 export interface Environment {
   variables: ReadonlyMap<string, Type>;
   functions: FunctionTable;
-  /** Also reject literals that mix dyn with other types, and wrong format arguments. Never set for stored expressions, which earlier releases accepted. */
+  /**
+   * Also reject literals that mix dyn with other types, and wrong format arguments. Never set for stored expressions,
+   * which earlier releases accepted.
+   */
   strictLiterals?: boolean;
   /** The type of a message that an expression builds ("Object.spec"), or undefined if there is none. */
   structs?: (name: string) => Type | undefined;

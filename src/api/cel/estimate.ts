@@ -1,7 +1,9 @@
-// The worst-case cost of a validation rule, from the sizes that its schema allows (cel-go's checker/cost.go with apiextensions-apiserver's size estimator).
+// The worst-case cost of a validation rule, from the sizes that its schema allows (cel-go's checker/cost.go with
+// apiextensions-apiserver's size estimator).
 //
-// Invariant: the figures are upstream's even where they are no true bound, since published CRDs are written to fit them. Objects, numbers and map keys have
-// size 0, and the first step of any path stands for `self`: an item of a computed list is assumed to be as large as `self`.
+// Invariant: the figures are upstream's even where they are no true bound, since published CRDs are written to fit
+// them. Objects, numbers and map keys have size 0, and the first step of any path stands for `self`: an item of a
+// computed list is assumed to be as large as `self`.
 
 import type { Expr, Fold } from './ast.ts';
 import type { Checked, ResolvedCall } from './checker.ts';

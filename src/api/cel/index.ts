@@ -1,7 +1,6 @@
-// The Common Expression Language with Kubernetes' libraries (v1.36): compile an expression against an environment, know what it may cost, run it.
-//
-// Large enough to be loaded only when an expression is met: import this module dynamically. No code is generated from text, so it runs under a CSP
-// without unsafe-eval.
+// The Common Expression Language with Kubernetes' libraries (v1.36): compilation, cost estimation and evaluation. This
+// module is large, so import it dynamically. No code is generated from text, so it runs under a CSP without
+// unsafe-eval.
 
 import { check } from './checker.ts';
 import { type Environment, functionTable } from './environment.ts';
@@ -49,7 +48,7 @@ export interface Compiled {
   type: Type;
   /** Its estimated worst-case cost as a rule on `self`; Infinity if nothing bounds it. */
   maxCost(self: Type): number;
-  /** Variables that it names. */
+  /** The variables that it references. */
   references: ReadonlySet<string>;
   run(variables: (name: string) => Value | undefined, limit?: number): Outcome;
 }

@@ -1,6 +1,8 @@
-// Runs checked expressions: the tree becomes closures once, each run counts what it costs (cel-go's interpreter and cost tracker).
+// Compiles a checked expression into closures, and tracks the cost of each evaluation (cel-go's interpreter and cost
+// tracker).
 //
-// Invariants: no run costs more than its limit; && and || absorb errors of one side that the other decides; nothing but a CelError is thrown.
+// Invariants: evaluation stops at its cost limit; && and || absorb an operand's error if the other decides the result;
+// only CelError is thrown.
 
 import { childrenOf, type Expr, type Fold, qualifiedName } from './ast.ts';
 import { typeNames } from './checker.ts';

@@ -8,7 +8,7 @@ export interface Token {
   text: string;
   /** Offset in code units. */
   at: number;
-  /** What a literal means. */
+  /** A literal's value. */
   value?: string | bigint | number | Uint8Array;
 }
 
@@ -17,7 +17,10 @@ export interface Issue {
   message: string;
 }
 
-/** The expression cannot be compiled. The message is laid out as cel-go does: "ERROR: <input>:1:5: ..." with the line and a pointer under it. */
+/**
+ * The expression cannot be compiled. The message is laid out as cel-go does: "ERROR: <input>:1:5: ..." with the line
+ * and a pointer under it.
+ */
 export class CompileError extends Error {
   readonly issues: readonly Issue[];
   constructor(source: string, issues: readonly Issue[]) {

@@ -1,4 +1,4 @@
-// Reads an expression into its tree, macros expanded (cel-go's parser).
+// Parses an expression into an AST and expands macros (cel-go's parser).
 
 import type { Expr, Fold, FoldKind } from './ast.ts';
 import { CompileError, type Token, tokenize } from './lexer.ts';
@@ -206,7 +206,7 @@ class Parser {
     return { kind: 'ident', at, name: text };
   }
 
-  /** The name of a message that is about to be built: "a.b.C{". Moves to the brace. */
+  /** Parses the type name of a struct literal ("a.b.C{"), and advances to the brace. */
   #structName(first: string): string | undefined {
     let name = first;
     let i = this.#at;
@@ -302,7 +302,7 @@ class Parser {
       case 'transformMapEntry/4':
         return fold(name as FoldKind, 2, fourth as Expr, third);
       case 'sortBy/2': {
-        // The list, ordered by what the key expression makes of each item.
+        // Sorts the list by the key expression's value for each item.
         const input: Expr = { kind: 'ident', at, name: '@__sortBy_input__' };
         const keys: Expr = { ...fold('map', 1, second as Expr), range: input };
         const body: Expr = { kind: 'call', at, name: '@sortByAssociatedKeys', target: input, args: [keys] };

@@ -1,6 +1,5 @@
-// Patterns as Go's regexp reads them (RE2), in time linear in the text: whoever writes a schema or a policy cannot hold up the server with one.
-//
-// Patterns are kept once compiled.
+// Go's regular expressions (RE2). Matching takes linear time, so a pattern in a schema or policy cannot stall the
+// server. Compiled patterns are cached.
 
 import { RE2JS } from 're2js';
 
@@ -16,7 +15,7 @@ export function compileRegexp(pattern: string): RE2JS {
   try {
     compiled = RE2JS.compile(pattern);
   } catch (error) {
-    // Go shows the part that is wrong also when that is nothing.
+    // Go prints the invalid fragment even if it is empty.
     const { message } = error as Error;
     throw new RegexpError(message.endsWith('`') ? message : `${message}: \`\``);
   }
@@ -25,7 +24,7 @@ export function compileRegexp(pattern: string): RE2JS {
   return compiled;
 }
 
-/** What is wrong with the pattern, in Go's words. */
+/** Go's error message for an invalid pattern. */
 export function regexpProblem(pattern: string): string | undefined {
   try {
     compileRegexp(pattern);
@@ -38,7 +37,7 @@ export function regexpProblem(pattern: string): string | undefined {
 /** Whether the pattern is found anywhere in the text. */
 export const matches = (pattern: string, text: string): boolean => compileRegexp(pattern).test(text);
 
-/** Up to `limit` parts of the text that match, from left to right. An empty one right after another does not count. */
+/** Up to `limit` matches, from left to right. An empty match directly after another is skipped. */
 export function findMatches(pattern: string, text: string, limit = Number.POSITIVE_INFINITY): string[] {
   const matcher = compileRegexp(pattern).matcher(text);
   const out: string[] = [];

@@ -1,7 +1,7 @@
-// Structural schemas as CEL sees them: the type that expressions over a schema are checked against, and values read by it
-// (apiserver/pkg/cel/common: SchemaDeclType, UnstructuredToVal).
+// Converts structural schemas to CEL types, and their values to CEL values (apiserver/pkg/cel/common: SchemaDeclType,
+// UnstructuredToVal).
 //
-// Invariant: type and value agree: what the type calls a timestamp the value has as one.
+// Invariant: both conversions agree, so a field of type timestamp has a timestamp value.
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -22,7 +22,7 @@ import {
 } from './types.ts';
 import { AssociativeList, fromJson, JsonMap, parseSchemaDuration, parseTimestamp, type Value } from './values.ts';
 
-/** The largest body of a request: nothing in an object is longer. */
+/** The request body limit, which bounds the size of every value. */
 const maxRequestSize: number = 3 * 1024 * 1024;
 
 const reserved = new Set(
@@ -84,7 +84,7 @@ function withObjectMeta(schema: JSONSchemaProps): JSONSchemaProps {
 
 export interface SchemaType {
   type: Type;
-  /** The fewest bytes that a value takes as JSON. */
+  /** The minimum size of a value's JSON in bytes. */
   minSize: number;
 }
 
@@ -162,10 +162,10 @@ function stringOf(schema: JSONSchemaProps): SchemaType {
   }
 }
 
-/** How often a rule may run at most where nothing bounds the lists and maps around it. */
+/** The maximum number of evaluations of a rule whose enclosing lists and maps are unbounded. */
 export const unboundedCardinality = ({ minSize }: SchemaType): number => Math.floor(maxRequestSize / (minSize + 1));
 
-/** A value as its schema reads it; undefined for what expressions cannot see. */
+/** Converts a value by its schema. Undefined if it is not accessible to expressions. */
 export function schemaValue(value: unknown, schema: JSONSchemaProps | undefined, root = false): Value | undefined {
   if (value === null) return null;
   if (value === undefined || !schema) return undefined;

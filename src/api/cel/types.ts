@@ -1,6 +1,7 @@
-// CEL's types: their names in messages, which fits where, and the signatures in which functions are declared.
+// CEL types: formatting, assignability and function signatures.
 //
-// Invariant: types are immutable; a type may carry the largest size its values can have (`max`, in elements or characters), which static costs are made of.
+// Invariant: types are immutable. A type may carry the maximum size of its values (`max`, in elements or characters),
+// for static cost estimates.
 
 export type Type =
   | { readonly kind: Simple; readonly max?: number }
@@ -27,7 +28,7 @@ export const stringType = simple('string');
 export const bytesType = simple('bytes');
 export const nullType = simple('null');
 export const dynType = simple('dyn');
-/** The type of what failed to check: fits anywhere, like dyn. */
+/** The type of an expression with a type error. Assignable to anything, like dyn. */
 export const errorType = simple('dyn');
 export const timestampType = simple('timestamp');
 export const durationType = simple('duration');
@@ -69,7 +70,7 @@ export function formatType(type: Type): string {
   }
 }
 
-/** What type parameters stand for so far. */
+/** The type parameters bound so far. */
 export type Bindings = Map<string, Type>;
 
 export function substitute(type: Type, bindings: Bindings, freeAsDyn = false): Type {
@@ -120,7 +121,7 @@ export function isMoreGeneral(a: Type, b: Type): boolean {
   return a.kind === 'dyn' && a !== errorType && b.kind !== 'param';
 }
 
-/** Whether a value of `from` may stand where `to` is wanted; binds parameters as needed. */
+/** Whether `from` is assignable to `to`. Binds type parameters as needed. */
 export function isAssignable(to: Type, from: Type, bindings: Bindings): boolean {
   const left = to.kind === 'param' ? substitute(to, bindings) : to;
   const right = from.kind === 'param' ? substitute(from, bindings) : from;
@@ -177,7 +178,10 @@ const named: Record<string, Type> = {
   duration: durationType,
 };
 
-/** Reads a type as declarations write it: "list(A)", "map(A,B)", "optional(A)", "type", "kubernetes.Quantity"; one capital letter is a parameter. */
+/**
+ * Parses a type in a declaration: "list(A)", "map(A,B)", "optional(A)", "type", "kubernetes.Quantity"; one capital
+ * letter is a parameter.
+ */
 function parseType(text: string): Type {
   const call = /^(list|map|optional)\((.*)\)$/.exec(text);
   if (call) {
@@ -214,7 +218,7 @@ export interface Signature {
   result: Type;
 }
 
-/** Reads "string.(string,int)bool" or "(A,A)bool". */
+/** Parses "string.(string,int)bool" or "(A,A)bool". */
 export function parseSignature(text: string): Signature {
   const open = text.startsWith('(') ? 0 : text.indexOf('.(') + 1;
   let depth = 0;

@@ -1,7 +1,7 @@
-// What CEL expressions compute with: int is a bigint, double a number, list an array; the rest are the classes here.
+// CEL runtime values: int is a bigint, double a number and list an array. The other types are classes.
 //
-// Invariants: values are never changed once made; equality and order are CEL's (numbers compare across their types); JSON becomes values only where it is
-// looked at.
+// Invariants: values are immutable; equality and ordering follow CEL (numbers compare across types); JSON is converted
+// lazily.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { parseDurationNanos } from '../time.ts';
@@ -22,9 +22,9 @@ export type Value =
   | Optional
   | OpaqueValue;
 
-/** Evaluation went wrong; the text is cel-go's. */
+/** An evaluation error, with cel-go's message. */
 export class CelError extends Error {}
-/** The expression costs more than it may. Not absorbed by && and ||. */
+/** The cost limit was exceeded. Not absorbed by && and ||. */
 export class CostExceeded extends CelError {}
 
 export const noSuchOverload = (): CelError => new CelError('no such overload');
@@ -72,7 +72,7 @@ export class Optional {
 }
 export const noneOptional: Optional = new Optional(undefined);
 
-/** A value of a type that a library brings (quantity, URL, IP, ...). */
+/** A value of a library type (quantity, URL, IP, ...). */
 export abstract class OpaqueValue {
   abstract readonly typeName: string;
   abstract equals(other: Value): boolean;
@@ -138,7 +138,7 @@ export class StructValue extends MapValue {
   }
 }
 
-/** A JSON object seen as a map; members are converted when they are asked for. */
+/** A JSON object as a map. Members are converted on access. */
 export class JsonMap extends MapValue {
   readonly raw: Readonly<Record<string, unknown>>;
   readonly #convert: (value: unknown, key: string) => Value | undefined;
@@ -173,7 +173,7 @@ export class JsonMap extends MapValue {
   }
 }
 
-/** A list whose items have an identity: of a set, or of a map by its keys. Equal whatever the order; + lays one over the other. */
+/** A list of type set or map. Equality ignores order, and + merges by item identity. */
 export class AssociativeList extends Array<Value> {
   identity: (item: Value) => string = () => '';
   static override get [Symbol.species](): ArrayConstructor {
@@ -196,7 +196,7 @@ export function fromJson(value: unknown): Value {
   return new JsonMap(value as Record<string, unknown>, fromJson);
 }
 
-/** A value as JSON; bytes in base64, times as text. Throws a CelError for what has no JSON. */
+/** A value as JSON; bytes in base64, times as text. Throws a CelError for a value without a JSON representation. */
 export function toJson(value: Value): unknown {
   if (typeof value === 'bigint') return Number(value);
   if (value instanceof Uint) return Number(value.value);
@@ -289,7 +289,7 @@ function equalLists(a: readonly Value[], b: readonly Value[]): boolean {
   return a.every((item, i) => equalValues(item, b[i] as Value));
 }
 
-/** Negative, zero or positive. Throws when the two have no order. */
+/** Negative, zero or positive. Throws when the two are not comparable. */
 export function compareValues(a: Value, b: Value): number {
   const x = asNumber(a);
   const y = asNumber(b);
@@ -319,7 +319,7 @@ function compareText(a: string, b: string): number {
   return x.length - y.length;
 }
 
-/** Elements, characters or bytes; 1 for what has no size: what costs are counted in. */
+/** The size used for costs: elements, characters or bytes, or 1 for other values. */
 export function sizeForCost(value: Value): number {
   if (typeof value === 'string' || Array.isArray(value) || value instanceof Uint8Array) return value.length;
   if (value instanceof MapValue) return value.size;
@@ -371,7 +371,10 @@ const unitWords =
   /(?<!\d)(\d{1,19})\s*(?:(ns\b|nano)|([uµ]s\b|micro)|(ms\b|milli)|(s\b|sec)|(m\b|min)|(hr?\b|hour)|(d\b|day)|(wk?\b|week))/gi;
 const wordNanos = [1n, 1000n, 1_000_000n, second, 60n * second, 3600n * second, day, 7n * day];
 
-/** A string of the OpenAPI format "duration", which also allows "3 days" and "1w2d" (strfmt.ParseDuration), or undefined. */
+/**
+ * A string of the OpenAPI format "duration", which also allows "3 days" and "1w2d" (strfmt.ParseDuration), or
+ * undefined.
+ */
 export function parseSchemaDuration(text: string): Duration | undefined {
   const parts = [...text.replace(/(?<=[a-z])(?=\d)/gi, ' ').matchAll(unitWords)].map(
     ([, count = '', ...unit]) => BigInt(count) * (wordNanos[unit.findIndex(Boolean)] as bigint),

@@ -1,4 +1,5 @@
-// Defaults of everything that is no workload: services, storage, policy, admission, RBAC, flow control (the defaults.go of each API group).
+// Defaults of non-workload kinds: services, storage, policy, admission, RBAC, flow control (the defaults.go of each API
+// group).
 
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import type {

@@ -96,14 +96,14 @@ test('pods: requests follow limits, host ports follow the host network', () => {
   expect(pod.spec).toMatchObject({ enableServiceLinks: true, serviceAccount: 'robot', serviceAccountName: 'robot' });
 });
 
-test('a template does not take host ports: its pods do', () => {
+test('host ports are defaulted in pods, but not in templates', () => {
   const spec = { hostNetwork: true, containers: [{ name: 'c', image: 'a', ports: [{ containerPort: 8 }] }] };
   const { template } = defaulted<PodTemplate>('PodTemplate', { template: { spec } });
   expect(template?.spec?.containers[0]?.ports).toEqual([{ containerPort: 8, protocol: 'TCP' }]);
 });
 
 test.each([
-  // As much as the containers ask for, else the limit.
+  // Defaults to the containers' total requests, or else the limit.
   [
     { limits: { cpu: '2', memory: '1Gi' } },
     { limits: { cpu: '2', memory: '1Gi' }, requests: { cpu: '300m', memory: '1Gi' } },
@@ -121,7 +121,7 @@ test.each([
   expect(pod.spec.resources).toEqual(expected);
 });
 
-test('pages that the containers are limited to are limits of the pod', () => {
+test("containers' hugepages limits become pod-level limits", () => {
   const pages = { 'hugepages-2Mi': '4Mi' };
   const pod = defaulted<Pod>('Pod', {
     spec: {

@@ -1,4 +1,5 @@
-// Upstream's defaults for every built-in kind: `setDefaults('Deployment', deployment)` after decoding, before admission and validation.
+// Upstream's defaults for every built-in kind: `setDefaults('Deployment', deployment)` after decoding, before admission
+// and validation.
 
 import type { AuthenticationV1TokenRequest as TokenRequest } from '../generated/types.ts';
 import * as cluster from './cluster.ts';
@@ -54,7 +55,7 @@ const defaulters: Record<string, Defaulter> = {
   },
 };
 
-/** Fills in what upstream fills in, in place; `type` is the schema type ("Deployment", "V2HorizontalPodAutoscaler"). */
+/** Applies upstream's defaults in place; `type` is the schema type ("Deployment", "V2HorizontalPodAutoscaler"). */
 export function setDefaults(type: string, object: object): void {
   defaulters[type]?.(object as never);
 }

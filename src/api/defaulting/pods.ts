@@ -18,7 +18,10 @@ import { podAmounts } from '../quota/pod-resources.ts';
 /** A container of any of the three lists. */
 type AnyContainer = Container | EphemeralContainer;
 
-/** The tag of an image reference: "latest" when it names neither tag nor digest; undefined when it is pinned by digest only. */
+/**
+ * The tag of an image reference: "latest" when it names neither tag nor digest; undefined when it is pinned by digest
+ * only.
+ */
 export function imageTag(image: string): string | undefined {
   const [name = '', digest] = image.split('@');
   const last = name.slice(name.lastIndexOf('/') + 1);
@@ -121,7 +124,7 @@ export function defaultPodTemplate(template: PodTemplateSpec | undefined): void 
 const isHugePages = (name: string): boolean => name.startsWith('hugepages-');
 const isPodLevel = (name: string): boolean => name === 'cpu' || name === 'memory' || isHugePages(name);
 
-/** What a pod leaves out of its own resources is what its containers say together, or the limit. */
+/** Missing pod-level resources default to the containers' total, or to the limit. */
 function defaultPodLevelResources({ metadata, spec }: Pod): void {
   const own = spec.resources ?? {};
   const limits = { ...own.limits };
@@ -148,7 +151,7 @@ export function defaultPod(pod: Pod): void {
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-    // Of pods alone: a template is not told which ports its pods will take.
+    // Host ports are defaulted only in pods, not in templates.
     if (spec.hostNetwork) for (const port of container.ports ?? []) port.hostPort ||= port.containerPort;
     const limits = container.resources?.limits;
     if (!limits || !container.resources) continue;

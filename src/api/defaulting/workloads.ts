@@ -47,7 +47,7 @@ export function defaultReplicationController(controller: ReplicationController):
 }
 
 export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
-  // A field of the first API of DaemonSets, an annotation of today's.
+  // A field in the original DaemonSet API, and now an annotation.
   metadata.annotations = { 'deprecated.daemonset.template.generation': '0', ...metadata.annotations };
   spec.updateStrategy ??= {};
   const strategy = spec.updateStrategy;

@@ -18,7 +18,7 @@ export interface Denial {
 export interface RevertedWrite {
   object: { kind: string; namespace?: string | undefined; name: string };
   uid: string;
-  /** That of the object's controller. */
+  /** The UID of the object's controller. */
   ownerUid?: string | undefined;
   /** The object's generation afterwards. */
   generation?: number | undefined;

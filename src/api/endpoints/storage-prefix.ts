@@ -1,6 +1,7 @@
 // Where the objects of each resource are stored in etcd.
 
-// Where upstream's key differs from /registry/<plural>/ (pkg/registry: each storage's ResourcePrefix; kubeapiserver/default_storage_factory_builder.go).
+// Where upstream's key differs from /registry/<plural>/ (pkg/registry: each storage's ResourcePrefix;
+// kubeapiserver/default_storage_factory_builder.go).
 const specialPrefixes: Record<string, string> = {
   nodes: 'minions',
   services: 'services/specs',

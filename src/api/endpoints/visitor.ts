@@ -1,9 +1,9 @@
-// How the page's curl and preview visit a server behind the API server's proxy as if nothing stood between. The proxy has a Host and an Authorization of its own, and
-// browsers keep cookies out of fetch: these travel wrapped, in one header each way.
+// Makes the API server's proxy transparent to the page's curl and preview. The proxy has its own Host and
+// Authorization, and browsers hide cookies from fetch, so these headers are wrapped in one header in each direction.
 
 export const visitorHeader = 'x-drydock-visitor';
 
-/** The headers of a request that travel so; of a response it is Set-Cookie. */
+/** The wrapped request headers. In a response, Set-Cookie is wrapped. */
 export const wrappedHeaders = ['host', 'authorization', 'cookie'];
 
 /** The ingress controller treats plain HTTP on this port as HTTPS. For the preview, and hosts without a certificate. */
@@ -16,6 +16,6 @@ export function wrapCookies(response: Headers): void {
   response.delete('set-cookie');
 }
 
-/** Values that no header can have are left out. */
+/** Omits invalid header values. */
 export const unwrap = (from: Headers): [string, string][] =>
   [...new URLSearchParams(from.get(visitorHeader) ?? '')].filter(([, value]) => /^[\t -~\x80-\xff]*$/.test(value));

@@ -1,4 +1,5 @@
-// Bootstrap tokens: what a new node shows before it has a certificate. Each is a Secret in kube-system. Upstream: k8s.io/cluster-bootstrap.
+// Bootstrap tokens authenticate a new node before it has a certificate. Each is a Secret in kube-system. Upstream:
+// k8s.io/cluster-bootstrap.
 
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import type { Secret } from '../generated/types.ts';
@@ -9,13 +10,13 @@ const field = ({ data }: Secret, name: string) => textOfBase64(data?.[name] ?? '
 export const isBootstrapSecret = ({ type, metadata }: Secret): boolean =>
   type === 'bootstrap.kubernetes.io/token' && metadata.namespace === 'kube-system';
 
-/** When it ends, in ms; what is no time has ended long ago. */
+/** The expiry time in ms. An unparsable time counts as expired. */
 export function expirationOf(secret: Secret): number {
   const text = field(secret, 'expiration');
   return text === '' ? Number.POSITIVE_INFINITY : (parseTime(text) ?? Number.NEGATIVE_INFINITY);
 }
 
-/** The token in a Secret, if it may be used for this now. */
+/** The token in a Secret, if it has not expired and allows this usage. */
 export function usableToken(secret: Secret, usage: 'authentication' | 'signing', now: number) {
   const { name, deletionTimestamp } = secret.metadata;
   if (!isBootstrapSecret(secret) || deletionTimestamp || expirationOf(secret) <= now) return undefined;

@@ -1,4 +1,4 @@
-// How a Node tells that it is one of the page's own Linux machines, whose network ends at the page: by the name of its kernel.
+// Identifies the page's emulated Linux nodes, whose network is confined to the page, by their kernel version.
 
 import type { Node } from '../generated/types.ts';
 

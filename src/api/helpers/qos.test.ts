@@ -15,7 +15,7 @@ test.each<[object, string]>([
   [{ containers: [container({ limits: both, requests: { cpu: '500m' } })] }, 'Burstable'],
   [{ containers: [container({ limits: both }), container()] }, 'Burstable'],
   [{ initContainers: [container()], containers: [container({ limits: both })] }, 'Burstable'],
-  // What the pod says as a whole takes the place of what its containers say.
+  // Pod-level resources override the containers'.
   [{ resources: { limits: both, requests: both }, containers: [container()] }, 'Guaranteed'],
   [{ resources: { requests: { cpu: '1' } }, containers: [container({ limits: both })] }, 'Burstable'],
   [{ resources: { requests: { 'hugepages-2Mi': '2Mi' } }, containers: [container({ limits: both })] }, 'BestEffort'],

@@ -5,15 +5,15 @@ import { compareQuantity, quantityMilliValue } from '../quantity.ts';
 
 const computed = ['cpu', 'memory'] as const;
 
-/** The pod says for all its containers together what they need. */
+/** Whether the pod sets pod-level resources. */
 function hasOwn({ resources }: PodSpec): boolean {
   const names = [...Object.keys(resources?.requests ?? {}), ...Object.keys(resources?.limits ?? {})];
   return names.some((name) => name === 'cpu' || name === 'memory' || name.startsWith('hugepages-'));
 }
 
 /**
- * Guaranteed: each container limits cpu and memory to what it requests. BestEffort: nothing asked. Burstable: the rest. Resources of the pod take the place
- * of its containers'.
+ * Guaranteed: each container's CPU and memory limits equal its requests. BestEffort: no requests or limits. Otherwise
+ * Burstable. Pod-level resources override the containers'.
  */
 export function qosClass(spec: PodSpec): 'Guaranteed' | 'Burstable' | 'BestEffort' {
   let any = false;

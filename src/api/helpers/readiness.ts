@@ -1,6 +1,6 @@
 // The condition that Pods and Nodes have in common.
 
-/** Whether it says that it is Ready. */
+/** Whether the Ready condition is True. */
 export const isReady = ({
   status,
 }: {

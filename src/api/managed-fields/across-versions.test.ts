@@ -1,4 +1,5 @@
-// Owners of fields in two versions of one object: v1 has spec.host and spec.port, v2 has spec.address ("host:port"); both have spec.mode and spec.tags.
+// Owners of fields in two versions of one object: v1 has spec.host and spec.port, v2 has spec.address ("host:port");
+// both have spec.mode and spec.tags.
 
 import { expect, test } from 'vitest';
 import { applyAcrossVersions, compareElsewhere, foreignVersions, type Versions } from './across-versions.ts';
@@ -21,7 +22,7 @@ const schemas: Record<string, object> = {
 
 function convert(object: Host, to: string): Host {
   if (object.apiVersion === to) return object;
-  // an apply may have taken away all there was
+  // An apply may have removed the whole spec.
   const { host, port, address, ...rest } = object.spec ?? {};
   const [h, p] = (address ?? '').split(':');
   const moved =
@@ -75,16 +76,16 @@ const owners = (object: Host) =>
     ]),
   );
 
-test('a write in one version takes what it changes from owners in another, by its name there', async () => {
+test('an update takes changed fields from their owners in another version', async () => {
   const live = await apply(thing(v1, { host: 'a', port: 80, mode: 'fast' }), undefined, 'one', 1);
   const changed = await update(live, thing(v2, { address: 'a:81', mode: 'fast' }), 'two', 2);
   expect(owners(changed)).toEqual({ 'one v1': ['f:host', 'f:mode'], 'two v2': ['f:address'] });
-  // unset in v2: gone in v1 as well
+  // Unsetting it in v2 also removes it in v1.
   const unset = await update(changed, thing(v2, { mode: 'slow' }), 'two', 3);
   expect(owners(unset)).toEqual({ 'two v2': ['f:mode'] });
 });
 
-test('an apply conflicts with owners in another version, in the words of theirs', async () => {
+test("a conflict with an owner in another version uses that version's field path", async () => {
   const live = await apply(thing(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
   const other = thing(v2, { address: 'b:80', mode: 'fast' });
   await expect(apply(other, live, 'two', 2)).rejects.toThrow(
@@ -93,12 +94,12 @@ test('an apply conflicts with owners in another version, in the words of theirs'
   const forced = await apply(other, live, 'two', 2, true);
   expect(forced.spec).toEqual({ address: 'b:80', mode: 'fast' });
   expect(owners(forced)).toEqual({ 'one v1': ['f:port'], 'two v2': ['f:address', 'f:mode'] });
-  // nothing changes: both own it now, each in its own words
+  // The value is unchanged, so both own it, each in its own version.
   const agreed = await apply(thing(v2, { address: 'a:80' }), live, 'two', 2);
   expect(owners(agreed)).toEqual({ 'one v1': ['f:host', 'f:port'], 'two v2': ['f:address'] });
 });
 
-test('a manager that goes on in another version gives up what it no longer names', async () => {
+test('a manager that switches versions releases the fields that it no longer applies', async () => {
   const live = await apply(
     thing(v1, { host: 'a', port: 80, mode: 'fast', tags: { x: '1', y: '2' } }),
     undefined,
@@ -113,7 +114,7 @@ test('a manager that goes on in another version gives up what it no longer names
   expect(owners(next)).toEqual({ 'one v2': ['f:address', 'f:tags'] });
 });
 
-test('what a manager gives up stays where somebody owns it in another version', async () => {
+test('a released field is preserved if it has an owner in another version', async () => {
   const first = await apply(thing(v2, { address: 'a:80', mode: 'fast' }), undefined, 'one', 1);
   const second = await apply(thing(v1, { host: 'a', port: 80 }), first, 'two', 2);
   const third = await apply(thing(v2, { mode: 'fast' }), second, 'one', 3);
@@ -121,7 +122,7 @@ test('what a manager gives up stays where somebody owns it in another version', 
   expect(owners(third)).toEqual({ 'one v2': ['f:mode'], 'two v1': ['f:host', 'f:port'] });
 });
 
-test('owners of a version that is served no more are dropped', async () => {
+test('drops owners of a version that is no longer served', async () => {
   const live = await apply(thing(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
   const [entry] = live.metadata.managedFields ?? [];
   live.metadata.managedFields = [{ ...entry, manager: 'old', apiVersion: 'net.example.com/v0' }];
@@ -129,7 +130,7 @@ test('owners of a version that is served no more are dropped', async () => {
   expect(owners(await apply(thing(v1, { host: 'c' }), live, 'two', 2))).toEqual({ 'two v1': ['f:host'] });
 });
 
-test('the last label goes and leaves the object its name, whichever version it was applied in', async () => {
+test('removing the last label preserves the name, whichever version applied it', async () => {
   const labelled = { ...thing(v1, { mode: 'fast' }), metadata: { name: 'a', labels: { x: '1' } } };
   const live = await apply(labelled, undefined, 'one', 1);
   const shared = await update(live, thing(v2, { mode: 'fast', address: 'a:1' }), 'two', 2);

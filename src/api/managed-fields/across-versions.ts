@@ -1,8 +1,8 @@
-// Ownership of fields where owners speak of several versions of one object: each entry of managedFields names fields as its own apiVersion has them
+// Field ownership across API versions. Each managedFields entry uses the field paths of its own apiVersion
 // (structured-merge-diff, merge/update.go, with the fieldmanager's versionConverter).
 //
-// Invariants: what an owner has is compared with a write in the owner's version, so a field that another version calls by another name is known again; entries
-// stay in the version in which they were written; those of a version that is served no more are dropped.
+// Invariants: a write is compared in each owner's version, so renamed fields are recognized; entries keep their
+// version; entries of a version that is no longer served are dropped.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
@@ -14,19 +14,19 @@ import { merge, remove } from './merge.ts';
 import { entryFor, isOwner, type ManagedObject, type Owner, readOwners, withoutOwners, writeOwners } from './owners.ts';
 import { type Comparison, compare, fieldsOf, type View } from './typed.ts';
 
-/** A version in which an object can be seen. */
+/** An API version that the object can be converted to. */
 interface Version {
   /** Schema type, and the schema of a custom resource. */
   type: string;
   schema?: JSONSchemaProps;
-  /** The object, given in any version, in this one. */
+  /** Converts an object from any version to this one. */
   convert(object: ManagedObject): Promise<ManagedObject>;
 }
 
 /** The version of an apiVersion, or undefined if it is not served. */
 export type Versions = (apiVersion: string) => Version | undefined;
 
-/** The versions, other than the object's own, in which somebody owns fields of it. */
+/** The versions of the managedFields entries, other than the object's own. */
 export function foreignVersions(object: ManagedObject): string[] {
   const named = (object.metadata.managedFields ?? []).map(({ apiVersion }) => apiVersion ?? object.apiVersion);
   return named.every((apiVersion) => apiVersion === object.apiVersion)
@@ -34,7 +34,7 @@ export function foreignVersions(object: ManagedObject): string[] {
     : [...new Set(named)].filter((apiVersion) => apiVersion !== object.apiVersion);
 }
 
-/** How a write looks in other versions; those that are not served are left out. */
+/** Compares the objects in each of the other versions that is served. */
 export async function compareElsewhere(
   before: ManagedObject,
   after: ManagedObject,
@@ -56,7 +56,7 @@ interface Seen {
   to(object: object): Promise<object>;
 }
 
-/** As applyConfiguration, for a live object whose owners speak of more versions than the configuration's. */
+/** Like applyConfiguration, for a live object that has owners in other versions. */
 export async function applyAcrossVersions<T extends ManagedObject>(
   config: T,
   live: T,
@@ -97,8 +97,8 @@ export async function applyAcrossVersions<T extends ManagedObject>(
 }
 
 /**
- * Takes from the merged object what its manager applied before and names no longer: first as the version has it in which that was applied, then in each
- * version in which somebody owns something, where what is theirs comes back.
+ * Removes the fields that the manager no longer applies. Prunes in the version of its previous apply, then restores the
+ * fields that are still owned in each version.
  */
 async function prune(
   merged: object,

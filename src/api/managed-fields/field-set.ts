@@ -1,14 +1,16 @@
-// Sets of field paths as managedFields holds them (FieldsV1): a tree whose keys are f:<name>, k:<keys of a list item>, v:<item of a set>.
+// Sets of field paths as managedFields holds them (FieldsV1): a tree whose keys are f:<name>, k:<keys of a list item>,
+// v:<item of a set>.
 //
-// Invariant: a FieldSet is not changed once made; operations return new ones. A node that is a member itself is marked "." in the JSON form; a leaf is {}.
+// Invariant: a FieldSet is immutable; operations return new ones. A node that is a member itself is marked "." in the
+// JSON form; a leaf is {}.
 
 type Written = Record<string, unknown>;
 
 export class FieldSet {
-  /** The path that leads here is a member. */
+  /** Whether this node's own path is in the set. */
   readonly self: boolean;
   #children: ReadonlyMap<string, FieldSet> | undefined;
-  /** What it was read from, if that is known to be as `toJson` writes it: most of a set is only passed on, and never looked into. */
+  /** The source JSON, if it is canonical. It is parsed lazily, because most of a set is never inspected. */
   #written: Written | undefined;
 
   constructor(self: boolean, children?: ReadonlyMap<string, FieldSet>) {
@@ -40,7 +42,7 @@ export class FieldSet {
     return new FieldSet(self, kept);
   }
 
-  /** This set itself if it has all of the other. */
+  /** Returns `this` if it is a superset of `other`. */
   union(other: FieldSet): FieldSet {
     if (other.empty) return this;
     if (this.empty) return other;
@@ -64,7 +66,7 @@ export class FieldSet {
     return FieldSet.of(this.self && other.self, pairs);
   }
 
-  /** This set itself if it has nothing of the other. */
+  /** Returns `this` if the sets are disjoint. */
   difference(other: FieldSet): FieldSet {
     let children: Map<string, FieldSet> | undefined;
     for (const [key, child] of other.children) {
@@ -105,7 +107,7 @@ export class FieldSet {
     return out;
   }
 
-  /** Reads what `toJson` has written, as far as it is asked for. */
+  /** Lazily parses the output of `toJson`. */
   static fromWritten(value: unknown, root = true): FieldSet {
     if (typeof value !== 'object' || value === null || !hasMembers(value)) return root ? FieldSet.none : FieldSet.leaf;
     const set = new FieldSet(!root && '.' in value);

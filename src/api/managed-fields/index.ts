@@ -1,8 +1,10 @@
-// Field ownership: server-side apply and the managedFields of every other write (k8s.io/apimachinery/pkg/util/managedfields).
+// Field ownership: server-side apply and the managedFields of every other write
+// (k8s.io/apimachinery/pkg/util/managedfields).
 //
-// A manager is a name with an operation, an API version and a subresource. Applying takes what the configuration names, takes away what the manager
-// applied before and no longer names, and refuses to change what others own unless forced. Other writes take what they change.
-// Invariants: objects given are not changed; an entry's time moves only when its fields do; nobody owns the fields that the server sets.
+// A manager is identified by its name, operation, API version and subresource. An apply owns the fields that it sets,
+// removes those that it no longer sets, and conflicts with other owners unless forced. Other writes own the fields that
+// they change. Invariants: arguments are not mutated; an entry's time changes only with its fields; server-set fields
+// have no owner.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { getOrInsert } from '../../lib/maps.ts';
@@ -36,9 +38,12 @@ export interface Write extends Who {
   type: string;
   /** The schema of a custom resource. */
   schema?: JSONSchemaProps;
-  /** Fields that this endpoint ignores, such as `status` or `metadata.labels`: their ownership does not change through it. */
+  /**
+   * Fields that this endpoint ignores, such as `status` or `metadata.labels`: their ownership does not change through
+   * it.
+   */
   resetFields?: readonly string[];
-  /** How the write looks in other versions in which fields are owned. Owners of a version that is not here are dropped; left out: there are none. */
+  /** The write's changes in the owners' other versions. If given, owners of any further version are dropped. */
   elsewhere?: ReadonlyMap<string, Comparison>;
 }
 
@@ -54,7 +59,7 @@ const serverFields = [
   'resourceVersion',
 ];
 const strippedMetadata: ReadonlySet<string> = new Set(serverFields.map((name) => `f:${name}`));
-/** Fields that nobody owns and that no apply takes away, and so neither the metadata they stand in. */
+/** Fields that have no owner. An apply never prunes them, or the metadata that contains them. */
 export const unowned: FieldSet = FieldSet.of(false, [
   [
     'f:metadata',
@@ -65,7 +70,7 @@ export const unowned: FieldSet = FieldSet.of(false, [
   ],
 ]);
 
-/** Without what nobody owns, and what this write does not come to own. */
+/** Removes the unowned fields and this write's `resetFields`. */
 export function strip(set: FieldSet, { resetFields = [] }: Write): FieldSet {
   const children = new Map<string, FieldSet>();
   for (const [key, child] of set.children) {
@@ -83,14 +88,14 @@ export function strip(set: FieldSet, { resetFields = [] }: Write): FieldSet {
 
 const blanks = new Map<string, object>();
 
-/** The object of a type with nothing set: what a new object is compared with. */
+/** The zero value of a type, which a new object is compared with. */
 function blank(type: string, apiVersion: string): object {
   if (!findType(type)) return { apiVersion, metadata: {} };
   const known = getOrInsert(blanks, type, () => blankObject(type));
   return { ...known, apiVersion };
 }
 
-/** `fields` over `object` as an apply would lay them, without a thought for who owns what. */
+/** Merges `fields` into `object` as an apply would, ignoring ownership. */
 export const layOver = (of: Pick<Write, 'type' | 'schema'>, object: object, fields: object): unknown =>
   merge(viewFor(of), object, fields);
 
@@ -101,14 +106,17 @@ export const viewFor = ({ type, schema }: Pick<Write, 'type' | 'schema'>) =>
 export const reconciled = (owners: Owner[], write: Write): Owner[] =>
   write.schema ? owners.map((owner) => ({ ...owner, fields: withAtomicFields(viewFor(write), owner.fields) })) : owners;
 
-/** Ownership after a create, update or patch that is no apply: `old` is absent for a create. Returns `object` with its managedFields. */
+/**
+ * Ownership after a create, update or non-apply patch: `old` is absent for a create. Returns `object` with its
+ * managedFields.
+ */
 export function updateManagedFields<T extends ManagedObject>(
   object: T,
   old: ManagedObject | undefined,
   write: Write,
 ): T {
   const given = reconciled(givenOwners(object, old, write.subresource), write);
-  // Who was never tracked, or asked to be forgotten, is tracked again from the first apply on (skipnonapplied.go).
+  // If managedFields is absent or was reset, tracking starts at the next apply (skipnonapplied.go).
   if (old && given.length === 0) return writeOwners(object, []);
   const difference = compare(
     viewFor(write),
@@ -124,7 +132,7 @@ export function updateManagedFields<T extends ManagedObject>(
     if (isOwner(owner.entry, write, 'Update', object.apiVersion)) {
       found = true;
       const fields = owner.fields.difference(removed).union(mine);
-      // a value that changed makes it a new one, too
+      // A changed value also updates the entry.
       const same = mine.empty && fields.equals(owner.fields);
       owners.push({ entry: same ? owner.entry : { ...owner.entry, time: write.time }, fields });
       continue;
@@ -145,8 +153,8 @@ export interface ApplyWrite extends Write {
 }
 
 /**
- * Applies `config` (sparse, as written by the user) over `live` (absent for a create). The result is untyped: decode and default it, then pass it on;
- * its managedFields are final. Throws the 409 that lists every conflict.
+ * Applies `config` (sparse, as written by the user) over `live` (absent for a create). The result is untyped: decode
+ * and default it, then pass it on; its managedFields are final. Throws the 409 that lists every conflict.
  */
 export function applyConfiguration<T extends ManagedObject>(config: T, live: T | undefined, write: ApplyWrite): T {
   if (config.metadata?.managedFields !== undefined) throw newBadRequest('metadata.managedFields must be nil');
@@ -178,13 +186,13 @@ export function applyConfiguration<T extends ManagedObject>(config: T, live: T |
   const unchanged =
     mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && base && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);
-  // What went away with this apply is nobody's any more.
+  // Fields that this apply removed lose their owners.
   const gone = base ? strip(compare(view, base, result).removed, write) : FieldSet.none;
   const left = others.map((owner) => ({ ...owner, fields: owner.fields.difference(gone) }));
   return syncLastApplied(writeOwners(result, [...left, { entry, fields: applied }]), config, write.manager);
 }
 
-/** Throws the 409, unless the apply is forced or takes over what kubectl applied from the client's side before. */
+/** Throws a 409, unless the apply is forced or takes over fields from kubectl's client-side apply. */
 export function refuseConflicts(
   conflicts: readonly Conflict[],
   view: View,
@@ -198,7 +206,7 @@ export function refuseConflicts(
   if (standing.length > 0) throw conflictError(standing);
 }
 
-/** Fields that an apply would change and that are another's. */
+/** Another manager's fields that an apply would change. */
 export interface Conflict {
   owner: Owner;
   fields: FieldSet;

@@ -1,5 +1,6 @@
-// From client-side to server-side apply with kubectl: what the annotation of the former says was applied may be taken over without a conflict, and the annotation is
-// kept in step (apimachinery, util/managedfields/internal: lastappliedmanager.go, lastappliedupdater.go). Other managers have nothing to do with it.
+// Migration from client-side to server-side apply: kubectl takes over the fields in the last-applied annotation without
+// a conflict, and the annotation is kept in sync (apimachinery, util/managedfields/internal: lastappliedmanager.go,
+// lastappliedupdater.go). Other managers are unaffected.
 
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -10,7 +11,7 @@ import { compare, fieldsOf, type View } from './typed.ts';
 const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
 const kubectl = 'kubectl';
 
-/** The fields that were applied from the client's side and are still as they were applied. */
+/** The fields that are unchanged since the last client-side apply. */
 export function lastAppliedCovers(view: View, live: ManagedObject, manager: string): FieldSet {
   const text = manager === kubectl && live.metadata.annotations?.[annotation];
   if (!text) return FieldSet.none;
@@ -21,7 +22,7 @@ export function lastAppliedCovers(view: View, live: ManagedObject, manager: stri
   return fieldsOf(view, applied).difference(modified).difference(added).difference(removed);
 }
 
-/** The result of kubectl's apply, with the annotation telling what was applied now if it told it before. */
+/** Updates the last-applied annotation after kubectl's apply, if the object has one. */
 export function syncLastApplied<T extends ManagedObject>(result: T, config: ManagedObject, manager: string): T {
   const annotations = result.metadata?.annotations;
   if (manager !== kubectl || !annotations?.[annotation]) return result;

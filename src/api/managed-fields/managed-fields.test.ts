@@ -14,7 +14,7 @@ const web = (spec: object, metadata: object = {}) => ({
 });
 const containers = (...list: object[]) => ({ template: { spec: { containers: list } } });
 
-test('what a manager applied', () => {
+test('records the applied fields', () => {
   const object = apply(
     web(
       {
@@ -59,7 +59,7 @@ test('what a manager applied', () => {
 
 describe('conflicts', () => {
   const first = apply(web({ replicas: 2, paused: true }), undefined);
-  test('another value is refused', () => {
+  test('a different value conflicts', () => {
     expect(() => apply(web({ replicas: 3 }), first, 'b')).toThrow(
       'Apply failed with 1 conflict: conflict with "a": .spec.replicas',
     );
@@ -73,7 +73,7 @@ describe('conflicts', () => {
     expect(forced.spec.replicas).toBe(3);
     expect(forced.metadata.managedFields?.[0]?.fieldsV1).toEqual({ 'f:spec': { 'f:paused': {} } });
   });
-  test('with an updater, time and version are told', () => {
+  test('a conflict with an updater reports its time and version', () => {
     const scaled = updateManagedFields({ ...first, spec: { ...first.spec, replicas: 5 } }, first, {
       type: 'Deployment',
       manager: 'kubectl-scale',
@@ -85,8 +85,8 @@ describe('conflicts', () => {
   });
 });
 
-describe('taking away', () => {
-  test('fields and items that are no longer applied go; what others own stays', () => {
+describe('pruning', () => {
+  test('removes fields and items that are no longer applied, unless another manager owns them', () => {
     const one = apply(
       web(
         { replicas: 2, ...containers({ name: 'c', image: 'i' }, { name: 'd', image: 'j' }) },
@@ -103,7 +103,7 @@ describe('taking away', () => {
       { name: 'e', image: 'k' },
     ]);
   });
-  test('the last label, annotation or finalizer goes and leaves the object its name', () => {
+  test('removing the last label, annotation or finalizer preserves the name', () => {
     for (const field of [{ labels: { x: '1' } }, { annotations: { x: '1' } }, { finalizers: ['a.b/c'] }]) {
       const one = apply(web({ replicas: 1 }, field), undefined);
       const stored = { ...one, metadata: { ...one.metadata, uid: 'u', resourceVersion: '7' } };
@@ -132,12 +132,12 @@ describe('other writes', () => {
       fieldsV1: { 'f:spec': { 'f:replicas': {} } },
     });
   });
-  test('nothing changes when nothing changes', () => {
+  test('a no-op update leaves managedFields unchanged', () => {
     expect(updateManagedFields(created, created, { type: 'Deployment', manager: 'm', time: at(5) })).toEqual(created);
     const applied = apply(web({ replicas: 1 }), undefined);
     expect(apply(web({ replicas: 1 }), applied, 'a', false, 5)).toEqual(applied);
   });
-  test('another value of a field makes the entry a new one', () => {
+  test('changing a value updates the entry', () => {
     const changed = { ...created, spec: { ...created.spec, replicas: 2 } } as Deployment;
     const after = updateManagedFields(changed, created, { type: 'Deployment', manager: 'm', time: at(5) });
     expect(after.metadata.managedFields?.map(({ time }) => time)).toEqual([at(5)]);
@@ -171,14 +171,14 @@ describe('other writes', () => {
     expect(object.metadata.managedFields?.length).toBe(10);
     expect(object.metadata.managedFields?.[0]?.manager).toBe('ancient-changes');
   });
-  test('the first apply after a client without ownership sees what was there', () => {
+  test('the first apply to an untracked object accounts for its existing fields', () => {
     expect(() => apply(web({ replicas: 4 }), web({ replicas: 1 }) as unknown as Deployment)).toThrow(
       'conflict with "before-first-apply" using apps/v1',
     );
   });
 });
 
-test('sets obey the laws of sets', () => {
+test('field sets obey set algebra', () => {
   const set = fc
     .array(fc.array(fc.constantFrom('f:a', 'f:b', 'k:{"name":"x"}'), { minLength: 1, maxLength: 3 }), { maxLength: 6 })
     .map((paths) =>

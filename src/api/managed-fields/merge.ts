@@ -33,7 +33,10 @@ export function merge(view: View, live: unknown, config: unknown): unknown {
 
 type Items = ReadonlyMap<string, unknown>;
 
-/** Applied items take the configuration's order, which matters for init containers and env. Other items keep their places. */
+/**
+ * Applied items take the configuration's order, which matters for init containers and env. Other items keep their
+ * places.
+ */
 function interleave(view: View, live: unknown[], liveItems: Items, applied: Items): unknown[] {
   // Each run is an item that exists already, preceded by the new items before it.
   const runs: { key: string; items: unknown[] }[] = [];

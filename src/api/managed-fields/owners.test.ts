@@ -23,9 +23,9 @@ const apply = (config: Map, live: Map | undefined, manager: string, second = 1, 
 const names = ({ metadata }: Map) => (metadata.managedFields ?? []).map(({ manager }) => manager);
 const entry: ManagedFieldsEntry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
 
-describe('who is not tracked', () => {
+describe('an untracked object', () => {
   const made = update(map({ a: '1' }), undefined, 'maker');
-  test.each([[[]], [[{}]]])('a reset by %j forgets all, and updates after it track nothing', (managedFields) => {
+  test.each([[[]], [[{}]]])('a reset with %j clears all owners, and later updates are not tracked', (managedFields) => {
     const reset = update(map({ a: '1' }, { managedFields }), made, 'other');
     expect(reset.metadata.managedFields).toBeUndefined();
     expect(update(map({ a: '2' }), reset, 'other').metadata.managedFields).toBeUndefined();
@@ -37,7 +37,7 @@ describe('who is not tracked', () => {
   });
 });
 
-describe('entries that come with a write', () => {
+describe('managedFields in a request', () => {
   const made = update(map({ a: '1' }), undefined, 'maker');
   test.each<[Partial<ManagedFieldsEntry>, string | undefined]>([
     [{}, undefined],
@@ -46,18 +46,18 @@ describe('entries that come with a write', () => {
     [{ fieldsType: '' }, 'missing fieldsType in managed fields entry 0'],
     [{ fieldsType: 'V2' }, 'invalid fieldsType "V2" in managed fields entry 0'],
   ])('%j: %s', (change, problem) => expect(managedFieldsProblem([{ ...entry, ...change }])).toBe(problem));
-  test('those that cannot be read do not count', () => {
+  test('invalid entries are ignored', () => {
     const managedFields = [{ ...entry, operation: 'Patch' }];
     expect(names(update(map({ a: '1' }, { managedFields }), made, 'other'))).toEqual(['maker']);
   });
-  test('nor do those of a subresource', () => {
+  test('entries sent to a subresource are ignored', () => {
     const managedFields = [{ ...entry, fieldsV1: { 'f:data': {} } }];
     expect(names(update(map({ a: '1' }, { managedFields }), made, 'other'))).toEqual(['x']);
     expect(names(update(map({ a: '1' }, { managedFields }), made, 'other', 1, 'status'))).toEqual(['maker']);
   });
 });
 
-test('applies come first, then the older', () => {
+test('sorts applies first, then by time', () => {
   let live = apply(map({ z: '1' }), undefined, 'late', 9);
   live = apply(map({ y: '1' }), live, 'zeal', 5);
   live = update({ ...live, data: { ...live.data, x: '1' } }, live, 'b', 2);
@@ -65,7 +65,7 @@ test('applies come first, then the older', () => {
   expect(names(live)).toEqual(['zeal', 'late', 'b', 'a']);
 });
 
-test('beyond ten who update, the oldest are one', () => {
+test('merges the oldest updaters beyond ten', () => {
   let live = update(map({ d0: '0' }), undefined, 'm0', 0);
   for (let i = 1; i <= 12; i++) {
     const next = map({ ...live.data, [`d${i}`]: '1' }, { managedFields: live.metadata.managedFields });
@@ -83,19 +83,19 @@ describe('from client-side to server-side apply with kubectl', () => {
   const last = JSON.stringify({ ...map({ a: '1', b: '1' }), metadata: { name: 'm', annotations: {} } });
   const live = update(map({ a: '1', b: '2' }, { annotations: { [annotation]: last } }), undefined, 'client');
 
-  test('what was applied and not changed since may be changed; the annotation follows', () => {
+  test('takes over unchanged fields and updates the annotation', () => {
     const next = apply(map({ a: '9' }, { labels: { z: '1', y: '1' } }), live, 'kubectl');
     expect(next.data).toEqual({ a: '9', b: '2' });
     expect(next.metadata.annotations?.[annotation]).toBe(
       '{"apiVersion":"v1","data":{"a":"9"},"kind":"ConfigMap","metadata":{"labels":{"y":"1","z":"1"},"name":"m"}}\n',
     );
   });
-  test('what was changed since is a conflict', () => {
+  test('conflicts on fields that have changed since', () => {
     expect(() => apply(map({ a: '9', b: '9' }), live, 'kubectl')).toThrow(
       `Apply failed with 1 conflict: conflict with "client" using v1: .data.b`,
     );
   });
-  test('as is everything for other managers', () => {
+  test('other managers always conflict', () => {
     expect(() => apply(map({ a: '9' }), live, 'me')).toThrow('Apply failed with 1 conflict');
     expect(apply(map({ a: '9' }), live, 'me', 1, true).metadata.annotations?.[annotation]).toBe(last);
   });

@@ -1,6 +1,8 @@
-// metadata.managedFields as a list of owners: read, judged, put in order and written (apimachinery, util/managedfields/internal: managedfields.go, capmanagers.go).
+// Decodes, validates, sorts and encodes metadata.managedFields (apimachinery, util/managedfields/internal:
+// managedfields.go, capmanagers.go).
 //
-// Invariant: an owner is a manager with an operation, a subresource and, unless it applies, an API version; there is one entry for each.
+// Invariant: an owner is a manager with an operation, a subresource and, unless it applies, an API version; there is
+// one entry for each.
 
 import { isObject } from '../../lib/is-object.ts';
 import type { ManagedFieldsEntry, ObjectMeta } from '../generated/types.ts';
@@ -13,7 +15,7 @@ export interface ManagedObject {
   metadata: ObjectMeta;
 }
 
-/** Who writes, through which subresource ('' or absent: the object itself), when (metav1.Time). */
+/** A write's manager, subresource ('' or absent for the main resource) and metav1.Time. */
 export interface Who {
   manager: string;
   time: string;
@@ -25,7 +27,7 @@ export interface Owner {
   fields: FieldSet;
 }
 
-/** More managers that only update are joined into one for each version. */
+/** Update managers beyond this number are merged into one per version. */
 const maxUpdateManagers = 10;
 const oldUpdates = 'ancient-changes';
 
@@ -44,12 +46,12 @@ export function managedFieldsProblem(entries: readonly ManagedFieldsEntry[] | un
   return undefined;
 }
 
-/** An empty list, or a list of one empty entry: "forget who owns what". */
+/** An empty list, or a list of one empty entry, clears all ownership. */
 const isReset = (entries: readonly ManagedFieldsEntry[] | undefined): boolean =>
   entries !== undefined &&
   (entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] as object).length === 0));
 
-/** The owners that a write starts from: those it brings along if they make sense, else those of the live object. */
+/** A write's initial owners: those in the request if they are valid, or else the live object's. */
 export function givenOwners(object: ManagedObject, old: ManagedObject | undefined, subresource = ''): Owner[] {
   const stored = old?.metadata.managedFields ?? [];
   const live = () =>
@@ -99,7 +101,7 @@ export function writeOwners<T extends ManagedObject>(object: T, owners: readonly
   return { ...object, metadata: entries.length > 0 ? { ...metadata, managedFields: entries } : metadata } as T;
 }
 
-/** Joins the oldest of those who update into one owner for each version, until there are few enough. */
+/** Merges the oldest updaters into one owner per version, until they fit the limit. */
 export function foldOldUpdates(owners: readonly Owner[]): readonly Owner[] {
   const updates = owners.filter(({ entry, fields }) => entry.operation === 'Update' && !fields.empty);
   if (updates.length <= maxUpdateManagers) return owners;

@@ -1,5 +1,5 @@
-// Whether a configuration fits its schema at all, which server-side apply asks before it merges anything (structured-merge-diff, typed/validate.go): no fields that
-// are not declared, values of their types, items of associative lists with their keys and each key once.
+// Validates a configuration against its schema before server-side apply merges it (structured-merge-diff,
+// typed/validate.go): fields must be declared and well typed, and associative list items need unique keys.
 
 import { isObject } from '../../lib/is-object.ts';
 import { goMap } from '../patch/strategic-merge.ts';
@@ -9,7 +9,7 @@ import { childView, itemKey, itemView, type View } from './typed.ts';
 
 type Expected = 'map' | 'list' | 'numeric' | 'string' | 'boolean' | 'scalar' | 'anything';
 
-// What may be written as a number or as a string, and times, are scalars of no type in particular.
+// Number-or-string types and times are untyped scalars.
 const scalars: Record<Scalar, Expected> = {
   string: 'string',
   bytes: 'string',
@@ -50,7 +50,7 @@ function declares({ shape, type, schema, root }: View, name: string): boolean {
   return shape?.kind === 'map' || !type || type.byName.has(name) || (root === true && rootFields.includes(name));
 }
 
-/** Every complaint about `value`, each with the path that it is about: `.spec.foo: field not declared in schema`. */
+/** All errors in `value`, with their paths: `.spec.foo: field not declared in schema`. */
 export function typeErrors(view: View, value: unknown): string[] {
   const errors: string[] = [];
   const path: string[] = [];

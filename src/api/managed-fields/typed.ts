@@ -1,7 +1,9 @@
-// Objects seen through their schema for server-side apply: which fields they set, how two differ and what a manager owns.
+// Objects seen through their schema for server-side apply: which fields they set, how two differ and what a manager
+// owns.
 //
-// Lists are atomic (one leaf), sets of scalars (v: keys) or maps by key fields (k: keys); objects are granular unless the schema calls them atomic.
-// A list of maps whose items lack their keys counts as atomic. Items that repeat a key are one leaf together.
+// Lists are atomic (one leaf), sets of scalars (v: keys) or maps by key fields (k: keys); objects are granular unless
+// the schema calls them atomic. A list of maps whose items lack their keys counts as atomic. Items that repeat a key
+// are one leaf together.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -11,7 +13,7 @@ import type { JSONSchemaProps } from '../generated/types.ts';
 import { type FieldSchema, findType, type Shape, type TypeSchema } from '../schema/schema.ts';
 import { FieldSet } from './field-set.ts';
 
-/** What the walk knows about a value. */
+/** The schema information for a value. */
 export interface View {
   readonly type?: TypeSchema;
   readonly shape?: Shape;
@@ -21,7 +23,7 @@ export interface View {
   readonly root?: boolean;
 }
 
-/** What is known of a value by a structural schema. */
+/** The view for a structural schema. */
 export function viewOfSchema(schema: JSONSchemaProps, root = false): View {
   const listType = schema['x-kubernetes-list-type'] as FieldSchema['listType'];
   const atomicMap = schema['x-kubernetes-map-type'] === 'atomic';
@@ -81,16 +83,19 @@ export const isDeclared = (view: View, name: string): boolean => {
 };
 const rootFields = ['apiVersion', 'kind', 'metadata'];
 
-/** Objects that own their fields one by one. Values without a schema (custom resources) do so too. */
+/** Whether an object's fields are owned separately. Also true for schemaless values in custom resources. */
 export function isGranular(view: View, value: unknown): value is Record<string, unknown> {
   if (!isObject(value)) return false;
   const listType = view.field?.listType;
-  // a field may say otherwise than its type
+  // A field can override its type's atomicity.
   if (listType === 'atomic' || (view.type?.atomic && listType !== 'granular')) return false;
   return view.shape?.kind !== 'any' && view.shape?.kind !== 'scalar';
 }
 
-/** The items of an associative list by their key, or undefined when the list is one leaf. A repeated key maps to an array. */
+/**
+ * The items of an associative list by their key, or undefined when the list is one leaf. A repeated key maps to an
+ * array.
+ */
 export function itemsOf(view: View, value: unknown): Map<string, unknown> | undefined {
   const listType = view.field?.listType;
   if (!Array.isArray(value) || (listType !== 'map' && listType !== 'set')) return undefined;
@@ -105,7 +110,7 @@ export function itemsOf(view: View, value: unknown): Map<string, unknown> | unde
   return out;
 }
 
-/** What an item of an associative list is known by (v:... in a set, k:... in a map); undefined if it cannot be one. */
+/** The key of an associative list item (v:... in a set, k:... in a map), or undefined if the item is invalid. */
 export function itemKey(view: View, element: unknown): string | undefined {
   if (view.field?.listType === 'set')
     return isObject(element) || Array.isArray(element) ? undefined : `v:${JSON.stringify(element)}`;
@@ -168,7 +173,7 @@ export interface Comparison {
   removed: FieldSet;
 }
 
-/** Everything at and under a value, containers included: what appears or goes with it. */
+/** All paths at and under a value, including maps and lists themselves. */
 function allOf(view: View, value: unknown): FieldSet {
   if (typeof value !== 'object') return FieldSet.leaf;
   const items = itemsOf(view, value);
@@ -181,7 +186,7 @@ function allOf(view: View, value: unknown): FieldSet {
 
 const same: Comparison = { added: FieldSet.none, modified: FieldSet.none, removed: FieldSet.none };
 
-/** The parts of a comparison as its members become known. */
+/** Builds a comparison member by member. */
 class Gathered {
   readonly #children: Record<keyof Comparison, Map<string, FieldSet> | undefined> = {
     added: undefined,
@@ -195,7 +200,7 @@ class Gathered {
     this.#children[part].set(key, set);
   }
 
-  /** Of what is there before and after. */
+  /** Adds the comparison of a member that exists on both sides. */
   putAll(key: string, comparison: Comparison): void {
     if (comparison === same) return;
     this.put('added', key, comparison.added);
@@ -252,7 +257,7 @@ function compareObjects(view: View, old: Record<string, unknown>, now: Record<st
   return out.comparison;
 }
 
-/** A list that is always written was there before, empty: only its items are new. */
+/** A list that is always serialized already existed as empty, so only its items are new. */
 function newlyAdded(view: View, value: unknown): FieldSet {
   const added = allOf(view, value);
   return view.field?.always && added.children.size > 0 ? new FieldSet(false, added.children) : added;

@@ -1,6 +1,6 @@
-// What fields are for that name a type and carry no text of their own in the models from which descriptions are made (generated/descriptions.ts).
+// Descriptions of the fields that reference a type, which have none in generated/descriptions.ts.
 //
-// Invariant: a text here says what the field is for; what its type is, the type's own text says beside it.
+// Invariant: each describes the field's purpose. Its type has a separate description.
 
 /** "Type.field", or "field" of any type. */
 const texts: Readonly<Record<string, string>> = {
@@ -44,7 +44,7 @@ const texts: Readonly<Record<string, string>> = {
 
 const capitals = /([a-z0-9])(?=[A-Z])/g;
 
-/** What `field` of the type with this Go name is for; undefined if there is nothing to say beyond its type. */
+/** The description of a field, by its parent's Go type name. Undefined if its type's description suffices. */
 export function fieldText(goName: string, field: string): string | undefined {
   const owner = goName.replace(capitals, '$1 ');
   if (field === 'spec') return `The desired state of the ${owner}.`;

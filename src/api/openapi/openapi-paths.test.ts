@@ -152,7 +152,7 @@ describe('operations have the ids, actions and kinds that upstream gives them', 
     expect(said(new Map(all).get(path))).toEqual(expected);
   });
 
-  test('no two have the same', () => {
+  test('operation IDs are unique', () => {
     const ids = operations.map(({ operation }) => operation.operationId);
     expect(ids.length).toBeGreaterThan(700);
     expect(new Set(ids).size).toBe(ids.length);
@@ -160,7 +160,7 @@ describe('operations have the ids, actions and kinds that upstream gives them', 
 });
 
 describe('parameters', () => {
-  test('stand in the path where they are in it, and each once', () => {
+  test('each path parameter is declared once', () => {
     for (const { path, parameters, operation } of operations) {
       const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort();
       expect([path, parameters.filter((each) => each.in === 'path').map(({ name }) => name)]).toEqual([path, inPath]);
@@ -169,7 +169,7 @@ describe('parameters', () => {
     }
   });
 
-  test('are those that upstream takes', () => {
+  test("match upstream's", () => {
     const list = core['/api/v1/namespaces/{namespace}/pods'] as Path;
     expect(names(list.parameters)).toEqual(['namespace', 'pretty']);
     const listing = [
@@ -202,7 +202,7 @@ describe('parameters', () => {
       'timeoutSeconds',
     ]);
     expect(names(core[pod]?.['patch']?.parameters)).toEqual(['dryRun', 'fieldManager', 'fieldValidation', 'force']);
-    // One operation: all of it at the path.
+    // A path with one operation declares all parameters itself.
     expect(names(core['/api/v1/pods']?.parameters)).toEqual([...listing, 'pretty'].sort());
     expect(core['/api/v1/pods']?.['get']?.parameters).toBeUndefined();
     expect(names(core[`${pod}/log`]?.parameters)).toEqual([
@@ -232,7 +232,7 @@ describe('parameters', () => {
   });
 });
 
-test('bodies and answers have their types', () => {
+test('requests and responses have their schemas', () => {
   const type = (ref = '') => ref.replace(/^.*\./, '');
   const { get, patch, delete: remove } = core[pod] as Path;
   expect(Object.keys(patch?.requestBody?.content ?? {})).toEqual([

@@ -1,17 +1,19 @@
-// The paths of one resource in OpenAPI v3 with their operations and parameters, subresources included (apiserver/pkg/endpoints/installer.go).
+// The paths of one resource in OpenAPI v3 with their operations and parameters, subresources included
+// (apiserver/pkg/endpoints/installer.go).
 //
-// Invariants: operation ids, actions, kinds and parameters are upstream's; what all operations of a path take stands at the path.
+// Invariants: operation ids, actions, kinds and parameters are upstream's; parameters common to all operations are
+// declared on the path.
 
 import type { Resource } from '../resources.ts';
 
 export type JsonSchema = Record<string, unknown>;
 
 export interface PathResource extends Omit<Resource, 'singular' | 'shortNames' | 'categories' | 'type'> {
-  /** No protobuf, no strategic merge patch, none of the old paths of watches. */
+  /** Omits protobuf, strategic merge patch and the deprecated watch paths. */
   readonly custom?: boolean;
 }
 
-/** Name of a type in the document: of objects and lists of the resource, and of what it has in common with others ("Status", "Scale"). */
+/** The schema name of the resource's object or list type, or of a shared type ("Status", "Scale"). */
 export type NameOf = (type: string) => string;
 
 interface Parameter {
@@ -77,7 +79,7 @@ const streams = [
   query('tty?', 'Whether to allocate a TTY.'),
 ];
 const path = query('path', 'The URL path to request.');
-/** What is asked of a subresource by its query, by the kind of the options. */
+/** The query parameters of subresources, by options kind. */
 const options: Record<string, Parameter[]> = {
   PodAttachOptions: streams,
   PodExecOptions: [...streams, query('command', 'The command to run, one parameter for each argument.')],
@@ -143,7 +145,7 @@ const patchTypes = [
 
 interface Wanted {
   verb: Verb;
-  /** What comes after verb, group and version in the operation's id. */
+  /** The operation ID's suffix, after verb, group and version. */
   id: string;
   says: string;
   parameters: readonly Parameter[];
@@ -197,7 +199,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   function add(at: string, always: readonly Parameter[], operations: readonly [method: string, JsonSchema][]): void {
     if (operations.length > 0) out[at] = { ...Object.fromEntries(operations), parameters: [...always].sort(byName) };
   }
-  /** Where there is one operation, all that it takes stands at the path. */
+  /** A path with one operation declares all parameters itself. */
   function put(at: string, always: readonly Parameter[], wanted: readonly Wanted[]): void {
     const shared = wanted.length === 1 ? (wanted[0]?.parameters ?? []) : [];
     const operations = wanted.map((each): [string, JsonSchema] => [
@@ -320,7 +322,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
 
 const byName = (a: Parameter, b: Parameter) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
 
-/** Resources whose DELETE answers with the object (rest.MayReturnFullObjectDeleter). */
+/** Resources whose DELETE returns the object (rest.MayReturnFullObjectDeleter). */
 const returnsDeleted = new Set([
   'pods',
   'services',

@@ -1,6 +1,6 @@
-// OpenAPI v3 documents, one per group and version, from the schema: what kubectl explain, apply, diff and create ask for.
+// OpenAPI v3 documents, one per group and version, from the schema. Used by kubectl explain, apply, diff and create.
 //
-// Descriptions are large and optional: pass the table from `loadDescriptions()` to have them in.
+// Descriptions are large and optional: pass the table from `loadDescriptions()` to include them.
 
 import { type Resource, resources } from '../resources.ts';
 import {
@@ -17,7 +17,7 @@ import { type JsonSchema, pathsOf } from './openapi-paths.ts';
 export type { JsonSchema };
 export type Descriptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** What each type ("" of its entry) and field is for; half a megabyte, loaded on first use. */
+/** Descriptions of types (under the key "") and fields. Half a megabyte, so they are loaded on first use. */
 export async function loadDescriptions(): Promise<Descriptions> {
   const { descriptionsText } = await import('../generated/descriptions.ts');
   return JSON.parse(descriptionsText) as Descriptions;
@@ -67,7 +67,7 @@ const plainScalars: Record<string, JsonSchema> = {
   duration: { type: 'string' },
 };
 
-// Kinds that are no resource's: the types that carry them in the schema.
+// The schema types of kinds that have no resource of their own.
 const kindsOfSubresources = [
   { type: 'Scale', group: 'autoscaling', version: 'v1', kind: 'Scale' },
   { type: 'Eviction', group: 'policy', version: 'v1', kind: 'Eviction' },
@@ -148,7 +148,7 @@ class Builder {
     return full;
   }
 
-  /** The name of a type as operations on a resource speak of it: "Pod", "PodList", "Scale", "Patch". */
+  /** The name of a type that a resource's operations reference: "Pod", "PodList", "Scale", "Patch". */
   named(resource: Resource, type: string): string {
     const item = this.add(resource.type);
     if (type === resource.kind) return item;

@@ -13,14 +13,14 @@ test('every resource has a type in the schema', () => {
 
 describe('OpenAPI v3', () => {
   const groups = [...new Set(resources.map((r) => `${r.group} ${r.version}`))];
-  test.each(groups)('%s refers to nothing that is missing', (gv) => {
+  test.each(groups)('%s has no dangling references', (gv) => {
     const [group = '', version = ''] = gv.split(' ');
     const document = openApiV3(group, version);
     const known = schemasOf(document);
     for (const [, name] of JSON.stringify(document).matchAll(/"#\/components\/schemas\/([^"]+)"/g))
       expect(known).toHaveProperty([name as string]);
   });
-  test('a field says what it is for, and leaves to its type what that is', async () => {
+  test("a field has a description separate from its type's", async () => {
     const schemas = schemasOf(openApiV3('apps', 'v1', await loadDescriptions()));
     const spec = schemas['io.k8s.api.apps.v1.DeploymentSpec'];
     const text = (type: string, field: string) => schemas[`io.k8s.api.${type}`]?.properties[field]?.['description'];
@@ -34,7 +34,7 @@ describe('OpenAPI v3', () => {
       }
     expect(spec?.['description']).toBeTruthy();
   });
-  test('what kubectl reads', async () => {
+  test('has the fields that kubectl reads', async () => {
     const apps = openApiV3('apps', 'v1', await loadDescriptions());
     const schemas = schemasOf(apps);
     const deployment = schemas['io.k8s.api.apps.v1.Deployment'];

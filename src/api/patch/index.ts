@@ -1,4 +1,4 @@
-// The three patch types that need no ownership, applied to an object as the API server does: errors become the answers that clients see.
+// Applies JSON, merge and strategic merge patches, and converts failures to the API server's errors.
 
 import { isObject } from '../../lib/is-object.ts';
 import { parseJsonDocument } from '../serializer/decode.ts';
@@ -32,8 +32,9 @@ export interface PatchResult<T> {
 }
 
 /**
- * Applies the body of a PATCH request (any type but apply) to `document` of schema type `type`. The result is untyped: decode it afterwards.
- * Throws an ApiError: 400 for a malformed patch, 422 for one that does not apply, 413 for one that is too long.
+ * Applies the body of a PATCH request (any type but apply) to `document` of schema type `type`. The result is untyped:
+ * decode it afterwards. Throws an ApiError: 400 for a malformed patch, 422 for one that does not apply, 413 for one
+ * that is too long.
  */
 export function applyPatch<T extends object>(
   mediaType: string,
@@ -63,7 +64,7 @@ export function applyPatch<T extends object>(
   }
 }
 
-/** A patch that is right in itself and does not apply to this object. */
+/** For a well-formed patch that does not apply to this object. */
 const doesNotApply = () => newGenericServerResponse(422, '');
 
 const prefixOf = (mediaType: string) => (mediaType === patchTypes.strategic ? '' : 'error decoding patch: ');
@@ -73,14 +74,17 @@ const malformed = (mediaType: string, value: unknown, goType: string) => {
   return newBadRequest(`${prefixOf(mediaType)}json: cannot unmarshal ${got} into Go value of type ${goType}`);
 };
 
-/** handlers/patch.go, interpretStrategicMergePatchError; what upstream knows no code for is the client's fault all the same. */
+/**
+ * handlers/patch.go, interpretStrategicMergePatchError; errors that upstream does not classify are also reported as
+ * client errors.
+ */
 function strategicError(message: string): ApiError {
   return message === "patch content doesn't match retainKeys list" ? doesNotApply() : newBadRequest(message);
 }
 
 const operationFields = ['op', 'path', 'from', 'value'];
 
-/** The operations of a JSON patch, and what they have that operations do not have. */
+/** Parses a JSON patch's operations, and reports their unknown fields. */
 function readOperations(value: unknown): { known: JsonPatchOperation[]; unknown: string[] } {
   if (value === null) return { known: [], unknown: [] };
   if (!Array.isArray(value)) throw malformed(patchTypes.json, value, '[]handlers.jsonPatchOp');

@@ -19,7 +19,7 @@ export interface JsonPatchOperation {
 /** More operations than this are refused with 413. */
 export const maxJsonPatchOperations = 10_000;
 
-/** More characters than this are not copied within a document: a few dozen copies, each of what the one before made, would fill all memory. */
+/** The limit on copied characters. A few dozen chained copy operations could otherwise exhaust memory. */
 const maxCopied = 3 * 1024 * 1024;
 
 /** Checks the shape of a patch body. Throws a PatchError. */
@@ -162,7 +162,7 @@ class Patcher {
   }
 }
 
-/** Applies operations in order. Throws a PatchError; the API server answers 422 then. */
+/** Applies operations in order. Throws a PatchError, which the API server reports as 422. */
 export function applyJsonPatch<T>(document: T, operations: readonly JsonPatchOperation[]): T {
   const patcher = new Patcher(cloneJson(document));
   for (const operation of operations) patcher.apply(operation);

@@ -5,7 +5,7 @@ import { isObject } from '../../lib/is-object.ts';
 import { setOwn } from '../serializer/decode.ts';
 import { cloneJson } from './json-patch.ts';
 
-/** `document` with `patch` laid over it: null removes, objects merge, anything else replaces. Neither is changed. */
+/** Applies a merge patch: null deletes, objects merge and other values replace. Mutates neither argument. */
 export function applyMergePatch(document: unknown, patch: unknown): unknown {
   // Beyond the RFC, upstream also drops null fields of objects within a list, unless the list replaces an object.
   if (Array.isArray(patch) && !isObject(document)) return patch.map((item) => applyMergePatch(undefined, item));

@@ -65,19 +65,19 @@ describe('JSON patch', () => {
     [{ op: 'remove', path: '' }, 'doc is missing path'],
     [{ op: 'fly', path: '/a' }, 'Unexpected kind: fly'],
   ])('%j fails', (operation, message) => expect(() => applyJsonPatch(document, [operation])).toThrow(message));
-  test('copies of copies end', () => {
+  test('limits exponential growth from copy operations', () => {
     const twice = { op: 'copy', from: '/a', path: '/a/-' };
     const grown = applyJsonPatch({ a: ['x'] }, Array(10).fill(twice));
     expect(grown.a).toHaveLength(11);
     expect(() => applyJsonPatch({ a: ['x'] }, Array(24).fill(twice))).toThrow('exceeding the limit 3145728');
   });
-  test('does not reach prototypes', () => {
+  test('does not pollute prototypes', () => {
     expect(() => applyJsonPatch({}, [{ op: 'add', path: '/__proto__/x', value: 1 }])).toThrow('missing path');
     expect(() => applyJsonPatch({}, [{ op: 'add', path: '/constructor/prototype/x', value: 1 }])).toThrow(
       'missing path',
     );
   });
-  test('the server answers 422 and 400', () => {
+  test('maps errors to 422 and 400', () => {
     expect(() => applyPatch(patchTypes.json, 'Pod', {}, '[{"op":"remove","path":"/x"}]')).toThrow(
       'the server rejected our request due to an error in our request',
     );

@@ -1,8 +1,10 @@
-// Strategic merge patch: a merge patch that knows which lists are merged by key (k8s.io/apimachinery/pkg/util/strategicpatch).
+// Strategic merge patch: a merge patch that knows which lists are merged by key
+// (k8s.io/apimachinery/pkg/util/strategicpatch).
 //
-// Directives: $patch: replace | delete | merge in an object or list item; $retainKeys; $deleteFromPrimitiveList/<field>; $setElementOrder/<field>.
-// Invariants: neither argument is changed; the order of a merged list is the patch's for the elements it names, with the others kept as near to their
-// old place as that allows.
+// Directives: $patch: replace | delete | merge in an object or list item; $retainKeys;
+// $deleteFromPrimitiveList/<field>; $setElementOrder/<field>.
+// Invariants: neither argument is changed; the order of a merged list is the patch's for the elements it names, with
+// the others kept as near to their old place as that allows.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -92,7 +94,7 @@ function applyDeletions(out: Json, patch: Json): void {
   }
 }
 
-/** Merges and orders each list that a $setElementOrder names; the list is then done and leaves the patch. */
+/** Merges and orders each list that a $setElementOrder names, and removes it from the patch. */
 function applyOrders(out: Json, patch: Json, type: TypeSchema | undefined): void {
   for (const key of Object.keys(patch)) {
     if (!key.startsWith(setOrder)) continue;
@@ -159,7 +161,10 @@ function mergeList(original: unknown[], patch: unknown[], field: FieldSchema | u
 const sameKey = (a: unknown, b: unknown, key: string): boolean =>
   isObject(a) && isObject(b) && String(a[key]) === String(b[key]);
 
-/** Elements that `order` names come in that order; each of the others goes before the first of them that stood behind it in `before`. */
+/**
+ * Elements that `order` names come in that order; each of the others goes before the first of them that followed it in
+ * `before`.
+ */
 function ordered(merged: unknown[], order: unknown[], before: unknown[], key: string | undefined): unknown[] {
   const same = (a: unknown, b: unknown) => (key ? sameKey(a, b, key) : deepEqual(a, b));
   const indexIn = (list: unknown[], item: unknown) => list.findIndex((other) => same(other, item));
@@ -187,7 +192,7 @@ function omit(source: Json, ...keys: string[]): Json {
 
 const isDirected = (value: unknown) => isObject(value) && value[directive] !== undefined;
 
-/** A value that meets nothing in the original: what a directive is about is not there, and nulls have no effect. */
+/** Cleans a patch value that has no counterpart in the original, so its directives and nulls have no effect. */
 function withoutDirectives(value: unknown): unknown {
   if (Array.isArray(value)) return value.filter((item) => !isDirected(item)).map(withoutDirectives);
   if (!isObject(value)) return value;

@@ -1,7 +1,5 @@
-// Why the result of a patch is no object of its type, in the words of the decoder that the API server uses for that type of patch.
-//
-// The result of a strategic merge patch is not read from text but converted value by value (apimachinery, runtime/converter.go), whose complaints name Go types and
-// no field.
+// Type errors in the result of a strategic merge patch. Upstream converts that result instead of decoding JSON
+// (apimachinery, runtime/converter.go), so its errors name Go types but no field.
 
 import { findType, typeNames } from '../schema/schema.ts';
 
@@ -9,7 +7,7 @@ const mismatch = /^json: cannot unmarshal (\w+)(?: (\S+))? into Go .* of type (.
 
 const goKinds: Record<string, string> = { object: 'map', array: 'slice', number: 'int64' };
 
-/** encoding/json's complaint about a value of the wrong type as the converter words it; others as they are. */
+/** Rewrites an encoding/json type error as the converter's. Other messages are unchanged. */
 export function conversionError(message: string): string {
   const [, given, literal, target] = mismatch.exec(message) ?? [];
   if (given === undefined || target === undefined) return message;

@@ -1,4 +1,4 @@
-// What a pod asks for and is limited to, as quota counts it (component-helpers/resource PodRequests and PodLimits).
+// A pod's requests and limits for quota (component-helpers/resource PodRequests and PodLimits).
 
 import type { Container, ContainerStatus, Pod } from '../generated/types.ts';
 import { containerTotal } from '../helpers/container-total.ts';
@@ -26,7 +26,7 @@ function read(list: Record<string, string> | undefined): Amounts {
   return new Map(Object.entries(list ?? {}).map(([name, text]) => [name, parseQuantity(text)]));
 }
 
-/** One container's amounts: while a resize is under way the larger of what is wanted and what the node still gives. */
+/** One container's amounts. During a resize, the larger of the desired and actual amounts. */
 function ofContainer(
   container: Container,
   status: ContainerStatus | undefined,
@@ -43,8 +43,8 @@ function ofContainer(
 }
 
 /**
- * Containers and sidecars together, or more if an init container (with the sidecars started before it) needs more; the pod's own amounts take the place of
- * its containers' where they are given; overhead is added (to limits only where there is one).
+ * The larger of all containers plus sidecars, and any init container plus the sidecars before it. Pod-level resources
+ * override this. Overhead is added to requests, and to limits that are set.
  */
 export function podAmounts({ spec, status }: Pick<Pod, 'spec' | 'status'>, field: Field): Amounts {
   const refused = (status?.conditions ?? []).some(

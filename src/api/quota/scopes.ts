@@ -1,4 +1,4 @@
-// Which objects a ResourceQuota with scopes is for (pkg/quota/v1/evaluator/core: podMatchesScopeFunc, pvcMatchesScopeFunc).
+// Matches objects against ResourceQuota scopes (pkg/quota/v1/evaluator/core: podMatchesScopeFunc, pvcMatchesScopeFunc).
 
 import type { PersistentVolumeClaim, Pod, ResourceQuota } from '../generated/types.ts';
 import { qosClass } from '../helpers/qos.ts';
@@ -17,7 +17,7 @@ function requirementsOf({ spec }: ResourceQuota): Requirement[] {
   ];
 }
 
-/** Whether all scopes of a quota hold for an object. Kinds that know no scopes are in no quota that has some. */
+/** Whether an object matches all of a quota's scopes. Kinds without scope support match only unscoped quotas. */
 export function inScope(quota: ResourceQuota, { group, resource }: GroupResource, object: object): boolean {
   const requirements = requirementsOf(quota);
   if (requirements.length === 0) return true;
@@ -68,7 +68,7 @@ function podMatches(requirement: Requirement, pod: Pod): boolean {
   }
 }
 
-/** Whether a pod's affinity looks into other namespaces. */
+/** Whether a pod's affinity refers to other namespaces. */
 function crossesNamespaces({ affinity }: Pod['spec']): boolean {
   return [affinity?.podAffinity, affinity?.podAntiAffinity].some((each) =>
     [

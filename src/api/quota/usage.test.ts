@@ -16,7 +16,7 @@ const container = (name: string, requests: object, limits: object = {}, rest: ob
   ...rest,
 });
 
-describe('names of hard', () => {
+describe('resource names in spec.hard', () => {
   test.each([
     ['pods', 'pods.'],
     ['limits.memory', 'pods.'],
@@ -73,14 +73,14 @@ describe('a pod', () => {
     });
   });
 
-  test('that speaks for its containers uses what it says', () => {
+  test('with pod-level resources uses those', () => {
     const its = { requests: { cpu: '2' }, limits: { memory: '3Gi' } };
     const usage = usageOf(core('pods'), pod({ containers: [container('a', { cpu: '1' })], resources: its }), now);
     expect(shown(usage)).toMatchObject({ cpu: '2', 'limits.memory': '3Gi' });
     expect(unsaid(pod({ containers: [{ name: 'a' }], resources: its }), ['cpu', 'memory'])).toBe('');
   });
 
-  test('whose resize is under way uses the larger of what it wants and has; one that cannot be, what it has', () => {
+  test('uses the larger of desired and actual resources during a resize, or the actual ones if it is infeasible', () => {
     const spec = { containers: [container('a', { cpu: '1' })] };
     const given = (cpu: string) => ({ containerStatuses: [{ name: 'a', resources: { requests: { cpu } } }] });
     const cpu = (of: Pod) => formatQuantity(usageOf(core('pods'), of, now).get('cpu')!);
@@ -90,7 +90,7 @@ describe('a pod', () => {
     expect(cpu(pod(spec, { ...given('500m'), conditions }))).toBe('500m');
   });
 
-  test('that has ended, or should be gone, counts as an object only', () => {
+  test('that is terminal or past its deletion grace period counts only as an object', () => {
     const spec = { containers: [container('a', { cpu: '1' })] };
     for (const phase of ['Succeeded', 'Failed'])
       expect(shown(usageOf(core('pods'), pod(spec, { phase }), now))).toEqual({ 'count/pods': '1' });
@@ -99,7 +99,7 @@ describe('a pod', () => {
     expect(usageOf(core('pods'), leaving, now + 30_001).has('cpu')).toBe(false);
   });
 
-  test('must say what is limited, container by container', () => {
+  test('must specify quota-limited resources in every container', () => {
     const silent = pod({ containers: [{ name: 'b' }, container('a', { cpu: '1' })], initContainers: [{ name: 'i' }] });
     expect(unsaid(silent, ['requests.cpu', 'limits.memory', 'pods'])).toBe(
       'limits.memory for: a,b,i; requests.cpu for: b,i',
@@ -122,7 +122,7 @@ describe('other kinds', () => {
     expect([usage['services.nodeports'], usage['services.loadbalancers']]).toEqual([nodePorts, loadBalancers]);
   });
 
-  test('a claim counts for its class, in whole bytes, by what it asks for or is being given', () => {
+  test('a PVC counts its requested or allocated storage for its class, in whole bytes', () => {
     const spec = { storageClassName: 'gold', resources: { requests: { storage: '1500m' } } };
     const claim = { metadata: { name: 'c' }, spec };
     expect(shown(usageOf(core('persistentvolumeclaims'), claim, now))).toEqual({
@@ -136,7 +136,7 @@ describe('other kinds', () => {
     expect(shown(usageOf(core('persistentvolumeclaims'), shrunk, now))['requests.storage']).toBe('10');
   });
 
-  test('everything else is counted, under its old name where it has one', () => {
+  test('other kinds are counted, under their legacy name if they have one', () => {
     expect(shown(usageOf(core('secrets'), {}, now))).toEqual({ 'count/secrets': '1', secrets: '1' });
     expect(shown(usageOf({ group: 'apps', resource: 'deployments' }, {}, now))).toEqual({
       'count/deployments.apps': '1',
@@ -146,7 +146,7 @@ describe('other kinds', () => {
   });
 });
 
-test('a resource claim counts its devices by class, and of alternatives the most', () => {
+test('a ResourceClaim counts devices by class, using the largest alternative', () => {
   const asks = (deviceClassName: string, more: object) => ({ deviceClassName, ...more });
   const requests = [
     { name: 'a', exactly: asks('gpu', { count: 2 }) },
@@ -194,7 +194,7 @@ describe('scopes', () => {
     expect([within('high'), within('low'), within()]).toEqual([high, low, none]);
   });
 
-  test('a claim is in those of volume attributes classes that it has or is getting; other kinds are in none', () => {
+  test('a PVC matches its current and target VolumeAttributesClass; other kinds match no scope', () => {
     const claim = { metadata: { name: 'c' }, spec: {}, status: { currentVolumeAttributesClassName: 'fast' } };
     const fast = select('VolumeAttributesClass', 'In', ['fast']);
     expect(inScope(fast, core('persistentvolumeclaims'), claim)).toBe(true);

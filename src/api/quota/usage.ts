@@ -1,5 +1,6 @@
-// What objects count for in a ResourceQuota: which names of its `hard` a kind is counted by, and how much of each one object uses
-// (pkg/quota/v1/evaluator/core, apiserver/pkg/quota/v1/generic). Shared by admission, which charges, and by the controller, which recounts.
+// ResourceQuota evaluators: the `hard` resource names of each kind, and an object's usage of them
+// (pkg/quota/v1/evaluator/core, apiserver/pkg/quota/v1/generic). Shared by admission, which charges, and by the
+// controller, which recounts.
 
 import type { PersistentVolumeClaim, Pod, ResourceV1ResourceClaim, Service } from '../generated/types.ts';
 import { compareQuantity, parseQuantity, type Quantity, quantityOf, quantityValue, subQuantity } from '../quantity.ts';
@@ -14,7 +15,7 @@ const one = quantityOf(1);
 const zero = quantityOf(0);
 const core = (resource: string): GroupResource => ({ group: '', resource });
 
-// Names from before count/<plural>.<group>, and those of what a kind uses.
+// Legacy object count names, which predate count/<plural>.<group>, and the resources that each kind consumes.
 const plainNames: Record<string, string> = {
   pods: 'pods',
   cpu: 'pods',
@@ -40,18 +41,18 @@ const storageClassName = /\.storageclass\.storage\.k8s\.io\/(persistentvolumecla
 
 const ofDeviceClass = '.deviceclass.resource.k8s.io/devices';
 const deviceClaims: GroupResource = { group: 'resource.k8s.io', resource: 'resourceclaims' };
-/** As many devices as a claim can have. */
+/** The maximum number of devices per claim. */
 const allDevices = 32;
 
 // Kinds that are never counted: those that are not stored, and events.
 const uncounted = new Set(['bindings', 'componentstatuses', 'events', 'events.events.k8s.io']);
 
-/** "example.com/gpu": neither one of Kubernetes' own nor without a domain. */
+/** Whether the name has a domain outside Kubernetes, like "example.com/gpu". */
 const isExtended = (name: string): boolean => name.includes('/') && !name.includes('kubernetes.io/');
 
 const countName = ({ group, resource }: GroupResource): string => `count/${resource}${group && `.${group}`}`;
 
-/** The kind that a name of `hard` counts, or undefined if it is nobody's. */
+/** The kind that a name of `hard` counts, or undefined if there is none. */
 export function countedKind(name: string): GroupResource | undefined {
   if (name.startsWith('count/')) {
     const [resource = '', ...group] = name.slice('count/'.length).split('.');
@@ -93,7 +94,7 @@ export function usageOf(kind: GroupResource, object: object, now: number): Usage
   return usage;
 }
 
-/** Whether a pod still uses what it asked for: not once it has ended, nor when it should have been gone by now (its node may be lost). */
+/** False for a terminal pod, or one past its deletion grace period (its node may be lost). */
 function usesResources({ metadata, status }: Pod, now: number): boolean {
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false;
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
@@ -138,7 +139,7 @@ function claimUsage(usage: Usage, { metadata, spec, status }: PersistentVolumeCl
   if (storageClass) usage.set(ofClass('requests.storage'), size);
 }
 
-/** By class; of alternatives the one that takes the most of it. */
+/** Counts devices by class, using the largest of a request's alternatives. */
 function deviceUsage(usage: Usage, { spec }: ResourceV1ResourceClaim): void {
   for (const { exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
     const most = new Map<string, number>();
@@ -153,7 +154,7 @@ function deviceUsage(usage: Usage, { spec }: ResourceV1ResourceClaim): void {
 const wholeBytes = (quantity: Quantity): Quantity =>
   quantity.nanos % 1_000_000_000n === 0n ? quantity : quantityOf(quantityValue(quantity), quantity.format);
 
-/** What `now` uses more than `before`. */
+/** The usage by which `now` exceeds `before`. */
 export function increase(now: Usage, before: Usage): Usage {
   const out: Usage = new Map();
   for (const [name, quantity] of now) {
@@ -167,7 +168,7 @@ export function increase(now: Usage, before: Usage): Usage {
 export const sameUsage = (a: Usage, b: Usage): boolean =>
   a.size === b.size && [...a].every(([name, quantity]) => b.get(name)?.nanos === quantity.nanos);
 
-/** The sum over objects, of the names that are asked for; those that nothing uses are 0. */
+/** Sums the objects' usage of the given names. Unused names are 0. */
 export function totalUsage(
   kind: GroupResource,
   objects: Iterable<object>,
@@ -182,7 +183,10 @@ export function totalUsage(
 
 const mustBeSaid = ['cpu', 'limits.cpu', 'limits.memory', 'memory', 'requests.cpu', 'requests.memory'];
 
-/** "limits.cpu for: a,b; memory for: c": what a pod's containers must say because `names` limits it; '' if they say it all, or the pod speaks for them. */
+/**
+ * The quota-limited resources that containers fail to specify: "limits.cpu for: a,b; memory for: c". Empty if there are
+ * none, or the pod has pod-level resources.
+ */
 export function unsaid({ spec }: Pod, names: readonly string[]): string {
   if (Object.keys({ ...spec.resources?.requests, ...spec.resources?.limits }).length > 0) return '';
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];

@@ -1,5 +1,6 @@
-// The schema of every stable built-in type, as data: one source for decoding, strict validation, strategic merge, server-side apply, OpenAPI,
-// explain and the editor. Made from generated/schema.ts, which scripts/generate-api.mjs writes from the OpenAPI models and facts.txt.
+// The schema of every stable built-in type, as data: one source for decoding, strict validation, strategic merge,
+// server-side apply, OpenAPI, explain and the editor. Made from generated/schema.ts, which scripts/generate-api.mjs
+// writes from the OpenAPI models and facts.txt.
 //
 // Invariant: types and fields are immutable and shared; a FieldSchema belongs to exactly one TypeSchema.
 
@@ -29,13 +30,13 @@ export type Shape =
 export interface FieldSchema {
   readonly name: string;
   readonly shape: Shape;
-  /** OpenAPI says that it must be there. */
+  /** Required by the OpenAPI schema. */
   readonly required: boolean;
-  /** Written even when it is zero. */
+  /** Serialized even when it is zero. */
   readonly always: boolean;
   readonly omitZero: boolean;
   readonly pointer: boolean;
-  /** Go's name of a scalar type of its own, without package: PullPolicy. */
+  /** The named Go type of a scalar, without its package: PullPolicy. */
   readonly goScalar?: string;
   readonly enum?: readonly string[];
   readonly listType?: 'atomic' | 'set' | 'map' | 'granular';
@@ -117,7 +118,10 @@ function load(): RawSchema {
 
 const added = new Map<string, RawSchema['types'][string]>();
 
-/** Adds types that the API does not serve, such as those of configuration files. `fields`: "name shape, name shape", every one of them optional. */
+/**
+ * Adds types that the API does not serve, such as those of configuration files. `fields`: "name shape, name shape",
+ * every one of them optional.
+ */
 export function addTypes(packageName: string, types: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(types)) {
     const fields = text.split(', ').map((field): RawField => {

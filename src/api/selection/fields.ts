@@ -1,6 +1,7 @@
 // Field selectors: `metadata.name=web,spec.nodeName!=node-1` (k8s.io/apimachinery/pkg/fields).
 //
-// A selector is a list of terms, all of which must hold. Which fields a resource offers is the resource's business (supportedFieldSelectors).
+// A selector is a list of terms, all of which must hold. Each resource defines its selectable fields
+// (supportedFieldSelectors).
 
 import { newBadRequest } from '../status.ts';
 
@@ -60,11 +61,11 @@ export function parseFieldSelector(text: string): FieldSelector {
   return out.sort((a, b) => (a.field < b.field ? -1 : a.field > b.field ? 1 : 0));
 }
 
-/** `fields` are the values an object shows to selectors; an absent one counts as "". */
+/** `fields` are an object's selectable fields. An absent one counts as "". */
 export const fieldSelectorMatches = (selector: FieldSelector, fields: Readonly<Record<string, string>>): boolean =>
   selector.every(({ field, operator, value }) => ((fields[field] ?? '') === value) === (operator === '='));
 
-/** The value the selector demands of a field exactly, if it does (RequiresExactMatch). */
+/** The exact value that the selector requires of a field, if any (RequiresExactMatch). */
 export const requiresExactMatch = (selector: FieldSelector, field: string): string | undefined =>
   selector.find((term) => term.field === field && term.operator === '=')?.value;
 
@@ -138,7 +139,10 @@ export function selectableFields(qualifiedResource: string, object: object): Rec
   return out;
 }
 
-/** Throws BadRequest with upstream's text when the selector names a field that the resource does not offer. `custom`: it is a custom resource. */
+/**
+ * Throws BadRequest with upstream's text when the selector names a field that the resource does not offer. `custom`: it
+ * is a custom resource.
+ */
 export function checkFieldSelector(
   qualifiedResource: string,
   selector: FieldSelector,

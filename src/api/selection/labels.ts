@@ -1,4 +1,5 @@
-// Label selectors: the text form of query parameters and the LabelSelector object (k8s.io/apimachinery/pkg/labels, apis/meta/v1).
+// Label selectors: the text form of query parameters and the LabelSelector object (k8s.io/apimachinery/pkg/labels,
+// apis/meta/v1).
 //
 // A selector is a list of requirements, all of which must hold; the empty list selects everything.
 
@@ -214,14 +215,17 @@ export function parseSelector(text: string): Selector {
   return new Parser(text).parse().sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
 }
 
-/** The selector that an exact set of labels makes. */
+/** A selector that requires all of these labels. */
 export function selectorFromSet(labels: Labels): Selector {
   return Object.entries(labels ?? {})
     .map(([key, value]) => ({ key, operator: '=' as const, values: [value] }))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** A LabelSelector object as a selector: null selects nothing, {} everything. Throws a SelectorError on an unknown operator. */
+/**
+ * A LabelSelector object as a selector: null selects nothing, {} everything. Throws a SelectorError on an unknown
+ * operator.
+ */
 export function labelSelectorAsSelector(selector: LabelSelector | null | undefined): Selector {
   if (!selector) return nothing;
   const requirements: Requirement[] = [...selectorFromSet(selector.matchLabels)].map((r) => ({ ...r, operator: '=' }));
@@ -233,7 +237,10 @@ export function labelSelectorAsSelector(selector: LabelSelector | null | undefin
   return requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
 }
 
-/** A LabelSelector as tables and describe print it: "app=web,tier in (a,b)", "<none>" when it is empty or absent (metav1.FormatLabelSelector). */
+/**
+ * A LabelSelector as tables and describe print it: "app=web,tier in (a,b)", "<none>" when it is empty or absent
+ * (metav1.FormatLabelSelector).
+ */
 export function formatLabelSelector(selector: LabelSelector | null | undefined): string {
   if (!selector) return '<none>';
   try {

@@ -1,5 +1,5 @@
-// The body of a create, update or patch, read against the resource it was sent to: version and kind checks, type errors and field validation with the
-// texts that the API server answers.
+// Decodes the body of a create, update or patch for its resource: version and kind checks, type errors and field
+// validation, with the API server's messages.
 
 import { isObject } from '../../lib/is-object.ts';
 import { findKind, groupVersion, parseGroupVersion } from '../resources.ts';
@@ -29,7 +29,7 @@ export interface DecodedRequest<T> {
   warnings: string[];
 }
 
-/** The kind and version that the object names, filled in from what is expected when it names none. */
+/** The object's kind and version, which default to the expected ones. */
 export function checkKind(value: unknown, expected: ExpectedKind): { apiVersion: string; kind: string } {
   if (!isObject(value)) {
     const got = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
@@ -66,7 +66,7 @@ export function checkKind(value: unknown, expected: ExpectedKind): { apiVersion:
   );
 }
 
-// Versions that upstream's scheme knows of groups whose objects are served in newer ones only.
+// Older versions that are registered in upstream's scheme but no longer served.
 const formerVersions: Record<string, readonly string[]> = {
   apps: ['v1beta1', 'v1beta2'],
   autoscaling: ['v2beta1', 'v2beta2'],
@@ -88,14 +88,14 @@ const formerVersions: Record<string, readonly string[]> = {
   'storage.k8s.io': ['v1alpha1', 'v1beta1'],
 };
 
-/** Whether upstream's scheme would know the kind, by the kinds that are here and the versions that some groups had before. */
+/** Whether upstream's scheme registers the kind, inferred from the served kinds and `formerVersions`. */
 function isKnown({ group, version }: { group: string; version: string }, kind: string): boolean {
   if (findKind(groupVersion({ group, version }), kind)) return true;
   if (!formerVersions[group]?.includes(version)) return false;
   return ['v1', 'v2'].some((now) => findKind(groupVersion({ group, version: now }), kind)) || group === 'extensions';
 }
 
-/** Decodes a whole object. Throws BadRequest, or what `refuse` makes of a complaint. */
+/** Decodes a whole object. Throws BadRequest, or the error that `refuse` builds from the message. */
 export function decodeRequest<T = Record<string, unknown>>(
   document: RawDocument,
   expected: ExpectedKind,

@@ -12,7 +12,7 @@ const pod = { group: '', version: 'v1', kind: 'Pod', type: 'Pod' };
 const decode = (text: string, expected = deployment, validation: 'Strict' | 'Warn' | 'Ignore' = 'Strict') =>
   decodeRequest(parseDocument(text, text.trimStart().startsWith('{') ? 'json' : 'yaml'), expected, validation);
 
-test('the schema is whole', () => {
+test('the schema is complete', () => {
   expect(findField('Deployment', 'spec', 'template', 'spec', 'containers')?.patchMergeKey).toBe('name');
   expect(findField('PodSpec', 'volumes')?.patchStrategies).toEqual(['merge', 'retainKeys']);
   expect(findField('Container', 'ports')?.mapKeys).toEqual(['containerPort', 'protocol']);
@@ -25,7 +25,7 @@ test('the schema is whole', () => {
   for (const name of typeNames()) for (const field of findType(name)?.fields ?? []) expect(field.shape).toBeDefined();
 });
 
-describe('wrong bodies get upstream messages', () => {
+describe("invalid bodies get upstream's messages", () => {
   test.each([
     [
       '{"spec":{"foo":1,"template":{"spec":{"containers":[{"name":"a","imagePull":"x"}]}}}}',
@@ -92,7 +92,7 @@ test('warn and ignore', () => {
   expect(decode('{"spec":{"foo":1}}', deployment, 'Ignore').warnings).toEqual([]);
 });
 
-test('what the server stores: nulls and zero values go, empty structs and pointers stay', () => {
+test('drops nulls and zero values, and preserves empty structs and pointers', () => {
   const { object } = decode(
     '{"metadata":{"name":"a","labels":{},"annotations":null},"spec":{"hostNetwork":false,"terminationGracePeriodSeconds":0,"containers":[{"name":"c","args":[],"resources":{"limits":{"cpu":0.5,"memory":"1024Mi"}}}]}}',
     pod,
@@ -129,7 +129,7 @@ test('yaml: numbers, booleans, duplicates, aliases', () => {
   expect(() => parseYaml('a: [')).toThrow(/^yaml: line/);
 });
 
-test('no input reaches a prototype', () => {
+test('no input pollutes a prototype', () => {
   const { object } = decodeTyped<{ metadata: { labels: object } }>(
     'Pod',
     JSON.parse('{"__proto__":{"p":1},"constructor":1,"metadata":{"labels":{"__proto__":"x"}}}'),

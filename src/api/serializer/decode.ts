@@ -1,8 +1,9 @@
-// Turns untyped JSON into an object of a schema type, as Go's decoder followed by its encoder would: unknown and repeated fields are noted, wrong types
-// are errors in Go's words, nulls and zero values that are left out on the wire are dropped, quantities and times take their canonical text.
+// Turns untyped JSON into an object of a schema type, as Go's decoder followed by its encoder would: unknown and
+// repeated fields are reported, wrong types give Go's errors, nulls and zero values that are left out on the wire are
+// dropped, quantities and times are canonicalized.
 //
-// Invariants: the result shares no structure with the input except under fields that hold any JSON; its keys are the schema's, so no input can reach a
-// prototype; `apiVersion` and `kind` are kept as given.
+// Invariants: the result shares no structure with the input except under fields that hold any JSON; its keys are the
+// schema's, so no input can reach a prototype; `apiVersion` and `kind` are kept as given.
 
 import { isObject } from '../../lib/is-object.ts';
 import { canonicalQuantity, inThousandths, QuantityError } from '../quantity.ts';
@@ -43,7 +44,7 @@ const jsonType = (value: unknown): string => {
   return typeof value === 'object' ? 'object' : typeof value;
 };
 
-/** Sets a key that came from outside: also "__proto__" becomes a plain own property. */
+/** Sets an untrusted key. Even "__proto__" becomes a plain own property. */
 export function setOwn(target: Record<string, unknown>, key: string, value: unknown): void {
   if (key === '__proto__')
     Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
@@ -52,13 +53,13 @@ export function setOwn(target: Record<string, unknown>, key: string, value: unkn
 
 /** A field as the decoder needs it. */
 interface Member extends Pick<FieldSchema, 'name' | 'shape' | 'pointer' | 'always' | 'omitZero'> {
-  /** Of a scalar type of its own: v1.PullPolicy. */
+  /** The named Go type of a scalar: v1.PullPolicy. */
   goType: string | undefined;
-  /** It is written even when nothing was given. */
+  /** Serialized even if the input omits it. */
   unasked: boolean;
 }
 
-/** The fields of a type in the order in which they are written, and where each name is among them. */
+/** A type's fields in serialization order, with an index by name. */
 interface Layout {
   members: readonly Member[];
   places: ReadonlyMap<string, number>;
@@ -89,7 +90,7 @@ class Decoder {
   private failure: DecodeError | undefined;
   private owner = '';
 
-  /** Go keeps the first error and goes on. */
+  /** Go keeps the first error and continues. */
   private fail(message: string): void {
     this.failure ??= new DecodeError(message);
   }
@@ -245,7 +246,7 @@ class Decoder {
       this.fail(parseTimeError(given));
       return undefined;
     }
-    // "2026-01-02T03:04:05Z" is written as it is
+    // A time such as "2026-01-02T03:04:05Z" is already canonical.
     if (scalar === 'time') return given.length === 20 ? given : formatTime(at);
     const micro = /\.(\d+)/.exec(given)?.[1];
     return micro
@@ -256,7 +257,7 @@ class Decoder {
 
 const canonicalError = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-/** The offset at which standard base64 goes wrong, or -1. */
+/** The offset of the first error in standard base64, or -1. */
 function base64Error(text: string): number {
   const match = /^[A-Za-z0-9+/\r\n]*/.exec(text) as RegExpExecArray;
   const body = match[0];
@@ -276,14 +277,14 @@ function zero(scalar: Scalar): unknown {
   return scalar === 'string' ? '' : undefined;
 }
 
-/** A time that is no pointer is a struct with its own encoding: it is written as null when it was never set. */
+/** A non-pointer time is a struct with its own encoding: it is written as null when it was never set. */
 const isTime = (shape: Shape) => shape.kind === 'scalar' && (shape.scalar === 'time' || shape.scalar === 'microtime');
 
 const zeroOf = (decoder: Decoder, shape: Shape): unknown =>
   shape.kind === 'object'
     ? decoder.object(typeSchema(shape.type), undefined)
     : shape.kind === 'scalar'
-      ? // No bytes at all are empty once they have been stored.
+      ? // Nil bytes become empty after a round trip through storage.
         shape.scalar === 'bytes'
         ? ''
         : zero(shape.scalar)
@@ -315,14 +316,14 @@ export function decodeTyped<T = Record<string, unknown>>(type: string, value: un
 }
 
 /**
- * Lists that Go has no `omitempty` for, of an object and of its status, are null where there are none; with `emptied` also where there are empty ones, which is how
- * they come back from the store.
+ * Sets absent lists without `omitempty` to null, in an object and its status. With `emptied`, empty lists too, as after
+ * a round trip through etcd.
  */
 export function writeLists(type: string, object: Record<string, unknown>, emptied = false): void {
   for (const { name, always, shape } of findType(type)?.fields ?? []) {
     const value = object[name];
     if (shape.kind === 'list' && always) {
-      // A status may be that of the stored object, which is as it should be and is not to be written to.
+      // The status may be shared with the stored object, which is already normalized and must not be mutated.
       if (value === undefined || (emptied && (value as unknown[] | null)?.length === 0)) object[name] = null;
     } else if (name === 'status' && shape.kind === 'object' && isObject(value)) writeLists(shape.type, value, emptied);
   }
@@ -335,10 +336,10 @@ export function blankObject(type: string): Record<string, unknown> {
   return object;
 }
 
-/** Text that was read but not yet given a type. */
+/** A parsed but untyped document. */
 export interface RawDocument {
   value: unknown;
-  /** Repeated keys, in the words of strict decoding. */
+  /** Strict decoding errors for duplicate keys. */
   strictErrors: string[];
 }
 

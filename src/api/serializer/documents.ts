@@ -1,4 +1,4 @@
-// Documents that may be YAML, read as the API server reads them. Apart from decode.ts, so that who reads JSON only needs no YAML reader.
+// Parses request bodies that may be YAML. Separate from decode.ts, so that JSON-only callers need no YAML parser.
 
 import { newBadRequest } from '../status.ts';
 import { parseJsonDocument, type RawDocument } from './decode.ts';

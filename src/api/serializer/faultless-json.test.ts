@@ -10,7 +10,7 @@ test.each([
   '[]',
   '"a:b"',
   '{"":""}',
-])('%s is read as the slow reader reads it', (text) => {
+])('parses %s like the full parser', (text) => {
   const { value, duplicates } = parseJson(text);
   expect(duplicates).toEqual([]);
   expect(readFaultless(text)).toEqual(value);
@@ -18,13 +18,13 @@ test.each([
 });
 
 test.each(['{"a":1,"a":1}', '{"x":[{"a":1,"\\u0061":2}]}', '{"a":1}}', '{"a"', '', 'nul', '{"a":1,"a":{"b":1}}'])(
-  '%s is left to the slow reader',
+  'leaves %s to the full parser',
   (text) => {
     expect(readFaultless(text)).toBeUndefined();
   },
 );
 
-test('deep nesting is left to the slow reader, however deep', () => {
+test('leaves arbitrarily deep nesting to the full parser', () => {
   expect(readFaultless(`${'['.repeat(501)}${']'.repeat(501)}`)).toEqual(
     parseJson(`${'['.repeat(501)}${']'.repeat(501)}`).value,
   );

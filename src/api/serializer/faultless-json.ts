@@ -1,22 +1,22 @@
-// JSON that there is nothing to say about: read by the platform's parser alone. Nearly every body is such; the rest is read again by the slow reader that knows
-// upstream's complaints (json-text.ts).
+// The fast path for JSON, using JSON.parse. The few bodies with errors are parsed again by json-text.ts, which reports
+// upstream's messages.
 //
-// Invariant: what is returned here the slow reader would have read to the same value, without a complaint: no syntax error, no key twice in one object, not nested
-// too deeply.
+// Invariant: a value is returned only if json-text.ts would return the same without errors: valid syntax, no duplicate
+// keys and no excessive nesting.
 
 import { attempt } from '../../lib/errors.ts';
 
-/** Below json-text.ts's limit; what is deeper is for the slow reader to judge. */
+/** Below the limit of json-text.ts, which handles anything deeper. */
 const deepest = 500;
 
-/** The value of a faultless text, or undefined. */
+/** The parsed value, or undefined if the full parser is needed. */
 export function readFaultless(text: string): unknown {
   const value: unknown = attempt(() => JSON.parse(text));
   if (value === undefined) return undefined;
   return countKeys(value, 0) === keysIn(text) ? value : undefined;
 }
 
-/** Keys in a text that is JSON, counting each time a key is written: strings that a colon follows. */
+/** Counts the keys (strings followed by a colon) in valid JSON text, including duplicates. */
 function keysIn(text: string): number {
   let count = 0;
   for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
@@ -31,14 +31,14 @@ function keysIn(text: string): number {
 
 const isSpace = (code: number) => code === 32 || code === 10 || code === 13 || code === 9;
 
-/** Whether an odd number of backslashes stands before the character. */
+/** Whether an odd number of backslashes precedes the character. */
 function isEscaped(text: string, at: number): boolean {
   let before = at - 1;
   while (text[before] === '\\') before--;
   return (at - before) % 2 === 0;
 }
 
-/** Keys in the value: one that was written twice is there once. NaN when it is nested too deeply. */
+/** Counts the keys in a parsed value, which has no duplicates. NaN if it is nested too deeply. */
 function countKeys(value: unknown, depth: number): number {
   if (typeof value !== 'object' || value === null) return 0;
   if (depth > deepest) return Number.NaN;

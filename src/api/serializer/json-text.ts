@@ -1,10 +1,11 @@
-// Reads JSON text as Go's decoder does: the same complaints about bad syntax, a depth limit, and the repeated keys that JSON.parse hides.
+// Reads JSON text as Go's decoder does: the same syntax errors, a depth limit, and the repeated keys that JSON.parse
+// hides.
 
 import { JsonScanner } from '../../lib/encoding/json-scanner.ts';
 
 export { JsonSyntaxError } from '../../lib/encoding/json-scanner.ts';
 
-/** Upstream stops at 10,000; browsers' stacks ask for less, and no manifest comes near it. */
+/** Upstream stops at 10,000; browsers' stacks are smaller, and no manifest comes near it. */
 const maxDepth = 1000;
 
 /** A character as Go's %q of a byte shows it. */

@@ -6,7 +6,7 @@ import { inTextOrder } from './strict-errors.ts';
 const deployment = { group: 'apps', version: 'v1', kind: 'Deployment', type: 'Deployment' };
 const complaints = (text: string) => decodeRequest(parseDocument(text, 'json'), deployment, 'Warn').warnings;
 
-test('come in the order of the text, each once', () => {
+test('errors are deduplicated and in source order', () => {
   const text = `{
     "metadata": {"name": "x", "foo": 1},
     "spec": {
@@ -27,7 +27,7 @@ test('come in the order of the text, each once', () => {
   ]);
 });
 
-test('about no field come first', () => {
+test('errors without a field come first', () => {
   expect(inTextOrder({ b: 1, a: 1 }, ['unknown field "a"', 'yaml: line 2', 'unknown field "b"'])).toEqual([
     'yaml: line 2',
     'unknown field "b"',

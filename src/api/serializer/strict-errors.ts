@@ -1,13 +1,13 @@
-// What strict decoding has to say of a body, in the order in which Go's decoder comes upon it (sigs.k8s.io/json, DisallowUnknownFields and
+// Orders strict decoding errors as Go's decoder does (sigs.k8s.io/json, DisallowUnknownFields and
 // DisallowDuplicateFields).
 //
-// Invariant: each complaint comes once, and none is about the inside of a field that is itself unknown.
+// Invariant: errors are unique, and none refers to a child of an unknown field.
 
 import { isObject } from '../../lib/is-object.ts';
 import { quote } from '../status.ts';
 import { formatJsonPath } from './json-text.ts';
 
-/** `errors` about fields of `value` in the order of its text; what is about no field comes first. */
+/** Sorts `errors` by their fields' order in `value`. Errors without a field come first. */
 export function inTextOrder(value: unknown, errors: readonly string[]): string[] {
   if (errors.length < 2) return [...errors];
   const unknown = new Set<string>();
@@ -27,7 +27,7 @@ export function inTextOrder(value: unknown, errors: readonly string[]): string[]
       if (unknown.has(field)) out.push(`unknown field ${field}`);
       else {
         walk((at as Record<string, unknown>)[key]);
-        // The second time comes after all that is within the first.
+        // A duplicate follows the errors inside the first occurrence.
         if (duplicate.has(field)) out.push(`duplicate field ${field}`);
       }
       path.pop();

@@ -17,7 +17,7 @@ for (const [title, text] of Object.entries(nested))
     expect(() => parseYaml(text)).toThrow(new YamlError('yaml: exceeded max depth of 256'));
   });
 
-test('deep enough for anybody', () => {
+test('accepts nesting within the limit', () => {
   expect(parseYaml(`${'{a: '.repeat(256)}1${'}'.repeat(256)}`)).toHaveLength(1);
   expect(parseYaml('a: 1\n---\nb: [1, {c: 2}]\n').map(({ value }) => value)).toEqual([{ a: 1 }, { b: [1, { c: 2 }] }]);
   expect(parseYaml('')).toEqual([]);

@@ -18,8 +18,8 @@ interface LexerInternals extends Pick<Lexer, 'lex'> {
 }
 
 /**
- * Also accepts any indentation inside quotes and brackets, a bare `-` in brackets, the escape `\'`, and a block scalar's
- * header directly under its key.
+ * Also accepts any indentation inside quotes and brackets, a bare `-` in brackets, the escape `\'`, and a block
+ * scalar's header directly under its key.
  */
 export function lenientLexer(): Pick<Lexer, 'lex'> {
   const lexer = new Lexer() as unknown as LexerInternals;

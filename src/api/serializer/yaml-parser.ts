@@ -1,5 +1,5 @@
-// The only YAML parser entry point: it accepts go-yaml's syntax, within limits. Biome refuses the parse functions of the
-// `yaml` package elsewhere, which are stricter and build the whole syntax tree first, however deep it is.
+// The only YAML parser entry point: it accepts go-yaml's syntax, within limits. Biome refuses the parse functions of
+// the `yaml` package elsewhere, which are stricter and build the whole syntax tree first, however deep it is.
 
 import {
   Composer,
@@ -110,7 +110,10 @@ function compose(source: string, lexer: Pick<Lexer, 'lex'>, options: Options): D
 
 const errorCount = (documents: Document[]) => documents.reduce((sum, { errors }) => sum + errors.length, 0);
 
-/** Errors are reported in the documents. A text beyond a limit yields one empty document with a RESOURCE_EXHAUSTION error. */
+/**
+ * Errors are reported in the documents. A text beyond a limit yields one empty document with a RESOURCE_EXHAUSTION
+ * error.
+ */
 export function parseAllDocuments(text: string, options?: Options): Document[] {
   // A lone CR is a line break in YAML, but not for the library. Offsets stay the same.
   const source = text.replace(/\r(?!\n)/g, '\n');

@@ -1,5 +1,5 @@
-// Reads YAML as kubectl and the API server do (YAML 1.1 booleans and octal numbers, merge keys; no timestamps, no base-60 numbers), with limits
-// against documents that grow when their aliases are expanded.
+// Reads YAML as kubectl and the API server do (YAML 1.1 booleans and octal numbers, merge keys; no timestamps, no
+// base-60 numbers), with limits against documents that grow when their aliases are expanded.
 
 import {
   type Document,
@@ -65,7 +65,7 @@ export const goYamlOptions = {
 
 export interface YamlDocument {
   value: unknown;
-  /** In the words of upstream's strict YAML decoder: `line 3: key "replicas" already set in map`. */
+  /** Messages of upstream's strict YAML decoder: `line 3: key "replicas" already set in map`. */
   duplicates: string[];
   /** First line of the document in the text, from 1. */
   line: number;

@@ -1,16 +1,17 @@
-// Fields that are stored and that nothing acts on here. Who uses one is warned by the API server; docs/differences.md and the page's Help list them.
+// Fields that are stored but have no effect. The API server warns about them; docs/differences.md and the page's Help
+// list them.
 //
-// To say that a field is acted on, delete its row; `npx vitest run --project unit src/api/support -u` writes the docs anew.
+// After implementing a field, delete its row; `npx vitest run --project unit src/api/support -u` regenerates the docs.
 // Invariant: a row names a field that the schema knows (a test looks each up).
 
 export interface UnusedField {
   /** "plural.group"; a row of `pods` also holds for every pod template. */
   readonly of: string;
-  /** `[]` steps into each item of a list; `containers[]` are the init containers as well. */
+  /** `[]` matches each item of a list. `containers[]` includes init containers. */
   readonly field: string;
-  /** What does not happen: ends the sentence "stored and not acted on in this cluster: ...". */
+  /** The missing behaviour. Completes the sentence "stored and not acted on in this cluster: ...". */
   readonly missing: string;
-  /** The only values that count; without it every value does. */
+  /** The unsupported values. Default: all. */
   readonly values?: readonly (string | boolean)[];
 }
 

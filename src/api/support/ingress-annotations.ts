@@ -1,6 +1,6 @@
-// The annotations of ingress-nginx that this cluster's controller acts on, each with the values that it takes. Of any other the API server warns.
+// The supported ingress-nginx annotations and their valid values. The API server warns about all others.
 //
-// Invariant: a value that nginx's configuration has without quotes cannot be more than one word there.
+// Invariant: a value that is unquoted in nginx's configuration is always a single token.
 
 import type { Ingress } from '../generated/types.ts';
 import { isIp, parseCidr } from '../names.ts';
@@ -86,9 +86,9 @@ export type IngressOptions = Readonly<Partial<Record<Name, string>>>;
 
 export interface IngressAnnotations {
   options: IngressOptions;
-  /** Names that are not acted on, or not with the value that they have. */
+  /** Annotations whose name or value is unsupported. */
   ignored: { name: string; hasOtherValues: boolean }[];
-  /** One of those, if it was to keep somebody out: then nobody gets in. */
+  /** An ignored annotation that restricts access. The Ingress then fails closed, and denies all requests. */
   shutBy?: string;
 }
 
@@ -108,7 +108,7 @@ export function readIngressAnnotations(annotations: Readonly<Record<string, stri
   return { options, ignored, ...(shutBy && { shutBy }) };
 }
 
-/** The Secret with the passwords that an Ingress asks for: '' if it names none of its own namespace, undefined if it asks for no password. */
+/** The name of the basic auth Secret: '' if it names none in its own namespace, undefined without authentication. */
 export function passwordSecretOf({ 'auth-type': type, 'auth-secret': secret = '' }: IngressOptions, namespace = '') {
   return type && (secret.includes('/') && !secret.startsWith(`${namespace}/`) ? '' : secret.replace(/^.*\//, ''));
 }
@@ -116,7 +116,7 @@ export function passwordSecretOf({ 'auth-type': type, 'auth-secret': secret = ''
 export const isCanary = ({ metadata }: Ingress): boolean =>
   readIngressAnnotations(metadata.annotations).options.canary === 'true';
 
-/** Whether `one` comes first where both claim a path. */
+/** Whether `one` takes precedence when both define the same path. */
 export function isOlder(one: Ingress, other: Ingress): boolean {
   const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
   return stamp(one) < stamp(other);

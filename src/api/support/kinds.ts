@@ -1,20 +1,21 @@
-// Who acts on the objects of each kind in this cluster, and how it falls short of upstream. The one source of the table in docs/differences.md, of the page's
-// Help and of the API server's warnings.
+// The component that implements each kind, and its differences from upstream. The one source of the table in
+// docs/differences.md, of the page's Help and of the API server's warnings.
 //
-// To say that a kind is acted on, turn its row from `storedOnly(...)` into `actedOnBy(...)`; `npx vitest run --project unit src/api/support -u` writes the
-// docs anew.
-// Invariants: every kind that is served has one row (a test compares them with resources.ts); what a learner looks for first stands first.
+// After implementing a kind, turn its row from `storedOnly(...)` into `actedOnBy(...)`; `npx vitest run --project unit
+// src/api/support -u` regenerates the docs.
+// Invariants: every kind that is served has one row (a test compares them with resources.ts); the kinds that learners
+// need most come first.
 
 export interface KindSupport {
   /** The component that acts on it, by upstream's name. Absent when nothing does. */
   readonly by?: string;
-  /** What does not happen since nothing acts on it. */
+  /** The missing behaviour, if no component acts on it. */
   readonly missing?: string;
-  /** Where what happens falls short of upstream. */
+  /** Limitations compared with upstream. */
   readonly but?: string;
 }
 
-/** `by` names a component; `but` says what it leaves out, if anything. */
+/** `by` names a component, and `but` its limitations. */
 const actedOnBy = (by: string, but?: string): KindSupport => (but === undefined ? { by } : { by, but });
 /** `missing` ends the sentence "stored and not acted on in this cluster: ...". */
 const storedOnly = (missing: string): KindSupport => ({ missing });

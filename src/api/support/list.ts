@@ -1,4 +1,4 @@
-// The list of all kinds, and of fields nobody acts on, as people read it: in docs/differences.md and in the page's Help.
+// Formats the supported kinds and unsupported fields for docs/differences.md and the page's Help.
 
 import { resources } from '../resources.ts';
 import { unusedFields } from './fields.ts';
@@ -9,7 +9,7 @@ export interface SupportRow {
   /** "apps"; empty for the core group. */
   group: string;
   actedOn: boolean;
-  /** By whom, or what does not happen; and where it falls short. */
+  /** The component and its limitations, or the missing behaviour. */
   text: string;
 }
 

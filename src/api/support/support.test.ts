@@ -1,4 +1,4 @@
-// The list of what is acted on is whole, names what exists, and stands in the docs. `-u` writes the docs anew.
+// Checks that the support tables are complete, and match the schema and the docs. `-u` regenerates the docs.
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -11,12 +11,12 @@ import { fieldList, kindList } from './list.ts';
 
 const idOf = ({ group, plural }: { group: string; plural: string }) => (group === '' ? plural : `${plural}.${group}`);
 
-test('every kind that is served has one row, and no other has', () => {
+test('has exactly one row per served kind', () => {
   const listed = Object.values(kindSupport).flatMap((area) => Object.keys(area));
   expect(listed.sort()).toEqual([...new Set(resources.map(idOf))].sort());
 });
 
-test('fields that nobody acts on are fields of their kind', () => {
+test('unsupported fields exist in the schema', () => {
   for (const { of, field } of unusedFields) {
     const resource = resources.find((each) => idOf(each) === of);
     expect(resource, of).toBeDefined();
@@ -25,7 +25,7 @@ test('fields that nobody acts on are fields of their kind', () => {
   }
 });
 
-test('docs/differences.md lists the same', async () => {
+test('docs/differences.md is up to date', async () => {
   const kinds = kindList().flatMap(({ area, rows }) => [
     `| **${area}** | | |`,
     ...rows.map(

@@ -285,7 +285,7 @@ export const policyBindingColumns = columns<ValidatingAdmissionPolicyBinding>(
   },
 );
 
-/** Lists show first what is matched first. */
+/** Rows are sorted by matching precedence. */
 export const flowSchemaColumns: Columns = {
   ...columns<FlowSchema>('Name|PriorityLevel|MatchingPrecedence|DistinguisherMethod|Age|MissingPL', (f, now) => [
     f.metadata?.name ?? '',

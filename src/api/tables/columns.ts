@@ -1,4 +1,4 @@
-// What a table of one kind is made of, and the small cell helpers that many kinds share (pkg/printers/internalversion).
+// Table column definitions and shared cell helpers (pkg/printers/internalversion).
 //
 // Cells are computed in upstream's wide form; the client hides columns of priority 1.
 
@@ -18,7 +18,7 @@ export interface ColumnDefinition {
 /** null: nothing to show (custom resources' columns without a value). */
 export type Cell = string | number | boolean | null;
 
-/** What a client may know of a row beyond its cells (meta.k8s.io TableRowCondition). */
+/** Additional status of a row (meta.k8s.io TableRowCondition). */
 export interface RowCondition {
   type: 'Completed';
   status: 'True';
@@ -31,7 +31,7 @@ export interface Columns {
   /** One row; `now` in milliseconds. */
   cells(object: object, now: number): Cell[];
   conditions?(object: object): RowCondition[];
-  /** The order of the rows of a list, where that is not the order of names. */
+  /** The row order. Default: by name. */
   compare?(a: object, b: object): number;
 }
 
@@ -46,8 +46,9 @@ const types = [
 ] as const;
 
 /**
- * "Name|Ready|Restarts#|IP*": names separated by "|"; * marks a wide column, # the type integer, ? boolean, @ date, ! the format "name", which the column Name has
- * anyway unless it is marked ~. Types are upstream's, who calls some columns of numbers strings.
+ * "Name|Ready|Restarts#|IP*": names separated by "|"; * marks a wide column, # the type integer, ? boolean, @ date, !
+ * the format "name", which the column Name has anyway unless it is marked ~. Types follow upstream, which declares some
+ * numeric columns as strings.
  */
 export function columns<T>(spec: string, cells: (object: T, now: number) => Cell[]): Columns {
   const definitions = spec.split('|').map((part): ColumnDefinition => {

@@ -7,7 +7,7 @@ import { columnsFor } from './index.ts';
 
 const described = (type: string) => describeColumns(type, columnsFor(type).definitions);
 
-test('every column of every kind says what it is for, and none names a field', async () => {
+test('every column has a description, with field references resolved', async () => {
   const types = [...new Set(resources.map(({ type }) => type))].filter((type) => typeSchema(type));
   expect(types.length).toBeGreaterThan(50);
   for (const type of types)
@@ -17,7 +17,7 @@ test('every column of every kind says what it is for, and none names a field', a
     }
 });
 
-test('a column that shows a field says what the field is documented as', async () => {
+test("a column that shows a field uses the field's description", async () => {
   const { ObjectMeta, PodStatus, ServiceSpec } = await loadDescriptions();
   const pods = new Map((await described('Pod')).map(({ name, description }) => [name, description]));
   expect(pods.get('Name')).toBe(ObjectMeta?.['name']);
@@ -26,14 +26,14 @@ test('a column that shows a field says what the field is documented as', async (
   expect(pods.get('Status')).toBe("A summary of the state of the pod's containers.");
   const services = await described('Service');
   expect(services.find(({ name }) => name === 'Cluster-IP')?.description).toBe(ServiceSpec?.['clusterIP']);
-  // A field whose type speaks for it.
+  // This field falls back to its type's description.
   const bindings = await described('RoleBinding');
   expect(bindings.find(({ name }) => name === 'Role')?.description).toBe(
     'The role that is granted. It cannot be changed.',
   );
 });
 
-test('what a definition says itself stays', async () => {
+test('an explicit description is preserved', async () => {
   const own = { name: 'Name', type: 'string', format: '', description: 'mine', priority: 0 };
   expect(await describeColumns('Widget', [own, { ...own, name: 'Size', description: '' }])).toMatchObject([
     { name: 'Name', description: 'mine' },

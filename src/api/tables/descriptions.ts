@@ -1,6 +1,7 @@
-// What the columns of tables are for: the text of the field they show, or a few words where they show what no field has (pkg/printers/internalversion).
+// Column descriptions: that of the field shown, or a short text for a computed column (pkg/printers/internalversion).
 //
-// Invariant: the texts of fields are half a megabyte: they are loaded when the first table is asked for, and only those of columns are kept.
+// Field descriptions take half a megabyte, so they are loaded for the first table, and only those of columns are
+// cached.
 
 import { fieldText } from '../openapi/field-texts.ts';
 import { type Descriptions, loadDescriptions } from '../openapi/openapi-v3.ts';
@@ -8,7 +9,7 @@ import { typeSchema } from '../schema/schema.ts';
 import type { ColumnDefinition } from './columns.ts';
 
 const age = 'ObjectMeta.creationTimestamp';
-/** By column, in every table that says nothing else of it. A text "Type.field" stands for that of the field. */
+/** Default descriptions by column name. "Type.field" refers to that field's description. */
 const common: Record<string, string> = {
   Name: 'ObjectMeta.name',
   Age: age,
@@ -257,7 +258,7 @@ const tables: Record<string, Record<string, string>> = {
 const reference = /^(\w+)\.(\w+)$/;
 let texts: Promise<ReadonlyMap<string, string>> | undefined;
 
-/** The texts of the fields that columns show, by "Type.field". */
+/** The descriptions of the fields that columns show, by "Type.field". */
 function fieldTexts(): Promise<ReadonlyMap<string, string>> {
   texts ??= loadDescriptions().then((descriptions) => {
     const all = [common, ...Object.values(tables)].flatMap((columns) => Object.values(columns));
@@ -271,7 +272,7 @@ function textOf(descriptions: Descriptions, path: string): string {
   return descriptions[type]?.[field] ?? fieldText(typeSchema(type).goName, field) ?? '';
 }
 
-/** The columns of a schema type with what they are for; those that say it themselves are left as they are. */
+/** Adds descriptions to the columns of a schema type that have none. */
 export async function describeColumns(
   type: string,
   definitions: readonly ColumnDefinition[],

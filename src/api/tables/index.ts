@@ -1,4 +1,5 @@
-// Server-side tables: the columns of every built-in kind. `columnsFor('Pod')` gives definitions and a function from object and time to cells.
+// Server-side tables: the columns of every built-in kind. `columnsFor('Pod')` gives definitions and a function from
+// object and time to cells.
 
 import * as cluster from './cluster.ts';
 import type { Columns } from './columns.ts';
@@ -72,5 +73,8 @@ const tables: Record<string, Columns> = {
   V1beta1StorageVersionMigration: cluster.migrationColumns,
 };
 
-/** The columns of a schema type ("Pod", "V2HorizontalPodAutoscaler"); name and time of creation for kinds without their own. */
+/**
+ * The columns of a schema type ("Pod", "V2HorizontalPodAutoscaler"); name and time of creation for kinds without their
+ * own.
+ */
 export const columnsFor = (type: string): Columns => tables[type] ?? cluster.defaultColumns;

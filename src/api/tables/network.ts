@@ -77,7 +77,7 @@ export const endpointSliceColumns = columns<EndpointSlice>('Name|AddressType|Por
   ];
 });
 
-/** The first three hosts; what is said to be more counts all rules after the third, with or without a host. */
+/** The first three hosts. The "more" count includes all later rules, with or without a host. */
 function hostsCell(hosts: readonly string[]): string {
   const list: string[] = [];
   let more = false;
@@ -117,7 +117,7 @@ export const networkPolicyColumns = columns<NetworkPolicy>('Name|Pod-Selector|Ag
   age(p, now),
 ]);
 
-/** Rows have one cell more than there are columns: upstream's do. */
+/** As upstream, rows have one more cell than there are columns. */
 export const ipAddressColumns = columns<IPAddress>('Name|ParentRef', (a, now) => {
   const ref = a.spec?.parentRef;
   const resource = ref && (ref.resource + (ref.group ? `.${ref.group}` : '')).toLowerCase();

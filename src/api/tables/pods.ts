@@ -1,4 +1,4 @@
-// The Pod table: how many containers are ready, one word for what the pod is doing, and restarts with the time of the last.
+// The Pod table: ready containers, status, and restarts with the time of the last.
 
 import type { ContainerStatus, Pod } from '../generated/types.ts';
 import { humanDuration, parseTime } from '../time.ts';
@@ -22,7 +22,7 @@ const finishedAt = (status: ContainerStatus): number | undefined => {
 const latest = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined || (b !== undefined && b > a) ? b : a;
 
-/** What kubectl get pods says of a pod (printPod). */
+/** What kubectl get pods prints for a pod (printPod). */
 export function summarizePod(pod: Pod): PodSummary {
   const status = pod.status ?? {};
   const initContainers = pod.spec?.initContainers ?? [];

@@ -1,4 +1,4 @@
-// Programs of conda-forge for tests: each made once by micromamba, in a folder of its own in the user's cache.
+// Installs conda-forge programs for tests with micromamba, each once, in its own folder in the user's cache.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Takes the lock, which names its holder, as soon as nobody has it who is still running: test files ask at the same time. */
+/** Acquires a PID lock file once no running process holds it. Test files install concurrently. */
 function lock(path: string): void {
   for (;;) {
     try {
@@ -37,7 +37,7 @@ function make(folder: string, binary: string, spec: string): void {
     if (existsSync(binary)) return;
     const args = ['create', '-y', '-q', '-p', work, '-c', 'conda-forge', spec];
     execFileSync('micromamba', args, { stdio: ['ignore', 'ignore', 'pipe'], timeout: 600_000 });
-    // whole or not at all
+    // The rename makes the installation atomic.
     renameSync(work, folder);
   } finally {
     rmSync(work, { recursive: true, force: true });
@@ -45,7 +45,7 @@ function make(folder: string, binary: string, spec: string): void {
   }
 }
 
-/** Path of a program that a version of a package has in bin/, made if it is not there yet, or why there is none. */
+/** The path of a program in a package's bin/, installed on first use, or the reason that it is unavailable. */
 export function condaProgram(name: string, packageName: string, version: string): Found {
   const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   const folder = join(cache, 'drydock', `${name}-${version}`);

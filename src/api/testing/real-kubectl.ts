@@ -20,13 +20,13 @@ function own(): { path: string; minor: number } | undefined {
 
 const made = () => condaProgram('kubectl', 'kubernetes-client', '1.34.3');
 
-/** Path of a kubectl 1.30 or newer, or why there is none. */
+/** Path of a kubectl 1.30 or newer, or the reason that it is unavailable. */
 export function findKubectl(): Found {
   const mine = own();
   return mine && mine.minor >= 30 ? { path: mine.path } : made();
 }
 
-/** Path of a kubectl 1.34, for tests that compare letter by letter: versions word some answers differently. Or why there is none. */
+/** Finds kubectl 1.34, for tests that compare exact output, which differs between versions. */
 export function findKubectl134(): Found {
   const mine = own();
   return mine?.minor === 34 ? { path: mine.path } : made();

@@ -1,5 +1,5 @@
-// Reads enough ASN.1 DER (X.690) to inspect certificates and CSRs. asn1js would add 17 kB gzipped to both the API server
-// and the controller manager, which exceeds their size budget.
+// Reads enough ASN.1 DER (X.690) to inspect certificates and CSRs. asn1js would add 17 kB gzipped to both the API
+// server and the controller manager, which exceeds their size budget.
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 
@@ -12,7 +12,10 @@ export interface DerElement {
 
 export class DerError extends Error {}
 
-/** The bytes of the first PEM block of a label ("CERTIFICATE"), or undefined if there is none. Throws a DerError when it is not base64. */
+/**
+ * The bytes of the first PEM block of a label ("CERTIFICATE"), or undefined if there is none. Throws a DerError when it
+ * is not base64.
+ */
 export function pemBytes(pem: string, label: string): Uint8Array | undefined {
   const block = new RegExp(`-----BEGIN ${label}-----([\\s\\S]+?)-----END ${label}-----`).exec(pem)?.[1];
   if (block === undefined) return undefined;
@@ -23,7 +26,7 @@ export function pemBytes(pem: string, label: string): Uint8Array | undefined {
   }
 }
 
-/** The element of tag, length and value at `at`. Throws a DerError where the bytes end too early. */
+/** The TLV element at `at`. Throws a DerError if it is truncated. */
 export function derElement(bytes: Uint8Array, at: number): DerElement {
   const broken = () => new DerError('malformed DER');
   const tag = bytes[at];
@@ -40,7 +43,7 @@ export function derElement(bytes: Uint8Array, at: number): DerElement {
   return { tag, start, end: start + length };
 }
 
-/** The elements within one (of a SEQUENCE or SET). Throws a DerError. */
+/** The children of a SEQUENCE or SET. Throws a DerError. */
 export function derChildren(bytes: Uint8Array, { start, end }: DerElement): DerElement[] {
   const out: DerElement[] = [];
   for (let at = start; at < end; ) {

@@ -24,13 +24,13 @@ describe('addresses', () => {
     const ip = parseIp(text);
     expect(ip && formatIp(ip)).toBe(canonical);
   });
-  test('what is said of them', () => {
+  test('address flags', () => {
     expect(parseIp('010.0.0.1')).toMatchObject({ leadingZeros: true, mapped: false });
     expect(parseIp('::ffff:1.2.3.4')).toMatchObject({ leadingZeros: false, mapped: true });
   });
 });
 
-describe('blocks', () => {
+describe('CIDR blocks', () => {
   test.each<[string, string | undefined]>([
     ['10.0.0.7/24', '10.0.0.0/24'],
     ['10.0.0.7/0', '0.0.0.0/0'],

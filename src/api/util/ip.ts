@@ -1,19 +1,21 @@
-// IP addresses and CIDR blocks as bytes, and their canonical text (Go's net.ParseIP as upstream's utilnet.ParseIPSloppy, RFC 5952).
+// IP addresses and CIDR blocks as bytes, and their canonical text (Go's net.ParseIP as upstream's
+// utilnet.ParseIPSloppy, RFC 5952).
 //
-// Invariant: an IPv4 address written as IPv6 ("::ffff:10.0.0.1") has the bytes of the IPv4 address, and says so by `mapped`.
+// Invariant: an IPv4 address written as IPv6 ("::ffff:10.0.0.1") has the bytes of the IPv4 address, and has `mapped`
+// set.
 
 export interface Ip {
-  /** 4 of an IPv4 address, 16 of an IPv6 address. */
+  /** 4 bytes for IPv4, 16 for IPv6. */
   bytes: readonly number[];
-  /** Written as an IPv6 address that stands for an IPv4 one. */
+  /** Written as an IPv4-mapped IPv6 address. */
   mapped: boolean;
-  /** Written with zeros in front of an octet, which others take for octal. */
+  /** An octet has leading zeros, which other parsers read as octal. */
   leadingZeros: boolean;
 }
 
 export interface Cidr {
   ip: Ip;
-  /** Length of the prefix, of 32 or 128 by the family of `ip`. */
+  /** The prefix length: up to 32 for IPv4, or 128 for IPv6. */
   bits: number;
   leadingZeros: boolean;
 }
@@ -70,7 +72,7 @@ export function parseCidrBlock(text: string): Cidr | undefined {
 
 export const isIpv6Address = ({ bytes }: Ip): boolean => bytes.length === 16;
 
-/** As RFC 5952 has it: lower case, the longest run of zero groups left out. */
+/** The RFC 5952 form: lower case, with the longest run of zero groups compressed. */
 export function formatIp({ bytes }: Pick<Ip, 'bytes'>): string {
   if (bytes.length === 4) return bytes.join('.');
   const groups = Array.from({ length: 8 }, (_, i) => (bytes[2 * i] ?? 0) * 256 + (bytes[2 * i + 1] ?? 0));
@@ -86,7 +88,7 @@ export function formatIp({ bytes }: Pick<Ip, 'bytes'>): string {
   return `${hex(groups.slice(0, best.from))}::${hex(groups.slice(best.from + best.length))}`;
 }
 
-/** The block's first address: nothing set beyond the prefix. */
+/** The network address, with all host bits cleared. */
 export function networkOf({ ip, bits }: Cidr): Ip {
   const bytes = ip.bytes.map((byte, i) => byte & (255 << Math.min(8, Math.max(0, 8 * (i + 1) - bits))) & 255);
   return { bytes, mapped: false, leadingZeros: false };

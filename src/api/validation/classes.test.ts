@@ -32,7 +32,7 @@ test.each<[string, object, object, string]>([
     { revision: 2, data: { a: 2 } },
     'data: Invalid value: {"a":2}: field is immutable',
   ],
-])('what may not change of a %s', (type, before, after, message) => {
+])('immutable fields of a %s', (type, before, after, message) => {
   const namespaced = type === 'ControllerRevision';
   const meta = namespaced ? { ...metadata, namespace: 'n' } : metadata;
   const old = { metadata: meta, ...before };

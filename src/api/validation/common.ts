@@ -1,4 +1,5 @@
-// Checks that many kinds share: metadata, labels, selectors, numbers (apimachinery/pkg/api/validation, pkg/apis/core/validation).
+// Checks that many kinds share: metadata, labels, selectors, numbers (apimachinery/pkg/api/validation,
+// pkg/apis/core/validation).
 
 import { isObject } from '../../lib/is-object.ts';
 import {
@@ -49,7 +50,7 @@ export function oneOf(
   if (value !== undefined && !valid.includes(value)) errors.push(notSupported(at, value, valid));
 }
 
-/** Required when empty, otherwise one of the given. */
+/** The value is required, and must be one of the supported values. */
 export function requiredOneOf(
   errors: FieldErrorList,
   at: FieldPath,
@@ -64,7 +65,10 @@ export function requiredOneOf(
 const isNothing = (value: unknown): boolean =>
   value === undefined || value === null || (Array.isArray(value) && value.length === 0);
 
-/** Whether two values mean the same: absent, null and an empty list do, as do 1Gi and 1073741824 in a resource list (apiequality.Semantic.DeepEqual). */
+/**
+ * Whether two values mean the same: absent, null and an empty list do, as do 1Gi and 1073741824 in a resource list
+ * (apiequality.Semantic.DeepEqual).
+ */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isNothing(a) || isNothing(b)) return isNothing(a) && isNothing(b);
@@ -169,7 +173,7 @@ export function validateFinalizers(
     errors.push(invalid(at, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set'));
 }
 
-/** How the name of a kind is checked; DNS subdomain unless it says otherwise. */
+/** The name check of each kind. Default: DNS subdomain. */
 const nameChecks: Record<string, NameCheck> = {
   Namespace: isDns1123Label,
   Service: isDns1123Label,
@@ -280,7 +284,7 @@ export function domainPrefixedPath(errors: FieldErrorList, at: FieldPath, value:
     errors.push(invalid(at, rest, regexError('Invalid path', "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+")));
 }
 
-/** Notes names that come twice. */
+/** Reports duplicate names. */
 export function unique(errors: FieldErrorList, seen: Set<string>, at: FieldPath, value: string): void {
   if (seen.has(value)) errors.push(duplicate(at, value));
   seen.add(value);

@@ -1,5 +1,5 @@
-// Validation of built-in kinds after defaulting: `validateCreate`, `validateUpdate` and `validateStatusUpdate` return every error with upstream's field
-// path and message.
+// Validation of built-in kinds after defaulting: `validateCreate`, `validateUpdate` and `validateStatusUpdate` return
+// every error with upstream's field path and message.
 
 import type { FieldErrorList } from '../field-error.ts';
 import type { ObjectMeta } from '../generated/types.ts';
@@ -24,7 +24,7 @@ export function validateCreate(type: string, object: ApiObject, namespaced: bool
   return [...validateMeta(object.metadata, type, namespaced), ...(rules[type]?.create?.(object as never) ?? [])];
 }
 
-/** Errors of a replacement through the main endpoint. */
+/** Validates an update of the main resource. */
 export function validateUpdate(type: string, object: ApiObject, old: ApiObject, namespaced: boolean): FieldErrorList {
   const own = rules[type];
   const errors = changedMeta(type, object, old, namespaced);
@@ -33,7 +33,7 @@ export function validateUpdate(type: string, object: ApiObject, old: ApiObject, 
   return errors;
 }
 
-/** Errors of a change through the status endpoint, which leaves everything else as it was. */
+/** Validates an update of the status subresource, which changes no other fields. */
 export function validateStatusUpdate(
   type: string,
   object: ApiObject,

@@ -23,12 +23,12 @@ test.each<[string, string]>([
   ['x', 'ip: Invalid value: "x": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'],
   ['010.0.0.1', 'ip: Invalid value: "010.0.0.1": must not have leading 0s'],
   ['::ffff:1.2.3.4', 'ip: Invalid value: "::ffff:1.2.3.4": must not be an IPv4-mapped IPv6 address'],
-])('an older field: %s', (value, message) => {
+])('a legacy field: %s', (value, message) => {
   expect(errorsOf((errors) => checkIp(errors, at, value))).toBe(message);
   expect(errorsOf((errors) => checkIp(errors, at, value, [value]))).toBe('');
 });
 
-test('a newer field', () => {
+test('a strict field', () => {
   expect(errorsOf((errors) => checkCanonicalIp(errors, at, '2001:DB8::1'))).toBe(
     'ip: Invalid value: "2001:DB8::1": must be in canonical form ("2001:db8::1")',
   );
@@ -43,7 +43,7 @@ test.each<[string, string]>([
   ['10.0.0.0/08', 'ip: Invalid value: "10.0.0.0/08": must not have leading 0s in IP or prefix length'],
   ['10.0.0.1/8', 'ip: Invalid value: "10.0.0.1/8": must not have bits set beyond the prefix length'],
   ['::ffff:1.2.3.0/120', 'ip: Invalid value: "::ffff:1.2.3.0/120": must not have an IPv4-mapped IPv6 address'],
-])('a block: %s', (value, message) => {
+])('a CIDR block: %s', (value, message) => {
   expect(errorsOf((errors) => checkCidr(errors, at, value))).toBe(message);
   expect(errorsOf((errors) => checkCidr(errors, at, value, [value]))).toBe('');
 });

@@ -1,6 +1,7 @@
-// Checks of addresses and CIDR blocks (apimachinery/pkg/util/validation/ip.go, with StrictIPCIDRValidation as v1.36 has it by default; ValidateEndpointIP).
+// Checks of addresses and CIDR blocks (apimachinery/pkg/util/validation/ip.go, with StrictIPCIDRValidation as v1.36 has
+// it by default; ValidateEndpointIP).
 //
-// Fields that are older than the strict rules accept what is not canonical, and what the object had before (`old`).
+// Legacy fields also accept non-canonical values, and values already in the object (`old`).
 
 import { type FieldErrorList, type FieldPath, invalid, path } from '../field-error.ts';
 import {
@@ -18,7 +19,7 @@ const noAddress = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)
 const noBlock = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 const canonical = (text: string) => `must be in canonical form (${JSON.stringify(text)})`;
 
-/** Pushes what is wrong with an address; returns it if nothing is. */
+/** Validates an IP address, and returns it parsed if it is valid. */
 export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, old?: readonly string[]): Ip | undefined {
   const ip = parseIp(value);
   if (old?.includes(value)) return ip;
@@ -29,13 +30,13 @@ export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, ol
   return errors.length === before ? ip : undefined;
 }
 
-/** For fields that came with the strict rules. */
+/** For fields introduced with strict validation. */
 export function checkCanonicalIp(errors: FieldErrorList, at: FieldPath, value: string): void {
   const ip = checkIp(errors, at, value);
   if (ip && formatIp(ip) !== value) errors.push(invalid(at, value, canonical(formatIp(ip))));
 }
 
-/** An IPAddress is named as the address is written canonically. */
+/** An IPAddress's name must be a canonical IP address. */
 export function isIpAddressName(name: string): string[] {
   const errors: FieldErrorList = [];
   checkCanonicalIp(errors, path(), name);
@@ -60,7 +61,7 @@ export function checkCanonicalCidr(errors: FieldErrorList, at: FieldPath, value:
   if (cidr && formatCidr(cidr) !== value) errors.push(invalid(at, value, canonical(formatCidr(cidr))));
 }
 
-/** Addresses that make no sense as an endpoint of a Service. */
+/** Rejects special addresses that cannot be Service endpoints. */
 export function checkEndpointIp(errors: FieldErrorList, at: FieldPath, value: string): void {
   const ip = parseIp(value);
   if (!ip) {
@@ -80,7 +81,7 @@ export function checkEndpointIp(errors: FieldErrorList, at: FieldPath, value: st
     errors.push(invalid(at, value, 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'));
 }
 
-/** What to say of an address that is accepted and yet not written as it should be (GetWarningsForIP). */
+/** Warnings for an accepted but non-canonical address (GetWarningsForIP). */
 export function ipWarnings(at: FieldPath, value: string): string[] {
   const ip = parseIp(value);
   if (!ip) return [];

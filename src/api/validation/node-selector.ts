@@ -1,11 +1,12 @@
-// Checks of node selectors: required node affinity of pods, PersistentVolumes (pkg/apis/core/validation: ValidateNodeSelector).
+// Checks of node selectors: required node affinity of pods, PersistentVolumes (pkg/apis/core/validation:
+// ValidateNodeSelector).
 
 import { type FieldErrorList, type FieldPath, invalid, required } from '../field-error.ts';
 import type { NodeSelector, NodeSelectorRequirement, NodeSelectorTerm } from '../generated/types.ts';
 import { isDns1123Subdomain, isQualifiedName, isValidLabelValue } from '../names.ts';
 import { check, checkSetOperator } from './common.ts';
 
-/** `anyLabelValue`: values may be what no label's value can be, because those of the object before were. */
+/** `anyLabelValue` tolerates invalid label values, because the old object had some. */
 function checkExpression(
   errors: FieldErrorList,
   at: FieldPath,

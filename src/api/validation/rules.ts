@@ -1,15 +1,15 @@
-// What one area of kinds brings to validation: a table of rules by schema type.
+// The table of validation rules that each area provides, by schema type.
 
 import type { FieldErrorList } from '../field-error.ts';
 
 interface Rules {
-  /** Errors of the object as it is. */
+  /** Validates the object itself. */
   create?: (object: never) => FieldErrorList;
-  /** Errors of the change, reported beside those of `create` when an object is replaced through its main endpoint. */
+  /** Validates an update of the main resource, in addition to `create`. */
   update?: (object: never, old: never) => FieldErrorList;
-  /** An update is judged by `update` alone: most of a running object may no longer be judged as a new one would be. */
+  /** Updates skip `create`, because an existing object need not satisfy the rules for a new one. */
   changesOnly?: true;
-  /** Errors of a change through the status endpoint. */
+  /** Validates an update of the status subresource. */
   status?: (object: never, old: never) => FieldErrorList;
 }
 

@@ -6,7 +6,7 @@ import { isDns1123Label, isDns1123Subdomain, type NameCheck } from '../names.ts'
 const maxDomain = 253;
 const maxName = 571;
 
-/** The first bad part speaks for all. */
+/** Reports only the first invalid part. */
 function checkParts(errors: FieldErrorList, at: FieldPath, value: string, test: NameCheck): void {
   for (const part of value.split('.')) {
     const messages = test(part);

@@ -122,7 +122,7 @@ describe('cluster', () => {
   ])('%s %j', (type, value, message) =>
     expect(errors(type, { ...value, ...(type === 'Role' ? { kind: 'Role' } : {}) })).toBe(message),
   );
-  test('what may not change', () => {
+  test('immutable fields', () => {
     const old = load('ConfigMap', { data: { a: '1' }, immutable: true });
     expect(
       renderErrors(validateUpdate('ConfigMap', load('ConfigMap', { data: { a: '2' }, immutable: true }), old, true)),

@@ -1,4 +1,5 @@
-// Checks of the volume sources that pods and PersistentVolumes have in common (pkg/apis/core/validation: validateXVolumeSource).
+// Checks of the volume sources that pods and PersistentVolumes have in common (pkg/apis/core/validation:
+// validateXVolumeSource).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required, tooLong } from '../field-error.ts';
 import type {
@@ -37,7 +38,7 @@ export const needs =
   (errors: FieldErrorList, at: FieldPath, source: object): void =>
     requireFields(errors, at, source as Record<string, unknown>, ...fields);
 
-/** `path` must not climb: no part of it is "..". */
+/** `path` must not contain a ".." segment. */
 export function checkNoBacksteps(errors: FieldErrorList, at: FieldPath, path: string): void {
   if (path.split('/').includes('..')) errors.push(invalid(at, path, "must not contain '..'"));
 }

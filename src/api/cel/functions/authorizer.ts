@@ -1,9 +1,10 @@
-// authorizer: what a user may do, asked from within a policy (apiserver/pkg/cel/library/authz.go). The answers come from whoever makes the Authorizer value.
+// The `authorizer` library, with which a policy checks permissions (apiserver/pkg/cel/library/authz.go). The creator of
+// the Authorizer value supplies the decisions.
 
 import type { Declaration } from '../environment.ts';
 import { OpaqueValue, type Value } from '../values.ts';
 
-/** One question; `path` for paths that are no resources. */
+/** An authorization check. `path` is for non-resource URLs. */
 export interface AuthorizationQuestion {
   verb: string;
   path?: string;
@@ -14,7 +15,7 @@ export interface AuthorizationQuestion {
   name?: string;
   fieldSelector?: string;
   labelSelector?: string;
-  /** Asked for this service account instead of the request's user. */
+  /** Checks this service account instead of the request's user. */
   serviceAccount?: { namespace: string; name: string };
 }
 

@@ -33,7 +33,10 @@ const clauses: Record<string, [RegExp, string]> = {
 /** An argument of the wrong type for its clause. */
 export class FormatArgumentError extends CelError {}
 
-/** Replaces each clause by what `render` returns, after checking it against the type names of the arguments. Throws a CelError. */
+/**
+ * Replaces each clause by what `render` returns, after checking it against the type names of the arguments. Throws a
+ * CelError.
+ */
 export function replaceClauses(
   text: string,
   types: readonly string[],

@@ -1,4 +1,5 @@
-// Quantities, named formats, semantic versions and JSON pointers (apiserver/pkg/cel/library: quantity, format, semver, jsonpatch).
+// Quantities, named formats, semantic versions and JSON pointers (apiserver/pkg/cel/library: quantity, format, semver,
+// jsonpatch).
 
 import { isDns1035Label, isDns1123Label, isDns1123Subdomain, isQualifiedName, isValidLabelValue } from '../../names.ts';
 import {

@@ -27,7 +27,7 @@ class UrlValue extends OpaqueValue {
   }
 }
 
-/** Go's url.ParseRequestURI: an absolute URL or an absolute path. Undefined with the reason where it is none. */
+/** The error from Go's url.ParseRequestURI, or undefined for an absolute URL or absolute path. */
 export function urlError(text: string): string | undefined {
   if (text === '') return 'parse "": empty url';
   const quoted = JSON.stringify(text);

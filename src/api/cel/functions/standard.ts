@@ -191,7 +191,7 @@ const sizes: Declaration[] = ['', '.'].flatMap((dot): Declaration[] => {
   ];
 });
 
-/** Go's shortest text of a float64, as string(double) gives it. */
+/** Go's shortest representation of a float64, as returned by string(double). */
 export function formatDouble(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

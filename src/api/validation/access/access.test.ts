@@ -188,7 +188,7 @@ test.each<[string, object, object, string]>([
   ],
   ['PriorityClass', { value: 2_000_000_000 }, { value: 2_000_000_000, description: 'x' }, '[]'],
   ['RuntimeClass', { handler: 'a' }, { handler: 'b' }, 'handler: Invalid value: "b": field is immutable'],
-])('what may not change of a %s: %j, then %j', (type, old, now, message) =>
+])('immutable fields of a %s: %j, then %j', (type, old, now, message) =>
   expect(renderErrors(validateUpdate(type, load(type, now), load(type, old), namespaced(type)))).toBe(message),
 );
 

@@ -84,7 +84,7 @@ function subjectErrors(subject: FlowcontrolV1Subject, at: FieldPath): FieldError
   return errors;
 }
 
-/** A list that must not be empty, and where * stands alone. */
+/** The list must not be empty, and * must be its only item if present. */
 function listErrors(list: readonly string[] | undefined, at: FieldPath, empty: string, others: string): FieldErrorList {
   if (!list?.length) return [required(at, empty)];
   if (list.length > 1 && list.includes('*'))
@@ -209,7 +209,7 @@ function queuingErrors({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Queui
   if (handSize <= 0) hand('must be positive');
   else if (handSize > queues) hand(`should not be greater than queues (${queues})`);
   else {
-    // Bits that are needed to deal a hand: the logarithm of the number of ordered ways to choose it.
+    // The entropy that shuffle sharding needs: the logarithm of the number of ordered hands.
     let bits = 0;
     for (let i = 0; i < handSize; i++) bits += Math.log2(queues - i);
     if (Math.ceil(bits) > maxEntropyBits)
@@ -220,7 +220,7 @@ function queuingErrors({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Queui
   return errors;
 }
 
-/** Conditions of both kinds: named, and each once. */
+/** Condition types are required and unique. */
 export function validateFlowControlStatus({ status }: FlowSchema | PriorityLevelConfiguration): FieldErrorList {
   const errors: FieldErrorList = [];
   const seen = new Set<string>();

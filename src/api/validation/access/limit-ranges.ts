@@ -8,7 +8,7 @@ import { specPath } from '../common.ts';
 import { checkContainerResource, checkStandard, isOvercommitAllowed } from '../pods/resource-names.ts';
 
 const standardTypes = ['Pod', 'Container', 'PersistentVolumeClaim'];
-/** Amounts from here on are compared in whole units. */
+/** Amounts of this size or more are compared in whole units. */
 const maxMilliValue = Number((1n << 63n) - 1n) / 1000;
 
 type Amounts = Record<string, string> | undefined;

@@ -10,7 +10,7 @@ const ofSystem: Record<string, number> = {
   'system-cluster-critical': 2_000_000_000,
 };
 
-/** Why a class with a name of the system's is none of it. */
+/** Why a class with the system prefix is not a known system class. */
 function systemProblem({ metadata, value, globalDefault }: PriorityClass): string | undefined {
   const name = metadata?.name ?? '';
   const known = ofSystem[name];

@@ -42,7 +42,7 @@ export function validateClusterRole(role: ClusterRole): FieldErrorList {
   for (const [i, selector] of selectors.entries()) {
     const before = errors.length;
     validateLabelSelector(errors, selector, at.index(i));
-    // What cannot be parsed is shown as nothing.
+    // The error shows no value for an unparsable selector.
     if (errors.length > before) errors.push(invalid(at.index(i), null, 'invalid label selector.'));
   }
   return errors;

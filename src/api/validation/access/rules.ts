@@ -1,4 +1,4 @@
-// Rules of what governs the cluster: roles, priorities, limits, leases, runtime classes, flow control, API services.
+// Validation rules for roles, priorities, limits, leases, runtime classes, flow control, API services.
 
 import type { RulesByType } from '../rules.ts';
 import { validateApiService, validateApiServiceStatus } from './api-service.ts';

@@ -29,7 +29,7 @@ describe('IPAddresses', () => {
     ],
   ])('%j', (object, message) => expect(created('IPAddress', object)).toEqual(message));
 
-  test('keep their owner', () => {
+  test('parentRef is immutable', () => {
     const other = { ...parentRef, name: 't' };
     expect(updated('IPAddress', address({ parentRef }), address({ parentRef }))).toBe('');
     expect(updated('IPAddress', address({ parentRef }), address({ parentRef: other }))).toMatch(

@@ -49,7 +49,7 @@ export function validateServiceCidr({ spec }: ServiceCIDR): FieldErrorList {
   return errors;
 }
 
-/** Blocks stay; a second one may be added to the first. */
+/** CIDRs are immutable, except that a second one may be added. */
 export function validateServiceCidrUpdate(now: ServiceCIDR, old: ServiceCIDR): FieldErrorList {
   const before = old.spec?.cidrs ?? [];
   const after = now.spec?.cidrs ?? [];

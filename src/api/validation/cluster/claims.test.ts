@@ -52,7 +52,7 @@ test.each<[string, object, string]>([
   ],
 ])('%s', (_, spec, message) => expect(created('PersistentVolumeClaim', claim(spec))).toEqual(message));
 
-describe('what may change', () => {
+describe('updates', () => {
   const immutable =
     'spec: Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
   const bound = { status: { phase: 'Bound', capacity: { storage: '1Gi' } } };

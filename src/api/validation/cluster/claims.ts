@@ -1,5 +1,5 @@
-// Validation of PersistentVolumeClaims (pkg/apis/core/validation: ValidatePersistentVolumeClaimSpec, ValidatePersistentVolumeClaimUpdate,
-// ValidatePersistentVolumeClaimStatusUpdate).
+// Validation of PersistentVolumeClaims (pkg/apis/core/validation: ValidatePersistentVolumeClaimSpec,
+// ValidatePersistentVolumeClaimUpdate, ValidatePersistentVolumeClaimStatusUpdate).
 
 import {
   type FieldErrorList,
@@ -24,7 +24,7 @@ export const validateClaim = ({ spec }: PersistentVolumeClaim): FieldErrorList =
   return errors;
 };
 
-/** The spec of a claim or of a template of claims. `old`: what of it may stay although it is not valid. */
+/** Validates the spec of a PVC or claim template. Invalid values already in `old` are tolerated. */
 export function checkClaimSpec(
   errors: FieldErrorList,
   at: FieldPath,
@@ -111,7 +111,10 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   return errors;
 }
 
-/** All but: the volume, once; the class, once, or from the annotation; the size and the attributes of a bound claim. */
+/**
+ * The spec is immutable, except for setting the volume once, setting the class once or from its annotation, and
+ * changing a bound PVC's size and attributes class.
+ */
 function checkFrozenSpec(errors: FieldErrorList, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
   const now: Record<string, unknown> = { ...claim.spec };
   const before: Record<string, unknown> = { ...old.spec };
@@ -181,7 +184,7 @@ function checkBasic(errors: FieldErrorList, at: FieldPath, quantity: string): bo
   return value >= 0;
 }
 
-/** Native resources of a claim are its storage and nothing else. */
+/** Storage is a PVC's only native resource. */
 function checkResourceKey(errors: FieldErrorList, at: FieldPath, name: string): boolean {
   const before = errors.length;
   check(errors, at, name, isQualifiedName);

@@ -32,7 +32,7 @@ describe('IngressClasses', () => {
       'spec.parameters.scope: Unsupported value: "World": supported values: "Cluster", "Namespace"',
     ],
   ])('%j', (spec, message) => expect(created('IngressClass', { spec })).toBe(message));
-  test('keep their controller', () => {
+  test('the controller is immutable', () => {
     expect(updated('IngressClass', { spec: { controller } }, { spec: { controller: 'b.io/c' } })).toBe(
       'spec.controller: Invalid value: "b.io/c": field is immutable',
     );

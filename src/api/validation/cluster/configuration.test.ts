@@ -64,17 +64,17 @@ describe('Secrets', () => {
     expect(created('Secret', { type: type(name), data: encoded })).toBe(message);
   });
 
-  test('a token of an account', () => {
+  test('service account tokens', () => {
     const annotations = { 'kubernetes.io/service-account.name': 'a' };
     expect(created('Secret', { type: type('service-account-token'), metadata: { annotations } })).toBe('');
   });
-  test('too much', () => {
+  test('size limit', () => {
     expect(created('Secret', { data: { a: btoa(full) } })).toBe('');
     expect(created('Secret', { data: { a: btoa(`${full}x`) } })).toBe(
       'data: Too long: may not be more than 1048576 bytes',
     );
   });
-  test('what may change', () => {
+  test('updates', () => {
     expect(updated('Secret', {}, { type: 'other' })).toBe('type: Invalid value: "other": field is immutable');
     expect(updated('Secret', { immutable: true, data: { a: '' } }, {})).toBe(`[immutable: ${frozen}, data: ${frozen}]`);
   });

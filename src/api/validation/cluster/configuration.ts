@@ -10,13 +10,13 @@ import { check, immutable, metadataPath } from '../common.ts';
 const maxSize = 1024 * 1024;
 const frozen = 'field is immutable when `immutable` is set';
 const dataPath = path('data');
-/** How upstream names an object as a whole. */
+/** Upstream's field path for the whole object. */
 const wholeObject = new FieldPath('[]');
 
-/** Bytes that base64 text stands for. */
+/** The decoded size of base64 text in bytes. */
 const decodedSize = (text: string) => Math.floor((text.replace(/=+$/, '').length * 3) / 4);
 
-/** Bytes of texts in UTF-8, which are counted one by one only if they may be too many. */
+/** The total UTF-8 size, which is computed exactly only if it may exceed the limit. */
 function textSize(texts: readonly string[]): number {
   const units = texts.reduce((sum, text) => sum + text.length, 0);
   if (units * 3 <= maxSize) return units;
@@ -51,7 +51,7 @@ export function validateConfigMapUpdate(map: ConfigMap, old: ConfigMap): FieldEr
   return errors;
 }
 
-/** What a type of Secret must have; an empty value will do. */
+/** The required keys of each Secret type. Values may be empty. */
 const neededKeys: Readonly<Record<string, readonly string[]>> = {
   'kubernetes.io/dockerconfigjson': ['.dockerconfigjson'],
   'kubernetes.io/dockercfg': ['.dockercfg'],

@@ -128,7 +128,7 @@ test.each<[object, string]>([
   expect(statusUpdated('VolumeAttachment', object, { ...object, status })).toBe(message);
 });
 
-test('a bad selector of nodes stays', () => {
+test('an existing invalid node selector is tolerated', () => {
   const bad = (value: string) =>
     capacity({ nodeTopology: { matchExpressions: [{ key: 'a', operator: 'In', values: [value] }] } });
   expect(created('CSIStorageCapacity', bad('-'))).toContain(
@@ -163,6 +163,6 @@ test.each<[string, object, object, RegExp | string]>([
     { storageClassName: 't' },
     'storageClassName: Invalid value: "t": field is immutable',
   ],
-])('what may not change of a %s', (type, before, after, message) => {
+])('immutable fields of a %s', (type, before, after, message) => {
   expect(updated(type, before, after)).toEqual(typeof message === 'string' ? message : expect.stringMatching(message));
 });

@@ -1,4 +1,4 @@
-// Validation of the kinds by which storage drivers introduce themselves (pkg/apis/storage/validation).
+// Validation of the kinds that CSI drivers use (pkg/apis/storage/validation).
 
 import {
   duplicate,
@@ -65,7 +65,7 @@ export function validateCsiDriver({ spec }: CSIDriver): FieldErrorList {
 
 export function validateCsiDriverUpdate({ spec }: CSIDriver, old: CSIDriver): FieldErrorList {
   const errors: FieldErrorList = [];
-  // the name of the field is upstream's slip
+  // The typo in the field name is upstream's.
   immutable(errors, specPath.child('attachedRequired'), spec.attachRequired, old.spec.attachRequired);
   immutable(errors, specPath.child('volumeLifecycleModes'), spec.volumeLifecycleModes, old.spec.volumeLifecycleModes);
   return errors;
@@ -94,7 +94,7 @@ export function validateCsiNode({ spec }: CSINode): FieldErrorList {
   return errors;
 }
 
-/** A driver's entry is what it was, but for how many volumes it takes. */
+/** A driver's entry is immutable, except for its allocatable volume count. */
 export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode): FieldErrorList {
   const errors: FieldErrorList = [];
   for (const { allocatable: _before, ...before } of old.spec.drivers ?? [])
@@ -126,7 +126,7 @@ const attacherPath = specPath.child('attacher');
 const volumeNamePath = specPath.child('source', 'persistentVolumeName');
 const limits = { metadata: 256 * 1024, message: 1024 };
 
-/** A new VolumeAttachment: what all are asked, and names that mean something. */
+/** Validates a new VolumeAttachment: the common checks, plus the syntax of its names. */
 export function validateVolumeAttachment(attachment: VolumeAttachment): FieldErrorList {
   const errors: FieldErrorList = [];
   checkAttachment(errors, attachment);
@@ -152,14 +152,14 @@ function checkAttachment(errors: FieldErrorList, { spec, status }: VolumeAttachm
     const error = status?.[field];
     if (!error) continue;
     const at = path('status', field);
-    // the limit that is told is not the one that counts: upstream's slip
+    // As upstream, the reported limit differs from the enforced one.
     if ((error.message ?? '').length > limits.message) errors.push(tooLong(at.child('message'), limits.metadata));
     if (error.errorCode !== undefined && error.errorCode < 0)
       errors.push(invalid(at.child('errorCode'), error.errorCode, 'must be between 0 and 2147483647, inclusive'));
   }
 }
 
-/** Judges changes of the status too. */
+/** Also validates status updates. */
 export function validateVolumeAttachmentUpdate(attachment: VolumeAttachment, old: VolumeAttachment): FieldErrorList {
   const errors: FieldErrorList = [];
   checkAttachment(errors, attachment);

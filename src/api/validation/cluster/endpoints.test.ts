@@ -29,7 +29,7 @@ describe('Endpoints', () => {
     ],
   ])('%j', (subset, message) => expect(created('Endpoints', { subsets: [subset] })).toEqual(message));
 
-  test('what was bad stays as it was', () => {
+  test('unchanged invalid values are tolerated', () => {
     const bad = { subsets: [{ addresses: [{ ip: '010.0.0.1' }] }] };
     expect(updated('Endpoints', bad, { metadata: { labels: { a: 'b' } }, ...bad })).toBe('');
     expect(updated('Endpoints', bad, { subsets: [...bad.subsets, { addresses: [{ ip }] }] })).toBe(
@@ -124,7 +124,7 @@ describe('EndpointSlices', () => {
     ],
   ])('%s', (_, object, message) => expect(created('EndpointSlice', object)).toBe(message));
 
-  test('what may change', () => {
+  test('updates', () => {
     const bad = slice({ addresses: ['010.0.0.1'] });
     expect(updated('EndpointSlice', bad, { metadata: { labels: { a: 'b' } }, ...bad })).toBe('');
     expect(updated('EndpointSlice', slice({}), slice({ addresses: ['fd00::1'] }, { addressType: 'IPv6' }))).toBe(

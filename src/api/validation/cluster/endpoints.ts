@@ -1,6 +1,7 @@
-// Validation of Endpoints and EndpointSlices (pkg/apis/core/validation: ValidateEndpoints; pkg/apis/discovery/validation).
+// Validation of Endpoints and EndpointSlices (pkg/apis/core/validation: ValidateEndpoints;
+// pkg/apis/discovery/validation).
 //
-// What an update leaves as it was is not judged again: older servers accepted more.
+// Unchanged values are not revalidated, because older servers were more lenient.
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import {

@@ -1,5 +1,5 @@
-// Validation of Events (pkg/apis/core/validation/events.go). Those of events.k8s.io are judged as they are stored, in the fields of the core group, and more
-// strictly.
+// Validation of Events (pkg/apis/core/validation/events.go). Those of events.k8s.io are validated after conversion to
+// the core group, and more strictly.
 
 import { type FieldErrorList, invalid, path, required } from '../../field-error.ts';
 import type { CoreV1Event } from '../../generated/types.ts';
@@ -8,7 +8,7 @@ import { check, immutable, metadataPath, semanticEqual, validateFinalizers } fro
 
 const limits = { reportingInstance: 128, action: 128, reason: 128, message: 1024 };
 
-/** All that the core group asks. */
+/** The core group's checks. */
 export function validateCoreEvent(event: CoreV1Event): FieldErrorList {
   const errors: FieldErrorList = [];
   const namespace = event.metadata.namespace ?? '';
@@ -41,7 +41,7 @@ function checkSeries(errors: FieldErrorList, { series }: CoreV1Event): void {
   if (!series.lastObservedTime) errors.push(required(path('series.lastObservedTime')));
 }
 
-/** What events.k8s.io asks of a new Event beside that. */
+/** The additional checks of events.k8s.io for a new Event. */
 export function validateStrictEvent(event: CoreV1Event): FieldErrorList {
   const errors: FieldErrorList = [];
   check(errors, metadataPath.child('name'), event.metadata.name ?? '', isDns1123Subdomain);
@@ -72,7 +72,7 @@ const frozen: readonly [keyof CoreV1Event, string?][] = [
   ['reportingInstance'],
 ];
 
-/** Through events.k8s.io only the series of an Event may go on. */
+/** In events.k8s.io, only an Event's series is mutable. */
 export function validateStrictEventUpdate(event: CoreV1Event, old: CoreV1Event): FieldErrorList {
   const errors: FieldErrorList = [];
   if (!semanticEqual(event.series, old.series)) checkSeries(errors, event);

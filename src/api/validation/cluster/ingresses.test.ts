@@ -100,7 +100,7 @@ test.each<[string, object, string]>([
 
 describe('updates', () => {
   const bad = (secretName: string) => ({ spec: { defaultBackend: backend, tls: [{ secretName }] } });
-  test('keep what was bad', () => {
+  test('tolerate existing invalid values', () => {
     expect(updated('Ingress', bad('A'), bad('B'))).toBe('');
     expect(updated('Ingress', bad('a'), bad('B'))).toContain('spec.tls[0].secretName: Invalid value: "B"');
     const wild = ingress({ path: 'a' }, '*.io');

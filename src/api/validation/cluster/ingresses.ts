@@ -1,4 +1,5 @@
-// Validation of Ingresses (pkg/apis/networking/validation: ValidateIngressCreate, ValidateIngressUpdate, ValidateIngressStatusUpdate).
+// Validation of Ingresses (pkg/apis/networking/validation: ValidateIngressCreate, ValidateIngressUpdate,
+// ValidateIngressStatusUpdate).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, path, required } from '../../field-error.ts';
 import type {
@@ -27,7 +28,7 @@ const forbiddenSequences = ['//', '/./', '/../', '%2f', '%2F'];
 const forbiddenEnds = ['/..', '/.'];
 const pathTypes = ['Exact', 'ImplementationSpecific', 'Prefix'];
 
-/** What an update may keep of an Ingress made when less was checked. */
+/** Invalid values that an update may keep, because the Ingress predates their validation. */
 interface Leniency {
   secretNames: boolean;
   wildcardRules: boolean;
@@ -144,7 +145,7 @@ function checkBackend(errors: FieldErrorList, at: FieldPath, { service, resource
   }
 }
 
-/** The object behind a backend or the parameters of a class. */
+/** Validates a backend's resource reference or a class's parameters reference. */
 export function checkReference(
   errors: FieldErrorList,
   at: FieldPath,

@@ -1,4 +1,5 @@
-// Validation of Namespaces (pkg/apis/core/validation: ValidateNamespace, ValidateNamespaceStatusUpdate, ValidateNamespaceFinalizeUpdate).
+// Validation of Namespaces (pkg/apis/core/validation: ValidateNamespace, ValidateNamespaceStatusUpdate,
+// ValidateNamespaceFinalizeUpdate).
 
 import { type FieldErrorList, type FieldPath, invalid, path } from '../../field-error.ts';
 import type { Namespace } from '../../generated/types.ts';

@@ -49,8 +49,8 @@ test.each<[object, string]>([
   ],
 ])('%j', (object, message) => expect(created('NetworkPolicy', object)).toBe(message));
 
-describe('updates keep what was bad', () => {
-  test('blocks', () => {
+describe('updates tolerate existing invalid values', () => {
+  test('IP blocks', () => {
     const bad = peer({ ipBlock: { cidr: '10.0.0.1/8' } });
     expect(updated('NetworkPolicy', bad, policy({ ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.1/8' } }] }] }))).toBe(
       '',

@@ -13,7 +13,7 @@ const directions = [
   ['egress', 'to'],
 ] as const;
 
-/** What an update may keep: blocks and selectors that were there before. */
+/** The old policy's CIDRs and selectors, which are tolerated even if invalid. */
 interface Kept {
   cidrs: readonly string[];
   selector?: NetworkPolicy;
@@ -79,7 +79,7 @@ function checkPort(errors: FieldErrorList, at: FieldPath, { protocol, port, endP
 
 function checkPeer(errors: FieldErrorList, at: FieldPath, peer: NetworkPolicyPeer, kept: Kept): void {
   const { podSelector, namespaceSelector, ipBlock } = peer;
-  // any selector of this policy that was bad before lets all be so
+  // An invalid selector in the old policy relaxes validation of all selectors.
   const old = kept.selector?.spec?.podSelector;
   checkSelector(errors, at.child('podSelector'), podSelector, old);
   checkSelector(errors, at.child('namespaceSelector'), namespaceSelector, old);

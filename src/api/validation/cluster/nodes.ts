@@ -1,4 +1,5 @@
-// Validation of Nodes (pkg/apis/core/validation: ValidateNode, ValidateNodeUpdate, which judges changes of status too).
+// Validation of Nodes (pkg/apis/core/validation: ValidateNode, ValidateNodeUpdate, which also validates status
+// updates).
 
 import { duplicate, type FieldErrorList, type FieldPath, forbidden, invalid, path } from '../../field-error.ts';
 import type { Node, Taint } from '../../generated/types.ts';
@@ -9,7 +10,7 @@ import { checkCidr } from '../ip.ts';
 import { checkQuantityOf } from './resource-names.ts';
 
 const cidrsPath = specPath.child('podCIDRs');
-// that taints stand in the metadata is upstream's slip
+// Upstream mistakenly reports taints under metadata.
 const taintsPath = metadataPath.child('taints');
 const addressesPath = path('status', 'addresses');
 

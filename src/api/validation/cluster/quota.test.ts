@@ -95,7 +95,7 @@ describe('resource quotas', () => {
     expect(errors(spec)).toBe(expected);
   });
 
-  test('scopes may be put in another order, not changed', () => {
+  test('scopes can be reordered but not changed', () => {
     const update = (now: string[], before: string[]) =>
       renderErrors(validateResourceQuotaUpdate(quota({ scopes: now }), quota({ scopes: before })));
     expect(update(['NotBestEffort', 'Terminating'], ['Terminating', 'NotBestEffort'])).toBe('[]');

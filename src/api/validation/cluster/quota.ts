@@ -15,7 +15,7 @@ const quotaResources = new Set([
   'limits.ephemeral-storage',
   'requests.storage',
 ]);
-/** What a resource may be called elsewhere, though no quota is counted in it. */
+/** Standard resource names that are not valid in a quota. */
 const otherResources = new Set(['storage']);
 
 const isHugePage = (name: string) => /^(requests\.)?hugepages-/.test(name);
@@ -58,7 +58,7 @@ export function validateResourceQuota(quota: ResourceQuota): FieldErrorList {
   return errors;
 }
 
-/** Checked beside `validateResourceQuota`. */
+/** Runs in addition to `validateResourceQuota`. */
 export function validateResourceQuotaUpdate(quota: ResourceQuota, old: ResourceQuota): FieldErrorList {
   const [now, before] = [quota, old].map(({ spec }) => [...new Set(spec?.scopes ?? [])].sort().join());
   return now === before ? [] : [invalid(specPath.child('scopes'), quota.spec?.scopes ?? null, immutableMessage)];
@@ -82,7 +82,7 @@ function checkName(errors: FieldErrorList, at: FieldPath, name: string): void {
   errors.push(invalid(at, name, 'must be a standard resource for quota'));
 }
 
-/** One error for each resource of the quota that a scope has nothing to say of. */
+/** One error for each resource of the quota that a scope does not apply to. */
 function checkApplies(
   errors: FieldErrorList,
   at: FieldPath,
@@ -114,7 +114,7 @@ function checkScopes(errors: FieldErrorList, quota: ResourceQuota): void {
 function checkSelector(errors: FieldErrorList, quota: ResourceQuota): void {
   const expressions = quota.spec?.scopeSelector?.matchExpressions ?? [];
   const at = specPath.child('scopeSelector').child('matchExpressions');
-  // by the fields of upstream's internal types
+  // Uses the field names of upstream's internal types.
   const shown = {
     MatchExpressions: expressions.map(({ scopeName, operator, values }) => ({
       ScopeName: scopeName,

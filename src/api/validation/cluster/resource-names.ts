@@ -1,4 +1,5 @@
-// Which resources are counted in whole numbers, and how quantities are judged (pkg/apis/core/helper, pkg/apis/core/validation: ValidateResourceQuantityValue).
+// Integer resources and quantity validation (pkg/apis/core/helper, pkg/apis/core/validation:
+// ValidateResourceQuantityValue).
 
 import { type FieldErrorList, type FieldPath, invalid } from '../../field-error.ts';
 import { isQualifiedName } from '../../names.ts';
@@ -22,7 +23,7 @@ const billion = 1_000_000_000n;
 /** Without a prefix, or one of Kubernetes' own. */
 export const isNativeResource = (name: string): boolean => !name.includes('/') || name.includes('kubernetes.io/');
 
-/** A device of somebody else's: "example.com/gpu". */
+/** A third-party resource, such as "example.com/gpu". */
 export const isExtendedResource = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith('requests.') && isQualifiedName(`requests.${name}`).length === 0;
 

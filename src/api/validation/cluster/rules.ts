@@ -1,4 +1,4 @@
-// Rules of what pods use: services and their network, configuration, nodes, storage, quota.
+// Validation rules for services, networking, configuration, nodes, storage and quota.
 
 import type { RulesByType } from '../rules.ts';
 import * as addresses from './addresses.ts';
@@ -17,7 +17,7 @@ import * as quota from './quota.ts';
 import * as services from './services.ts';
 import * as volumes from './volumes.ts';
 
-// Where updates are judged otherwise than new objects, or errors come in another order, the update's function does it all.
+// For kinds whose update function does all validation, because its checks or error order differ from creation.
 const changesOnly = true;
 
 export const clusterRules: RulesByType = {

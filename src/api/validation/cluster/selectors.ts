@@ -1,10 +1,10 @@
-// Label selectors of objects that may have been made when values were not checked (AllowInvalidLabelValueInSelector).
+// Label selectors of objects that may predate value validation (AllowInvalidLabelValueInSelector).
 
 import type { FieldErrorList, FieldPath } from '../../field-error.ts';
 import type { LabelSelector } from '../../generated/types.ts';
 import { validateLabelSelector } from '../common.ts';
 
-/** Errors of a selector; those of values are left out when the `old` one was wrong too. */
+/** Validates a selector. Invalid values are tolerated if `old` was invalid too. */
 export function checkSelector(
   errors: FieldErrorList,
   at: FieldPath,

@@ -1,5 +1,5 @@
-// A Service's cluster IPs and IP families, and how they may change (pkg/apis/core/validation: ValidateServiceClusterIPsRelatedFields,
-// validateUpgradeDowngradeClusterIPs, validateUpgradeDowngradeIPFamilies).
+// A Service's cluster IPs and IP families, and how they may change (pkg/apis/core/validation:
+// ValidateServiceClusterIPsRelatedFields, validateUpgradeDowngradeClusterIPs, validateUpgradeDowngradeIPFamilies).
 
 import { duplicate, type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { Service } from '../../generated/types.ts';
@@ -12,7 +12,7 @@ const familiesPath = specPath.child('ipFamilies');
 const policyPath = specPath.child('ipFamilyPolicy');
 const changed = 'may not change once set';
 
-/** What a Service has of these; lists are never undefined. */
+/** A Service's IP fields, with lists defaulted to empty. */
 const fieldsOf = ({ spec }: Service) => ({
   type: spec.type,
   ip: spec.clusterIP ?? '',
@@ -68,7 +68,7 @@ export function checkClusterIps(errors: FieldErrorList, service: Service, old?: 
   }
 }
 
-/** Whether each is an address, or the only one "None". */
+/** Whether all are valid IP addresses, or the only item is "None". */
 function checkAddresses(errors: FieldErrorList, ips: readonly string[], old: readonly string[] | undefined): boolean {
   let good = true;
   for (const [i, address] of ips.entries()) {

@@ -1,4 +1,5 @@
-// Which traffic a Service takes, and how it is spread (pkg/apis/core/validation: validateServiceExternalTrafficPolicy and its neighbours).
+// Validation of a Service's traffic policies and distribution (pkg/apis/core/validation:
+// validateServiceExternalTrafficPolicy and related functions).
 
 import { type FieldErrorList, invalid, notSupported, required } from '../../field-error.ts';
 import type { Service } from '../../generated/types.ts';
@@ -11,7 +12,7 @@ const healthPath = specPath.child('healthCheckNodePort');
 const policies = ['Cluster', 'Local'];
 const distributions = ['PreferClose', 'PreferSameZone', 'PreferSameNode'];
 
-/** Whether load balancers ask each node if it has endpoints of the Service. */
+/** Whether load balancers need a health check node port to find nodes with local endpoints. */
 export const needsHealthCheck = ({ spec }: Service): boolean =>
   spec.type === 'LoadBalancer' && spec.externalTrafficPolicy === 'Local';
 

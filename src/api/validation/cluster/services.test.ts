@@ -107,7 +107,7 @@ test.each<[string, object[], string]>([
   ],
 ])('ports: %s', (_, list, message) => expect(errors({ ports: list })).toBe(message));
 
-test('a node port of one protocol is named once', () => {
+test('node ports are unique per protocol', () => {
   const list = ['TCP', 'UDP'].map((protocol, i) => ({ name: `p${i}`, port: 80, protocol, nodePort: 30_000 }));
   expect(errors({ type: 'NodePort', ports: list })).toBe('');
   const again = [...list, { name: 'p2', port: 81, nodePort: 30_000 }];

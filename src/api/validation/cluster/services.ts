@@ -1,4 +1,5 @@
-// Validation of Services (pkg/apis/core/validation: ValidateService, ValidateServiceUpdate, ValidateServiceStatusUpdate).
+// Validation of Services (pkg/apis/core/validation: ValidateService, ValidateServiceUpdate,
+// ValidateServiceStatusUpdate).
 
 import { duplicate, type FieldErrorList, forbidden, invalid, notSupported, path, required } from '../../field-error.ts';
 import type { Service, ServicePort } from '../../generated/types.ts';
@@ -163,7 +164,7 @@ function checkClass(errors: FieldErrorList, { spec }: Service): void {
   else errors.push(forbidden(classPath, onlyForLoadBalancer));
 }
 
-/** Judges the change and the new Service. */
+/** Validates the change and the new Service. */
 export function validateServiceUpdate(service: Service, old: Service): FieldErrorList {
   const errors: FieldErrorList = [];
   checkClusterIpsChange(errors, service, old);

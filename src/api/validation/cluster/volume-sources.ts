@@ -1,5 +1,5 @@
-// Where a PersistentVolume's data is: exactly one source, checked as its kind needs (pkg/apis/core/validation: ValidatePersistentVolumeSpec and the
-// validateXPersistentVolumeSource functions).
+// Validation of a PersistentVolume's source, of which it must have exactly one (pkg/apis/core/validation:
+// ValidatePersistentVolumeSpec and the validateXPersistentVolumeSource functions).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../../field-error.ts';
 import type { CSIPersistentVolumeSource, PersistentVolumeSpec, SecretReference } from '../../generated/types.ts';
@@ -24,10 +24,10 @@ import {
 } from '../volume-sources.ts';
 
 export interface VolumeContext {
-  /** The volume's name, of which iSCSI makes part of an interface's. */
+  /** The volume's name, which iSCSI uses in an interface name. */
   name: string;
   spec: PersistentVolumeSpec;
-  /** Where the spec stands. */
+  /** The spec's field path. */
   at: FieldPath;
 }
 
@@ -71,7 +71,7 @@ function checkCsi(errors: FieldErrorList, at: FieldPath, source: CSIPersistentVo
     checkSecretReference(errors, at.child(field), source[field]);
 }
 
-/** In the order in which upstream looks for them: the first is the one, others are too many. */
+/** In upstream's order: the first source that is set is validated, and any others are forbidden. */
 const checks: { [F in SourceField]: Check<F> } = {
   hostPath: checkHostPath,
   gcePersistentDisk: checkGceDisk,
@@ -123,7 +123,7 @@ const sourceFields = Object.keys(checks) as SourceField[];
 const checkedAs: Partial<Record<SourceField, string>> = { gcePersistentDisk: 'persistentDisk' };
 const surplusAs: Partial<Record<SourceField, string>> = { cephfs: 'cephFS' };
 
-/** The part of the spec that says where the data is. */
+/** The spec's volume source fields. */
 export function sourceOf(spec: PersistentVolumeSpec): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of sourceFields) if (spec[field] !== undefined) out[field] = spec[field];

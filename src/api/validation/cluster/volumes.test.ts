@@ -77,7 +77,7 @@ test.each<[string, object, string]>([
   ['attributes', { ...csi, volumeAttributesClassName: 'fast' }, ''],
 ])('%s', (_, spec, message) => expect(errors(spec)).toEqual(message));
 
-describe('what may change', () => {
+describe('updates', () => {
   const source = 'spec.persistentvolumesource: Forbidden: spec.persistentvolumesource is immutable after creation';
   const secret = { name: 's', namespace: 'n' };
   const old = 'failure-domain.beta.kubernetes.io/zone';

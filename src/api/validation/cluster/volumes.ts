@@ -1,4 +1,5 @@
-// Validation of PersistentVolumes (pkg/apis/core/validation: ValidatePersistentVolumeSpec, ValidatePersistentVolumeUpdate).
+// Validation of PersistentVolumes (pkg/apis/core/validation: ValidatePersistentVolumeSpec,
+// ValidatePersistentVolumeUpdate).
 
 import {
   type FieldErrorList,
@@ -26,7 +27,7 @@ const accessModes = ['ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce', 'ReadWrit
 export const volumeModes: readonly string[] = ['Block', 'Filesystem'];
 export const notPositive = 'must be greater than zero';
 
-/** Shared with claims: known modes, and ReadWriteOncePod alone. */
+/** Shared with PVCs: modes must be supported, and ReadWriteOncePod excludes all others. */
 export function checkAccessModes(errors: FieldErrorList, at: FieldPath, modes: readonly string[]): void {
   for (const mode of modes) oneOf(errors, at, mode, accessModes);
   const known = modes.filter((mode) => accessModes.includes(mode));
@@ -105,7 +106,7 @@ function checkAttributesClass(errors: FieldErrorList, at: FieldPath, spec: Persi
   if (!spec.csi) errors.push(required(at.child('csi'), 'has to be specified when using volumeAttributesClassName'));
 }
 
-/** A volume inside a VolumeAttachment: only of a CSI driver, and without what concerns claims. */
+/** A VolumeAttachment's inline volume must be a CSI volume, without claim-related fields. */
 export function checkInlineVolume(errors: FieldErrorList, at: FieldPath, spec: PersistentVolumeSpec): void {
   const context = 'in the context of inline volumes';
   const never = (field: string) => errors.push(forbidden(at.child(field), `may not be specified ${context}`));
@@ -127,7 +128,7 @@ export function checkInlineVolume(errors: FieldErrorList, at: FieldPath, spec: P
 export function validateVolumeUpdate(volume: PersistentVolume, old: PersistentVolume): FieldErrorList {
   const errors = validate(volume, old);
   const source = sourceOf(volume.spec);
-  // A secret for growing the volume may be named later.
+  // The expansion secret may be set after creation.
   if (volume.spec.csi?.controllerExpandSecretRef && old.spec.csi && !old.spec.csi.controllerExpandSecretRef) {
     const { controllerExpandSecretRef: _, ...csi } = volume.spec.csi;
     source['csi'] = csi;
@@ -160,7 +161,7 @@ const stableLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/instance-type': 'node.kubernetes.io/instance-type',
 };
 
-/** The same, but for labels that are named by their stable names now. */
+/** Equal, except for beta labels replaced by their stable names. */
 function sameAffinity(now: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
   const follow = (list: NodeSelectorRequirement[] | undefined, other: NodeSelectorRequirement[] | undefined) =>
     list?.map((each, i) => {

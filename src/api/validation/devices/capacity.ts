@@ -1,4 +1,4 @@
-// Validation of how much of a device's capacity may be asked for at once.
+// Validation of a device capacity's request policy.
 
 import {
   duplicate,

@@ -1,4 +1,4 @@
-// Validation of the status of ResourceClaims: what was allocated, for whom, and what drivers say of it.
+// Validation of ResourceClaim status: the allocation, its consumers and the device status from drivers.
 
 import {
   type FieldErrorList,
@@ -141,7 +141,7 @@ function checkNetworkData(
   common.checkSet(errors, at.child('ips'), ips, maxIps, checkInterfaceAddress, common.itself);
 }
 
-/** An address with the length of its network, as an interface has it. */
+/** An interface address with its prefix length. */
 function checkInterfaceAddress(errors: FieldErrorList, at: FieldPath, value: string): void {
   const block = parseCidrBlock(value);
   if (!block) {

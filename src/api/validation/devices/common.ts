@@ -1,4 +1,4 @@
-// What the kinds of resource.k8s.io have in common: lists with a limit, names, tolerations, selectors, opaque parameters
+// Checks shared by the resource.k8s.io kinds: bounded lists, names, tolerations, selectors, opaque parameters
 // (pkg/apis/resource/validation).
 
 import {
@@ -53,7 +53,7 @@ export function checkList<T>(
   return true;
 }
 
-/** The same for a list in which no key comes twice. */
+/** Like checkList, but keys must also be unique. */
 export function checkSet<T>(
   errors: FieldErrorList,
   at: FieldPath,
@@ -76,7 +76,7 @@ const label: CheckItem<string> = (errors, at, name) => check(errors, at, name, i
 export const checkRequestName = label;
 export const checkDeviceName = label;
 export const checkCounterName = label;
-/** A key as labels have them. */
+/** Checks the syntax of a label key. */
 export const checkLabelKey: CheckItem<string> = (errors, at, name) => check(errors, at, name, isQualifiedName);
 
 export function checkPoolName(errors: FieldErrorList, at: FieldPath, name = ''): void {
@@ -121,7 +121,7 @@ function checkIdentifier(errors: FieldErrorList, at: FieldPath, id: string): voi
   check(errors, at, id, isIdentifier);
 }
 
-/** The name of an attribute or a capacity: an identifier, a domain before it or none. */
+/** The name of an attribute or a capacity: an identifier with an optional domain prefix. */
 export function checkAttributeName(errors: FieldErrorList, at: FieldPath, name: string): void {
   const [first = '', second, ...more] = name.split('/');
   if (more.length > 0) errors.push(invalid(at, name, 'must not contain more than one slash'));
@@ -140,7 +140,7 @@ export function checkFullAttributeName(errors: FieldErrorList, at: FieldPath, na
     errors.push(invalid(at, name, 'a fully qualified name must be a domain and a name separated by a slash'));
 }
 
-/** `stored`: the selectors were there before. */
+/** `stored`: the selectors are already in the stored object. */
 export function checkSelectors(
   errors: FieldErrorList,
   at: FieldPath,
@@ -165,7 +165,7 @@ export function checkOpaque(
   checkRawObject(errors, at.child('parameters'), opaque.parameters, stored ? Number.POSITIVE_INFINITY : maxParameters);
 }
 
-/** JSON of anybody's making, which has to be an object. */
+/** Checks that opaque JSON is an object. */
 export function checkRawObject(errors: FieldErrorList, at: FieldPath, value: unknown, max: number): void {
   if (value === undefined || value === null) errors.push(required(at));
   else if (new TextEncoder().encode(JSON.stringify(value)).length > max) errors.push(tooLong(at, max));
@@ -195,7 +195,7 @@ function checkToleration(
   if (effect && !taintEffects.includes(effect)) errors.push(notSupported(at.child('effect'), effect, taintEffects));
 }
 
-/** Conditions that say when a device is ready, and those that say that it will not be. */
+/** Checks binding conditions and binding failure conditions. */
 export function checkBinding(
   errors: FieldErrorList,
   at: FieldPath,

@@ -23,7 +23,7 @@ const maxCounters = 32;
 const maxValue = 64;
 const maxKey = 63 + 1 + 32;
 
-/** `stays`: what an update leaves as it was, and is not judged again. */
+/** `unchanged`: the parts that an update does not change, which are not revalidated. */
 export function checkDevice(
   errors: FieldErrorList,
   at: FieldPath,
@@ -59,7 +59,7 @@ export function checkDevice(
   common.checkBinding(errors, at, device);
 }
 
-/** Keys that are too long lose their middle. */
+/** Truncates long keys in the middle. */
 const shortened = (key: string) =>
   key.length <= maxKey ? key : `${key.slice(0, (maxKey - 2) >> 1)}...${key.slice(key.length - ((maxKey - 3) >> 1))}`;
 

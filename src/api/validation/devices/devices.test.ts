@@ -61,7 +61,7 @@ test.each<[object, string]>([
   expect(errorsOf(Claim, value)).toBe(errors);
 });
 
-test('a request asks for one device, a toleration for equal values', () => {
+test('a request defaults to one device, and a toleration to the Equal operator', () => {
   const { spec } = load<ResourceClaim>(Claim, asking({ tolerations: [{ key: 'k' }] }));
   expect(spec.devices?.requests?.[0]?.exactly).toMatchObject({
     allocationMode: 'ExactCount',
@@ -70,7 +70,7 @@ test('a request asks for one device, a toleration for equal values', () => {
   });
 });
 
-test('what a claim or a template asks for stays', () => {
+test('the spec of a claim or template is immutable', () => {
   for (const [type, make] of [
     [Claim, (spec: object) => spec],
     ['ResourceClaimTemplate', ({ spec }: { spec?: object }) => ({ spec: { spec } })],
@@ -122,7 +122,7 @@ test.each<[object, string]>([
   ).toBe(errors);
 });
 
-test('an allocation stays, and nobody comes to a claim that is going', () => {
+test('an allocation is immutable, and a terminating claim accepts no new consumers', () => {
   const old = load<ResourceClaim>(Claim, { ...claim({ name: 'r', exactly }), status: { allocation } });
   const status = (next: object, deletionTimestamp?: string) => {
     const metadata = { ...old.metadata, ...(deletionTimestamp && { deletionTimestamp }) };
@@ -138,7 +138,7 @@ test('an allocation stays, and nobody comes to a claim that is going', () => {
   );
 });
 
-test('device classes: what was there before is let be', () => {
+test('device classes tolerate stored values', () => {
   const long = { selectors: [{ cel: { expression: 'x'.repeat(10_241) } }] };
   expect(errorsOf('DeviceClass', { spec: long })).toBe(
     'spec.selectors[0].cel.expression: Too long: may not be more than 10240 bytes',
@@ -211,7 +211,7 @@ test.each<[object, string]>([
   expect(errorsOf('ResourceSlice', value)).toBe(errors);
 });
 
-test("a slice stays its driver's and its pool's", () => {
+test("a slice's driver and pool are immutable", () => {
   const old = load('ResourceSlice', slice({}));
   const next = load('ResourceSlice', slice({ driver: 'other', pool: { ...pool, name: 'q' } }));
   expect(renderErrors(validateUpdate('ResourceSlice', next, old, false))).toBe(

@@ -1,4 +1,4 @@
-// Validation of what a ResourceClaim asks for, and of the templates of claims.
+// Validation of the specs of ResourceClaims and ResourceClaimTemplates.
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required } from '../../field-error.ts';
 import type {
@@ -124,7 +124,7 @@ export function validateClaimTemplate({ spec }: ResourceClaimTemplate): FieldErr
   return errors;
 }
 
-/** For both: what is asked for stays. */
+/** The spec of both kinds is immutable. */
 export function validateSpecStays(
   { spec }: ResourceClaim | ResourceClaimTemplate,
   old: ResourceClaim | ResourceClaimTemplate,

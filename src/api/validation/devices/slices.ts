@@ -1,4 +1,4 @@
-// Validation of ResourceSlices: where a driver's devices are, what they are like, which counters they share.
+// Validation of ResourceSlices: node selection, devices and shared counters.
 
 import { type FieldErrorList, type FieldPath, invalid, required } from '../../field-error.ts';
 import type { CounterSet, Device, ResourceSlice, ResourceSliceSpec } from '../../generated/types.ts';
@@ -52,7 +52,7 @@ function validateSpec(spec: ResourceSliceSpec, old?: ResourceSliceSpec): FieldEr
   return errors;
 }
 
-/** The nodes that have the devices, said in exactly one way. */
+/** Exactly one node selection field must be set. */
 function checkNodes(errors: FieldErrorList, { nodeName, nodeSelector, ...flags }: ResourceSliceSpec): void {
   const set: string[] = [];
   if (nodeName !== undefined) {

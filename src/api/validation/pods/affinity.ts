@@ -45,8 +45,8 @@ function checkKeys(
 }
 
 /**
- * Keys whose values are taken from the pod's own labels. The server has merged them into the selector by now, so a key that stands there twice was in the
- * selector before; upstream names the term, not the list of keys.
+ * Keys whose values are taken from the pod's own labels. The server has merged them into the selector by now, so a key
+ * that appears twice was in the selector before; upstream names the term, not the list of keys.
  */
 export function validateLabelKeys(
   errors: FieldErrorList,

@@ -1,5 +1,5 @@
-// Annotations that mean something to pods (pkg/apis/core/validation: ValidatePodSpecificAnnotations and its update, seccomp and AppArmor annotations
-// beside their fields).
+// Validation of well-known pod annotations (pkg/apis/core/validation: ValidatePodSpecificAnnotations and its update,
+// seccomp and AppArmor annotations beside their fields).
 
 import { attempt } from '../../../lib/errors.ts';
 import { type FieldErrorList, type FieldPath, forbidden, invalid } from '../../field-error.ts';
@@ -38,7 +38,7 @@ function validateTolerationsText(errors: FieldErrorList, text: string, at: Field
   else errors.push(invalid(at, tolerationsAnnotation, 'cannot be parsed as a list of tolerations'));
 }
 
-/** `at` is the annotations' place. */
+/** `at` is the annotations' field path. */
 export function validatePodAnnotations(
   errors: FieldErrorList,
   annotations: Annotations,
@@ -73,7 +73,7 @@ export function validatePodAnnotations(
   }
 }
 
-/** AppArmor and mirror annotations stay what they were. */
+/** AppArmor and mirror annotations are immutable. */
 export function validateAnnotationChanges(
   errors: FieldErrorList,
   annotations: Annotations,
@@ -91,7 +91,7 @@ export function validateAnnotationChanges(
   }
 }
 
-/** Where field and annotation of a security profile disagree: 'type', 'profile' or nowhere. */
+/** How a security profile's field and annotation differ, if at all: in 'type' or 'profile'. */
 function disagreement(
   { type, localhostProfile }: SeccompProfile | AppArmorProfile,
   annotation: string,
@@ -104,7 +104,7 @@ function disagreement(
   return annotation.slice(localhost.length) === localhostProfile ? undefined : 'localhostProfile';
 }
 
-/** Profiles that are given both ways are the same. `at` is the spec's place. */
+/** A profile's field and annotation must match. `at` is the spec's field path. */
 export function validateProfilesMatch(
   errors: FieldErrorList,
   annotations: Annotations,

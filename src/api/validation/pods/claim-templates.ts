@@ -1,11 +1,12 @@
-// Validation of the claims that a pod's ephemeral volumes are made with (pkg/apis/core/validation: ValidatePersistentVolumeClaimTemplate).
+// Validation of the claim templates of ephemeral volumes (pkg/apis/core/validation:
+// ValidatePersistentVolumeClaimTemplate).
 
 import { type FieldErrorList, type FieldPath, forbidden } from '../../field-error.ts';
 import type { PersistentVolumeClaimTemplate } from '../../generated/types.ts';
 import { checkClaimSpec } from '../cluster/claims.ts';
 import { validateAnnotations, validateLabels } from '../common.ts';
 
-/** Of the metadata only labels and annotations are used: nothing else may be there. */
+/** The metadata may contain only labels and annotations. */
 export function validateClaimTemplate(
   errors: FieldErrorList,
   { metadata = {} as NonNullable<PersistentVolumeClaimTemplate['metadata']>, spec }: PersistentVolumeClaimTemplate,

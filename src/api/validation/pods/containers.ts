@@ -1,4 +1,5 @@
-// Validation of containers of the three kinds (pkg/apis/core/validation: validateContainers, validateInitContainers, validateEphemeralContainers).
+// Validation of regular, init and ephemeral containers (pkg/apis/core/validation: validateContainers,
+// validateInitContainers, validateEphemeralContainers).
 
 import {
   duplicate,
@@ -21,7 +22,7 @@ import { validateResizePolicy, validateResources } from './resources.ts';
 import { validateRestartPolicy } from './restart-rules.ts';
 import { validateSecurityContext } from './security-context.ts';
 
-/** What containers are judged by beside themselves. */
+/** The pod-level context for validating containers. */
 export interface Surroundings {
   readonly spec: PodSpec;
   readonly volumes: Volumes;
@@ -55,7 +56,7 @@ function validateCommon(errors: FieldErrorList, container: Container, at: FieldP
     validateSecurityContext(errors, securityContext, at.child('securityContext'), spec.hostUsers === false);
 }
 
-/** Images without padding: of pods only, since templates were never asked for it. */
+/** Rejects whitespace around image names. Upstream checks this in pods, but not in templates. */
 export function validateImagePadding(
   errors: FieldErrorList,
   containers: readonly Container[] | undefined,

@@ -1,5 +1,6 @@
-// Where a variable or a file takes its value from: fields of the pod, resources of a container, keys of ConfigMaps and Secrets, files
-// (pkg/apis/core/validation: validateObjectFieldSelector, validateContainerResourceFieldSelector, validateSecretKeySelector, validateFileKeySelector).
+// Validation of the sources of environment variables and files: fields of the pod, resources of a container, keys of
+// ConfigMaps and Secrets, files (pkg/apis/core/validation: validateObjectFieldSelector,
+// validateContainerResourceFieldSelector, validateSecretKeySelector, validateFileKeySelector).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required } from '../../field-error.ts';
 import type { FileKeySelector, ObjectFieldSelector, ResourceFieldSelector } from '../../generated/types.ts';
@@ -8,7 +9,7 @@ import { formatQuantity, tryParseQuantity } from '../../quantity.ts';
 import { check } from '../common.ts';
 import { checkNoBacksteps } from '../volume-sources.ts';
 
-/** What the downward API knows of a pod; which of it is offered depends on the place. */
+/** The pod fields of the downward API. Variables and volumes each support a subset. */
 const podFields = [
   'metadata.annotations',
   'metadata.labels',
@@ -60,7 +61,7 @@ const containerResources = [
 const hugePages = /^(requests|limits)\.hugepages-/;
 const byteDivisors = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1Gi', '1Ti', '1Pi', '1Ei'];
 
-/** Which units a resource may be counted in, and its name in the error; undefined where all are. */
+/** A resource's valid divisors and its name in the error. Undefined if any divisor is valid. */
 function divisorsOf(resource: string): [divisors: readonly string[], name: string] | undefined {
   if (resource.endsWith('.cpu')) return [['1m', '1'], 'cpu'];
   if (resource.endsWith('.memory')) return [byteDivisors, 'memory'];

@@ -59,7 +59,7 @@ export function validateEnv(errors: FieldErrorList, variables: readonly EnvVar[]
   }
 }
 
-/** Upstream names the list where a source has none or two references. */
+/** Upstream reports the list's path if a source has zero or two references. */
 export function validateEnvFrom(errors: FieldErrorList, sources: readonly EnvFromSource[], at: FieldPath): void {
   for (const [i, source] of sources.entries()) {
     const where = at.index(i);

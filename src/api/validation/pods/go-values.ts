@@ -1,9 +1,9 @@
-// Bad values as errors show them where the value is an object: upstream prints its internal types, whose fields have Go's names, stand in Go's order and
-// are there when they are empty (pkg/apis/core/types.go).
+// Formats objects in error messages. Upstream prints its internal types, with Go's field names and order, including
+// empty fields (pkg/apis/core/types.go).
 
 interface Field {
   readonly json: string;
-  /** What stands there when the field is absent. */
+  /** The zero value, printed if the field is absent. */
   readonly empty: unknown;
   readonly shape?: Shape;
 }
@@ -61,7 +61,7 @@ const shapes = {
   IP: { IP: text('ip') },
 } satisfies Record<string, Shape>;
 
-/** The object, or each of a list, as the internal type `name` prints. */
+/** Formats an object, or each item of a list, as the internal type `name`. */
 export function goValue(name: keyof typeof shapes, value: object): unknown {
   return print(shapes[name], value);
 }

@@ -1,4 +1,5 @@
-// Validation of what a container mounts, as files and as block devices (pkg/apis/core/validation: ValidateVolumeMounts, ValidateVolumeDevices).
+// Validation of a container's volume mounts and block devices (pkg/apis/core/validation: ValidateVolumeMounts,
+// ValidateVolumeDevices).
 
 import {
   type FieldErrorList,
@@ -36,7 +37,7 @@ function validateRecursiveReadOnly(errors: FieldErrorList, mount: VolumeMount, a
     errors.push(forbidden(at, 'may only be specified when mountPropagation is None or not specified'));
 }
 
-/** Upstream names the list, not the mount, where a path or a mode is wrong. */
+/** Upstream reports an invalid path or mode on the list, not on the mount. */
 export function validateMounts(errors: FieldErrorList, container: Container, volumes: Volumes, at: FieldPath): void {
   const devices = container.volumeDevices ?? [];
   const paths = new Set<string>();

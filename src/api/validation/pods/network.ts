@@ -1,5 +1,6 @@
-// Validation of what a pod says of names and addresses: DNS, /etc/hosts, its host name, ports of the node (pkg/apis/core/validation: validatePodDNSConfig,
-// ValidateHostAliases, validatePodHostName, validatePodHostNetworkDeps, AccumulateUniqueHostPorts).
+// Validation of pod networking: DNS, /etc/hosts, its host name, host ports (pkg/apis/core/validation:
+// validatePodDNSConfig, ValidateHostAliases, validatePodHostName, validatePodHostNetworkDeps,
+// AccumulateUniqueHostPorts).
 
 import {
   duplicate,
@@ -103,7 +104,7 @@ export function validatePorts(errors: FieldErrorList, ports: readonly ContainerP
   }
 }
 
-/** No two containers of the list want the same port of the node. `at` is the list's place, also for a single init container. */
+/** Host ports must be unique among the containers. `at` is the list's field path, even for a single init container. */
 export function validateHostPorts(errors: FieldErrorList, containers: readonly Container[], at: FieldPath): void {
   let taken: Set<string> | undefined;
   for (const [i, { ports }] of containers.entries())
@@ -116,7 +117,7 @@ export function validateHostPorts(errors: FieldErrorList, containers: readonly C
     }
 }
 
-/** On the node's network a container's port is the node's. A template may leave the latter out: the pod gets it by default. */
+/** With hostNetwork, hostPort must equal containerPort. A template may omit it, because it is defaulted in the pod. */
 export function validateHostNetwork(errors: FieldErrorList, spec: PodSpec, at: FieldPath, { isPod }: PodOptions): void {
   if (!spec.hostNetwork) return;
   for (const [i, { ports }] of (spec.containers ?? []).entries())

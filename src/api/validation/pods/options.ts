@@ -1,18 +1,18 @@
-// What the judgement of a pod's spec depends on beside the spec (pkg/api/pod: GetValidationOptionsFromPodSpecAndMeta).
+// Options for validating a pod spec (pkg/api/pod: GetValidationOptionsFromPodSpecAndMeta).
 //
-// An update may keep what was accepted once and would no longer be: checks that upstream tightened later ask the old spec before they complain.
+// Checks that upstream tightened later are ratcheted: an update may keep an invalid value that the old spec has.
 
 import type { ObjectMeta, PodSpec } from '../../generated/types.ts';
 
 export interface PodOptions {
   /** A Pod, not a template in another kind. */
   readonly isPod?: boolean;
-  /** Metadata of the pod; a template has none that counts. */
+  /** The pod's metadata. Not set for templates. */
   readonly metadata?: ObjectMeta;
   /** The spec and the annotations before an update. */
   readonly old?: PodSpec;
   readonly oldAnnotations?: Record<string, string>;
 }
 
-/** The old spec had the flaw already. */
+/** Whether the old spec already had the violation. */
 export const hadFlaw = ({ old }: PodOptions, has: (spec: PodSpec) => boolean): boolean => old !== undefined && has(old);

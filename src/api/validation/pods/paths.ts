@@ -1,15 +1,16 @@
-// Paths inside a volume or below a directory of the kubelet's (pkg/apis/core/validation: validateLocalDescendingPath, ValidateLocalNonReservedPath).
+// Paths inside a volume or below a directory of the kubelet's (pkg/apis/core/validation: validateLocalDescendingPath,
+// ValidateLocalNonReservedPath).
 
 import { type FieldErrorList, type FieldPath, invalid } from '../../field-error.ts';
 import { checkNoBacksteps } from '../volume-sources.ts';
 
-/** Relative, and it does not climb. */
+/** The path must be relative and must not contain "..". */
 export function checkLocalDescendingPath(errors: FieldErrorList, at: FieldPath, path: string): void {
   if (path.startsWith('/')) errors.push(invalid(at, path, 'must be a relative path'));
   checkNoBacksteps(errors, at, path);
 }
 
-/** Also not among the names that begin with two dots, which the kubelet's atomic writer keeps for itself. */
+/** Also rejects names that start with "..", which are reserved for the kubelet's atomic writer. */
 export function checkLocalNonReservedPath(errors: FieldErrorList, at: FieldPath, path: string): void {
   checkLocalDescendingPath(errors, at, path);
   if (path.startsWith('..') && !path.startsWith('../')) errors.push(invalid(at, path, "must not start with '..'"));

@@ -10,7 +10,7 @@ import { validatePodSpec } from './spec.ts';
 
 const annotationsPath = metadataPath.child('annotations');
 
-/** A pod as it is, new or changed: annotations, spec, and what is asked of pods but not of templates. */
+/** Validates a pod on create and update: annotations, spec, and the checks that do not apply to templates. */
 export function validateWholePod(errors: FieldErrorList, pod: Pod, old?: Pod): void {
   const { metadata, spec } = pod;
   const options: PodOptions = {
@@ -25,7 +25,7 @@ export function validateWholePod(errors: FieldErrorList, pod: Pod, old?: Pod): v
   validateImagePadding(errors, spec.initContainers, specPath.child('initContainers'));
 }
 
-/** Tokens are somebody's. */
+/** A projected token requires a service account. */
 function forbidTokens(errors: FieldErrorList, spec: PodSpec): void {
   for (const [i, { projected }] of (spec.volumes ?? []).entries())
     for (const [j, { serviceAccountToken }] of (projected?.sources ?? []).entries())
@@ -50,7 +50,7 @@ export function validatePod(pod: Pod): FieldErrorList {
   return errors;
 }
 
-/** A template at `at`; on an update with the one before, which may keep flaws that were accepted once. */
+/** Validates the template at `at`. An update may keep violations that the old template had. */
 export function validatePodTemplate(
   errors: FieldErrorList,
   template: PodTemplateSpec | undefined,

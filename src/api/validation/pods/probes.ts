@@ -1,4 +1,5 @@
-// Validation of probes and lifecycle hooks (pkg/apis/core/validation: validateProbe, validateHandler, validateLifecycle, validateStopSignal).
+// Validation of probes and lifecycle hooks (pkg/apis/core/validation: validateProbe, validateHandler,
+// validateLifecycle, validateStopSignal).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { Container, HTTPGetAction, Lifecycle, LifecycleHandler, PodOS, Probe } from '../../generated/types.ts';

@@ -1,5 +1,5 @@
-// Files that volumes make of ConfigMaps, Secrets, fields of the pod, tokens and certificates (pkg/apis/core/validation: validateKeyToPath,
-// validateDownwardAPIVolumeFile, validateProjectionSources).
+// Validation of files projected from ConfigMaps, Secrets, fields of the pod, tokens and certificates
+// (pkg/apis/core/validation: validateKeyToPath, validateDownwardAPIVolumeFile, validateProjectionSources).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type {
@@ -31,7 +31,7 @@ export function validateItems(errors: FieldErrorList, items: readonly KeyToPath[
 
 const volumeFields = ['metadata.annotations', 'metadata.labels', 'metadata.name', 'metadata.namespace', 'metadata.uid'];
 
-/** Upstream names the volume, not the item. */
+/** Upstream reports the volume's path, not the item's. */
 export function validateDownwardFile(errors: FieldErrorList, file: DownwardAPIVolumeFile, at: FieldPath): void {
   if (!file.path) errors.push(required(at.child('path')));
   checkLocalNonReservedPath(errors, at.child('path'), file.path ?? '');
@@ -45,7 +45,7 @@ export function validateDownwardFile(errors: FieldErrorList, file: DownwardAPIVo
   checkFileMode(errors, at.child('mode'), file.mode);
 }
 
-/** Where each source puts its files: no two at the same place. `value` is what the error shows. */
+/** Reserves a source's file path, which must be unique. `value` is shown in the error. */
 type Claim = (path: string | undefined, value: string) => void;
 
 const minTokenSeconds = 600;
@@ -76,7 +76,7 @@ function hasWildTokenPath(projected: ProjectedVolumeSource | undefined): boolean
   });
 }
 
-/** Names of trust bundles of a signer begin with the signer's, its slash written as a colon. */
+/** A signer's trust bundle names start with the signer name, with its slash replaced by a colon. */
 function trustBundleNameErrors(name: string): string[] {
   const last = name.lastIndexOf(':');
   if (last < 0) return isDns1123Subdomain(name);

@@ -1,4 +1,5 @@
-// Names of resources and what they imply (pkg/apis/core/helper, pkg/apis/core/validation: ValidateContainerResourceName, validatePodResourceName).
+// Names of resources and what they imply (pkg/apis/core/helper, pkg/apis/core/validation:
+// ValidateContainerResourceName, validatePodResourceName).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported } from '../../field-error.ts';
 import { isQualifiedName } from '../../names.ts';
@@ -7,7 +8,7 @@ import { countedResources, isExtendedResource, isNativeResource } from '../clust
 
 const one = 1_000_000_000n;
 const containerResources = ['cpu', 'memory', 'ephemeral-storage'];
-/** Counted resources that only quotas know, and the prefixed ones. */
+/** Object count resources that are specific to quotas, and the prefixed ones. */
 const quotaResources = [
   'requests.cpu',
   'requests.memory',
@@ -21,10 +22,10 @@ const quotaResources = [
 ];
 
 export const isHugePages = (name: string): boolean => name.startsWith('hugepages-');
-/** Whether a container may ask for less than its limit. */
+/** Whether a container may request less than its limit. */
 export const isOvercommitAllowed = (name: string): boolean => isNativeResource(name) && !isHugePages(name);
 
-/** Whole pages of the size that the name says. */
+/** Whether the quantity is a multiple of the page size in the resource name. */
 export function isWholePages(name: string, quantity: Quantity): boolean {
   const page = tryParseQuantity(name.slice('hugepages-'.length));
   if (!page || page.nanos <= 0n || page.nanos % one !== 0n) return false;

@@ -1,5 +1,5 @@
-// Validation of resource requests and limits, of containers and of pods as a whole (pkg/apis/core/validation: validateResourceRequirements,
-// validateResourceClaimNames, validatePodResources, validateResizePolicy).
+// Validation of resource requests and limits, of containers and of pods as a whole (pkg/apis/core/validation:
+// validateResourceRequirements, validateResourceClaimNames, validatePodResources, validateResizePolicy).
 
 import {
   duplicate,
@@ -48,12 +48,12 @@ function hasPartialPages(spec: PodSpec): boolean {
 
 function checkAmount(errors: FieldErrorList, at: FieldPath, name: string, quantity: Quantity): void {
   if (quantity.nanos < 0n) errors.push(invalid(at, formatQuantity(quantity), nonNegativeMessage));
-  // Thousandths are rounded up first, so that a little more than a whole number passes for the next.
+  // Rounds up to thousandths before checking for an integer.
   if (isExtendedResource(name) && (((quantity.nanos + milli - 1n) / milli) * milli) % one !== 0n)
     errors.push(invalid(at, formatQuantity(quantity), 'must be an integer'));
 }
 
-/** Requests against limits: no more, and where nothing can be shared, neither less. */
+/** A request must not exceed its limit, and must equal it if the resource cannot be overcommitted. */
 function checkLimit(
   errors: FieldErrorList,
   at: FieldPath,
@@ -108,7 +108,7 @@ function validateRequirements(
   if (resources.claims) validateClaims(errors, resources.claims, claims, at.child('claims'));
 }
 
-/** Each entry names a claim of the pod, or one request in it, and none what another entry covers already. */
+/** Each entry must reference one of the pod's claims, or a request in it. Entries must not overlap. */
 function validateClaims(
   errors: FieldErrorList,
   entries: readonly ResourceClaim[],
@@ -138,7 +138,7 @@ function validateClaims(
   }
 }
 
-/** Of a container; also `overhead`, as limits. */
+/** Validates a container's resources, or `overhead` as limits. */
 export function validateResources(
   errors: FieldErrorList,
   resources: ResourceRequirements,
@@ -149,13 +149,13 @@ export function validateResources(
   validateRequirements(errors, resources, at, checkContainerResource, claims, options);
 }
 
-/** What the containers ask for, or are limited to, together. */
+/** The containers' total requests or limits. */
 function aggregate({ containers, initContainers = [] }: PodSpec, field: 'requests' | 'limits'): [string, string][] {
   const amounts = podAmounts({ spec: { containers: containers ?? [], initContainers } } as Pod, field);
   return [...amounts].map(([name, quantity]) => [name, formatQuantity(quantity)]);
 }
 
-/** spec.resources: bounds for the containers together. */
+/** Validates pod-level resources (spec.resources), which bound the containers' total. */
 export function validatePodResources(
   errors: FieldErrorList,
   spec: PodSpec,
@@ -208,7 +208,7 @@ export function validatePodResources(
     }
 }
 
-/** Upstream names the list in all but duplicates. */
+/** Upstream reports the list's path for all errors except duplicates. */
 export function validateResizePolicy(
   errors: FieldErrorList,
   policies: readonly ContainerResizePolicy[],

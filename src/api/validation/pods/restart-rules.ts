@@ -1,5 +1,5 @@
-// Restart policies of single containers and their rules (pkg/apis/core/validation: validateContainerRestartPolicy; pkg/api/v1/pod:
-// ContainerShouldRestart, AllContainersCouldRestart).
+// Restart policies of single containers and their rules (pkg/apis/core/validation: validateContainerRestartPolicy;
+// pkg/api/v1/pod: ContainerShouldRestart, AllContainersCouldRestart).
 
 import { type FieldErrorList, type FieldPath, notSupported, required, tooMany } from '../../field-error.ts';
 import type { Container, PodSpec } from '../../generated/types.ts';
@@ -37,13 +37,13 @@ export function validateRestartPolicy(
 
 const everyContainer = (spec: PodSpec): Container[] => [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
 
-/** Some rule may restart the whole pod in place: then no container's end is final. */
+/** Whether a rule can restart the whole pod in place, so that no container's termination is final. */
 export const allContainersCouldRestart = (spec: PodSpec): boolean =>
   everyContainer(spec).some(({ restartPolicyRules = [] }) =>
     restartPolicyRules.some(({ action }) => action === 'RestartAllContainers'),
   );
 
-/** Whether a container that ended with `exitCode` is to run again: by its rules, by its own policy, by the pod's. */
+/** Whether a container restarts after `exitCode`. Its rules take precedence, then its policy, then the pod's. */
 export function shouldRestart(container: Container, spec: PodSpec, exitCode: number): boolean {
   for (const { exitCodes } of container.restartPolicyRules ?? []) {
     if (!exitCodes) continue;

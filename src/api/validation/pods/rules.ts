@@ -1,4 +1,4 @@
-// Rules of pods and what is made of pod templates alone.
+// Validation rules for Pods and PodTemplates.
 
 import type { PodTemplate } from '../../generated/types.ts';
 import type { RulesByType } from '../rules.ts';

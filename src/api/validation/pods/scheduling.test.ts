@@ -1,4 +1,4 @@
-// Where pods may run, and what their annotations say.
+// Validation of pod scheduling fields and annotations.
 
 import { expect, test } from 'vitest';
 import { createErrors, specErrors } from '../testing/pod-errors.ts';

@@ -1,4 +1,5 @@
-// Validation of tolerations and of topology spread constraints (pkg/apis/core/validation: ValidateTolerations, validateTopologySpreadConstraints).
+// Validation of tolerations and of topology spread constraints (pkg/apis/core/validation: ValidateTolerations,
+// validateTopologySpreadConstraints).
 
 import {
   duplicate,
@@ -39,7 +40,7 @@ export function validateTolerations(errors: FieldErrorList, tolerations: readonl
       if (value)
         errors.push(invalid(where.child('operator'), value, "value must be empty when `operator` is 'Exists'"));
     } else {
-      // Comparisons are known, and off by default.
+      // The comparison operators are behind a feature gate that is off by default.
       const shown = operator === 'Lt' || operator === 'Gt' ? [...operators, 'Lt', 'Gt'] : operators;
       errors.push(notSupported(where.child('operator'), operator, shown));
     }
@@ -64,7 +65,7 @@ function hasBadKeys({ topologySpreadConstraints: constraints = [] }: PodSpec, at
   return errors.length > 0;
 }
 
-/** As it was before keys were merged into the selector: for what was stored then. */
+/** Legacy validation, for objects stored before keys were merged into the selector. */
 function validateUnmergedKeys(
   errors: FieldErrorList,
   { matchLabelKeys: keys = [], labelSelector: selector }: TopologySpreadConstraint,

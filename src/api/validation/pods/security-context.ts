@@ -1,4 +1,5 @@
-// Validation of security contexts (pkg/apis/core/validation: ValidateSecurityContext, validatePodSpecSecurityContext and what they call).
+// Validation of security contexts (pkg/apis/core/validation: ValidateSecurityContext, validatePodSpecSecurityContext
+// and what they call).
 
 import {
   duplicate,
@@ -41,7 +42,7 @@ function validateSeccompProfile(errors: FieldErrorList, profile: SeccompProfile,
     errors.push(invalid(where, goValue('SeccompProfile', profile), 'can only be set when seccomp type is Localhost'));
 }
 
-/** What is wrong with an AppArmor profile. */
+/** Validates an AppArmor profile. */
 function validateAppArmorProfile(errors: FieldErrorList, profile: AppArmorProfile, at: FieldPath): void {
   const { type, localhostProfile: name } = profile;
   const where = at.child('localhostProfile');
@@ -57,7 +58,7 @@ function validateAppArmorProfile(errors: FieldErrorList, profile: AppArmorProfil
   }
 }
 
-// Which namespace of the node a sysctl belongs to; upstream leaves it to the kubelet to know whether it is allowed.
+// Classifies sysctls by kernel namespace. Upstream leaves the allowlist check to the kubelet.
 const ipcSysctls = /^(kernel[./](shm|msg|sem)|fs[./]mqueue[./])/;
 const netSysctls = /^net[./]/;
 const hostSysctl = (name: string, { hostNetwork, hostIPC }: PodSpec): string | undefined =>
@@ -82,7 +83,7 @@ function validateSysctls(errors: FieldErrorList, spec: PodSpec, at: FieldPath, o
   }
 }
 
-/** Of the pod; `at` is the context's place. */
+/** Validates the pod's security context, whose field path is `at`. */
 export function validatePodSecurity(errors: FieldErrorList, spec: PodSpec, at: FieldPath, options: PodOptions): void {
   const { securityContext: context, shareProcessNamespace, hostPID } = spec;
   if (context) {
@@ -105,13 +106,13 @@ export function validatePodSecurity(errors: FieldErrorList, spec: PodSpec, at: F
     if (appArmorProfile) validateAppArmorProfile(errors, appArmorProfile, at.child('appArmorProfile'));
     if (supplementalGroupsPolicy !== undefined)
       oneOf(errors, at.child('supplementalGroupsPolicy'), supplementalGroupsPolicy, ['Merge', 'Strict']);
-    // MountOption waits for a feature that is off by default.
+    // MountOption requires a feature gate that is off by default.
     if (seLinuxChangePolicy !== undefined && options.old?.securityContext?.seLinuxChangePolicy === undefined)
       oneOf(errors, at.child('seLinuxChangePolicy'), seLinuxChangePolicy, ['Recursive']);
   }
 }
 
-/** Of a container. `userNamespace`: the pod's users are not the host's. */
+/** Validates a container's security context. `userNamespace`: the pod sets hostUsers to false. */
 export function validateSecurityContext(
   errors: FieldErrorList,
   context: SecurityContext,

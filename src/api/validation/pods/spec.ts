@@ -79,7 +79,7 @@ function validateClaims(
 const hasDevices = (spec: PodSpec): boolean =>
   [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some((c) => (c.volumeDevices ?? []).length > 0);
 
-/** Users of their own, and what of the host's does not go with it. */
+/** Rejects host features that are incompatible with a user namespace. */
 function validateHostUsers(errors: FieldErrorList, spec: PodSpec, at: FieldPath, options: PodOptions): void {
   if (spec.hostUsers !== false) return;
   const why = 'when `hostUsers` is false';
@@ -92,7 +92,7 @@ function validateHostUsers(errors: FieldErrorList, spec: PodSpec, at: FieldPath,
   });
 }
 
-/** Variables come from files in empty directories only. */
+/** Environment files must be in emptyDir volumes. */
 function validateFileVolumes(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
   let volumes: Map<string, Volume> | undefined;
   visitContainers(spec, at, ({ env }, where) => {

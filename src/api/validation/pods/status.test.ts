@@ -1,4 +1,4 @@
-// What a change of a pod's status may say.
+// Validation of pod status updates.
 
 import { expect, test } from 'vitest';
 import { type Part, statusErrors } from '../testing/pod-errors.ts';
@@ -39,7 +39,7 @@ test.each<[string, Part['spec'], object, object, string[]]>([
     [`status.containerStatuses[0].${back}`],
   ],
   ['a rule that restarts all', spec('Never', rules('RestartAllContainers')), ended(0), running, []],
-])('a container comes back: %s', (_, of, before, after, errors) =>
+])('restarting a terminated container: %s', (_, of, before, after, errors) =>
   expect(
     statusErrors(
       { spec: of as object, status: { containerStatuses: one('c', before) } },
@@ -48,7 +48,7 @@ test.each<[string, Part['spec'], object, object, string[]]>([
   ).toEqual(errors),
 );
 
-test('init containers and ephemeral ones do not come back', () => {
+test('init and ephemeral containers cannot restart', () => {
   const status = (state: object) => ({
     initContainerStatuses: one('i', state),
     ephemeralContainerStatuses: one('e', state),
@@ -122,6 +122,6 @@ test.each<[object, string[]]>([
       'status.extendedResourceClaimStatus.resourceClaimName: Required value',
     ],
   ],
-])('a status says %j', (after, errors) =>
+])('status %j', (after, errors) =>
   expect(statusErrors({ spec: spec('Always') }, { spec: spec('Always'), status: after })).toEqual(errors),
 );

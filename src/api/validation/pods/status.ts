@@ -1,4 +1,4 @@
-// What a change of a pod's status may say (pkg/apis/core/validation: ValidatePodStatusUpdate).
+// Validation of pod status updates (pkg/apis/core/validation: ValidatePodStatusUpdate).
 
 import {
   duplicate,
@@ -25,7 +25,7 @@ const systemConditions = ['PodScheduled', 'Ready', 'Initialized'];
 const healths = ['Healthy', 'Unhealthy', 'Unknown'];
 const notNegative = 'must be a non-negative integer';
 
-/** No container that is done for good comes back. `containers` undefined: none of the list ever does. */
+/** A container that cannot restart must stay terminated. If `containers` is undefined, none can restart. */
 function validateTransitions(
   errors: FieldErrorList,
   now: readonly ContainerStatus[] | undefined,
@@ -73,7 +73,7 @@ function validateUser(errors: FieldErrorList, { user }: ContainerStatus, at: Fie
       errors.push(invalid(where.child('supplementalGroups').index(i), group, message));
 }
 
-/** Health of devices: of resources that the container asked for. */
+/** Device health must refer to resources that the container requests. */
 function validateHealth(
   errors: FieldErrorList,
   { allocatedResourcesStatus: list = [] }: ContainerStatus,
@@ -201,7 +201,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrorList {
   return errors;
 }
 
-/** Devices given for extended resources: each mapping names a container and a resource that it asks for. */
+/** Each extended resource mapping must name a container and a resource that it requests. */
 function validateExtended(
   errors: FieldErrorList,
   { extendedResourceClaimStatus: extended }: PodStatus,

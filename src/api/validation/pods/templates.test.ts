@@ -18,7 +18,7 @@ const starts = (errors: string[], expected: string[]) =>
 
 test.each<[object, object, string[]]>([
   [{}, {}, []],
-  // Nobody looks for a name in it, and upstream's paths leave the metadata out.
+  // A template's name is not validated, and upstream's paths omit "metadata".
   [{}, { name: 'NO', labels: { a: '-' } }, ['template.labels: Invalid value: "-": a valid label must']],
   [{}, { annotations: { '-': '' } }, ['template.annotations: Invalid value: "-": name part must']],
   [
@@ -32,9 +32,9 @@ test.each<[object, object, string[]]>([
     {},
     ['template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template'],
   ],
-  // Of a pod this would be refused: a token needs a service account, which admission gives to pods only.
+  // Invalid in a pod: a token needs a service account, which admission gives to pods only.
   [{ volumes: [{ name: 'v', projected: { sources: [{ serviceAccountToken: { path: 't' } }] } }] }, {}, []],
-  // And images with blanks around them.
+  // Likewise for whitespace around an image name.
   [{ containers: [{ ...container, image: 'a ' }] }, {}, []],
 ])('a template with %j and %j', (spec, metadata, expected) => {
   starts(validateCreate('PodTemplate', templateOf(spec, metadata) as never, true).map(renderError), expected);
@@ -49,7 +49,7 @@ const wanting = (value: string) => ({
   },
 });
 
-test('a flaw that a template has already may stay', () => {
+test("tolerates a template's existing violations", () => {
   const flawed = templateOf(wanting('-1'));
   const later = templateOf({ ...wanting('-1'), hostNetwork: true });
   const errors = (object: object, old: object) =>

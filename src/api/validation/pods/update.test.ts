@@ -1,4 +1,4 @@
-// What an update of a pod may change.
+// Validation of pod updates.
 
 import { expect, test } from 'vitest';
 import { type Part, updateErrors } from '../testing/pod-errors.ts';

@@ -1,4 +1,4 @@
-// What a PUT or PATCH of a pod may change (pkg/apis/core/validation: ValidatePodUpdate).
+// Validation of pod updates (pkg/apis/core/validation: ValidatePodUpdate).
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import { type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../../field-error.ts';
@@ -21,7 +21,7 @@ const mutableFields =
 
 const same = (a: unknown, b: unknown): boolean => deepEqual(a ?? null, b ?? null);
 
-/** What changed, a line for each leaf: the reader's help after "may not change fields other than". */
+/** The diff that follows "may not change fields other than", with one line per leaf. */
 export function describeChange(old: unknown, now: unknown, at = ''): string[] {
   if (same(old, now)) return [];
   if (typeof old === 'object' && typeof now === 'object' && old && now && Array.isArray(old) === Array.isArray(now)) {
@@ -40,7 +40,7 @@ export function describeChange(old: unknown, now: unknown, at = ''): string[] {
   return lines;
 }
 
-/** As many containers as before, each with an image. False: nothing else can be compared. */
+/** The number of containers is immutable, and each needs an image. Returns false to stop validation. */
 function checkContainers(
   errors: FieldErrorList,
   now: readonly Container[],
@@ -59,7 +59,7 @@ function checkContainers(
   return true;
 }
 
-/** A deadline may come, and come nearer. False: nothing else is compared. */
+/** A deadline may only be set or reduced. Returns false to stop validation. */
 function checkDeadline(errors: FieldErrorList, now: number | undefined, old: number | undefined): boolean {
   const at = specPath.child('activeDeadlineSeconds');
   if (now === undefined) {
@@ -99,7 +99,7 @@ function checkGates(
       );
 }
 
-/** Requirements may follow those that are there. */
+/** Whether the term only appends requirements. */
 function onlyAdds(now: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const lists = ['matchExpressions', 'matchFields'] as const;
   const length = (term: NodeSelectorTerm) => lists.reduce((sum, list) => sum + (term[list] ?? []).length, 0);
@@ -137,7 +137,7 @@ function checkNodeAffinity(errors: FieldErrorList, now: NodeAffinity | undefined
   }
 }
 
-/** The new spec with what a gated pod may change put back, after a look at it. */
+/** Validates the changes allowed in a gated pod, and returns the new spec with them reverted. */
 function unGated(errors: FieldErrorList, { spec }: Pod, old: Pod): object {
   const { nodeSelector = {} } = spec;
   const before = old.spec.nodeSelector ?? {};

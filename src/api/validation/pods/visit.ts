@@ -1,4 +1,4 @@
-// All containers of a pod, with their places (pkg/apis/core/pods: VisitContainersWithPath).
+// Visits all containers of a pod with their field paths (pkg/apis/core/pods: VisitContainersWithPath).
 
 import type { FieldPath } from '../../field-error.ts';
 import type { Container, PodSpec } from '../../generated/types.ts';

@@ -1,4 +1,5 @@
-// Validation of a pod's volumes: exactly one source each, and that one right (pkg/apis/core/validation: ValidateVolumes, validateVolumeSource).
+// Validation of a pod's volumes: each needs exactly one valid source (pkg/apis/core/validation: ValidateVolumes,
+// validateVolumeSource).
 
 import { duplicate, type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../../field-error.ts';
 import type { Volume } from '../../generated/types.ts';
@@ -38,7 +39,7 @@ function checkSecretRef(errors: FieldErrorList, ref: { name?: string } | undefin
   if (ref && !ref.name) errors.push(required(at.child('secretRef', 'name')));
 }
 
-/** In the order in which upstream looks for them. */
+/** In upstream's validation order. */
 const checks: { [K in Source]-?: Check<K> } = {
   emptyDir(errors, at, { sizeLimit }) {
     if (sizeLimit !== undefined && compareQuantity(sizeLimit, 0) < 0)
@@ -107,7 +108,7 @@ const checks: { [K in Source]-?: Check<K> } = {
 };
 const order = Object.keys(checks) as Source[];
 
-/** Where upstream spells a source's place in its own way: when there are too many, and when it is wrong. */
+/** Upstream's irregular field names in errors: for a surplus source, and for an invalid one. */
 const tooMany: Partial<Record<Source, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 const wrong: Partial<Record<Source, string>> = { gcePersistentDisk: 'persistentDisk' };
 
@@ -141,7 +142,7 @@ function validateSource(errors: FieldErrorList, volume: Volume, at: FieldPath, o
     errors.push(invalid(at.child('name'), name, `PVC name ${JSON.stringify(`${pod}-${name}`)}: ${message}`));
 }
 
-/** The volumes that are right, by name: only those can be mounted. */
+/** Returns the valid volumes by name. Only those can be mounted. */
 export function validateVolumes(
   errors: FieldErrorList,
   volumes: readonly Volume[],

@@ -1,5 +1,5 @@
-// Options of Windows pods, and what the pod's operating system forbids (pkg/apis/core/validation: validateWindowsSecurityContextOptions,
-// validateWindowsHostProcessPod, validateOS, validateLinux, validateWindows).
+// Options of Windows pods, and what the pod's operating system forbids (pkg/apis/core/validation:
+// validateWindowsSecurityContextOptions, validateWindowsHostProcessPod, validateOS, validateLinux, validateWindows).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { PodSpec, WindowsSecurityContextOptions } from '../../generated/types.ts';
@@ -17,7 +17,7 @@ const dnsName = new RegExp(`^${dnsLabel}(?:\\.${dnsLabel})*$`);
 const noUserCharacters = /["/\\:;|=,+*?<>@[\]]/;
 const bytes = (text: string): number => new TextEncoder().encode(text).length;
 
-/** What is wrong with "user" or "DOMAIN\user". */
+/** Validates "user" or "DOMAIN\user". */
 function userNameErrors(name: string): string[] {
   if (name === '') return ['runAsUserName cannot be an empty string'];
   if (control.test(name)) return ['runAsUserName cannot contain control characters'];
@@ -134,7 +134,7 @@ function validateLinux(errors: FieldErrorList, spec: PodSpec, at: FieldPath): vo
   });
 }
 
-/** spec.os, and what does not go with it. */
+/** Validates spec.os, and rejects the fields that it forbids. */
 export function validateOs(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
   if (!spec.os) return;
   const { name } = spec.os;

@@ -1,4 +1,4 @@
-// For table tests of everything that is no workload: errors of objects as the server judges them, decoded and with their defaults.
+// Helpers for table tests of non-workload kinds: decode, default and validate an object.
 
 import { setDefaults } from '../../defaulting/index.ts';
 import { type FieldErrorList, renderErrors } from '../../field-error.ts';
@@ -24,16 +24,16 @@ export function load<T extends Loaded>(type: string, given: object): T {
   return object;
 }
 
-/** One text for all; '' for none. */
+/** Joins the errors into one message, or '' if there are none. */
 const render = (errors: FieldErrorList) => (errors.length === 0 ? '' : renderErrors(errors));
 
 export const created = (type: string, value: object): string =>
   render(validateCreate(type, load(type, value), isNamespaced(type)));
 
-/** Errors of `value` in place of `old`. */
+/** The errors of updating `old` to `value`. */
 export const updated = (type: string, old: object, value: object): string =>
   render(validateUpdate(type, load(type, value), load(type, old), isNamespaced(type)));
 
-/** Errors of a change through the status endpoint. */
+/** The errors of a status update. */
 export const statusUpdated = (type: string, old: object, value: object): string =>
   render(validateStatusUpdate(type, load(type, value), load(type, old), isNamespaced(type)));

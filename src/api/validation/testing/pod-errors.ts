@@ -1,4 +1,4 @@
-// For table tests of pods: errors of a pod that is fine but for what a row says.
+// Helpers for table tests of pods: validate an otherwise valid pod with a row's overrides.
 
 import { setDefaults } from '../../defaulting/index.ts';
 import { type FieldErrorList, renderError } from '../../field-error.ts';
@@ -33,13 +33,13 @@ const explanations: readonly (readonly [text: string, name: string])[] = [
   [isValidLabelValue('-')[0] ?? '', '<value>'],
 ];
 
-/** Each error as a server shows it, long explanations of what a name must look like by name. */
+/** Renders errors, abbreviating the long explanations of name syntax. */
 const brief = (errors: FieldErrorList): string[] =>
   errors.map((error) => explanations.reduce((text, [long, name]) => text.replaceAll(long, name), renderError(error)));
 
 export const createErrors = (part: Part): string[] => brief(validateCreate('Pod', podOf(part), true));
 export const specErrors = (spec: object): string[] => createErrors({ spec });
-/** With one container, of which the row says more. */
+/** With one container, which has the given overrides. */
 export const containerErrors = (more: object): string[] => specErrors({ containers: [{ ...container, ...more }] });
 /** With one volume `v`. */
 export const volumeErrors = (source: object): string[] => specErrors({ volumes: [{ name: 'v', ...source }] });

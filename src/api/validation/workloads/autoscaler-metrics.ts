@@ -1,4 +1,4 @@
-// What an autoscaler looks at: its target and its metrics (pkg/apis/autoscaling/validation).
+// Validation of an autoscaler's target and metrics (pkg/apis/autoscaling/validation).
 
 import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type {
@@ -14,9 +14,9 @@ import { check } from '../common.ts';
 import { checkContainerResource } from '../pods/resource-names.ts';
 
 export interface ReferenceOptions {
-  /** The apiVersion is not judged. */
+  /** Skips validation of the apiVersion. */
   anyVersion?: boolean;
-  /** It may be one of the core group. */
+  /** Allows the core group. */
   coreGroup?: boolean;
 }
 

@@ -1,4 +1,5 @@
-// Validation of HorizontalPodAutoscalers (pkg/apis/autoscaling/validation, pkg/registry/autoscaling/horizontalpodautoscaler). The storage version is judged.
+// Validation of HorizontalPodAutoscalers (pkg/apis/autoscaling/validation,
+// pkg/registry/autoscaling/horizontalpodautoscaler). The storage version is validated.
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required } from '../../field-error.ts';
 import type {
@@ -20,7 +21,7 @@ interface Options {
   objects: ReferenceOptions;
 }
 
-/** What an update may leave as it found it. */
+/** Options that let an update keep existing invalid values. */
 function optionsFor(spec: V2HorizontalPodAutoscalerSpec, old?: V2HorizontalPodAutoscalerSpec): Options {
   const { scaleTargetRef: target } = spec;
   const before = old?.scaleTargetRef;

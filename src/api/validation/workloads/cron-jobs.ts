@@ -7,7 +7,7 @@ import { cronScheduleError } from './cron-schedule.ts';
 import { validateJobSpec } from './jobs.ts';
 import { timeZoneErrors } from './time-zone.ts';
 
-/** A Job's name is that of its CronJob and eleven characters more. */
+/** A Job's name adds eleven characters to its CronJob's. */
 const maxName = 52;
 
 function validateSchedule(errors: FieldErrorList, { schedule, timeZone }: CronJobSpec, old?: CronJobSpec): void {

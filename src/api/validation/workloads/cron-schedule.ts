@@ -1,4 +1,5 @@
-// The cron parser of both validation and the CronJob controller, with the dialect and messages of upstream's (robfig/cron v3: ParseStandard).
+// The cron parser of both validation and the CronJob controller, with the dialect and messages of upstream's
+// (robfig/cron v3: ParseStandard).
 
 import { parseDuration } from '../../time.ts';
 import { isKnownTimeZone, isSupportedTimeZone } from './time-zone.ts';

@@ -1,4 +1,5 @@
-// Validation of Deployments, ReplicaSets and ReplicationControllers (pkg/apis/apps/validation, pkg/apis/core/validation).
+// Validation of Deployments, ReplicaSets and ReplicationControllers (pkg/apis/apps/validation,
+// pkg/apis/core/validation).
 
 import { type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type {

@@ -36,7 +36,7 @@ export function validateDisruptionBudget({ spec = {} }: PodDisruptionBudget): Fi
 
 const counts = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods'] as const;
 
-/** What metav1.Conditions must be, and counts that are none below zero. */
+/** Conditions must be valid, and counts non-negative. */
 export function validateDisruptionBudgetStatus({ status }: PodDisruptionBudget): FieldErrorList {
   const errors: FieldErrorList = [];
   validateConditions(errors, status?.conditions, statusPath.child('conditions'));

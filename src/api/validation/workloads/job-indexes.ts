@@ -7,7 +7,7 @@ interface Interval {
   last: number;
 }
 
-/** What is wrong with a set of indexes, in upstream's words. */
+/** An invalid set of indexes, with upstream's message. */
 export class IndexesError extends Error {}
 
 const show = (text: string) => JSON.stringify(text);
@@ -57,7 +57,7 @@ export function indexesProblem(text: string, completions: number): string | unde
   }
 }
 
-/** Intervals that can be read; the others are reported where their form is. */
+/** The parsable intervals. Format validation reports the others. */
 const readable = (text: string, completions: number): Interval[] =>
   text.split(',').flatMap((part) => {
     return attempt(() => [parseInterval(part, completions)]) ?? [];

@@ -1,4 +1,5 @@
-// What a Job says of failed pods and of success (pkg/apis/batch/validation: podFailurePolicy, successPolicy, podReplacementPolicy).
+// Validation of a Job's failure and success policies (pkg/apis/batch/validation: podFailurePolicy, successPolicy,
+// podReplacementPolicy).
 
 import {
   duplicate,

@@ -1,7 +1,8 @@
-// What a Job's status may become (pkg/apis/batch/validation: ValidateJobUpdateStatus; pkg/registry/batch/job: getStatusValidationOptions).
+// Validation of Job status updates (pkg/apis/batch/validation: ValidateJobUpdateStatus; pkg/registry/batch/job:
+// getStatusValidationOptions).
 //
-// Invariants: what is finished stays finished; counters of ended pods only grow; a rule between two fields is enforced when one of them changes, so that a
-// status that was wrong before does not hold up the rest.
+// Invariants: terminal conditions are final; counts of terminated pods never decrease; a cross-field rule is enforced
+// only when one of its fields changes, so an already invalid status does not block other updates.
 
 import { duplicate, type FieldErrorList, invalid, omitValue, required } from '../../field-error.ts';
 import type { Job, JobStatus } from '../../generated/types.ts';
@@ -10,7 +11,7 @@ import { firstCommonIndex, indexesProblem } from './job-indexes.ts';
 
 const conditionsPath = statusPath.child('conditions');
 
-/** A status and what its conditions say. */
+/** A Job status with accessors for its conditions. */
 class Seen {
   readonly status: JobStatus;
   readonly complete: boolean;
@@ -64,7 +65,7 @@ function validateCounts(errors: FieldErrorList, status: JobStatus): void {
 const wrongConditions = (errors: FieldErrorList, why: string) =>
   errors.push(invalid(conditionsPath, omitValue, `cannot set ${why}`));
 
-/** Conditions of the end, and its time. */
+/** Validates terminal conditions and the completion time. */
 function validateEnd(errors: FieldErrorList, now: Seen, before: Seen): void {
   const { startTime, completionTime } = now.status;
   const completes = now.complete !== before.complete;
@@ -170,14 +171,14 @@ function validateTransition(errors: FieldErrorList, { spec }: Job, now: Seen, be
       errors.push(invalid(statusPath.child(name), value, `cannot decrease the ${name} counter`));
   };
   neverLess('failed');
-  // An elastic Job may be made smaller.
+  // An elastic Job may be scaled down.
   if (spec.completionMode !== 'Indexed' || spec.completions !== spec.parallelism) neverLess('succeeded');
   const { startTime, completionTime } = now.status;
   const ended = before.status.completionTime;
   if (completionTime !== undefined && ended !== undefined && completionTime !== ended)
     errors.push(invalid(statusPath.child('completionTime'), completionTime, 'completionTime cannot be mutated'));
   const started = before.status.startTime;
-  // one that goes on after a suspension starts anew
+  // A resumed Job gets a new start time.
   const resumed = before.isTrue('Suspended') && !now.isTrue('Suspended');
   if (started !== undefined && startTime !== started && !spec.suspend && !resumed)
     errors.push(required(statusPath.child('startTime'), 'startTime cannot be removed for unsuspended job'));

@@ -1,4 +1,4 @@
-// Validation of Jobs, new and changed (pkg/apis/batch/validation, pkg/registry/batch/job).
+// Validation of Job creation and updates (pkg/apis/batch/validation, pkg/registry/batch/job).
 
 import { type FieldErrorList, type FieldPath, invalid, notSupported, required, tooLong } from '../../field-error.ts';
 import type { Affinity, Job, JobSpec, PodTemplateSpec } from '../../generated/types.ts';
@@ -24,7 +24,7 @@ const counts = [
   'backoffLimitPerIndex',
 ] as const;
 
-/** What is the same for Jobs and for the template of a CronJob. */
+/** Checks shared by Jobs and a CronJob's template. */
 export function validateJobSpec(errors: FieldErrorList, spec: JobSpec, at: FieldPath): void {
   for (const name of counts) if ((spec[name] ?? 0) < 0) nonNegative(errors, at.child(name), spec[name]);
   if (spec.maxFailedIndexes !== undefined) {
@@ -98,7 +98,7 @@ function validateCompletionMode(errors: FieldErrorList, spec: JobSpec, at: Field
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
 
-/** A selector that the server made looks for what it has put into the template. */
+/** A generated selector must match the generated template labels. */
 function validateGeneratedSelector(errors: FieldErrorList, { spec, metadata }: Job, prefixed: boolean): void {
   if (spec.manualSelector || !spec.selector) return;
   const { uid = '', name = '' } = metadata;
@@ -162,7 +162,7 @@ export function validateJobUpdate(job: Job, old: Job): FieldErrorList {
   return errors;
 }
 
-/** The number of indexes may change with that of pods at once. */
+/** An Indexed Job's completions may change together with its parallelism. */
 function validateCompletions(errors: FieldErrorList, spec: JobSpec, old: JobSpec): void {
   const at = specPath.child('completions');
   if (spec.completionMode !== 'Indexed') immutable(errors, at, spec.completions, old.completions);
@@ -172,7 +172,10 @@ function validateCompletions(errors: FieldErrorList, spec: JobSpec, old: JobSpec
   }
 }
 
-/** The old template with what may change put in from the new one: where its pods go and what they get, while the Job is held and has no pods. */
+/**
+ * The old template with the mutable fields of the new one: scheduling directives and resources, while the Job is
+ * suspended and has no pods.
+ */
 function allowedTemplate(template: PodTemplateSpec, { spec, status }: Job): PodTemplateSpec {
   const held = spec.suspend && (status?.startTime === undefined || (status.active ?? 0) === 0);
   if (!held || semanticEqual(template, spec.template)) return spec.template;

@@ -1,4 +1,4 @@
-// What the kinds that keep pods running ask of their selector and their template (pkg/apis/apps/validation, pkg/apis/core/validation).
+// Selector and template checks shared by long-running workloads (pkg/apis/apps/validation, pkg/apis/core/validation).
 
 import { type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type { LabelSelector, PodTemplateSpec } from '../../generated/types.ts';
@@ -12,14 +12,14 @@ const selectorPath = specPath.child('selector');
 export const isEmpty = (selector: LabelSelector): boolean =>
   Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions ?? []).length === 0;
 
-/** Reports what is wrong with a selector and returns it parsed, or undefined where it cannot be. None at all selects nothing. */
+/** Validates and parses a selector. Returns undefined if it is unparsable. An absent selector matches nothing. */
 export function parsedSelector(errors: FieldErrorList, selector: LabelSelector | undefined): Selector | undefined {
   const before = errors.length;
   validateLabelSelector(errors, selector, selectorPath);
   return errors.length > before ? undefined : labelSelectorAsSelector(selector);
 }
 
-/** Present, valid and not empty; `kind` is the word in the message. Returns it parsed where it can be. */
+/** Like parsedSelector, but the selector is required and must not be empty. `kind` appears in the message. */
 export function requiredSelector(
   errors: FieldErrorList,
   selector: LabelSelector | undefined,
@@ -34,7 +34,7 @@ export function requiredSelector(
   return parsed;
 }
 
-/** The template's labels are what the selector looks for. */
+/** The selector must match the template's labels. */
 export function selectsTemplate(
   errors: FieldErrorList,
   selector: Selector,
@@ -46,7 +46,7 @@ export function selectsTemplate(
     errors.push(invalid(at.child('metadata', 'labels'), labels ?? null, '`selector` does not match template `labels`'));
 }
 
-/** Pods of these kinds run for ever; `kind` is the word in the message. */
+/** These kinds' pods must run indefinitely. `kind` appears in the message. */
 export function runsForEver(errors: FieldErrorList, template: PodTemplateSpec | undefined, kind: string): void {
   const spec = template?.spec;
   if (spec?.restartPolicy !== 'Always')
@@ -72,7 +72,7 @@ export function replicatedTemplate(
   runsForEver(errors, template, kind);
 }
 
-/** A selector stays what it is. */
+/** The selector is immutable. */
 export function validateSelectorUpdate(
   object: { spec: { selector?: unknown } },
   old: { spec: { selector?: unknown } },

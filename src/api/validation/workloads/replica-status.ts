@@ -1,4 +1,5 @@
-// What a status may say of replicas (ValidateDeploymentStatus and its like in pkg/apis/apps/validation and pkg/apis/core/validation).
+// Validation of replica counts in a status (ValidateDeploymentStatus and similar functions in pkg/apis/apps/validation
+// and pkg/apis/core/validation).
 
 import { type FieldErrorList, invalid } from '../../field-error.ts';
 import type { DaemonSet, Deployment, ReplicaSet, ReplicationController, StatefulSet } from '../../generated/types.ts';
@@ -13,7 +14,7 @@ function notNegative(errors: FieldErrorList, status: Counts, fields: readonly st
   }
 }
 
-/** No part is greater than the whole; `ready` is how the message calls what there is of ready ones. */
+/** No count may exceed `replicas`. `ready` is the name of the ready count in the message. */
 function withinReplicas(errors: FieldErrorList, status: Counts, parts: readonly string[], ready: string): void {
   const count = (field: string) => (status?.[field] as number | undefined) ?? 0;
   for (const part of parts)
@@ -57,7 +58,7 @@ const replicaSetCounts = [
   'observedGeneration',
 ];
 
-/** ReplicaSets and ReplicationControllers say the same of themselves. */
+/** ReplicaSets and ReplicationControllers have the same status fields. */
 export function validateReplicaSetStatus({ status }: ReplicaSet | ReplicationController): FieldErrorList {
   const errors: FieldErrorList = [];
   const counts = status as Counts;

@@ -1,4 +1,4 @@
-// Rules of the kinds that make pods, scale them and guard them.
+// Validation rules for workloads, autoscalers and disruption budgets.
 
 import type { RulesByType } from '../rules.ts';
 import { validateAutoscaler, validateAutoscalerStatus, validateAutoscalerUpdate } from './autoscalers.ts';

@@ -1,6 +1,6 @@
 // Validation of StatefulSets (pkg/apis/apps/validation).
 //
-// Invariant: what an update finds already wrong (a template, a service's name) does not stand in the way of the rest.
+// Invariant: an already invalid template or service name does not block an update.
 
 import { type FieldErrorList, forbidden, invalid, notSupported, required } from '../../field-error.ts';
 import type {
@@ -40,7 +40,7 @@ function validateUpdateStrategy(errors: FieldErrorList, strategy: StatefulSetUpd
   }
 }
 
-/** The template with the volumes that its claims will be; a volume of the same name gives way. */
+/** Adds a volume for each claim template, replacing any volume of the same name. */
 function withClaims(template: PodTemplateSpec | undefined, claims: StatefulSetSpec['volumeClaimTemplates']) {
   if (!template?.spec || !claims || claims.length === 0) return template;
   const names = new Set(claims.map(({ metadata }) => metadata?.name ?? ''));
@@ -53,7 +53,7 @@ function withClaims(template: PodTemplateSpec | undefined, claims: StatefulSetSp
 
 interface Checked {
   template: boolean;
-  /** The service's name and the claims, which only a new set can have wrong. */
+  /** Whether to validate the service name and claim templates, which is done only on creation. */
   fixed: boolean;
 }
 
@@ -90,7 +90,7 @@ function validateSpec(spec: StatefulSetSpec, checked: Checked): FieldErrorList {
   return errors;
 }
 
-/** Its pods are named by the controller, whatever the template says. */
+/** The controller names the pods, overriding the template. */
 function unnamed(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {
   if (!template?.spec) return template;
   const { hostname: _, subdomain: __, ...spec } = template.spec;
@@ -119,7 +119,7 @@ const mutable = [
 ] as const;
 
 export function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet): FieldErrorList {
-  // A template that was wrong before may stay so.
+  // An already invalid template is tolerated.
   const template =
     validateSpec(set.spec, { template: true, fixed: false }).length === 0 ||
     validateSpec(old.spec, { template: true, fixed: false }).length === 0;

@@ -1,4 +1,4 @@
-// Names of time zones, as Go's time.LoadLocation knows them: those of the IANA database, letter by letter.
+// Time zone names that Go's time.LoadLocation accepts: exact IANA names.
 
 const pattern = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
@@ -33,7 +33,7 @@ export const isKnownTimeZone = (name: string): boolean =>
   name === 'Local' ||
   (name.split('/').every(isSpelledAsInIana) && !onlyInIntl.includes(name) && isSupportedTimeZone(name));
 
-/** What is wrong with a CronJob's timeZone. */
+/** Validates a CronJob's timeZone. */
 export function timeZoneErrors(name: string): string[] {
   if (name === '') return ['timeZone must be nil or non-empty string'];
   const unknown = `unknown time zone ${name}`;

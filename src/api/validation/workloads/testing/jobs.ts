@@ -1,4 +1,4 @@
-// Jobs as they are after the server has given them their selector.
+// Job fixtures with a generated selector.
 
 import { container } from './load.ts';
 

@@ -1,4 +1,4 @@
-// Objects for tests of validation, as the server judges them: decoded, with their defaults.
+// Decodes and defaults objects for validation tests.
 
 import { renderErrors } from '../../../field-error.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../../index.ts';
@@ -8,11 +8,11 @@ import { load } from '../../testing/cluster-errors.ts';
 export const created = (type: string, value: object): string =>
   renderErrors(validateCreate(type, load(type, value), true));
 
-/** Errors of `value` in place of `old`. */
+/** The errors of updating `old` to `value`. */
 export const updated = (type: string, old: object, value: object): string =>
   renderErrors(validateUpdate(type, load(type, value), load(type, old), true));
 
-/** Errors of a change of status; `spec` is that of both. */
+/** The errors of a status update. Both objects have `spec`. */
 export const statusChanged = (type: string, spec: object, old: object, status: object): string =>
   renderErrors(validateStatusUpdate(type, load(type, { spec, status }), load(type, { spec, status: old }), true));
 
