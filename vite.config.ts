@@ -9,6 +9,7 @@ import { manual, manualPackages } from './scripts/lib/manual.ts';
 import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
 import { previewFrame } from './scripts/lib/preview-frame.mjs';
+import { ModuleResetsLast, uncachedGlobs } from './scripts/lib/vitest.ts';
 
 const licences = notices(manualPackages);
 
@@ -36,7 +37,7 @@ const nodeProject = (
 
 export default defineConfig({
   base: './',
-  plugins: [svelte(), chunks('page'), licences.write, previewFrame(), manual(), offline()],
+  plugins: [svelte(), chunks('page'), licences.write, previewFrame(), manual(), offline(), uncachedGlobs],
   resolve: {
     alias: [
       // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js'; monaco-worker-manager (under monaco-yaml) still asks for the old path
@@ -59,6 +60,9 @@ export default defineConfig({
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },
     hookTimeout: 60_000,
+    // steps share transformed modules; `npx vitest --clearCache` deletes them
+    experimental: { fsModuleCache: true },
+    sequence: { sequencer: ModuleResetsLast },
     globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [
       nodeProject('unit', ['{src,scripts,test/compatibility}/**/*.test.ts'], {
@@ -66,8 +70,10 @@ export default defineConfig({
       }),
       nodeProject('integration', ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts']),
       nodeProject('simulation', ['{test/simulation,lessons}/**/*.test.ts']),
-      // one process per file: these start servers and other programs
-      nodeProject('conformance', ['test/conformance/**/*.test.ts'], { isolate: true, sequence: { groupOrder: 1 } }),
+      nodeProject('conformance', ['test/conformance/**/*.test.ts'], {
+        setupFiles: ['test/conformance/support/setup.ts'],
+        sequence: { groupOrder: 1 },
+      }),
       {
         extends: true,
         test: {

@@ -6,8 +6,8 @@ let outstanding = 0;
 let inTurn = false;
 
 /** Serializes all later calls, for a simulation in this thread. */
-export function orderCrypto(): void {
-  inTurn = true;
+export function orderCrypto(ordered = true): void {
+  inTurn = ordered;
 }
 
 /** Runs one WebCrypto call. */
