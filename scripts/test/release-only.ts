@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 const isTest = (path: string) => /\.(test|spec)\.ts$/.test(path);
-const marker = /import \{[^}]*\breleaseOnly\b|['" ]@release['"]/;
+const marker = /import \{[^}]*\b(releaseOnly|isReleaseTier|linuxInRelease)\b|['" ]@release['"]/;
 
 /** The TypeScript sources below `folders`, by their path from `root`. */
 export function readSources(root: string, folders: string[]): Map<string, string> {
@@ -16,7 +16,7 @@ export function readSources(root: string, folders: string[]): Map<string, string
   return new Map(paths.sort().map((path) => [path, readFileSync(join(root, path), 'utf8')]));
 }
 
-/** Specs that use the release tag, and Vitest files that import `releaseOnly`, directly or through helpers. */
+/** Specs that depend on the tier, and Vitest files that import `releaseOnly`, directly or through helpers. */
 export function releaseOnlyFiles(sources: Map<string, string>): string[] {
   const marked = new Set([...sources].filter(([, text]) => marker.test(text)).map(([path]) => path));
   const importsOf = (path: string, text: string) =>

@@ -3,6 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { examNames } from '../../src/lessons/exams/curricula.ts';
+import { snippetFiles } from '../../test/corpus/snippets.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../lib/lesson-folders.ts';
 import { root } from '../lib/run.mjs';
 import { readSources, releaseOnlyFiles } from './release-only.ts';
@@ -31,20 +32,28 @@ const spec = (name: string) => `test/e2e/${name}.spec.ts`;
 const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const dockerSpecs = ['docker-hosts', 'own-kubectl'].map(spec);
 const imageTests = 'src/cri/v86/images/image-set.integration.test.ts';
+const corpusTitle = 'pasted snippets of';
 const examsCheck = 'scripts/exams-check.ts';
 
-/** The release-only tests that no other step runs. Vitest files run whole, because their tests share state. */
+/** The release-only tests that no other step runs. Vitest files and serial specs share state, so they run whole. */
 function releaseOnlySteps(): Step[] {
-  const covered = [...packageSpecs, ...dockerSpecs, spec('paste'), imageTests];
+  // lessons-check runs the scenarios of lessons.test.ts, with its seed 7 and two more
+  const covered = [...packageSpecs, ...dockerSpecs, imageTests, 'lessons/lessons.test.ts'];
   const sources = readSources(root, ['src', 'test', 'lessons', 'scripts']);
   const files = releaseOnlyFiles(sources).filter((file) => !covered.includes(file));
   const ending = (suffix: string) => files.filter((file) => file.endsWith(suffix));
+  const specStep = (file: string) => {
+    const runsWhole = /mode: 'serial'|describe\.serial|isReleaseTier|linuxInRelease/.test(sources.get(file) ?? '');
+    return playwright(file, ...(runsWhole ? [] : ['--grep=@release']), `--grep-invert=${corpusTitle}`);
+  };
+  const vitestStep = (file: string) => ({
+    ...inPage('vitest', 'run', file),
+    deterministic: /^(lessons|test\/simulation)\//.test(file),
+  });
+  const label = (file: string) => file.replace(/^(src|test)\/|(\.integration)?\.test\.ts$/g, '').replaceAll('/', '-');
   return [
-    ...suite('release-e2e', ending('.spec.ts'), (file) => playwright(file, '--grep=@release'), stem),
-    ...suite('release-vitest', ending('.test.ts'), (file) => ({
-      ...inPage('vitest', 'run', file),
-      deterministic: /^(lessons|test\/simulation)\//.test(file),
-    })),
+    ...suite('specs', ending('.spec.ts'), specStep, stem),
+    ...suite('vitest', ending('.test.ts'), vitestStep, label),
   ];
 }
 
@@ -59,6 +68,7 @@ export async function releaseSteps(): Promise<Step[]> {
   const upgrades: [release: string, browser: string][] = [
     ['471e030', 'chromium'],
     ['471e030', 'firefox'],
+    ['5b7677c', 'chromium'],
     ['5b7677c', 'firefox'],
   ];
   const docker = [
@@ -68,7 +78,7 @@ export async function releaseSteps(): Promise<Step[]> {
   ];
   const paper = (exam: string) => [examsCheck, '--papers=1', `--exam=${exam}`];
   return [
-    step('package', { ...inPage('playwright', 'test', ...packageSpecs), env: { E2E_DIST: '' }, lock: 'cli' }),
+    step('package', { ...inPage('playwright', 'test', ...packageSpecs), env: { E2E_DIST: '' } }),
     ...suite(
       'upgrades',
       upgrades,
@@ -78,7 +88,9 @@ export async function releaseSteps(): Promise<Step[]> {
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
     step('database', inPage('test/nodes/database.ts')),
     step('prometheus', onLinux('test/addons/prometheus/run.ts')),
-    step('corpus', playwright(spec('paste'), '--grep=@release')),
+    ...suite('corpus', chunks(snippetFiles(), 3), (files) =>
+      playwright(spec('paste'), `--grep=${corpusTitle} (${files.join('|')})`),
+    ),
     ...releaseOnlySteps(),
     ...suite('nodes', behaviours, (file) => inPage('test/nodes/run.ts', file), stem),
     ...suite('docs', parts(10), (part) => inPage('test/docs/run.ts', `--part=${part}`)),
@@ -89,7 +101,9 @@ export async function releaseSteps(): Promise<Step[]> {
     ...suite('lessons-walk', chunks(walkable, 4), (ids) => inPage('test/lessons/walk.ts', ...ids)),
     ...suite('exams-linux', chunks(taskIds(true), 2), (ids) => onLinux(examsCheck, '--linux', ...ids)),
     ...suite('papers-linux', examNames, (exam) => onLinux(...paper(exam), '--linux'), String),
-    ...suite('lessons-check', chunks(lessons, 6), (ids) => simulated('scripts/lessons-check.ts', '--jobs=1', ...ids)),
+    ...suite('lessons-check', chunks(lessons, 6), (ids) =>
+      simulated('scripts/lessons-check.ts', '--jobs=1', '--from=7', ...ids),
+    ),
     ...suite('exams', chunks(taskIds(false), 9), (ids) => simulated(examsCheck, ...ids)),
     ...suite('assignments', assignments, (id) => simulated('test/assignments/check.ts', id), String),
     ...suite('papers', examNames, (exam) => simulated(...paper(exam)), String),

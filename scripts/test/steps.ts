@@ -18,13 +18,11 @@ const steps: Step[] = [
     builds: true,
   },
   { name: 'unit', tiers: ['quick'], command: vitest('unit') },
-  { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build'], lock: 'cli', needsBrowser: true },
+  { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build'], needsBrowser: true },
   { name: 'lint', tiers: ['quick'], command: ['biome', 'ci', '--error-on-warnings', '.'] },
-  {
-    name: 'types',
-    tiers: ['quick'],
-    command: ['tsc', '--noEmit', '-p', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/tsbuildinfo'],
-  },
+  { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--tsgo', '--threshold', 'warning'] },
+  // svelte-check runs the same compiler on everything in tsconfig.json
+  { name: 'types', tiers: ['quick'], command: ['tsc', '--noEmit', '-p', '.'], coveredBy: 'svelte' },
   {
     name: 'smoke',
     tiers: ['quick'],
@@ -43,7 +41,7 @@ const steps: Step[] = [
     deterministic: true,
   },
   { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image', 'build'] },
-  { name: 'upgrade', suite: 'upgrades', tiers: ['full'], ...upgradeStep('5b7677c', 'chromium') },
+  { name: 'upgrade', tiers: ['full'], ...upgradeStep('5b7677c', 'chromium', '--no-restore') },
   { name: 'browser', tiers: ['full'], command: vitest('browser'), after: ['image'], needsBrowser: true },
   // The last long step uses every core: it has many short files, and virtual time is unaffected by load.
   {
@@ -53,7 +51,6 @@ const steps: Step[] = [
     env: { DRYDOCK_TEST_WORKERS: String(availableParallelism()) },
     deterministic: true,
   },
-  { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--tsgo', '--threshold', 'warning'] },
   { name: 'layers', tiers: ['quick'], command: ['depcruise', '--config', '.dependency-cruiser.cjs', 'src', 'workers'] },
   { name: 'knip', tiers: ['quick'], command: ['knip'] },
   { name: 'size', tiers: ['quick'], command: ['size-limit'], after: ['build'] },

@@ -5,8 +5,8 @@ import { firefoxPath } from '../lib/browsers.ts';
 import { root } from '../lib/run.mjs';
 import type { Step } from './step.ts';
 
-export const upgradeStep = (release: string, browser: string): Omit<Step, 'name' | 'tiers'> => ({
-  command: ['test/upgrade/run.ts', `--from=${release}`, `--browser=${browser}`, '--port={port}'],
+export const upgradeStep = (release: string, browser: string, ...flags: string[]): Omit<Step, 'name' | 'tiers'> => ({
+  command: ['test/upgrade/run.ts', `--from=${release}`, `--browser=${browser}`, '--port={port}', ...flags],
   after: ['build'],
   // the first step builds the release into the cache
   lock: release,

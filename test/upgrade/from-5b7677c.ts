@@ -141,6 +141,7 @@ async function upgrade(setup: Setup): Promise<void> {
     await page.close();
     return saved;
   });
+  if (!setup.restores) return;
   await serving({ ...server, port: setup.port + 1 }, async (url) => {
     const page = await openTab(setup.browser, url, phone);
     // This sandbox has the same ID as the first one in the backup.

@@ -23,6 +23,7 @@ const { values } = parseArgs({
     new: { type: 'string', default: 'dist' },
     profiles: { type: 'string' },
     'write-only': { type: 'boolean' },
+    'no-restore': { type: 'boolean' },
     port: { type: 'string', default: '4176' },
     browser: { type: 'string', multiple: true, default: choices.browser },
     'old-tab': { type: 'string', multiple: true, default: choices['old-tab'] },
@@ -52,7 +53,14 @@ for (const release of releases) {
   for (const name of values.browser) {
     const run = (profile: string, work: (setup: Setup) => Promise<void>) =>
       browsing(name, profile, (browser) =>
-        work({ browser, profile, oldBuild, newBuild: values.new, port: Number(values.port) }),
+        work({
+          browser,
+          profile,
+          oldBuild,
+          newBuild: values.new,
+          port: Number(values.port),
+          restores: !values['no-restore'],
+        }),
       );
     const suffix = release === firstRelease ? '' : `-${release}`;
     const written = join(values.profiles ?? scratch, `${name}-${values.port}${suffix}`);
@@ -75,4 +83,5 @@ for (const release of releases) {
     }
   }
 }
+if (values['no-restore']) tally.skip('restoring the backup', 'runs in npm run test:release');
 if (!values['write-only']) process.exitCode = tally.finish();

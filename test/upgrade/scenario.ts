@@ -7,6 +7,8 @@ export interface Setup {
   port: number;
   oldBuild: string;
   newBuild: string;
+  /** Whether a backup is also restored, which doubles the time. */
+  restores: boolean;
 }
 
 /** What a learner stores with an old release, and what the current one must show. */
