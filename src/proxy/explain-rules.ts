@@ -8,7 +8,7 @@ import { buildTable } from './nftables/rules.ts';
 import type { ProxyNode, Route } from './routes.ts';
 import { matchesOf, tableName } from './userspace/rules.ts';
 
-type Stage = 'find' | 'fence' | 'outside' | 'pick' | 'rewrite' | 'refuse';
+type Stage = 'find' | 'firewall' | 'external' | 'pick' | 'rewrite' | 'refuse';
 
 export interface RuleGroup {
   sentence: string;
@@ -41,8 +41,8 @@ function sentencesOf(route: Route): Record<Stage, string> {
   const [first] = endpoints;
   return {
     find: `The ClusterIP ${clusterIp} is virtual: no interface has it. The kernel matches packets for its port ${portNumber}${nodePort ? `, or for the NodePort ${nodePort},` : ''} to this Service.`,
-    fence: `Only ${route.loadBalancerSourceRanges.join(', ')} may use the load balancer's address.`,
-    outside: route.externalLocal
+    firewall: `Only ${route.loadBalancerSourceRanges.join(', ')} may use the load balancer's address.`,
+    external: route.externalLocal
       ? 'External traffic keeps its source IP address and goes only to pods on this node.'
       : "External traffic is masqueraded (SNAT) to the node's IP address, so that replies return through this node.",
     pick: `${count === 1 ? `There is one endpoint${where} to choose` : `One of ${count} endpoints${where} is chosen at random for each connection`}.${affinityNote(route)}`,
@@ -60,8 +60,8 @@ function inNftables(route: Route, node: ProxyNode): Record<Stage, string[]> {
     chains.flatMap((chain) => (kinds.test(chain.name) && chain.name.includes('/') ? chain.rules : []));
   return {
     find: elements('service-'),
-    fence: rules(/^firewall/),
-    outside: rules(/^external/),
+    firewall: rules(/^firewall/),
+    external: rules(/^external/),
     pick: rules(/^(service|local)/),
     rewrite: rules(/^endpoint/),
     refuse: elements('no-endpoint-'),
@@ -81,8 +81,8 @@ function inIptables(route: Route, node: ProxyNode): Record<Stage, string[]> {
       );
   return {
     find: rules('nat', /-(SERVICES|NODEPORTS)$/),
-    fence: rules('nat', /-FW-/),
-    outside: rules('nat', /-EXT-/),
+    firewall: rules('nat', /-FW-/),
+    external: rules('nat', /-EXT-/),
     pick: rules('nat', /-SV[CL]-/),
     rewrite: rules('nat', /-SEP-/),
     refuse: rules('filter', /-SERVICES$/),

@@ -68,7 +68,7 @@ skipIf(noImage).describe('launch', { timeout: 120_000 }, () => {
     const theirs = await run({ ...config, securityContext: { ...securityContext, seccomp } }, hostNetwork);
     expect([ours.byCrun, theirs.byCrun]).toEqual([false, true]);
     expect(ours.output).toContain('\nmounted\n');
-    expect(ours.output).toBe(theirs.said);
+    expect(ours.output).toBe(theirs.output);
   });
 
   test.each([

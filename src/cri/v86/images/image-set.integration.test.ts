@@ -21,13 +21,13 @@ skipIf(noImage).describe('images', () => {
   }, 180_000);
   afterAll(() => node?.machine.stop());
 
-  /** Tries until the check succeeds; what it said last. */
-  async function said(id: string, { check, prints, within = 60 }: ImageCase): Promise<string> {
+  /** Retries until the check succeeds, and returns its last output. */
+  async function runCheck(id: string, { check, prints, within = 60 }: ImageCase): Promise<string> {
     let text = '';
     for (const end = performance.now() + within * 1000; performance.now() < end; ) {
       const { state, exitCode } = await node.runtime.containerStatus(id);
       if (state === 'exited') return `${text}\nthe container ended with ${exitCode}`;
-      // it may end meanwhile
+      // The container may exit meanwhile.
       const answer = await node.runtime.execSync(id, check, within).catch(() => undefined);
       if (answer) text = decoder.decode(answer.stdout) + decoder.decode(answer.stderr);
       if (answer?.exitCode === 0 && prints.test(text)) return text;
@@ -64,7 +64,7 @@ skipIf(noImage).describe('images', () => {
     if (each.runAsUser !== undefined) config.securityContext.runAsUser = each.runAsUser;
     const id = await node.runtime.createContainer(podSandbox, config);
     await node.runtime.startContainer(id);
-    const text = await said(id, each);
+    const text = await runCheck(id, each);
     let log = '';
     if (!each.prints.test(text))
       for await (const line of node.runtime.logs(id, {})) log += decoder.decode(line.content);

@@ -8,9 +8,9 @@ import { httpProbe, wgetError } from './http-probe.ts';
 const bytes = (text: string) => new TextEncoder().encode(text);
 const probe: HttpProbe = { scheme: 'http', host: '10.244.1.2', port: 80, path: '/a', headers: [], timeoutSeconds: 1 };
 
-/** Responds to connections by "port path", and to wget with `tls`. `asked` records the requests. */
+/** Responds to connections by "port path", and to wget with `tls`. `requests` records the requests. */
 function agentOf(responses: Record<string, string>, tls = '') {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const fake = {
     open(request: string[]) {
       const port = request[request.indexOf('port') + 1];
@@ -23,7 +23,7 @@ function agentOf(responses: Record<string, string>, tls = '') {
         },
         async write(data: Uint8Array) {
           const path = new TextDecoder().decode(data).split(' ')[1];
-          asked.push(`${port} ${path}`);
+          requests.push(`${port} ${path}`);
           const response = responses[`${port} ${path}`] ?? 'HTTP/1.1 404 Not Found\r\n\r\n';
           stdout = new ReadableStream({
             start(controller) {
@@ -38,23 +38,23 @@ function agentOf(responses: Record<string, string>, tls = '') {
       };
     },
     async run({ command }: { command: string[] }) {
-      asked.push(command.at(-1) ?? '');
+      requests.push(command.at(-1) ?? '');
       return { stdout: bytes(''), stderr: bytes(tls), exitCode: 0, timedOut: false };
     },
   };
-  return { agent: fake as unknown as Agent, asked };
+  return { agent: fake as unknown as Agent, requests };
 }
 
 const moved = (to: string) => `HTTP/1.1 302 Found\r\nServer: x\r\nLocation: ${to}\r\n\r\n`;
 
 test('redirects are followed on the same host, whatever the port', async () => {
-  const { agent, asked } = agentOf({
+  const { agent, requests } = agentOf({
     '80 /a': moved('/b?c=d'),
     '80 /b?c=d': moved('http://10.244.1.2:8080/ok'),
     '8080 /ok': 'HTTP/1.1 200 OK\r\n\r\n',
   });
   expect(await httpProbe(agent, probe)).toEqual({ success: true, message: '' });
-  expect(asked).toEqual(['80 /a', '80 /b?c=d', '8080 /ok']);
+  expect(requests).toEqual(['80 /a', '80 /b?c=d', '8080 /ok']);
   expect(await httpProbe(agentOf({ '80 /a': moved('/gone') }).agent, probe)).toEqual({
     success: false,
     message: 'HTTP probe failed with statuscode: 404',
@@ -62,9 +62,9 @@ test('redirects are followed on the same host, whatever the port', async () => {
 });
 
 test('a redirect to another host succeeds, and a redirect loop fails', async () => {
-  const { agent, asked } = agentOf({ '80 /a': moved('http://example.com/') });
+  const { agent, requests } = agentOf({ '80 /a': moved('http://example.com/') });
   expect((await httpProbe(agent, probe)).success).toBe(true);
-  expect(asked).toEqual(['80 /a']);
+  expect(requests).toEqual(['80 /a']);
   expect(await httpProbe(agentOf({ '80 /a': moved('/a') }).agent, probe)).toEqual({
     success: false,
     message: 'Get "http://10.244.1.2:80/a": stopped after 10 redirects',
@@ -73,10 +73,10 @@ test('a redirect to another host succeeds, and a redirect loop fails', async () 
 
 test('HTTPS uses TLS, also after a redirect', async () => {
   const ok = '  HTTP/1.1 200 OK\n  Server: nginx\n';
-  const { agent, asked } = agentOf({ '80 /a': moved('https://10.244.1.2/a') }, ok);
+  const { agent, requests } = agentOf({ '80 /a': moved('https://10.244.1.2/a') }, ok);
   expect((await httpProbe(agent, probe)).success).toBe(true);
-  expect(asked).toEqual(['80 /a', 'https://10.244.1.2:443/a']);
-  const tls = (errorFor: string) => httpProbe(agentOf({}, errorFor).agent, { ...probe, scheme: 'https', port: 443 });
+  expect(requests).toEqual(['80 /a', 'https://10.244.1.2:443/a']);
+  const tls = (stderr: string) => httpProbe(agentOf({}, stderr).agent, { ...probe, scheme: 'https', port: 443 });
   expect(await tls('  HTTP/1.1 500 Internal Server Error\nwget: server returned error: HTTP/1.1 500 ...\n')).toEqual({
     success: false,
     message: 'HTTP probe failed with statuscode: 500',
