@@ -1,4 +1,4 @@
-# The data directory of a MariaDB that nobody has used: system tables, no users but root@localhost without a password.
+# Creates a fresh data directory: the system tables, and only root@localhost, without a password.
 share=/usr/share/mariadb
 grep -v '^!includedir' /etc/mysql/my.cnf > "$OUT/my.cnf"
 {

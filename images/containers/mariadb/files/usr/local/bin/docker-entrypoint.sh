@@ -1,9 +1,9 @@
 #!/bin/bash
-# Starts MariaDB; an empty volume first gets the system tables, the users and databases that the environment asks for, and what lies in
-# /docker-entrypoint-initdb.d. Variables: MYSQL_ or MARIADB_ with ROOT_PASSWORD, ALLOW_EMPTY_(ROOT_)PASSWORD, RANDOM_ROOT_PASSWORD, ROOT_HOST, DATABASE,
-# USER, PASSWORD; each also with _FILE at its end.
+# Starts MariaDB. An empty volume is first initialized with the system tables, the configured users and databases, and
+# the scripts in /docker-entrypoint-initdb.d. Variables: MYSQL_ or MARIADB_ with ROOT_PASSWORD,
+# ALLOW_EMPTY_(ROOT_)PASSWORD, RANDOM_ROOT_PASSWORD, ROOT_HOST, DATABASE, USER or PASSWORD, and an optional _FILE.
 #
-# Invariant: a container that dies before all this is done leaves .incomplete in the volume, and the next one begins anew.
+# Invariant: an interrupted initialization leaves .incomplete in the volume, and the next container starts over.
 set -e
 
 value() { # the value of a variable under either name, or of the file it names

@@ -1,8 +1,9 @@
 #!/bin/bash
-# Starts PostgreSQL; an empty data directory is first filled as the environment asks (POSTGRES_PASSWORD, POSTGRES_USER, POSTGRES_DB, POSTGRES_INITDB_ARGS,
-# POSTGRES_HOST_AUTH_METHOD, each also with _FILE at its end), then what lies in /docker-entrypoint-initdb.d is run.
+# Starts PostgreSQL. An empty data directory is first initialized from POSTGRES_PASSWORD, POSTGRES_USER, POSTGRES_DB,
+# POSTGRES_INITDB_ARGS and POSTGRES_HOST_AUTH_METHOD (or their _FILE variants), and then by the scripts in
+# /docker-entrypoint-initdb.d.
 #
-# Invariant: all this happens in a directory beside, so that a container that dies meanwhile leaves nothing that looks like a database.
+# Invariant: initialization uses a staging directory, so an interruption never leaves a partial database.
 set -e
 
 value() {

@@ -1,7 +1,9 @@
 #!/bin/bash
-# Fills an empty /var/www/html with WordPress and starts Apache. wp-config.php takes its settings from WORDPRESS_DB_HOST, _USER, _PASSWORD, _NAME and others.
+# Copies WordPress into an empty /var/www/html and starts Apache. wp-config.php reads WORDPRESS_DB_HOST, _USER,
+# _PASSWORD, _NAME and other variables.
 #
-# Invariants: a container that dies while it copies leaves .incomplete in the volume, and the next one copies again; wp-config.php is there whole or not at all.
+# Invariants: an interrupted copy leaves .incomplete in the volume, and the next container repeats it; wp-config.php is
+# written atomically.
 set -e
 
 case "$1" in
@@ -16,7 +18,7 @@ if [ -e .incomplete ] || { [ ! -e index.php ] && [ ! -e wp-includes/version.php 
   as=()
   [ "$(id -u)" = 0 ] && as=(setpriv --reuid=www-data --regid=www-data --clear-groups)
   touch .incomplete
-  # the same files as in /usr/src/wordpress, in one, which is read many times quicker
+  # An archive of /usr/src/wordpress, which is much faster to read than the separate files.
   "${as[@]}" tar -xomf /usr/src/wordpress.tar
   rm .incomplete
 fi
@@ -26,7 +28,7 @@ if [ ! -s wp-config.php ]; then
   mv .wp-config.new wp-config.php
 fi
 
-# the database's root may have no database for WordPress yet: it is made as soon as the server answers
+# With the root user, the database may not exist yet. Create it once the server responds.
 if [ "${WORDPRESS_DB_USER:-root}" = root ]; then
   php /usr/local/lib/make-database.php &
 fi

@@ -1,5 +1,5 @@
 <?php
-// Makes the database that WordPress is to use, as soon as its server lets us in; gives up after ten minutes.
+// Creates the WordPress database once the server accepts the login. Times out after ten minutes.
 $value = static fn (string $name): string =>
 	getenv("{$name}_FILE") ? rtrim(file_get_contents(getenv("{$name}_FILE")), "\r\n") : (string) getenv($name);
 [$host, $port] = explode(':', $value('WORDPRESS_DB_HOST') ?: 'mysql') + [1 => 3306];

@@ -1,5 +1,5 @@
 <?php
-// Settings of WordPress from the container's environment; each also from a file that a variable with _FILE at its end names.
+// WordPress settings from environment variables, or from the files that their _FILE variants name.
 $setting = static function (string $name, string $default = ''): string {
 	$file = getenv("WORDPRESS_{$name}_FILE");
 	if ($file) return rtrim(file_get_contents($file), "\r\n");
@@ -22,13 +22,13 @@ foreach (['AUTH', 'SECURE_AUTH', 'LOGGED_IN', 'NONCE'] as $use)
 define('WP_DEBUG', (bool) $setting('DEBUG'));
 define('WP_DEFAULT_THEME', 'twentytwentyfour');
 
-// A cluster without a way out: asking for updates would only wait.
+// The cluster has no egress, so update checks would only time out.
 define('WP_HTTP_BLOCK_EXTERNAL', true);
 define('WP_ACCESSIBLE_HOSTS', 'localhost');
 define('AUTOMATIC_UPDATER_DISABLED', true);
 
 if (($_SERVER['HTTP_X_FORWARDED_PROTO'] ?? '') === 'https') $_SERVER['HTTPS'] = 'on';
-// The site answers under every address that leads to it: a Service's, an Ingress's, that of port-forward.
+// Serve the site under any host name: that of a Service, an Ingress or port-forward.
 if (isset($_SERVER['HTTP_HOST'])) {
 	define('WP_HOME', (isset($_SERVER['HTTPS']) ? 'https://' : 'http://') . $_SERVER['HTTP_HOST']);
 	define('WP_SITEURL', WP_HOME);
