@@ -45,7 +45,10 @@ const sourceOf = (id: string, imports: Imports) => recordsOf(imports).find((each
 
 function loadOpened(id: string, imports: Imports) {
   const [lesson] = readImported(recordsOf(imports).filter((each) => each.id === id)).lessons;
-  if (!lesson) throw new Error(`There is no lesson ${id}. Import it again from its folder or URL.`);
+  if (!lesson)
+    throw new Error(
+      `There is no lesson ${id} in this browser. Import its zip, folder or URL under Lessons > Imported lessons.`,
+    );
   return { lesson, checks: checksOf(lesson) };
 }
 

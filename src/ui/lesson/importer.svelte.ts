@@ -1,5 +1,6 @@
 // Imports and removes lessons at the learner's request.
 
+import { baseId } from '../../cluster/sandboxes/imported-id.ts';
 import {
   addLesson,
   type ImportedLesson,
@@ -64,9 +65,10 @@ export class Importer {
   }
 
   async #add(texts: Texts, source: string, address = ''): Promise<void> {
-    const lessons = splitLessons(texts, source, address);
-    if (lessons.length === 0) throw new Error(`There is no lesson.md in ${source}, and no scenario's index.json.`);
+    const found = splitLessons(texts, source, address);
+    if (found.length === 0) throw new Error(`There is no lesson.md in ${source}, and no scenario's index.json.`);
     const before = await this.#imports.load();
+    const lessons = address ? found : chooseSources(before, found);
     const separate = address ? [] : chooseSeparate(before, lessons);
     const isStored = await this.#imports.change((all) =>
       lessons.reduce((list, lesson) => (separate.includes(lesson) ? addLesson : updateLesson)(list, lesson), all),
@@ -99,6 +101,22 @@ export class Importer {
       this.busy = false;
     }
   }
+}
+
+/** An update often has another file name, such as "week1 (1).zip". With consent, its lessons take their earlier source. */
+function chooseSources(own: readonly ImportedLesson[], lessons: readonly ImportedLesson[]): readonly ImportedLesson[] {
+  const earlier = lessons.map((lesson) =>
+    titleOf(lesson) && !previousVersion(own, lesson)
+      ? own.findLast((each) => !each.address && baseId(each.id) === lesson.id && titleOf(each) === titleOf(lesson))
+      : undefined,
+  );
+  const [first, ...rest] = earlier.filter((each) => each !== undefined);
+  if (!first) return lessons;
+  const more = rest.length > 0 ? `, and ${counted(rest.length, 'other lesson')} of this import` : '';
+  const question = `You already have “${labelOf(first)}” from ${first.source}${more}. Update ${more ? 'them' : 'it'} and keep your progress?\n\nChoose Cancel to keep both versions.`;
+  return confirm(question)
+    ? lessons.map((lesson, index) => ({ ...lesson, source: (earlier[index] ?? lesson).source }))
+    : lessons;
 }
 
 /** Unrelated files can share a name, so the learner decides whether a lesson with another title is an update. */

@@ -67,6 +67,17 @@ test('imports add and update, and lessons are removed one by one', async () => {
 });
 
 test.each([
+  [false, ['B 1', 'Revised 0']],
+  [true, ['Revised 1']],
+])('a renamed file updates a lesson only with consent: %s', async (consent, expected) => {
+  await openLab('week1.zip', 'Pods');
+  pass('week1.zip');
+  confirm.mockReturnValue(consent);
+  await open('week1 (1).zip', { 'lab/lesson.md': lesson('Pods', 'Revised') });
+  expect((await lessons()).map((each) => `${each.summary} ${passedOf(each)}`)).toEqual(expected);
+});
+
+test.each([
   [false, ['Pods 1', 'Jobs 0']],
   [true, ['Jobs 1']],
 ])('a lesson with another title replaces one only with consent: %s', async (consent, expected) => {
