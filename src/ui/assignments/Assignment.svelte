@@ -77,7 +77,7 @@
   <button type="button" class="btn" onclick={open}>Open a submission</button>
   {#if opened && opened.source === source}<p role="status">Your program is now the one from {opened.file}.</p>{/if}
   {#if program.others.length > 0}
-    <p class="text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(program.others.length, 'other version')}</button>.</p>
+    <p class="text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(program.others.length, 'other version')}</button>. {#if program.hasNewer}<b>You are not using the newest.</b>{/if}</p>
   {/if}
   {#if program.problem}<p class="text-error" role="alert">Your program could not be stored: {program.problem}. Save a submission to keep a copy.</p>{/if}
   {#if problem}<p class="text-error" role="alert">{problem}</p>{/if}

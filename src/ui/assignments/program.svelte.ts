@@ -33,6 +33,8 @@ export class Program {
   readonly file: string;
   /** The stored versions other than the current one, newest first. */
   others = $state.raw<readonly Version[]>([]);
+  /** Whether one of `others` is later work, such as that of a backup from another computer. */
+  hasNewer = $state(false);
   /** Why the last change was not stored. */
   problem = $state('');
   showsVersions = $state(false);
@@ -148,6 +150,7 @@ export class Program {
     if (this.#hasCollected && newest && !currentVersion(record, lesson)) makeCurrent(record, newest);
     const current = currentVersion(record, lesson);
     this.others = versions.filter(({ source }) => source !== current?.source);
+    this.hasNewer = !!current && !!newest && newest.saved > current.saved;
     const { source } = this;
     if (source === undefined) return;
     if (record.copies[this.#key] !== digestOf(source) && (this.#isLive || source !== starter)) return;

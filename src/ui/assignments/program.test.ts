@@ -162,6 +162,20 @@ test('a backup restores the program once, never replaces one, and is validated',
   expect(await texts()).toEqual(['later', 'backed up']);
 });
 
+test('later work from a backup is pointed out until it is used', async () => {
+  const { program, type } = await open('a');
+  await type('mine');
+  const restore = async (source: string, saved: number) => {
+    const versions = [{ lesson: bundled, source, saved, origin: 'laptop', current: 'edited' }];
+    await programsData.merge([{ format: 1, assignment: 'replicaset', versions, copies: {} }], (id) => id);
+    return [await program.read(), program.hasNewer];
+  };
+  expect(await restore('earlier', 0)).toEqual(['mine', false]);
+  expect(await restore('later', Date.UTC(2200, 0))).toEqual(['mine', true]);
+  await program.use(program.others[0]!);
+  expect([program.source, program.hasNewer]).toEqual(['later', false]);
+});
+
 test('a duplicate of a stored program can be deleted when storage is full', async () => {
   await (await open('a')).type('mine');
   await writeSandbox('copy', { [file]: 'mine' });

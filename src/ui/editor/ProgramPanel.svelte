@@ -69,7 +69,7 @@
   <pre class="mono scroll" bind:this={output} role="log" aria-label="Output of {name}">{program.lines.join('\n')}</pre>
 {/if}
 {#if tests && tests.program.others.length > 0}
-  <p class="versions text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(tests.program.others.length, 'other version')}</button>.</p>
+  <p class="versions text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(tests.program.others.length, 'other version')}</button>. {#if tests.program.hasNewer}<b>You are not using the newest.</b>{/if}</p>
 {/if}
 <footer class="hstack">
   {#if tests}<button type="button" class="btn primary" onclick={() => (tests.running ? tests.cancel() : tests.testCurrent())}>{tests.running ? 'Cancel' : 'Test'}</button>{/if}
