@@ -108,6 +108,15 @@
     background: var(--sunken);
   }
 
+  .text :global(table) {
+    border-collapse: collapse;
+  }
+
+  /* Code can wrap anywhere, so long prose beside it would squeeze its column to a few characters. */
+  .text :global(td:first-child:nth-last-child(2):has(code)) {
+    width: 45%;
+  }
+
   .text :global(td code) {
     overflow-wrap: anywhere;
   }
