@@ -67,6 +67,17 @@
     display: none;
   }
 
+  /* A modal dialog blocks the page, so it must stay visible when a resize or rotation hides its pane. */
+  .pane[inert]:has(:global(dialog[open])) {
+    display: flex;
+    overflow: hidden;
+    visibility: hidden;
+  }
+
+  .pane[inert] :global(dialog[open]) {
+    visibility: visible;
+  }
+
   /* Monaco needs a size to scroll to a linked line. */
   @media (min-width: 821px) {
     .pane[inert][data-pane="editor"] {

@@ -57,7 +57,16 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
     .getByRole('button', { name: /other version/ })
     .first()
     .click();
-  await page.getByRole('listitem').filter({ hasText: '// later work' }).getByRole('button', { name: 'Use' }).click();
+  const viewport = page.viewportSize()!;
+  await page.setViewportSize({ width: 390, height: 800 });
+  await expect(page.locator('[data-pane=lesson]')).toBeHidden();
+  // A modal dialog escapes its pane's inertness, which Playwright's check overlooks.
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: '// later work' })
+    .getByRole('button', { name: 'Use' })
+    .click({ force: true });
+  await page.setViewportSize(viewport);
   await expect(page.locator('[data-pane=editor]')).toContainText('later work');
 
   await page.evaluate(() => (location.hash = '#lessons'));
