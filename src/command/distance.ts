@@ -1,7 +1,7 @@
 // How far two words are from each other: for "did you mean".
 
 /** Levenshtein distance, as in cobra's suggestions. With `transpositions`, swapping adjacent letters is one edit. */
-export function distance(a: string, b: string, { transpositions = false } = {}): number {
+export function editDistance(a: string, b: string, { transpositions = false } = {}): number {
   let previous: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {

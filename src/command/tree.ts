@@ -1,6 +1,6 @@
 // Trees of subcommands, with cobra's lookup rules.
 
-import { distance } from './distance.ts';
+import { editDistance } from './distance.ts';
 import type { FlagSpec } from './flags.ts';
 import { type Syntax, scan } from './scan.ts';
 
@@ -54,5 +54,5 @@ export function firstWord(args: string[], specs: FlagSpec[]): number {
 
 /** Up to distance 2, or a shared beginning: what the user may have meant. */
 export function suggestions(word: string, names: string[]): string[] {
-  return names.filter((name) => distance(word.toLowerCase(), name) <= 2 || name.startsWith(word.toLowerCase()));
+  return names.filter((name) => editDistance(word.toLowerCase(), name) <= 2 || name.startsWith(word.toLowerCase()));
 }

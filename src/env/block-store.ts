@@ -42,18 +42,18 @@ export interface Chunks {
 /** Browsers store much larger values in separate files, which is slow. */
 export const chunkSize = 16 << 10;
 /** Dirty chunks beyond this number are written without waiting for a flush. */
-const mostWaiting = 1024;
+const maxDirtyChunks = 1024;
 /** How many written chunks are cached. A file system repeatedly changes parts of the same few. */
-const mostKnown = 512;
+const maxCachedChunks = 512;
 
 /** A device backed by chunks. Writes are buffered until they are flushed. */
 export class ChunkedDevice implements BlockDevice {
   readonly #chunks: Chunks;
   /** Chunks that are not yet durable. Those in `#committing` are being written. */
-  #waiting = new Map<number, Uint8Array | undefined>();
+  #dirty = new Map<number, Uint8Array | undefined>();
   #committing: ReadonlyMap<number, Uint8Array | undefined> = new Map();
   /** Chunks that this device has flushed, most recent last. Nothing else writes while it is open. */
-  readonly #known = new Map<number, Uint8Array | undefined>();
+  readonly #cache = new Map<number, Uint8Array | undefined>();
   /** The numbers of the stored chunks. Others need no read. */
   readonly #stored: Promise<Set<number>>;
   readonly #commits = new Serial();
@@ -127,9 +127,9 @@ export class ChunkedDevice implements BlockDevice {
         const to = Math.min(length, (number + 1) * chunkSize - offset);
         const piece = () => known.get(number)?.slice() ?? new Uint8Array(chunkSize);
         const chunk = apply(piece, offset + from - number * chunkSize, from, to);
-        this.#waiting.set(number, chunk && !isEmpty(chunk) ? chunk : undefined);
+        this.#dirty.set(number, chunk && !isEmpty(chunk) ? chunk : undefined);
       }
-      if (this.#waiting.size > mostWaiting) await this.#commit();
+      if (this.#dirty.size > maxDirtyChunks) await this.#commit();
     });
   }
 
@@ -139,7 +139,7 @@ export class ChunkedDevice implements BlockDevice {
     const all = await this.#stored;
     const stored: number[] = [];
     const take = (number: number) => {
-      for (const layer of [this.#waiting, this.#committing, this.#known]) {
+      for (const layer of [this.#dirty, this.#committing, this.#cache]) {
         if (!layer.has(number)) continue;
         const chunk = layer.get(number);
         if (chunk) found.set(number, chunk);
@@ -158,15 +158,15 @@ export class ChunkedDevice implements BlockDevice {
   /** One transaction at a time; what is written meanwhile goes into the next. */
   #commit(): Promise<void> {
     return this.#commits.run(async () => {
-      if (this.#waiting.size === 0) return;
-      const changes = this.#waiting;
+      if (this.#dirty.size === 0) return;
+      const changes = this.#dirty;
       this.#committing = changes;
-      this.#waiting = new Map();
+      this.#dirty = new Map();
       try {
         await this.#chunks.commit(changes);
-        this.#remember(changes, await this.#stored);
+        this.#addToCache(changes, await this.#stored);
       } catch (error) {
-        this.#waiting = new Map([...changes, ...this.#waiting]);
+        this.#dirty = new Map([...changes, ...this.#dirty]);
         throw error;
       } finally {
         this.#committing = new Map();
@@ -174,16 +174,16 @@ export class ChunkedDevice implements BlockDevice {
     });
   }
 
-  #remember(changes: ReadonlyMap<number, Uint8Array | undefined>, stored: Set<number>): void {
+  #addToCache(changes: ReadonlyMap<number, Uint8Array | undefined>, stored: Set<number>): void {
     for (const [number, chunk] of changes) {
       if (chunk) stored.add(number);
       else stored.delete(number);
-      this.#known.delete(number);
-      this.#known.set(number, chunk);
+      this.#cache.delete(number);
+      this.#cache.set(number, chunk);
     }
-    for (const number of this.#known.keys()) {
-      if (this.#known.size <= mostKnown) break;
-      this.#known.delete(number);
+    for (const number of this.#cache.keys()) {
+      if (this.#cache.size <= maxCachedChunks) break;
+      this.#cache.delete(number);
     }
   }
 }

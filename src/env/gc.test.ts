@@ -8,16 +8,16 @@ afterEach(() => {
 });
 
 /** Records allocations in MiB. Without `transfer`, simulates an engine that cannot release them. */
-function watchAsking(transfer?: (bytes: number) => void): number[] {
-  const asked: number[] = [];
-  class Asked {
+function recordAllocations(transfer?: (bytes: number) => void): number[] {
+  const allocations: number[] = [];
+  class FakeArrayBuffer {
     transfer = transfer;
     constructor(bytes: number) {
-      asked.push(bytes >> 20);
+      allocations.push(bytes >> 20);
     }
   }
-  vi.stubGlobal('ArrayBuffer', Asked);
-  return asked;
+  vi.stubGlobal('ArrayBuffer', FakeArrayBuffer);
+  return allocations;
 }
 
 test('still allocates after minification', async () => {
@@ -28,22 +28,22 @@ test('still allocates after minification', async () => {
 test('grows the allocation up to a limit until a collection occurs, and retains nothing', () => {
   vi.useFakeTimers();
   const kept: number[] = [];
-  const asked = watchAsking((bytes) => kept.push(bytes));
+  const allocations = recordAllocations((bytes) => kept.push(bytes));
   collectGarbage();
   vi.advanceTimersByTime(60_000);
-  expect(asked).toEqual([128, 256, 512, 1024]);
+  expect(allocations).toEqual([128, 256, 512, 1024]);
   expect(kept).toEqual([0, 0, 0, 0]);
 });
 
 test('collects after start-up and after enough work, but not when idle', () => {
   vi.useFakeTimers();
-  const asked = watchAsking();
+  const allocations = recordAllocations();
   const noteWork = collectGarbageAfterWork(100);
   const collectionsAfter = (...works: number[]) => {
-    asked.length = 0;
+    allocations.length = 0;
     for (const work of works) noteWork(work);
     vi.advanceTimersByTime(60_000);
-    return asked.length;
+    return allocations.length;
   };
   expect([collectionsAfter(1), collectionsAfter(50, 49), collectionsAfter(1, 500, 500)]).toEqual([1, 0, 1]);
 });
@@ -53,14 +53,14 @@ test('collects about every two minutes under light load', () => {
   const noteWork = collectGarbageAfterWork(100);
   noteWork(1);
   vi.advanceTimersByTime(60_000);
-  const asked = watchAsking();
+  const allocations = recordAllocations();
   const collectionsAt = (perSecond: number) => {
-    asked.length = 0;
+    allocations.length = 0;
     for (let second = 0; second < 600; second++) {
       noteWork(perSecond);
       vi.advanceTimersByTime(1000);
     }
-    return asked.length;
+    return allocations.length;
   };
   expect(collectionsAt(1.9)).toBeOneOf([4, 5]);
   expect(collectionsAt(4)).toBeGreaterThan(5);

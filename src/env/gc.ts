@@ -9,7 +9,7 @@ import { realNow } from './scaled-clock.ts';
 /** Real ms over which `enough` work decays to nothing, so that an idle cluster's heartbeats do not add up. */
 const decay = 50_000;
 /** Real ms after which any work is enough: the threads of an idle cluster produce 15 MiB of garbage a minute. */
-const longestWait = 120_000;
+const maxInterval = 120_000;
 /**
  * Minimum real ms between work and collection. Jitter of up to the same again keeps threads from collecting together.
  */
@@ -63,7 +63,7 @@ export function collectGarbageAfterWork(enough: number): (work: number) => void 
     const now = realNow();
     done = Math.max(0, done - (enough * (now - (countedAt ?? now))) / decay) + work;
     countedAt = now;
-    if (isDue || (done < enough && now - collectedAt < longestWait)) return;
+    if (isDue || (done < enough && now - collectedAt < maxInterval)) return;
     isDue = true;
     setTimeout(collect, delay * (1 + Math.random()));
   };

@@ -11,17 +11,17 @@ export const reopenDelay = 200;
 export const reopenAttempts = 10;
 
 /** The errors of a closed connection: the standard ones, and Safari's after its storage process exits. */
-const ofClosedConnections = ['InvalidStateError', 'AbortError', 'UnknownError'];
+const closedConnectionErrors = ['InvalidStateError', 'AbortError', 'UnknownError'];
 export const hasErrorName = (error: unknown, names: readonly string[]) =>
   error instanceof Error && names.includes(error.name);
-export const isConnectionClosedError = (error: unknown) => hasErrorName(error, ofClosedConnections);
+export const isConnectionClosedError = (error: unknown) => hasErrorName(error, closedConnectionErrors);
 
 export class Connection<Schema extends DBSchema> {
   /** False once it is known to be closed. */
   isOpen = true;
   readonly #database: Promise<IDBPDatabase<Schema>>;
   /** The reject functions of pending operations. */
-  readonly #working = new Set<(error: Error) => void>();
+  readonly #pending = new Set<(error: Error) => void>();
 
   /** The connection closes when the database is to be deleted. */
   constructor(name: string, upgrade: NonNullable<OpenDBCallbacks<Schema>['upgrade']>) {
@@ -33,8 +33,8 @@ export class Connection<Schema extends DBSchema> {
       },
       terminated: () => {
         this.isOpen = false;
-        for (const fail of this.#working) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
-        this.#working.clear();
+        for (const fail of this.#pending) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
+        this.#pending.clear();
       },
     });
     // The error is reported to callers of `use`.
@@ -43,11 +43,11 @@ export class Connection<Schema extends DBSchema> {
 
   use<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.#working.add(reject);
+      this.#pending.add(reject);
       this.#database
         .then(work)
         .then(resolve, reject)
-        .finally(() => this.#working.delete(reject));
+        .finally(() => this.#pending.delete(reject));
     });
   }
 

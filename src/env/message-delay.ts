@@ -15,7 +15,7 @@ export class MessageDelay {
   /** In real ms. Infinity blocks all messages. */
   set(delay: number): void {
     this.#delay = delay;
-    this.#let();
+    this.#release();
   }
 
   /** Runs `pass` after the delay, or synchronously if there is none. */
@@ -23,14 +23,14 @@ export class MessageDelay {
     if (this.#delay === 0 && this.#held.length === 0) pass();
     else {
       this.#held.push({ at: performance.now(), pass });
-      if (this.#held.length === 1) this.#let();
+      if (this.#held.length === 1) this.#release();
     }
   }
 
-  #let(): void {
+  #release(): void {
     clearTimeout(this.#timer);
     const due = () => (this.#held[0]?.at ?? Number.POSITIVE_INFINITY) + this.#delay - performance.now();
     while (due() <= 0) this.#held.shift()?.pass();
-    if (Number.isFinite(due())) this.#timer = setTimeout(() => this.#let(), Math.ceil(due()));
+    if (Number.isFinite(due())) this.#timer = setTimeout(() => this.#release(), Math.ceil(due()));
   }
 }

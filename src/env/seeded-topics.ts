@@ -7,7 +7,7 @@ import { crc32 } from '../lib/encoding/checksum.ts';
 import { type Random, seededRandom } from './random.ts';
 
 /** Topics beyond this number are not seeded. */
-const mostTopics = 20_000;
+const maxTopics = 20_000;
 
 export function withSeed(random: Random, seed: string): Random {
   const encoder = new TextEncoder();
@@ -15,7 +15,7 @@ export function withSeed(random: Random, seed: string): Random {
   return {
     next: () => random.next(),
     about(topic) {
-      if (!topics.has(topic) && topics.size < mostTopics)
+      if (!topics.has(topic) && topics.size < maxTopics)
         topics.set(topic, seededRandom(crc32(encoder.encode(`${seed} ${topic}`))));
       return topics.get(topic) ?? random;
     },

@@ -5,9 +5,9 @@ const wait = (milliseconds: number) => new Promise((resolve) => setTimeout(resol
 
 test('a call without delay runs asynchronously, before any timer', async () => {
   const seen: (number | string)[] = [];
-  const ask = createTaskScheduler((token) => seen.push(token));
+  const schedule = createTaskScheduler((token) => seen.push(token));
   setTimeout(() => seen.push('timer'), 20);
-  ask(0, 1);
+  schedule(0, 1);
   seen.push('asked');
   await wait(50);
   expect(seen).toEqual(['asked', 1, 'timer']);
@@ -15,13 +15,13 @@ test('a call without delay runs asynchronously, before any timer', async () => {
 
 test('scheduling again replaces a pending delay', async () => {
   const seen: number[] = [];
-  const ask = createTaskScheduler((token) => seen.push(token));
-  ask(10_000, 1);
-  ask(5, 2);
+  const schedule = createTaskScheduler((token) => seen.push(token));
+  schedule(10_000, 1);
+  schedule(5, 2);
   await wait(50);
   expect(seen).toEqual([2]);
-  ask(10, 3);
-  ask(0, 4);
+  schedule(10, 3);
+  schedule(0, 4);
   await wait(50);
   expect(seen).toEqual([2, 4]);
 });

@@ -61,10 +61,10 @@ describe('history', () => {
 
   test('records process states only when they change', () => {
     const history = new History();
-    const well = { down: [], cut: [], leader: 'etcd-1', term: 2 };
-    history.surround({ time: 10, ...well });
-    history.surround({ time: 20, ...well });
-    history.surround({ time: 30, ...well, down: ['etcd-1'], leader: 'etcd-2', term: 3 });
+    const healthy = { down: [], cut: [], leader: 'etcd-1', term: 2 };
+    history.surround({ time: 10, ...healthy });
+    history.surround({ time: 20, ...healthy });
+    history.surround({ time: 30, ...healthy, down: ['etcd-1'], leader: 'etcd-2', term: 3 });
     expect(history.keep().surroundings.length).toBe(2);
     expect(history.around(5)).toBeUndefined();
     expect(history.around(29)?.leader).toBe('etcd-1');

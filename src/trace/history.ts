@@ -25,7 +25,7 @@ export interface Mark {
 }
 
 /** The state of the processes from a given time on. */
-export interface Surroundings {
+export interface ProcessStates {
   time: number;
   /** Names of processes that were not running. */
   down: readonly string[];
@@ -44,7 +44,7 @@ export interface KeptHistory {
   /** A sample of times and revisions. */
   moments: [time: number, revision: number, visible: 0 | 1][];
   marks: Mark[];
-  surroundings: Surroundings[];
+  surroundings: ProcessStates[];
 }
 
 /** The stored history up to a revision. */
@@ -62,13 +62,13 @@ export const etcdDataReplaced = 'has a different data directory';
 
 /** ms of cluster time. */
 export const span = 3_600_000;
-const mostMarks = 400;
-const mostKept = 1500;
+const maxMarks = 400;
+const maxStoredMoments = 1500;
 
 export class History {
   #moments: Moment[] = [];
   #marks: Mark[] = [];
-  #surroundings: Surroundings[] = [];
+  #processStates: ProcessStates[] = [];
   #compacted = 0;
   /** The newest stored moment, until a later commit shows whether etcd was restored between the visits. */
   #lastStored: Moment | undefined;
@@ -81,15 +81,15 @@ export class History {
     }));
     this.#lastStored = this.newest;
     this.#marks = [...(kept?.marks ?? [])];
-    this.#surroundings = [...(kept?.surroundings ?? [])];
+    this.#processStates = [...(kept?.surroundings ?? [])];
   }
 
   get marks(): readonly Mark[] {
     return this.#marks;
   }
 
-  get surroundings(): readonly Surroundings[] {
-    return this.#surroundings;
+  get surroundings(): readonly ProcessStates[] {
+    return this.#processStates;
   }
 
   get oldest(): Moment | undefined {
@@ -114,13 +114,13 @@ export class History {
         this.#lastStored = undefined;
       }
       const kind = event.subject?.kind;
-      const beats = kind === 'Lease' || kind === 'Event' || (event.will?.includes(' Node/status ') ?? false);
-      this.#place({ time: event.time, revision, visible: !beats });
+      const isHeartbeat = kind === 'Lease' || kind === 'Event' || (event.will?.includes(' Node/status ') ?? false);
+      this.#insert({ time: event.time, revision, visible: !isHeartbeat });
     }
   }
 
   /** Inserts in order, because each API server reports in its own batches. */
-  #place(moment: Moment): void {
+  #insert(moment: Moment): void {
     let at = this.#moments.length;
     while (at > 0 && (this.#moments[at - 1] as Moment).revision > moment.revision) at--;
     const before = this.#moments[at - 1];
@@ -139,7 +139,7 @@ export class History {
     if (this.#marks.some(({ time, text }) => time === mark.time && text === mark.text)) return;
     this.#marks.push(mark);
     this.#marks.sort((a, b) => a.time - b.time);
-    if (this.#marks.length <= mostMarks) return;
+    if (this.#marks.length <= maxMarks) return;
     // Evict warnings first and bookmarks last.
     const warning = this.#marks.findIndex(({ kind }) => kind === 'warning');
     const first = warning >= 0 ? warning : this.#marks.findIndex(({ kind }) => kind !== 'bookmark');
@@ -151,15 +151,15 @@ export class History {
   }
 
   /** Records the state of the processes if it changed. */
-  surround(now: Surroundings): void {
-    const last = this.#surroundings.at(-1);
+  surround(now: ProcessStates): void {
+    const last = this.#processStates.at(-1);
     if (last && JSON.stringify({ ...last, time: 0 }) === JSON.stringify({ ...now, time: 0 })) return;
-    this.#surroundings.push(now);
+    this.#processStates.push(now);
   }
 
   /** The state of the processes at a time, if known. */
-  around(time: number): Surroundings | undefined {
-    return this.#surroundings.findLast((each) => each.time <= time);
+  around(time: number): ProcessStates | undefined {
+    return this.#processStates.findLast((each) => each.time <= time);
   }
 
   /** The newest revision at a time; undefined before the first that is known. */
@@ -187,18 +187,18 @@ export class History {
     else if (first < 0) this.#moments = this.#moments.slice(-1);
     const from = now - span;
     this.#marks = this.#marks.filter(({ time }) => time >= from);
-    const known = this.#surroundings.findLastIndex(({ time }) => time <= from);
-    if (known > 0) this.#surroundings.splice(0, known);
+    const known = this.#processStates.findLastIndex(({ time }) => time <= from);
+    if (known > 0) this.#processStates.splice(0, known);
   }
 
   /** The history to store for the next visit, sampled evenly. */
   keep(): KeptHistory {
-    const every = Math.ceil(this.#moments.length / mostKept);
+    const every = Math.ceil(this.#moments.length / maxStoredMoments);
     const moments = this.#moments.filter((_, i) => (this.#moments.length - 1 - i) % every === 0);
     return {
       moments: moments.map(({ time, revision, visible }) => [time, revision, visible ? 1 : 0]),
       marks: this.#marks,
-      surroundings: this.#surroundings,
+      surroundings: this.#processStates,
     };
   }
 }

@@ -18,7 +18,7 @@ import type { TraceEvent, UnplacedEvent } from './event.ts';
 const skew = 250;
 
 /** Gates that a timer can also trigger. */
-const byThemselves: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
+const timerGates: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
 
 export interface TraceFilter {
   gates?: readonly Gate[];
@@ -37,11 +37,11 @@ export class TraceLog {
   readonly #bySpan = new Map<string, TraceEvent[]>();
   readonly #byRevision = new Map<string, TraceEvent>();
   /** The watch event in which a process observed a revision, by "component revision". */
-  readonly #learned = new Map<string, TraceEvent>();
+  readonly #watchEvents = new Map<string, TraceEvent>();
   /** The commit that created each object, by UID. */
-  readonly #made = new Map<string, TraceEvent>();
+  readonly #creations = new Map<string, TraceEvent>();
   /** The outcomes of each span's requests: commits and rejections. */
-  readonly #came = new Map<string, TraceEvent[]>();
+  readonly #outcomes = new Map<string, TraceEvent[]>();
   readonly #subscribers = new Set<(events: readonly TraceEvent[]) => void>();
 
   constructor(capacity = 50_000) {
@@ -55,13 +55,13 @@ export class TraceLog {
     for (const event of placed) {
       this.#events.push(event);
       pushTo(this.#bySpan, event.spanId, event);
-      if (event.parentSpanId && isOutcome(event)) pushTo(this.#came, event.parentSpanId, event);
+      if (event.parentSpanId && isOutcome(event)) pushTo(this.#outcomes, event.parentSpanId, event);
       const { resourceVersion: revision, uid } = event.subject ?? {};
-      if (uid && event.gate === 'committed' && /^create \w+ /.test(event.will ?? '')) this.#made.set(uid, event);
+      if (uid && event.gate === 'committed' && /^create \w+ /.test(event.will ?? '')) this.#creations.set(uid, event);
       if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
       // A list carries etcd's latest revision, which may belong to any object.
       else if (revision && event.gate === 'watch event' && event.subject?.name)
-        this.#learned.set(`${event.pod ?? event.component} ${revision}`, event);
+        this.#watchEvents.set(`${event.pod ?? event.component} ${revision}`, event);
     }
     // dropping in large slices keeps the cost per event constant
     if (this.#events.length > this.#capacity * 1.25) this.#drop(this.#events.length - this.#capacity);
@@ -70,17 +70,17 @@ export class TraceLog {
 
   #drop(count: number): void {
     for (const event of this.#events.splice(0, count)) {
-      const ofSpan = this.#bySpan.get(event.spanId);
-      if (ofSpan?.[0] === event) ofSpan.shift();
-      if (ofSpan?.length === 0) this.#bySpan.delete(event.spanId);
-      const came = event.parentSpanId === undefined ? undefined : this.#came.get(event.parentSpanId);
-      if (came?.[0] === event) came.shift();
-      if (came?.length === 0) this.#came.delete(event.parentSpanId as string);
+      const spanEvents = this.#bySpan.get(event.spanId);
+      if (spanEvents?.[0] === event) spanEvents.shift();
+      if (spanEvents?.length === 0) this.#bySpan.delete(event.spanId);
+      const outcomes = event.parentSpanId === undefined ? undefined : this.#outcomes.get(event.parentSpanId);
+      if (outcomes?.[0] === event) outcomes.shift();
+      if (outcomes?.length === 0) this.#outcomes.delete(event.parentSpanId as string);
       const { resourceVersion: revision, uid } = event.subject ?? {};
-      if (uid && this.#made.get(uid) === event) this.#made.delete(uid);
+      if (uid && this.#creations.get(uid) === event) this.#creations.delete(uid);
       if (revision && this.#byRevision.get(revision) === event) this.#byRevision.delete(revision);
       const learned = `${event.pod ?? event.component} ${revision}`;
-      if (this.#learned.get(learned) === event) this.#learned.delete(learned);
+      if (this.#watchEvents.get(learned) === event) this.#watchEvents.delete(learned);
     }
   }
 
@@ -113,7 +113,7 @@ export class TraceLog {
 
   /** The outcomes of a span's requests: commits and rejections. */
   cameOf(spanId: string): readonly TraceEvent[] {
-    return this.#came.get(spanId) ?? [];
+    return this.#outcomes.get(spanId) ?? [];
   }
 
   /**
@@ -139,12 +139,12 @@ export class TraceLog {
 
   /** For a step triggered only by a timer: the commit that created its object. */
   originOf({ gate, causes = [], subject }: UnplacedEvent): TraceEvent | undefined {
-    const unprompted = byThemselves.includes(gate) && causes.every((cause) => 'reason' in cause);
-    return unprompted && subject?.uid ? this.#made.get(subject.uid) : undefined;
+    const unprompted = timerGates.includes(gate) && causes.every((cause) => 'reason' in cause);
+    return unprompted && subject?.uid ? this.#creations.get(subject.uid) : undefined;
   }
 
   /** An event's predecessors in a causal chain. */
-  #before(event: TraceEvent): TraceEvent[] {
+  #predecessors(event: TraceEvent): TraceEvent[] {
     const origin = this.originOf(event);
     return origin ? [origin, ...this.causesOf(event)] : this.causesOf(event);
   }
@@ -161,7 +161,7 @@ export class TraceLog {
       const learned =
         event.gate === 'watch event'
           ? undefined
-          : this.#learned.get(`${event.pod ?? event.component} ${cause.resourceVersion}`);
+          : this.#watchEvents.get(`${event.pod ?? event.component} ${cause.resourceVersion}`);
       return learned ?? this.#byRevision.get(cause.resourceVersion);
     }
     if ('spanId' in cause) return lastBefore(this.span(cause.spanId), event);
@@ -170,7 +170,7 @@ export class TraceLog {
 
   /** Everything that led to an event, causes before effects, the event itself last: the answer to "why?". */
   why(event: TraceEvent): TraceEvent[] {
-    return this.#reachable(event, (each) => this.#before(each));
+    return this.#reachable(event, (each) => this.#predecessors(each));
   }
 
   /** An event and all its effects that are still in the log, causes first. */
@@ -179,7 +179,7 @@ export class TraceLog {
     for (const later of this.#events) {
       // An effect may arrive before its cause, but its timestamp cannot be much earlier.
       if (later.seq < event.seq && later.time < event.time - skew) continue;
-      for (const cause of this.#before(later)) pushTo(effects, cause, later);
+      for (const cause of this.#predecessors(later)) pushTo(effects, cause, later);
     }
     return this.#reachable(event, (each) => effects.get(each) ?? []);
   }
@@ -201,7 +201,7 @@ export class TraceLog {
       const visit = (next: TraceEvent) => {
         if (placed.has(next)) return;
         placed.add(next);
-        open.push({ event: next, causes: this.#before(next).filter((cause) => events.has(cause)) });
+        open.push({ event: next, causes: this.#predecessors(next).filter((cause) => events.has(cause)) });
       };
       visit(event);
       for (let top = open[open.length - 1]; top; top = open[open.length - 1]) {

@@ -50,8 +50,8 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
     const spans = getOrInsert(components, component, () => new Map<string, TraceEvent[]>());
     pushTo(spans, spanId, event);
   }
-  const linksOf = (noted: readonly TraceEvent[]): Span['links'] =>
-    noted
+  const linksOf = (spanEvents: readonly TraceEvent[]): Span['links'] =>
+    spanEvents
       .flatMap(({ causes = [] }) => causes)
       .flatMap((cause) => {
         if ('reason' in cause) return [];
@@ -70,20 +70,20 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
       scopeSpans: [
         {
           scope: { name: 'drydock' },
-          spans: [...spans.values()].map((noted) => ({ ...spanOf(noted), links: linksOf(noted) })),
+          spans: [...spans.values()].map((spanEvents) => ({ ...spanOf(spanEvents), links: linksOf(spanEvents) })),
         },
       ],
     })),
   };
 }
 
-function spanOf(noted: readonly TraceEvent[]): Omit<Span, 'links'> {
+function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
   // A request is recorded with its response, after its writes.
-  const first = noted.find(({ gate }) => gate === 'request') ?? (noted[0] as TraceEvent);
+  const first = spanEvents.find(({ gate }) => gate === 'request') ?? (spanEvents[0] as TraceEvent);
   const took = Number((first.detail as { milliseconds?: number } | undefined)?.milliseconds ?? 0);
-  const parentSpanId = noted.find((event) => event.parentSpanId)?.parentSpanId;
-  const subject = noted.find((event) => event.subject)?.subject;
-  const times = [first.time - took, ...noted.map(({ time }) => time)];
+  const parentSpanId = spanEvents.find((event) => event.parentSpanId)?.parentSpanId;
+  const subject = spanEvents.find((event) => event.subject)?.subject;
+  const times = [first.time - took, ...spanEvents.map(({ time }) => time)];
   return {
     traceId: first.traceId,
     spanId: first.spanId,
@@ -97,7 +97,7 @@ function spanOf(noted: readonly TraceEvent[]): Omit<Span, 'links'> {
       'k8s.namespace.name': subject?.namespace,
       'k8s.object.name': subject?.name,
     }),
-    events: noted.map(({ time, gate, will, saw, detail, subject: about }) => ({
+    events: spanEvents.map(({ time, gate, will, saw, detail, subject: about }) => ({
       timeUnixNano: nanoseconds(time),
       name: gate,
       attributes: attributesOf({ will, saw, detail, 'k8s.resource_version': about?.resourceVersion }),

@@ -6,7 +6,7 @@ const event = (component: string, gate: UnplacedEvent['gate'], kind: string, nam
   ({ component, gate, subject: { kind, name }, will, time: 0, traceId: '', spanId: '' }) satisfies UnplacedEvent;
 
 const created = event('kube-apiserver-1', 'write', 'Pod', 'web-1', 'create Pod default/web-1');
-const looked = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web', 'nothing');
+const noOp = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web', 'nothing');
 const scaled = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web', 'create 1 Pod');
 
 test('matches by component, kind and name; an omitted field matches everything', () => {
@@ -20,7 +20,7 @@ test('matches by component, kind and name; an omitted field matches everything',
 });
 
 test('does not pause at a no-op reconcile or a heartbeat', () => {
-  expect(stopsAt({ component: 'kube-controller-manager' }, looked)).toBe(false);
+  expect(stopsAt({ component: 'kube-controller-manager' }, noOp)).toBe(false);
   const health = event('kube-apiserver-1', 'write', 'Node', 'node-1', 'patch Node/status node-1');
   const lease = event('kube-apiserver-1', 'write', 'Lease', 'node-1', 'update Lease kube-node-lease/node-1');
   expect(stopsAt({ writes: true }, health)).toBe(false);

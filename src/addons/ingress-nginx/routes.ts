@@ -78,8 +78,8 @@ export function sitesOf(objects: IngressObjects): Site[] {
   const ingresses = [...objects.ingresses].sort((a, b) => (isOlder(a, b) ? -1 : 1));
   for (const ingress of ingresses.filter((each) => !isCanary(each))) {
     const { spec, metadata } = ingress;
-    const { options, shutBy } = readIngressAnnotations(metadata.annotations);
-    const shut = Boolean(shutBy || (options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? [])));
+    const { options, deniedBy } = readIngressAnnotations(metadata.annotations);
+    const shut = Boolean(deniedBy || (options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? [])));
     const to = (backend: IngressBackend | undefined) => ({
       ...backendOf(ingress, backend, objects),
       ingress: `${metadata.namespace}/${metadata.name}`,

@@ -72,7 +72,9 @@ export function check(source: string, expr: Expr, environment: Environment): Che
   const checker = new Checker(environment);
   const type = checker.type(expr);
   const { bindings, calls, references } = checker;
-  const types = new Map([...checker.types].map(([part, its]) => [part, substitute(its, bindings, true)]));
+  const types = new Map(
+    [...checker.types].map(([part, candidateResult]) => [part, substitute(candidateResult, bindings, true)]),
+  );
   const issues =
     checker.issues.length > 0 ? checker.issues : literalIssues(expr, types, environment.strictLiterals ?? false);
   if (issues.length > 0)
@@ -245,11 +247,11 @@ class Checker {
       const bindings = new Map(this.bindings);
       if (!types.every((type, i) => isAssignable(candidate.args[i] as Type, type, bindings))) continue;
       matching.push(overload);
-      const its = substitute(candidate.result, bindings);
+      const candidateResult = substitute(candidate.result, bindings);
       if (!result) {
-        result = its;
+        result = candidateResult;
         bound = bindings;
-      } else if (this.#show(result) !== formatType(its)) {
+      } else if (this.#show(result) !== formatType(candidateResult)) {
         result = dynType;
       }
     }

@@ -12,7 +12,7 @@ export const product = (a: number, b: number) => (a === 0 || b === 0 ? 0 : a * b
 const patternCost = (text: number, pattern: number) => product(scan(text + 1), Math.ceil(pattern * perPattern));
 
 /** How many times each function traverses its first argument. */
-const walking: Record<string, number> = {
+const traversalCounts: Record<string, number> = {
   url: 1,
   lowerAscii: 1,
   upperAscii: 1,
@@ -40,8 +40,8 @@ const walking: Record<string, number> = {
 export function callCost(name: string, sizes: readonly number[], kinds: readonly string[], textItems = false): number {
   const [a = 1, b = 1] = sizes;
   const texts = kinds.map((kind) => kind === 'string' || kind === 'bytes');
-  const factor = walking[name];
-  if (factor !== undefined && Object.hasOwn(walking, name)) return scan(a, factor);
+  const factor = traversalCounts[name];
+  if (factor !== undefined && Object.hasOwn(traversalCounts, name)) return scan(a, factor);
   switch (name) {
     case 'check':
       return 350_000;

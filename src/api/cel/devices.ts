@@ -4,8 +4,8 @@
 import { type Compiled, CompileError, compile, type Environment, environmentOf } from './index.ts';
 import { boolType, dynType, formatType, mapOf, objectType, opaque, stringType, type Type } from './types.ts';
 
-const most = 32;
-const byDomain = (value: Type) => mapOf(stringType, mapOf(stringType, value, most), most);
+const maxEntries = 32;
+const byDomain = (value: Type) => mapOf(stringType, mapOf(stringType, value, maxEntries), maxEntries);
 export const deviceEnvironment: Environment = environmentOf([
   [
     'device',

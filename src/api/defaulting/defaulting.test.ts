@@ -115,8 +115,8 @@ test.each([
   [{ requests: { cpu: '1' } }, { requests: { cpu: '1' } }],
   [{}, {}],
 ])('resources of a pod: %j becomes %j', (resources, expected) => {
-  const asking = (name: string, cpu: string) => ({ name, image: 'a', resources: { requests: { cpu } } });
-  const containers = [asking('a', '100m'), asking('b', '200m')];
+  const requesting = (name: string, cpu: string) => ({ name, image: 'a', resources: { requests: { cpu } } });
+  const containers = [requesting('a', '100m'), requesting('b', '200m')];
   const pod = defaulted<Pod>('Pod', { spec: { containers, resources, overhead: { cpu: '5' } } });
   expect(pod.spec.resources).toEqual(expected);
 });

@@ -6,7 +6,7 @@ import { compareQuantity, quantityMilliValue } from '../quantity.ts';
 const computed = ['cpu', 'memory'] as const;
 
 /** Whether the pod sets pod-level resources. */
-function hasOwn({ resources }: PodSpec): boolean {
+function hasPodLevelResources({ resources }: PodSpec): boolean {
   const names = [...Object.keys(resources?.requests ?? {}), ...Object.keys(resources?.limits ?? {})];
   return names.some((name) => name === 'cpu' || name === 'memory' || name.startsWith('hugepages-'));
 }
@@ -19,7 +19,9 @@ export function qosClass(spec: PodSpec): 'Guaranteed' | 'Burstable' | 'BestEffor
   let any = false;
   let guaranteed = true;
   const parts =
-    spec?.resources && hasOwn(spec) ? [spec] : [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+    spec?.resources && hasPodLevelResources(spec)
+      ? [spec]
+      : [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
   for (const { resources } of parts) {
     for (const name of computed) {
       const request = positive(resources?.requests?.[name]);

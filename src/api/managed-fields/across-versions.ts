@@ -51,7 +51,7 @@ export async function compareElsewhere(
   return out;
 }
 
-interface Seen {
+interface VersionView {
   view: View;
   to(object: object): Promise<object>;
 }
@@ -64,7 +64,7 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   versions: Versions,
 ): Promise<T> {
   if (config.metadata?.managedFields !== undefined) throw newBadRequest('metadata.managedFields must be nil');
-  const seen = (apiVersion: string): Seen | undefined => {
+  const seen = (apiVersion: string): VersionView | undefined => {
     const version = versions(apiVersion);
     return version && { view: viewFor(version), to: (object) => version.convert(object as ManagedObject) };
   };
@@ -106,7 +106,7 @@ async function prune(
   others: readonly Owner[],
   applied: FieldSet,
   apiVersion: string,
-  seen: (apiVersion: string) => Seen | undefined,
+  seen: (apiVersion: string) => VersionView | undefined,
 ): Promise<object> {
   const last = mine.entry.apiVersion ?? '';
   const owned = (version: string): FieldSet =>
@@ -115,10 +115,10 @@ async function prune(
       .reduce((set, { fields }) => set.union(fields), version === apiVersion ? applied.union(unowned) : unowned);
   const rest = new Set([...others.map(({ entry }) => entry.apiVersion ?? ''), apiVersion]);
   rest.delete(last);
-  const first = seen(last) as Seen;
+  const first = seen(last) as VersionView;
   let pruned = remove(first.view, await first.to(merged), mine.fields, owned(last)) as object;
   for (const version of rest) {
-    const { view, to } = seen(version) as Seen;
+    const { view, to } = seen(version) as VersionView;
     const [whole, part] = [await to(merged), await to(pruned)];
     const kept = fieldsOf(view, part).union(owned(version));
     pruned = remove(view, whole, fieldsOf(view, whole).difference(kept), kept) as object;

@@ -3,7 +3,8 @@
 //
 // A manager is identified by its name, operation, API version and subresource. An apply owns the fields that it sets,
 // removes those that it no longer sets, and conflicts with other owners unless forced. Other writes own the fields that
-// they change. Invariants: arguments are not mutated; an entry's time changes only with its fields; server-set fields
+// they change.
+// Invariants: arguments are not mutated; an entry's time changes only with its fields; server-set fields
 // have no owner.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
@@ -23,7 +24,7 @@ import {
   type ManagedObject,
   type Owner,
   readOwners,
-  type Who,
+  type Writer,
   withoutOwners,
   writeOwners,
 } from './owners.ts';
@@ -33,7 +34,7 @@ export { FieldSet } from './field-set.ts';
 export { type ManagedObject, managedFieldsProblem } from './owners.ts';
 export { typeErrors } from './type-errors.ts';
 
-export interface Write extends Who {
+export interface Write extends Writer {
   /** Schema type, "Deployment"; any other name means an object without schema, whose lists are atomic. */
   type: string;
   /** The schema of a custom resource. */
@@ -202,8 +203,8 @@ export function refuseConflicts(
   if (conflicts.length === 0 || force) return;
   const covered = lastAppliedCovers(view, live, manager);
   const left = conflicts.map(({ owner, fields }) => ({ owner, fields: fields.difference(covered) }));
-  const standing = left.filter(({ fields }) => !fields.empty);
-  if (standing.length > 0) throw conflictError(standing);
+  const remaining = left.filter(({ fields }) => !fields.empty);
+  if (remaining.length > 0) throw conflictError(remaining);
 }
 
 /** Another manager's fields that an apply would change. */

@@ -16,7 +16,7 @@ export interface ManagedObject {
 }
 
 /** A write's manager, subresource ('' or absent for the main resource) and metav1.Time. */
-export interface Who {
+export interface Writer {
   manager: string;
   time: string;
   subresource?: string;
@@ -65,7 +65,7 @@ export function givenOwners(object: ManagedObject, old: ManagedObject | undefine
   return readOwners(object.metadata);
 }
 
-export function isOwner(entry: ManagedFieldsEntry, write: Who, operation: string, apiVersion: string): boolean {
+export function isOwner(entry: ManagedFieldsEntry, write: Writer, operation: string, apiVersion: string): boolean {
   return (
     entry.manager === write.manager &&
     entry.operation === operation &&
@@ -74,7 +74,7 @@ export function isOwner(entry: ManagedFieldsEntry, write: Who, operation: string
   );
 }
 
-export const entryFor = (write: Who, operation: string, apiVersion: string): ManagedFieldsEntry => ({
+export const entryFor = (write: Writer, operation: string, apiVersion: string): ManagedFieldsEntry => ({
   manager: write.manager,
   operation,
   apiVersion,

@@ -96,7 +96,7 @@ export function typeErrors(view: View, value: unknown): string[] {
       if (associative) {
         key = itemKey(at, item);
         if (key === undefined || item === null) {
-          fail(`element ${i}: ${whyNoItem(at, item)}`);
+          fail(`element ${i}: ${itemKeyError(at, item)}`);
           continue;
         }
         if (seen.has(key)) fail(`duplicate entries for key ${formatFieldPath([key])}`);
@@ -109,7 +109,7 @@ export function typeErrors(view: View, value: unknown): string[] {
   return errors;
 }
 
-function whyNoItem({ field }: View, item: unknown): string {
+function itemKeyError({ field }: View, item: unknown): string {
   if (field?.listType === 'set') {
     if (item === null) return "associative list without keys has an element that's an explicit null";
     return Array.isArray(item)

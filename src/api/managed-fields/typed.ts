@@ -187,7 +187,7 @@ function allOf(view: View, value: unknown): FieldSet {
 const same: Comparison = { added: FieldSet.none, modified: FieldSet.none, removed: FieldSet.none };
 
 /** Builds a comparison member by member. */
-class Gathered {
+class ComparisonBuilder {
   readonly #children: Record<keyof Comparison, Map<string, FieldSet> | undefined> = {
     added: undefined,
     modified: undefined,
@@ -233,7 +233,7 @@ export function compare(view: View, old: unknown, now: unknown): Comparison {
     return { added: members(now), modified: FieldSet.leaf, removed: members(old) };
   }
   const child = itemView(view);
-  const out = new Gathered();
+  const out = new ComparisonBuilder();
   for (const [key, value] of after) {
     const previous = before.get(key);
     if (previous !== undefined && Array.isArray(previous) === Array.isArray(value)) {
@@ -246,7 +246,7 @@ export function compare(view: View, old: unknown, now: unknown): Comparison {
 }
 
 function compareObjects(view: View, old: Record<string, unknown>, now: Record<string, unknown>): Comparison {
-  const out = new Gathered();
+  const out = new ComparisonBuilder();
   for (const name of Object.keys(now)) {
     const value = now[name];
     if (!Object.hasOwn(old, name)) out.put('added', fieldKey(name), newlyAdded(childView(view, name), value));

@@ -28,7 +28,7 @@ const operations = all.flatMap(([path, { parameters, ...rest }]) =>
   Object.entries(rest).map(([method, operation]) => ({ path, method, parameters, operation: operation as Operation })),
 );
 const pod = '/api/v1/namespaces/{namespace}/pods/{name}';
-const said = (path: Path | undefined) =>
+const summarize = (path: Path | undefined) =>
   Object.entries(path ?? {})
     .filter(([method]) => method !== 'parameters')
     .map(([method, operation]) => {
@@ -149,7 +149,7 @@ describe('operations have the ids, actions and kinds that upstream gives them', 
       ['post createAuthorizationV1SelfSubjectAccessReview post authorization.k8s.io/v1/SelfSubjectAccessReview'],
     ],
   ])('%s', (path, expected) => {
-    expect(said(new Map(all).get(path))).toEqual(expected);
+    expect(summarize(new Map(all).get(path))).toEqual(expected);
   });
 
   test('operation IDs are unique', () => {

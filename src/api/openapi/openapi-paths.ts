@@ -143,7 +143,7 @@ const patchTypes = [
   'application/strategic-merge-patch+json',
 ];
 
-interface Wanted {
+interface OperationSpec {
   verb: Verb;
   /** The operation ID's suffix, after verb, group and version. */
   id: string;
@@ -164,7 +164,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   const content = (media: readonly string[], type: string) =>
     Object.fromEntries(media.map((each) => [each, { schema: reference(type) }]));
 
-  function operation({ verb, id, says, parameters, gives, takes, gvk }: Wanted): JsonSchema {
+  function operation({ verb, id, says, parameters, gives, takes, gvk }: OperationSpec): JsonSchema {
     const start = verb === 'watchlist' ? 'watch' : verb === 'deletecollection' ? 'delete' : verb;
     const media =
       verb === 'connect'
@@ -174,7 +174,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
           : gives === 'string'
             ? ['text/plain', ...types]
             : types;
-    const answer = (description: string) => ({ description, content: content(media, gives) });
+    const response = (description: string) => ({ description, content: content(media, gives) });
     const bodies = verb === 'patch' ? patchTypes.filter((type) => !custom || !type.includes('strategic')) : anything;
     return {
       tags: [tag],
@@ -185,9 +185,9 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
         requestBody: { content: content(bodies, takes), ...(takes !== 'DeleteOptions' && { required: true }) },
       }),
       responses: {
-        '200': answer('OK'),
-        ...(/^(create|replace|patch)$/.test(verb) && { '201': answer('Created') }),
-        ...(/^(create|delete)$/.test(verb) && { '202': answer('Accepted') }),
+        '200': response('OK'),
+        ...(/^(create|replace|patch)$/.test(verb) && { '201': response('Created') }),
+        ...(/^(create|delete)$/.test(verb) && { '202': response('Accepted') }),
         '401': { description: 'Unauthorized' },
       },
       'x-kubernetes-action': actionNames[verb] ?? verb,
@@ -196,17 +196,22 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   }
 
   const out: Record<string, JsonSchema> = {};
-  function add(at: string, always: readonly Parameter[], operations: readonly [method: string, JsonSchema][]): void {
-    if (operations.length > 0) out[at] = { ...Object.fromEntries(operations), parameters: [...always].sort(byName) };
+  function add(
+    at: string,
+    commonParameters: readonly Parameter[],
+    operations: readonly [method: string, JsonSchema][],
+  ): void {
+    if (operations.length > 0)
+      out[at] = { ...Object.fromEntries(operations), parameters: [...commonParameters].sort(byName) };
   }
   /** A path with one operation declares all parameters itself. */
-  function put(at: string, always: readonly Parameter[], wanted: readonly Wanted[]): void {
-    const shared = wanted.length === 1 ? (wanted[0]?.parameters ?? []) : [];
-    const operations = wanted.map((each): [string, JsonSchema] => [
+  function put(at: string, commonParameters: readonly Parameter[], specs: readonly OperationSpec[]): void {
+    const shared = specs.length === 1 ? (specs[0]?.parameters ?? []) : [];
+    const operations = specs.map((each): [string, JsonSchema] => [
       methods[each.verb as 'list'],
-      operation(wanted.length === 1 ? { ...each, parameters: [] } : each),
+      operation(specs.length === 1 ? { ...each, parameters: [] } : each),
     ]);
-    add(at, [...always, ...shared], operations);
+    add(at, [...commonParameters, ...shared], operations);
   }
 
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
@@ -216,7 +221,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   const one = [...scope, inPath('name', `The name of the ${kind}.`)];
   const own = { group, version, kind };
   const noun = `${namespaced ? 'Namespaced' : ''}${kind}`;
-  const list = (id: string): Wanted => ({
+  const list = (id: string): OperationSpec => ({
     verb: 'list',
     id,
     says: `Lists objects of kind ${kind}, or watches them.`,
@@ -224,14 +229,14 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
     gives: `${kind}List`,
     gvk: own,
   });
-  const watchOf = (verb: 'watch' | 'watchlist', id: string): Wanted => ({
+  const watchOf = (verb: 'watch' | 'watchlist', id: string): OperationSpec => ({
     ...list(id),
     verb,
     says: `Watches objects of kind ${kind}: deprecated in favour of watch=true.`,
     parameters: [pretty, ...listing, ...watching],
     gives: 'WatchEvent',
   });
-  const rest: Record<string, Omit<Wanted, 'gvk' | 'id'>> = {
+  const rest: Record<string, Omit<OperationSpec, 'gvk' | 'id'>> = {
     create: { verb: 'create', says: `Creates a new ${kind}.`, parameters: writing, gives: kind, takes: kind },
     deletecollection: {
       verb: 'deletecollection',
@@ -251,11 +256,11 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
       takes: 'DeleteOptions',
     },
   };
-  const served = (...names: string[]): Wanted[] =>
+  const served = (...names: string[]): OperationSpec[] =>
     names
       .filter((name) => verbs.includes(name))
       .map((name) =>
-        name === 'list' ? list(noun) : { ...(rest[name] as Omit<Wanted, 'gvk' | 'id'>), id: noun, gvk: own },
+        name === 'list' ? list(noun) : { ...(rest[name] as Omit<OperationSpec, 'gvk' | 'id'>), id: noun, gvk: own },
       );
 
   put(root + collection, [...scope, pretty], served('list', 'create', 'deletecollection'));
@@ -277,8 +282,8 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
     };
     const id = `${noun}${title(name)}`;
     const of = `${name} of one ${kind}`;
-    const asked = options[subresource.kind];
-    if (asked) {
+    const queryParameters = options[subresource.kind];
+    if (queryParameters) {
       const calls = name === 'proxy' ? ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] : ['get', 'post'];
       const connect = (suffix: string): [string, JsonSchema][] =>
         calls.map((method) => [
@@ -292,13 +297,17 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
             gvk,
           }),
         ]);
-      add(at, [...one, ...asked], connect(''));
+      add(at, [...one, ...queryParameters], connect(''));
       if (name === 'proxy')
-        add(`${at}/{path}`, [...one, inPath('path', 'The URL path to request.'), ...asked], connect('WithPath'));
+        add(
+          `${at}/{path}`,
+          [...one, inPath('path', 'The URL path to request.'), ...queryParameters],
+          connect('WithPath'),
+        );
       continue;
     }
     const object = subresource.kind;
-    const can: [string, Omit<Wanted, 'gvk' | 'id'>][] = [
+    const can: [string, Omit<OperationSpec, 'gvk' | 'id'>][] = [
       [
         'get',
         {
@@ -312,9 +321,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
       ['create', { verb: 'create', says: `Makes ${of}.`, parameters: writing, gives: object, takes: object }],
       ['patch', { verb: 'patch', says: `Patches ${of}.`, parameters: patching, gives: object, takes: 'Patch' }],
     ];
-    const found = can
-      .filter(([verb]) => subresource.verbs.includes(verb))
-      .map(([, wanted]) => ({ ...wanted, id, gvk }));
+    const found = can.filter(([verb]) => subresource.verbs.includes(verb)).map(([, specs]) => ({ ...specs, id, gvk }));
     put(at, [...one, pretty], found);
   }
   return out;

@@ -27,7 +27,7 @@ function read(list: Record<string, string> | undefined): Amounts {
 }
 
 /** One container's amounts. During a resize, the larger of the desired and actual amounts. */
-function ofContainer(
+function containerAmounts(
   container: Container,
   status: ContainerStatus | undefined,
   field: Field,
@@ -53,7 +53,7 @@ export function podAmounts({ spec, status }: Pick<Pod, 'spec' | 'status'>, field
   const statuses = new Map(
     [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].map((each) => [each.name, each]),
   );
-  const amounts = (container: Container) => ofContainer(container, statuses.get(container.name), field, refused);
+  const amounts = (container: Container) => containerAmounts(container, statuses.get(container.name), field, refused);
   const total = containerTotal<Quantity>(spec, amounts, { add: addQuantity, exceeds });
   for (const [name, quantity] of read(spec.resources?.[field])) total.set(name, quantity);
   for (const [name, quantity] of read(spec.overhead))

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Pod, ResourceQuota } from '../generated/types.ts';
 import { formatQuantity } from '../quantity.ts';
 import { inScope } from './scopes.ts';
-import { countedKind, namesOf, totalUsage, type Usage, unsaid, usageOf } from './usage.ts';
+import { countedKind, namesOf, totalUsage, type Usage, unspecifiedResources, usageOf } from './usage.ts';
 
 const core = (resource: string) => ({ group: '', resource });
 const now = Date.parse('2026-01-01T00:00:00Z');
@@ -74,10 +74,10 @@ describe('a pod', () => {
   });
 
   test('with pod-level resources uses those', () => {
-    const its = { requests: { cpu: '2' }, limits: { memory: '3Gi' } };
-    const usage = usageOf(core('pods'), pod({ containers: [container('a', { cpu: '1' })], resources: its }), now);
+    const podLevel = { requests: { cpu: '2' }, limits: { memory: '3Gi' } };
+    const usage = usageOf(core('pods'), pod({ containers: [container('a', { cpu: '1' })], resources: podLevel }), now);
     expect(shown(usage)).toMatchObject({ cpu: '2', 'limits.memory': '3Gi' });
-    expect(unsaid(pod({ containers: [{ name: 'a' }], resources: its }), ['cpu', 'memory'])).toBe('');
+    expect(unspecifiedResources(pod({ containers: [{ name: 'a' }], resources: podLevel }), ['cpu', 'memory'])).toBe('');
   });
 
   test('uses the larger of desired and actual resources during a resize, or the actual ones if it is infeasible', () => {
@@ -94,14 +94,14 @@ describe('a pod', () => {
     const spec = { containers: [container('a', { cpu: '1' })] };
     for (const phase of ['Succeeded', 'Failed'])
       expect(shown(usageOf(core('pods'), pod(spec, { phase }), now))).toEqual({ 'count/pods': '1' });
-    const leaving = pod(spec, {}, { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds: 30 });
-    expect(usageOf(core('pods'), leaving, now + 30_000).has('cpu')).toBe(true);
-    expect(usageOf(core('pods'), leaving, now + 30_001).has('cpu')).toBe(false);
+    const terminating = pod(spec, {}, { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds: 30 });
+    expect(usageOf(core('pods'), terminating, now + 30_000).has('cpu')).toBe(true);
+    expect(usageOf(core('pods'), terminating, now + 30_001).has('cpu')).toBe(false);
   });
 
   test('must specify quota-limited resources in every container', () => {
     const silent = pod({ containers: [{ name: 'b' }, container('a', { cpu: '1' })], initContainers: [{ name: 'i' }] });
-    expect(unsaid(silent, ['requests.cpu', 'limits.memory', 'pods'])).toBe(
+    expect(unspecifiedResources(silent, ['requests.cpu', 'limits.memory', 'pods'])).toBe(
       'limits.memory for: a,b,i; requests.cpu for: b,i',
     );
   });
@@ -147,11 +147,18 @@ describe('other kinds', () => {
 });
 
 test('a ResourceClaim counts devices by class, using the largest alternative', () => {
-  const asks = (deviceClassName: string, more: object) => ({ deviceClassName, ...more });
+  const deviceRequest = (deviceClassName: string, more: object) => ({ deviceClassName, ...more });
   const requests = [
-    { name: 'a', exactly: asks('gpu', { count: 2 }) },
-    { name: 'b', firstAvailable: [asks('gpu', { count: 1 }), asks('gpu', { count: 3 }), asks('tpu', { count: 1 })] },
-    { name: 'c', exactly: asks('nic', { allocationMode: 'All' }) },
+    { name: 'a', exactly: deviceRequest('gpu', { count: 2 }) },
+    {
+      name: 'b',
+      firstAvailable: [
+        deviceRequest('gpu', { count: 1 }),
+        deviceRequest('gpu', { count: 3 }),
+        deviceRequest('tpu', { count: 1 }),
+      ],
+    },
+    { name: 'c', exactly: deviceRequest('nic', { allocationMode: 'All' }) },
   ];
   const kind = { group: 'resource.k8s.io', resource: 'resourceclaims' };
   expect(countedKind('gpu.deviceclass.resource.k8s.io/devices')).toEqual(kind);

@@ -39,7 +39,7 @@ const plainNames: Record<string, string> = {
 };
 const storageClassName = /\.storageclass\.storage\.k8s\.io\/(persistentvolumeclaims|requests\.storage)$/;
 
-const ofDeviceClass = '.deviceclass.resource.k8s.io/devices';
+const deviceClassSuffix = '.deviceclass.resource.k8s.io/devices';
 const deviceClaims: GroupResource = { group: 'resource.k8s.io', resource: 'resourceclaims' };
 /** The maximum number of devices per claim. */
 const allDevices = 32;
@@ -61,7 +61,7 @@ export function countedKind(name: string): GroupResource | undefined {
   }
   if (Object.hasOwn(plainNames, name)) return core(plainNames[name] as string);
   if (storageClassName.test(name)) return core('persistentvolumeclaims');
-  if (name.endsWith(ofDeviceClass)) return deviceClaims;
+  if (name.endsWith(deviceClassSuffix)) return deviceClaims;
   if (/^(requests\.)?hugepages-/.test(name)) return core('pods');
   return name.startsWith('requests.') && isExtended(name) ? core('pods') : undefined;
 }
@@ -130,10 +130,10 @@ function claimUsage(usage: Usage, { metadata, spec, status }: PersistentVolumeCl
   const storageClass = metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec?.storageClassName;
   const ofClass = (name: string) => `${storageClass}.storageclass.storage.k8s.io/${name}`;
   if (storageClass) usage.set(ofClass('persistentvolumeclaims'), one);
-  const asked = spec?.resources?.requests?.['storage'];
-  if (asked === undefined) return;
+  const requested = spec?.resources?.requests?.['storage'];
+  if (requested === undefined) return;
   const allocated = status?.allocatedResources?.['storage'];
-  const larger = allocated !== undefined && compareQuantity(allocated, asked) > 0 ? allocated : asked;
+  const larger = allocated !== undefined && compareQuantity(allocated, requested) > 0 ? allocated : requested;
   const size = wholeBytes(parseQuantity(larger));
   usage.set('requests.storage', size);
   if (storageClass) usage.set(ofClass('requests.storage'), size);
@@ -142,12 +142,12 @@ function claimUsage(usage: Usage, { metadata, spec, status }: PersistentVolumeCl
 /** Counts devices by class, using the largest of a request's alternatives. */
 function deviceUsage(usage: Usage, { spec }: ResourceV1ResourceClaim): void {
   for (const { exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
-    const most = new Map<string, number>();
+    const maxByClass = new Map<string, number>();
     for (const { deviceClassName, allocationMode, count = 1 } of exactly ? [exactly] : firstAvailable) {
       const devices = allocationMode === 'All' ? allDevices : count;
-      most.set(deviceClassName, Math.max(devices, most.get(deviceClassName) ?? 0));
+      maxByClass.set(deviceClassName, Math.max(devices, maxByClass.get(deviceClassName) ?? 0));
     }
-    for (const [name, devices] of most) addTo(usage, `${name}${ofDeviceClass}`, quantityOf(devices));
+    for (const [name, devices] of maxByClass) addTo(usage, `${name}${deviceClassSuffix}`, quantityOf(devices));
   }
 }
 
@@ -181,16 +181,16 @@ export function totalUsage(
   return total;
 }
 
-const mustBeSaid = ['cpu', 'limits.cpu', 'limits.memory', 'memory', 'requests.cpu', 'requests.memory'];
+const mustBeSpecified = ['cpu', 'limits.cpu', 'limits.memory', 'memory', 'requests.cpu', 'requests.memory'];
 
 /**
  * The quota-limited resources that containers fail to specify: "limits.cpu for: a,b; memory for: c". Empty if there are
  * none, or the pod has pod-level resources.
  */
-export function unsaid({ spec }: Pod, names: readonly string[]): string {
+export function unspecifiedResources({ spec }: Pod, names: readonly string[]): string {
   if (Object.keys({ ...spec.resources?.requests, ...spec.resources?.limits }).length > 0) return '';
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-  return mustBeSaid
+  return mustBeSpecified
     .filter((key) => names.includes(key))
     .flatMap((key) => {
       const field = key.startsWith('limits.') ? 'limits' : 'requests';

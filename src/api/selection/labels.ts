@@ -56,8 +56,8 @@ function newRequirement(
       notSupported(at.child('operator'), operator, ['in', 'notin', '=', '==', '!=', 'gt', 'lt', 'exists', '!']),
     );
   values.forEach((value, i) => {
-    const wrong = isValidLabelValue(value);
-    if (wrong.length > 0) errors.push(invalid(valuesAt.index(i).key(key), value, wrong.join('; ')));
+    const problems = isValidLabelValue(value);
+    if (problems.length > 0) errors.push(invalid(valuesAt.index(i).key(key), value, problems.join('; ')));
   });
   if (errors.length > 0) throw new SelectorError(renderErrors(errors));
   return { key, operator, values: [...values].sort() };

@@ -10,7 +10,7 @@ import { canonicalQuantity, inThousandths, QuantityError } from '../quantity.ts'
 import { type FieldSchema, findType, type Scalar, type Shape, type TypeSchema, typeSchema } from '../schema/schema.ts';
 import { newBadRequest, quote } from '../status.ts';
 import { formatDuration, formatMicroTime, formatTime, parseDuration, parseTime, parseTimeError } from '../time.ts';
-import { readFaultless } from './faultless-json.ts';
+import { tryFastParse } from './faultless-json.ts';
 import { formatJsonPath, JsonSyntaxError, parseJson } from './json-text.ts';
 
 /** The value does not fit its Go type. */
@@ -56,7 +56,7 @@ interface Member extends Pick<FieldSchema, 'name' | 'shape' | 'pointer' | 'alway
   /** The named Go type of a scalar: v1.PullPolicy. */
   goType: string | undefined;
   /** Serialized even if the input omits it. */
-  unasked: boolean;
+  alwaysWritten: boolean;
 }
 
 /** A type's fields in serialization order, with an index by name. */
@@ -75,9 +75,9 @@ function layoutOf(type: TypeSchema): Layout {
     // Times and quantities are structs.
     const isStruct =
       shape.kind === 'object' || isTime(shape) || (shape.kind === 'scalar' && shape.scalar === 'quantity');
-    const unasked =
+    const alwaysWritten =
       !pointer && !omitZero && (isStruct || (always && shape.kind === 'scalar' && shape.scalar !== 'bytes'));
-    return { name, shape, pointer, always, omitZero, goType, unasked };
+    return { name, shape, pointer, always, omitZero, goType, alwaysWritten };
   });
   const layout = { members, places: new Map(members.map(({ name }, place) => [name, place])) };
   layouts.set(type, layout);
@@ -121,7 +121,7 @@ class Decoder {
     for (let place = 0; place < members.length; place++) {
       const member = members[place] as Member;
       const item = given[place];
-      if (item === undefined && !member.unasked) continue;
+      if (item === undefined && !member.alwaysWritten) continue;
       this.path.push(member.name);
       this.owner = type.goName;
       const decoded = this.field(member, item);
@@ -135,7 +135,7 @@ class Decoder {
   private field(field: Member, given: unknown): unknown {
     const { shape } = field;
     if (given === undefined || given === null) {
-      if (!field.unasked) return undefined;
+      if (!field.alwaysWritten) return undefined;
       return isTime(shape) ? null : zeroOf(this, shape);
     }
     const value = this.value(shape, given, field.goType);
@@ -345,8 +345,8 @@ export interface RawDocument {
 
 /** Reads a JSON text. Throws BadRequest with upstream's text when the syntax is bad. */
 export function parseJsonDocument(text: string): RawDocument {
-  const faultless = readFaultless(text);
-  if (faultless !== undefined) return { value: faultless, strictErrors: [] };
+  const fastResult = tryFastParse(text);
+  if (fastResult !== undefined) return { value: fastResult, strictErrors: [] };
   try {
     const { value, duplicates } = parseJson(text);
     return { value, strictErrors: duplicates.map((path) => `duplicate field ${quote(path)}`) };

@@ -2,7 +2,7 @@
 
 import { newBadRequest } from '../status.ts';
 import { parseJsonDocument, type RawDocument } from './decode.ts';
-import { readFaultless } from './faultless-json.ts';
+import { tryFastParse } from './faultless-json.ts';
 import { parseYaml, YamlError } from './yaml-text.ts';
 
 export { toYaml } from '../../lib/encoding/yaml.ts';
@@ -23,7 +23,7 @@ export function parseYamlDocument(text: string): RawDocument {
  */
 export function parseDocument(text: string, format: 'json' | 'yaml'): RawDocument {
   if (format === 'json') return parseJsonDocument(text);
-  const value = readFaultless(text);
+  const value = tryFastParse(text);
   if (value !== undefined) return { value, strictErrors: [] };
   try {
     return parseYamlDocument(text);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readFaultless } from './faultless-json.ts';
+import { tryFastParse } from './faultless-json.ts';
 import { parseJson } from './json-text.ts';
 
 test.each([
@@ -13,21 +13,21 @@ test.each([
 ])('parses %s like the full parser', (text) => {
   const { value, duplicates } = parseJson(text);
   expect(duplicates).toEqual([]);
-  expect(readFaultless(text)).toEqual(value);
-  expect(JSON.stringify(readFaultless(text))).toBe(JSON.stringify(value));
+  expect(tryFastParse(text)).toEqual(value);
+  expect(JSON.stringify(tryFastParse(text))).toBe(JSON.stringify(value));
 });
 
 test.each(['{"a":1,"a":1}', '{"x":[{"a":1,"\\u0061":2}]}', '{"a":1}}', '{"a"', '', 'nul', '{"a":1,"a":{"b":1}}'])(
   'leaves %s to the full parser',
   (text) => {
-    expect(readFaultless(text)).toBeUndefined();
+    expect(tryFastParse(text)).toBeUndefined();
   },
 );
 
 test('leaves arbitrarily deep nesting to the full parser', () => {
-  expect(readFaultless(`${'['.repeat(501)}${']'.repeat(501)}`)).toEqual(
+  expect(tryFastParse(`${'['.repeat(501)}${']'.repeat(501)}`)).toEqual(
     parseJson(`${'['.repeat(501)}${']'.repeat(501)}`).value,
   );
-  expect(readFaultless(`${'['.repeat(600)}${']'.repeat(600)}`)).toBeUndefined();
-  expect(readFaultless(`${'{"a":'.repeat(100_000)}1${'}'.repeat(100_000)}`)).toBeUndefined();
+  expect(tryFastParse(`${'['.repeat(600)}${']'.repeat(600)}`)).toBeUndefined();
+  expect(tryFastParse(`${'{"a":'.repeat(100_000)}1${'}'.repeat(100_000)}`)).toBeUndefined();
 });

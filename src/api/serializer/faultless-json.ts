@@ -7,10 +7,10 @@
 import { attempt } from '../../lib/errors.ts';
 
 /** Below the limit of json-text.ts, which handles anything deeper. */
-const deepest = 500;
+const maxDepth = 500;
 
 /** The parsed value, or undefined if the full parser is needed. */
-export function readFaultless(text: string): unknown {
+export function tryFastParse(text: string): unknown {
   const value: unknown = attempt(() => JSON.parse(text));
   if (value === undefined) return undefined;
   return countKeys(value, 0) === keysIn(text) ? value : undefined;
@@ -41,7 +41,7 @@ function isEscaped(text: string, at: number): boolean {
 /** Counts the keys in a parsed value, which has no duplicates. NaN if it is nested too deeply. */
 function countKeys(value: unknown, depth: number): number {
   if (typeof value !== 'object' || value === null) return 0;
-  if (depth > deepest) return Number.NaN;
+  if (depth > maxDepth) return Number.NaN;
   let count = 0;
   if (Array.isArray(value)) for (const item of value) count += countKeys(item, depth + 1);
   else for (const key of Object.keys(value)) count += 1 + countKeys((value as Record<string, unknown>)[key], depth + 1);

@@ -4,7 +4,7 @@ import { parseDocument } from './documents.ts';
 import { inTextOrder } from './strict-errors.ts';
 
 const deployment = { group: 'apps', version: 'v1', kind: 'Deployment', type: 'Deployment' };
-const complaints = (text: string) => decodeRequest(parseDocument(text, 'json'), deployment, 'Warn').warnings;
+const warningsOf = (text: string) => decodeRequest(parseDocument(text, 'json'), deployment, 'Warn').warnings;
 
 test('errors are deduplicated and in source order', () => {
   const text = `{
@@ -16,7 +16,7 @@ test('errors are deduplicated and in source order', () => {
       }]}}
     }, "last": 1
   }`;
-  expect(complaints(text)).toEqual([
+  expect(warningsOf(text)).toEqual([
     'unknown field "metadata.foo"',
     'unknown field "spec.unknown1"',
     'unknown field "spec.unknownDupe"',

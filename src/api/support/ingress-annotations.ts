@@ -89,10 +89,10 @@ export interface IngressAnnotations {
   /** Annotations whose name or value is unsupported. */
   ignored: { name: string; hasOtherValues: boolean }[];
   /** An ignored annotation that restricts access. The Ingress then fails closed, and denies all requests. */
-  shutBy?: string;
+  deniedBy?: string;
 }
 
-const guards = /^(auth-(type|secret)|(white|allow|deny)list-source-range)$/;
+const accessControl = /^(auth-(type|secret)|(white|allow|deny)list-source-range)$/;
 
 export function readIngressAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressAnnotations {
   const options: Partial<Record<Name, string>> = {};
@@ -104,8 +104,8 @@ export function readIngressAnnotations(annotations: Readonly<Record<string, stri
     if (isKnown && known[name].test(value.trim())) options[name] = value.trim();
     else ignored.push({ name, hasOtherValues: isKnown });
   }
-  const shutBy = ignored.find(({ name }) => guards.test(name))?.name;
-  return { options, ignored, ...(shutBy && { shutBy }) };
+  const deniedBy = ignored.find(({ name }) => accessControl.test(name))?.name;
+  return { options, ignored, ...(deniedBy && { deniedBy }) };
 }
 
 /** The name of the basic auth Secret: '' if it names none in its own namespace, undefined without authentication. */

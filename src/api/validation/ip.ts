@@ -15,8 +15,8 @@ import {
   sameIp,
 } from '../util/ip.ts';
 
-const noAddress = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
-const noBlock = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
+const invalidIpMessage = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
+const invalidCidrMessage = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 const canonical = (text: string) => `must be in canonical form (${JSON.stringify(text)})`;
 
 /** Validates an IP address, and returns it parsed if it is valid. */
@@ -24,7 +24,7 @@ export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, ol
   const ip = parseIp(value);
   if (old?.includes(value)) return ip;
   const before = errors.length;
-  if (!ip) errors.push(invalid(at, value, noAddress));
+  if (!ip) errors.push(invalid(at, value, invalidIpMessage));
   else if (ip.leadingZeros) errors.push(invalid(at, value, 'must not have leading 0s'));
   else if (ip.mapped) errors.push(invalid(at, value, 'must not be an IPv4-mapped IPv6 address'));
   return errors.length === before ? ip : undefined;
@@ -47,7 +47,7 @@ export function checkCidr(errors: FieldErrorList, at: FieldPath, value: string, 
   const cidr = parseCidrBlock(value);
   if (old?.includes(value)) return true;
   const before = errors.length;
-  if (!cidr) errors.push(invalid(at, value, noBlock));
+  if (!cidr) errors.push(invalid(at, value, invalidCidrMessage));
   else if (cidr.leadingZeros) errors.push(invalid(at, value, 'must not have leading 0s in IP or prefix length'));
   else if (cidr.ip.mapped) errors.push(invalid(at, value, 'must not have an IPv4-mapped IPv6 address'));
   else if (!sameIp(networkOf(cidr), cidr.ip))

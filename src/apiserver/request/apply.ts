@@ -4,7 +4,7 @@ import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/m
 import { applyConfiguration, layOver, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
 import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
-import { readFaultless } from '../../api/serializer/faultless-json.ts';
+import { tryFastParse } from '../../api/serializer/faultless-json.ts';
 import { newBadRequest } from '../../api/status.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
@@ -52,7 +52,7 @@ export async function readConfiguration(
 
 /** Most clients send JSON under the YAML media type, so JSON is tried first. */
 async function readYamlPatch(text: string): Promise<RawDocument> {
-  const faultless = readFaultless(text);
+  const faultless = tryFastParse(text);
   if (faultless === undefined) await loadYaml();
   let document: RawDocument;
   try {

@@ -49,12 +49,12 @@ function fieldWarnings({ at, rows }: ReturnType<typeof rowsOf>, object: KubeObje
 }
 
 function annotationWarnings({ metadata }: KubeObject): string[] {
-  const { ignored, shutBy } = readIngressAnnotations(metadata.annotations);
+  const { ignored, deniedBy } = readIngressAnnotations(metadata.annotations);
   return ignored.map(({ name, hasOtherValues }) => {
     const why = hasOtherValues
       ? 'its ingress controller does not support this value'
       : 'its ingress controller does not support it';
-    const shut = name === shutBy ? ', and denies all requests' : '';
+    const shut = name === deniedBy ? ', and denies all requests' : '';
     return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${notActedOn}: ${why}${shut}`;
   });
 }

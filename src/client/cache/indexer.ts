@@ -68,7 +68,7 @@ export class Indexer<T extends KubernetesObject> implements Lister<T> {
     this.#functions.set(name, of);
     const values = new Map<string, Map<string, T>>();
     this.#indices.set(name, values);
-    for (const [key, object] of this.#objects) enter(values, of(object), key, object);
+    for (const [key, object] of this.#objects) addToIndex(values, of(object), key, object);
   }
 
   /** Stores an object; returns the one it replaced. */
@@ -78,8 +78,8 @@ export class Indexer<T extends KubernetesObject> implements Lister<T> {
     this.#objects.set(key, object);
     for (const [name, of] of this.#functions) {
       const values = this.#indices.get(name)!;
-      if (old) leave(values, of(old), key);
-      enter(values, of(object), key, object);
+      if (old) removeFromIndex(values, of(old), key);
+      addToIndex(values, of(object), key, object);
     }
     return old;
   }
@@ -89,19 +89,19 @@ export class Indexer<T extends KubernetesObject> implements Lister<T> {
     const old = this.#objects.get(key);
     if (!old) return undefined;
     this.#objects.delete(key);
-    for (const [name, of] of this.#functions) leave(this.#indices.get(name)!, of(old), key);
+    for (const [name, of] of this.#functions) removeFromIndex(this.#indices.get(name)!, of(old), key);
     return old;
   }
 }
 
-function enter<T>(values: Map<string, Map<string, T>>, under: readonly string[], key: string, object: T): void {
+function addToIndex<T>(values: Map<string, Map<string, T>>, under: readonly string[], key: string, object: T): void {
   for (const value of under) {
     const entry = getOrInsert(values, value, () => new Map());
     entry.set(key, object);
   }
 }
 
-function leave<T>(values: Map<string, Map<string, T>>, under: readonly string[], key: string): void {
+function removeFromIndex<T>(values: Map<string, Map<string, T>>, under: readonly string[], key: string): void {
   for (const value of under) {
     const entry = values.get(value);
     if (!entry) continue;

@@ -77,14 +77,14 @@ export class Reflector<T extends KubernetesObject> {
       } catch (error) {
         if (signal.aborted) return;
         this.#options.onError?.(error);
-        if (error instanceof ApiError) listed = !this.#mustListAgain(error, listed);
+        if (error instanceof ApiError) listed = !this.#mustRelist(error, listed);
         await sleep(this.#options.clock, this.#backoff.next(), signal).catch(() => {});
       }
     }
   }
 
   /** Whether the next round starts with a list, and as of which revision. */
-  #mustListAgain(error: ApiError, listed: boolean): boolean {
+  #mustRelist(error: ApiError, listed: boolean): boolean {
     if (isExpired(error) || isTooLargeResourceVersion(error)) {
       this.#listAsOf = '';
       return true;
@@ -114,11 +114,12 @@ export class Reflector<T extends KubernetesObject> {
     const ended = new AbortController();
     const either = AbortSignal.any([signal, ended.signal]);
     const startedAt = clock.now();
-    let heardAt = startedAt;
+    let lastEventAt = startedAt;
     let holding = false;
     let events = 0;
     const stopGuard = every(clock, idleTimeoutMs / 2, () => {
-      if (!holding && clock.now() - heardAt >= idleTimeoutMs) ended.abort(new Error('watch was silent for too long'));
+      if (!holding && clock.now() - lastEventAt >= idleTimeoutMs)
+        ended.abort(new Error('watch was silent for too long'));
     });
     try {
       const stream = client.watch(resource, namespace, {
@@ -144,7 +145,7 @@ export class Reflector<T extends KubernetesObject> {
           await held;
           holding = false;
         }
-        heardAt = clock.now();
+        lastEventAt = clock.now();
         this.#resourceVersion = event.object.metadata.resourceVersion ?? this.#resourceVersion;
         this.#listAsOf = this.#resourceVersion;
       }

@@ -18,8 +18,8 @@ export interface UsedClaim {
 /** Resolves an entry of spec.resourceClaims. Undefined until its claim has been created. */
 export function usedClaim({ status }: Pod, { name, resourceClaimName }: PodResourceClaim): UsedClaim | undefined {
   if (resourceClaimName !== undefined) return { name: resourceClaimName, generated: false };
-  const made = status?.resourceClaimStatuses?.find((each) => each.name === name);
-  return made && { name: made.resourceClaimName, generated: true };
+  const claimStatus = status?.resourceClaimStatuses?.find((each) => each.name === name);
+  return claimStatus && { name: claimStatus.resourceClaimName, generated: true };
 }
 
 export const claimNotCreated = (pod: Pod): string => `Pod ${keyOf(pod)}: ResourceClaim not created yet`;

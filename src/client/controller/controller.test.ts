@@ -52,7 +52,7 @@ describe('a controller', () => {
   test('never reconciles a key concurrently, and finishes running reconciles before it stops', async () => {
     const { simulation, env, queue, stop } = setup();
     let working = 0;
-    let most = 0;
+    let maxConcurrent = 0;
     let finished = 0;
     const controller = newController({
       env,
@@ -61,7 +61,7 @@ describe('a controller', () => {
       workers: 5,
       async reconcile() {
         working++;
-        most = Math.max(most, working);
+        maxConcurrent = Math.max(maxConcurrent, working);
         await new Promise<void>((resolve) => env.clock.after(100, resolve));
         working--;
         finished++;
@@ -73,7 +73,7 @@ describe('a controller', () => {
     queue.add('same');
     queue.add('same');
     await simulation.run(150);
-    expect(most).toBe(1);
+    expect(maxConcurrent).toBe(1);
     stop.abort();
     await simulation.finish(running);
     expect(finished).toBe(2);
@@ -121,9 +121,9 @@ describe('a controller', () => {
 
 test('delays a key after reconciling many objects, and batches the events in between', async () => {
   const { simulation, env, queue, stop } = setup();
-  const looks: [key: string, causes: number][] = [];
+  const reconciles: [key: string, causes: number][] = [];
   const reconcile: Reconcile = async (key, { causes }) => {
-    looks.push([key, causes.length]);
+    reconciles.push([key, causes.length]);
     return { lookedAt: key === 'many' ? 400 : 3 };
   };
   const headless = Object.create(env, { trace: { value: silentTrace() } });
@@ -132,16 +132,16 @@ test('delays a key after reconciling many objects, and batches the events in bet
     for (const key of ['many', 'few']) queue.add(key, { reason: 'event' });
     await simulation.run(50);
   }
-  expect(looks.map(([key]) => key)).toEqual(['many', 'few', 'few', 'few']);
+  expect(reconciles.map(([key]) => key)).toEqual(['many', 'few', 'few', 'few']);
   await simulation.run(60);
-  expect(looks.slice(4)).toEqual([['many', 2]]);
+  expect(reconciles.slice(4)).toEqual([['many', 2]]);
 });
 
 test('does not delay keys in a steppable cluster, whose clock may be paused', async () => {
   const { simulation, env, queue, stop } = setup();
-  let looks = 0;
+  let reconciles = 0;
   const reconcile: Reconcile = async () => {
-    looks++;
+    reconciles++;
     return { lookedAt: 400 };
   };
   void newController({ env, name: 'test', queue, reconcile }).run(stop.signal);
@@ -149,5 +149,5 @@ test('does not delay keys in a steppable cluster, whose clock may be paused', as
     queue.add('many');
     await simulation.run(0);
   }
-  expect(looks).toBe(3);
+  expect(reconciles).toBe(3);
 });

@@ -45,8 +45,8 @@ export interface ReconcileResult {
 
 /** Reconciling fewer objects than this costs less than processing the triggering event. */
 const manyObjects = 50;
-const longestRestMs = 1000;
-const restAfter = (objects = 0) => (objects < manyObjects ? 0 : Math.min(objects / 2, longestRestMs));
+const maxCooldownMs = 1000;
+const cooldownAfter = (objects = 0) => (objects < manyObjects ? 0 : Math.min(objects / 2, maxCooldownMs));
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a reconcile that has nothing to say just returns
 export type Reconcile = (key: string, context: ReconcileContext) => Promise<ReconcileResult | void>;
@@ -84,7 +84,7 @@ export function newController(options: ControllerOptions): Controller {
         lookedAt = await attempt(item.key, item.causes, signal);
       } finally {
         // A traced cluster may be stepped with its clock paused, so a delay would never end.
-        queue.done(item.key, env.trace.wants('dequeue') ? 0 : restAfter(lookedAt));
+        queue.done(item.key, env.trace.wants('dequeue') ? 0 : cooldownAfter(lookedAt));
       }
     }
   }

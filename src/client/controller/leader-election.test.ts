@@ -123,7 +123,7 @@ describe('leader election', () => {
     const cluster = new TestCluster();
     const { simulation } = cluster;
     const { env, client } = cluster.process('a');
-    const said: string[] = [];
+    const messages: string[] = [];
     void runLeaderElection(
       {
         env,
@@ -133,7 +133,7 @@ describe('leader election', () => {
         identity: 'a',
         onStartedLeading: (term) =>
           new Promise((resolve) => term.addEventListener('abort', () => resolve(), { once: true })),
-        recorder: { event: (_object, _type, _reason, message) => said.push(message), flush: async () => {} },
+        recorder: { event: (_object, _type, _reason, message) => messages.push(message), flush: async () => {} },
       },
       new AbortController().signal,
     );
@@ -142,7 +142,7 @@ describe('leader election', () => {
     await simulation.run(20_000);
     simulation.env('kube-apiserver').network.serve('kube-apiserver:6443', cluster.api.handle);
     await simulation.run(20_000);
-    expect(said).toEqual(['a became leader', 'a stopped leading', 'a became leader']);
+    expect(messages).toEqual(['a became leader', 'a stopped leading', 'a became leader']);
   });
 
   test('acquires an existing lease without a holder', async () => {

@@ -36,7 +36,7 @@ export interface LeaderElectionOptions {
 }
 
 // The jitter factor of the retry period.
-const jitterShare = 1.2;
+const jitterFactor = 1.2;
 
 /**
  * Acquires, leads and campaigns again until the signal aborts, then releases the Lease if it holds it. A standby tries
@@ -76,10 +76,10 @@ class LeaderElector {
     const { env, retryPeriodMs } = this.#options;
     while (!signal.aborted) {
       if (await this.#attempt(signal)) {
-        this.#note('became leader', 'the lease was free, had run out or was still its own');
+        this.#record('became leader', 'the lease was free, had run out or was still its own');
         return true;
       }
-      const [wait, left] = [jittered(env.random, retryPeriodMs, jitterShare), this.#heldFor()];
+      const [wait, left] = [jittered(env.random, retryPeriodMs, jitterFactor), this.#heldFor()];
       await sleep(env.clock, left > 0 ? Math.min(wait, Math.ceil(left)) : wait, signal).catch(() => {});
     }
     return false;
@@ -109,7 +109,7 @@ class LeaderElector {
       if (renewed) renewedAt = startedAt;
       else if (!this.isLeader()) break;
     }
-    if (!signal.aborted) this.#note('stopped leading', 'the lease could not be renewed in time');
+    if (!signal.aborted) this.#record('stopped leading', 'the lease could not be renewed in time');
   }
 
   /** Releases the Lease if it is still held, so that a successor need not wait for expiry. Failure is harmless. */
@@ -128,7 +128,7 @@ class LeaderElector {
     const timeout = timeoutSignal(env.clock, this.#options.renewDeadlineMs);
     try {
       this.#observe(await client.update(leases, { ...lease, spec }, { signal: timeout.signal }));
-      this.#note('stopped leading', 'released the lease');
+      this.#record('stopped leading', 'released the lease');
     } catch {
       this.#observed = undefined;
     } finally {
@@ -205,7 +205,7 @@ class LeaderElector {
     if (holder !== '') onNewLeader?.(holder);
   }
 
-  #note(will: string, why: string): void {
+  #record(will: string, why: string): void {
     const { env, namespace, name, identity, recorder } = this.#options;
     const lease = this.#observed;
     if (lease) recorder?.event(withKind(leases, lease), 'Normal', 'LeaderElection', `${identity} ${will}`);

@@ -9,7 +9,7 @@ import type { Clock } from '../../env/clock.ts';
 
 const maxSimilar = 10;
 const similarWithinMs = 600_000;
-const maxRemembered = 4096;
+const maxCacheEntries = 4096;
 const spamBurst = 25;
 const spamRefillMs = 300_000;
 
@@ -23,7 +23,7 @@ export interface Correlated {
 }
 
 /** Minimal, because a node caches thousands. */
-interface Seen {
+interface CacheEntry {
   name: string;
   firstTimestamp: CoreV1Event['firstTimestamp'];
   count: number;
@@ -32,7 +32,7 @@ interface Seen {
 export class EventCorrelator {
   readonly #clock: Clock;
   readonly #similar = new Map<string, { messages: Set<string>; at: number }>();
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, CacheEntry>();
   readonly #spam = new Map<string, { tokens: number; at: number }>();
 
   constructor(clock: Clock) {
@@ -49,7 +49,7 @@ export class EventCorrelator {
     seen.count++;
     this.#seen.delete(key);
     this.#seen.set(key, seen);
-    forgetOldest(this.#seen);
+    evictOldest(this.#seen);
     if (this.#isSpam(event)) return undefined;
     return {
       event: before ? { ...combined.event, firstTimestamp: seen.firstTimestamp, count: seen.count } : combined.event,
@@ -68,7 +68,7 @@ export class EventCorrelator {
     // A dropped event consumes no token, or a noisy object would stay rate-limited forever.
     const isSpam = tokens < 1;
     this.#spam.set(key, { tokens: isSpam ? tokens : tokens - 1, at: now });
-    forgetOldest(this.#spam);
+    evictOldest(this.#spam);
     return isSpam;
   }
 
@@ -79,7 +79,7 @@ export class EventCorrelator {
     if (!similar || now - similar.at > similarWithinMs) {
       similar = { messages: new Set(), at: now };
       this.#similar.set(group, similar);
-      forgetOldest(this.#similar);
+      evictOldest(this.#similar);
     }
     similar.messages.add(event.message ?? '');
     similar.at = now;
@@ -102,6 +102,6 @@ function groupOf(event: CoreV1Event): string {
   return [event.source?.component, event.source?.host, objectOf(event), event.type, event.reason].join(' ');
 }
 
-function forgetOldest(map: Map<string, unknown>): void {
-  if (map.size > maxRemembered) map.delete(map.keys().next().value as string);
+function evictOldest(map: Map<string, unknown>): void {
+  if (map.size > maxCacheEntries) map.delete(map.keys().next().value as string);
 }

@@ -66,14 +66,14 @@ describe('an event recorder', () => {
 
   test('writes an event that repeats every ten seconds once in five minutes, with the full count', async () => {
     const { cluster, recorder, list } = await setup();
-    const told: (number | undefined)[] = [];
+    const counts: (number | undefined)[] = [];
     for (let i = 1; i <= 180; i++) {
       recorder.event(web, 'Warning', 'BackOff', 'Back-off restarting failed container');
-      if (i % 60 === 0) told.push((await list())[0]?.count);
+      if (i % 60 === 0) counts.push((await list())[0]?.count);
       await cluster.simulation.run(10_000);
     }
     // After the burst of 25, one is written every five minutes. Its count includes the dropped ones.
-    expect(told).toEqual([31, 91, 151]);
+    expect(counts).toEqual([31, 91, 151]);
   });
 
   test('writes Events about cluster-scoped objects to default, and recreates a deleted Event', async () => {

@@ -28,7 +28,7 @@ export interface EventRecorder {
   flush(): Promise<void>;
 }
 
-const maxWaiting = 1000;
+const maxQueued = 1000;
 
 /** @param source component and host as `kubectl describe` shows them under From */
 export function newEventRecorder(
@@ -83,7 +83,7 @@ export function newEventRecorder(
 
   return {
     event(object, type, reason, message, options = {}) {
-      if (waiting >= maxWaiting) return;
+      if (waiting >= maxQueued) return;
       waiting++;
       const { namespace, name, uid, resourceVersion } = object.metadata;
       const { apiVersion, kind } = object;

@@ -29,14 +29,14 @@ export interface SeriesRecorder {
   ): void;
 }
 
-interface Told {
+interface CachedEvent {
   event: EventsV1Event;
   /** Cluster ms of the last write. */
   at: number;
   count: number;
 }
 
-const maxWaiting = 1000;
+const maxQueued = 1000;
 const finishMs = 6 * 60_000;
 const refreshMs = 30 * 60_000;
 const maxNote = 1024;
@@ -48,17 +48,17 @@ export function newSeriesRecorder(
   controller: string,
   signal: AbortSignal,
 ): SeriesRecorder {
-  const known = new Map<string, Told>();
+  const known = new Map<string, CachedEvent>();
   let last: Promise<void> = Promise.resolve();
   let waiting = 0;
   let sequence = 0;
 
-  const write = (told: Told, trace?: TraceContext) => {
-    if (waiting >= maxWaiting) return;
+  const write = (cached: CachedEvent, trace?: TraceContext) => {
+    if (waiting >= maxQueued) return;
     waiting++;
-    const event = { ...told.event };
-    told.at = env.clock.now();
-    told.count = event.series?.count ?? 1;
+    const event = { ...cached.event };
+    cached.at = env.clock.now();
+    cached.count = event.series?.count ?? 1;
     last = last
       .then(() => send(event, trace))
       .catch(() => {})
@@ -82,11 +82,11 @@ export function newSeriesRecorder(
 
   const cancel = every(env.clock, finishMs, () => {
     const now = env.clock.now();
-    for (const [key, told] of known) {
-      const { series, eventTime } = told.event;
-      const over = Date.parse(series?.lastObservedTime ?? eventTime) < now - finishMs;
-      if (over) known.delete(key);
-      if (series && series.count > told.count && (over || told.at < now - refreshMs)) write(told);
+    for (const [key, cached] of known) {
+      const { series, eventTime } = cached.event;
+      const isFinished = Date.parse(series?.lastObservedTime ?? eventTime) < now - finishMs;
+      if (isFinished) known.delete(key);
+      if (series && series.count > cached.count && (isFinished || cached.at < now - refreshMs)) write(cached);
     }
   });
   signal.addEventListener('abort', cancel, { once: true });
@@ -100,11 +100,11 @@ export function newSeriesRecorder(
         ...{ type, reason, action },
       };
       const key = JSON.stringify(about);
-      const told = known.get(key);
-      if (told) {
-        const count = (told.event.series?.count ?? 1) + 1;
-        told.event = { ...told.event, series: { count, lastObservedTime: formatMicroTime(now) } };
-        if (count === 2) write(told, trace);
+      const cached = known.get(key);
+      if (cached) {
+        const count = (cached.event.series?.count ?? 1) + 1;
+        cached.event = { ...cached.event, series: { count, lastObservedTime: formatMicroTime(now) } };
+        if (count === 2) write(cached, trace);
         return;
       }
       const { name, namespace } = regarding.metadata;

@@ -18,7 +18,7 @@ export function fetchAt(fetch: Fetch, { revision, time }: PastMoment): Fetch {
     const method = init?.method ?? 'GET';
     if (method !== 'GET') return status(405, 'MethodNotAllowed', 'a past revision is read-only');
     const url = new URL(path, 'http://cluster');
-    const at = locate(url.pathname);
+    const at = parsePath(url.pathname);
     if (!at) return fetch(path, init);
     if (at.subresource === 'log') return logAt(fetch, url, time, init);
     if (at.subresource) return fetch(path, init);
@@ -41,7 +41,7 @@ export function fetchAt(fetch: Fetch, { revision, time }: PastMoment): Fetch {
   };
 }
 
-interface Place {
+interface ResourcePath {
   collection: string;
   resource: string;
   name: string | undefined;
@@ -49,7 +49,7 @@ interface Place {
 }
 
 /** Parses a path such as /api/v1/namespaces/a/pods/b/log. Undefined for discovery and non-resource paths. */
-function locate(path: string): Place | undefined {
+function parsePath(path: string): ResourcePath | undefined {
   const [, root = '', rest = ''] = /^(\/api\/v1|\/apis\/[^/]+\/[^/]+)\/(.+)$/.exec(path) ?? [];
   if (!root) return undefined;
   const parts = rest.split('/');

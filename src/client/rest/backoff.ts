@@ -19,7 +19,7 @@ export class Backoff {
   readonly #clock: Clock;
   readonly #random: Random;
   #next: number;
-  #askedAt = 0;
+  #lastUsedAt = 0;
 
   constructor(clock: Clock, random: Random, options: BackoffOptions) {
     this.#clock = clock;
@@ -31,8 +31,8 @@ export class Backoff {
   next(): number {
     const { initialMs, maxMs, factor, jitter, resetAfterMs } = this.#options;
     const now = this.#clock.now();
-    if (now - this.#askedAt > resetAfterMs) this.#next = initialMs;
-    this.#askedAt = now;
+    if (now - this.#lastUsedAt > resetAfterMs) this.#next = initialMs;
+    this.#lastUsedAt = now;
     const wait = this.#next;
     this.#next = Math.min(maxMs, wait * factor);
     return jittered(this.#random, wait, jitter);
@@ -40,6 +40,6 @@ export class Backoff {
 }
 
 /** Extends a delay by a random fraction of up to `factor` (wait.Jitter). */
-export function jittered(random: Random, milliseconds: number, share: number): number {
-  return milliseconds + random.next() * share * milliseconds;
+export function jittered(random: Random, milliseconds: number, factor: number): number {
+  return milliseconds + random.next() * factor * milliseconds;
 }

@@ -124,8 +124,8 @@ export class RestClient {
     { trace, signal }: CallOptions = {},
   ): Promise<void> {
     const body = withKind(of, object as T);
-    await this.#exchange('POST', collectionOf(of, object.metadata.namespace), { trace, signal, body }, (answer) =>
-      answer.text(),
+    await this.#exchange('POST', collectionOf(of, object.metadata.namespace), { trace, signal, body }, (response) =>
+      response.text(),
     );
   }
 
@@ -211,14 +211,14 @@ export class RestClient {
 
   /** Sends any request with a JSON response ("/apis", subresources). Rejects with ApiError outside 2xx. */
   request<T = unknown>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
-    return this.#exchange(method, path, options, (answer) => answer.json() as Promise<T>);
+    return this.#exchange(method, path, options, (response) => response.json() as Promise<T>);
   }
 
   async #exchange<T>(
     method: string,
     path: string,
     options: RequestOptions,
-    read: (answer: Response) => Promise<T>,
+    read: (response: Response) => Promise<T>,
   ): Promise<T> {
     const { clock, timeoutSeconds = 30 } = this.#config;
     const timeout = clock && timeoutSignal(clock, timeoutSeconds * 1000, options.signal);

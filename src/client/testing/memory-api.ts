@@ -62,8 +62,8 @@ export class MemoryApi {
 
   readonly handle = async (request: Request): Promise<Response> => {
     const url = new URL(request.url);
-    const answer = this.intercept?.(request, url.pathname);
-    if (answer) return answer;
+    const intercepted = this.intercept?.(request, url.pathname);
+    if (intercepted) return intercepted;
     const parts = url.pathname.split('/').filter((part) => part !== '');
     const root = parts[0] === 'api' ? 2 : 3;
     const prefix = `/${parts.slice(0, root).join('/')}`;

@@ -101,9 +101,9 @@ export class WorkQueue {
   }
 
   /** Finishes a key's reconcile. If it was added meanwhile, it is queued again after the given delay in ms. */
-  done(key: string, restMs = 0): void {
-    if (restMs > 0 && !this.#shuttingDown) {
-      this.#clock.after(restMs, () => this.done(key));
+  done(key: string, cooldownMs = 0): void {
+    if (cooldownMs > 0 && !this.#shuttingDown) {
+      this.#clock.after(cooldownMs, () => this.done(key));
       return;
     }
     if (!this.#processing.delete(key)) return;

@@ -56,14 +56,14 @@ test('aborts and cancelled bodies reach the server', async () => {
 test('a request whose response failed is not aborted again later', async () => {
   const network = new LocalNetwork();
   const client = network.for('client');
-  const calledOff: string[] = [];
+  const aborted: string[] = [];
   network.for('server').serve('server:80', async (request) => {
-    request.signal.addEventListener('abort', () => calledOff.push(request.url));
+    request.signal.addEventListener('abort', () => aborted.push(request.url));
     return new Response(new ReadableStream({ pull: (c) => c.error(new Error('broke off')) }));
   });
   await expect((await client.fetch('http://server/')).text()).rejects.toThrow('broke off');
   network.takeDown('client');
-  expect(calledOff).toEqual([]);
+  expect(aborted).toEqual([]);
 });
 
 test('channels deliver between processes, except across a partition', async () => {

@@ -123,9 +123,9 @@ export class LocalNetwork {
           }
           const { status, statusText, headers } = response;
           const body = guarded(response.body, exchange, finished, () => transit(to, from));
-          const handedOn = newResponse(body, { status, statusText, headers });
-          offerValues(handedOn, () => acceptValues(response));
-          resolve(handedOn);
+          const forwarded = newResponse(body, { status, statusText, headers });
+          offerValues(forwarded, () => acceptValues(response));
+          resolve(forwarded);
         },
         (error) => {
           finished();
@@ -214,19 +214,19 @@ function guarded(
         else exchange.signal.addEventListener('abort', onAbort, { once: true });
       },
       async pull(controller) {
-        const over = () => {
+        const finish = () => {
           finished();
           exchange.signal.removeEventListener('abort', onAbort);
         };
         const { done, value } = await reader.read().catch((error: unknown) => {
-          over();
+          finish();
           throw error;
         });
         const arrival = delay();
         if (arrival) await arrival;
         if (exchange.signal.aborted) return;
         if (done) {
-          over();
+          finish();
           controller.close();
         } else controller.enqueue(value);
       },

@@ -19,7 +19,7 @@ export interface NodeEnvOptions {
   sink?: TraceSink;
 }
 
-const nobody: TraceSink = { append: () => {}, arrived: () => {} };
+const nullSink: TraceSink = { append: () => {}, arrived: () => {} };
 
 export function createNodeEnv(name: string, options: NodeEnvOptions): Env & { trace: ProcessTrace } {
   return {
@@ -29,6 +29,6 @@ export function createNodeEnv(name: string, options: NodeEnvOptions): Env & { tr
     network: options.network.for(name),
     disk: options.disk,
     blocks: options.blocks ?? createMemoryBlocks(),
-    trace: new ProcessTrace(name, options.clock, systemRandom, options.sink ?? nobody),
+    trace: new ProcessTrace(name, options.clock, systemRandom, options.sink ?? nullSink),
   };
 }

@@ -36,9 +36,9 @@ interface DiskState {
   opener: object | undefined;
 }
 
-export const createMemoryDisks = (options: MemoryDiskOptions = {}): MemoryDisks => over(new Map(), options);
+export const createMemoryDisks = (options: MemoryDiskOptions = {}): MemoryDisks => fromStates(new Map(), options);
 
-function over(disks: Map<string, DiskState>, options: MemoryDiskOptions): MemoryDisks {
+function fromStates(disks: Map<string, DiskState>, options: MemoryDiskOptions): MemoryDisks {
   return {
     open(process) {
       const state = getOrInsert(disks, process, () => ({
@@ -58,7 +58,7 @@ function over(disks: Map<string, DiskState>, options: MemoryDiskOptions): Memory
     wipe(process) {
       disks.delete(process);
     },
-    copy: () => over(new Map([...disks].map(([process, state]) => [process, copyOf(state)])), options),
+    copy: () => fromStates(new Map([...disks].map(([process, state]) => [process, copyOf(state)])), options),
   };
 }
 

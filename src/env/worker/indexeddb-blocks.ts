@@ -13,10 +13,10 @@ interface Schema extends DBSchema {
 }
 
 /** Sorts before all chunks, so range reads skip it. */
-const openingKey = -1;
+const fencingTokenKey = -1;
 
 /** The number of chunks that a copy reads at once, and may have waiting to be written. */
-const copiedAtOnce = 256;
+const copyBatchSize = 256;
 
 const openDisk = (name: string) => new Connection<Schema>(name, (fresh) => void fresh.createObjectStore('chunks'));
 
@@ -30,7 +30,7 @@ class Reconnecting {
   readonly #name: string;
   #connection: Connection<Schema>;
   /** Set once the owner has closed it or the disk has been deleted. */
-  #over = false;
+  #closed = false;
 
   constructor(name: string, connection: Connection<Schema>) {
     this.#name = name;
@@ -43,9 +43,9 @@ class Reconnecting {
       try {
         return await used.use(work);
       } catch (error) {
-        if (this.#over || !isConnectionClosedError(error) || tries === reopenAttempts) throw error;
+        if (this.#closed || !isConnectionClosedError(error) || tries === reopenAttempts) throw error;
         if (tries > 1) await new Promise((resolve) => setTimeout(resolve, reopenDelay));
-        if (this.#connection === used && !this.#over) this.#reopen();
+        if (this.#connection === used && !this.#closed) this.#reopen();
       }
     }
   }
@@ -53,14 +53,14 @@ class Reconnecting {
   #reopen(): void {
     this.#connection.close();
     this.#connection = new Connection<Schema>(this.#name, (_database, _old, _new, tx) => {
-      this.#over = true;
+      this.#closed = true;
       tx.done.catch(() => {});
       tx.abort();
     });
   }
 
   close(): void {
-    this.#over = true;
+    this.#closed = true;
     this.#connection.close();
   }
 }
@@ -71,7 +71,7 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
     async open(disk) {
       const name = `${prefix}${disk}`;
       const first = openDisk(name);
-      const opening = await first.use(takeOver).catch((error: unknown) => {
+      const token = await first.use(takeOver).catch((error: unknown) => {
         first.close();
         throw error;
       });
@@ -91,10 +91,10 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
             const tx = current.transaction('chunks', 'readwrite', { durability: 'strict' });
             const { done } = tx;
             done.catch(() => {});
-            const newest = tx.store.get(openingKey);
+            const newest = tx.store.get(fencingTokenKey);
             for (const [key, chunk] of changes)
               (chunk ? tx.store.put(chunk, key) : tx.store.delete(key)).catch(() => {});
-            if ((await newest) !== opening) {
+            if ((await newest) !== token) {
               tx.abort();
               throw new Error(`disk ${disk} was opened by another process`);
             }
@@ -136,8 +136,8 @@ async function exportChunks(database: Database): Promise<{ extents: Extent[]; by
   done.catch(() => {});
   const keys = await store.getAllKeys(IDBKeyRange.lowerBound(0));
   const parts: Blob[] = [];
-  for (let i = 0; i < keys.length; i += copiedAtOnce)
-    parts.push(new Blob((await store.getAll(IDBKeyRange.lowerBound(keys[i]), copiedAtOnce)) as BlobPart[]));
+  for (let i = 0; i < keys.length; i += copyBatchSize)
+    parts.push(new Blob((await store.getAll(IDBKeyRange.lowerBound(keys[i]), copyBatchSize)) as BlobPart[]));
   const extents: Extent[] = [];
   for (const key of keys) {
     const last = extents.at(-1);
@@ -160,8 +160,8 @@ async function copyChunks(source: Database, target: Database): Promise<void> {
   for (let next = 0; ; ) {
     const range = IDBKeyRange.lowerBound(next);
     const [keys, values] = await Promise.all([
-      store.getAllKeys(range, copiedAtOnce),
-      store.getAll(range, copiedAtOnce),
+      store.getAllKeys(range, copyBatchSize),
+      store.getAll(range, copyBatchSize),
     ]);
     while (!writing.ended) await store.getKey(next);
     await writing.done;
@@ -177,7 +177,7 @@ async function copyChunks(source: Database, target: Database): Promise<void> {
 
 /** Stores and returns a new fencing token, which is unique even if the disk was deleted and recreated. */
 async function takeOver(database: Database): Promise<string> {
-  const opening = randomHex(systemRandom, 32);
-  await database.put('chunks', opening, openingKey);
-  return opening;
+  const token = randomHex(systemRandom, 32);
+  await database.put('chunks', token, fencingTokenKey);
+  return token;
 }

@@ -60,14 +60,14 @@ export async function waitForDiskLocks(prefix: string): Promise<void> {
 export async function deleteIndexedDbDisks(prefix: string, except: readonly string[] = []): Promise<void> {
   // A running etcd member would write its whole state to the new disk.
   await waitForDiskLocks(prefix);
-  const goes = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
+  const shouldDelete = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
   const databases = await indexedDB.databases();
   await Promise.all(
     databases.map(async ({ name }) => {
-      if (name && goes(name)) await deleteDB(name);
+      if (name && shouldDelete(name)) await deleteDB(name);
     }),
   );
-  await removeJournals(journalFolder, goes);
+  await removeJournals(journalFolder, shouldDelete);
 }
 
 class IndexedDbDisk implements Disk {

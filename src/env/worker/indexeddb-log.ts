@@ -9,16 +9,16 @@ const readBatch = 256;
 /** The size limit of a shared row. Chromium stores values of 64 KiB or more in separate files. */
 const rowBytes = 56 << 10;
 
-function inRows(records: readonly Uint8Array[]): Uint8Array[][] {
+function packRows(records: readonly Uint8Array[]): Uint8Array[][] {
   const rows: Uint8Array[][] = [];
-  let room = 0;
+  let freeBytes = 0;
   for (const record of records) {
-    if (record.length > room) {
+    if (record.length > freeBytes) {
       rows.push([]);
-      room = rowBytes;
+      freeBytes = rowBytes;
     }
     rows.at(-1)?.push(record);
-    room -= record.length;
+    freeBytes -= record.length;
   }
   return rows;
 }
@@ -44,8 +44,8 @@ export class IndexedDbLog implements BackingLog {
     this.next = await this.connection.use(async (database) => {
       const all = IDBKeyRange.bound([this.name, 0], [this.name, Infinity]);
       const cursor = await database.transaction('records').store.openKeyCursor(all, 'prev');
-      const noted = (await database.get('next', this.name)) ?? 1;
-      return Math.max(noted, cursor ? (cursor.key[1] as number) + 1 : 1);
+      const storedNext = (await database.get('next', this.name)) ?? 1;
+      return Math.max(storedNext, cursor ? (cursor.key[1] as number) + 1 : 1);
     });
   }
 
@@ -92,7 +92,7 @@ export class IndexedDbLog implements BackingLog {
   }
 
   private put(first: number, records: readonly Uint8Array[]): Promise<void> {
-    const rows = inRows(records.map(seal));
+    const rows = packRows(records.map(seal));
     return this.connection.use(async (database) => {
       const tx = database.transaction('records', 'readwrite', strict);
       let last = first - 1;
@@ -135,14 +135,14 @@ export class IndexedDbLog implements BackingLog {
       before: IDBKeyRange.bound([this.name, 0], [this.name, first], false, true),
       from: IDBKeyRange.bound([this.name, first], [this.name, Infinity]),
     };
-    const stays = ({ index }: LogRecord) => (side === 'before' ? index >= first : index < first);
+    const isRetained = ({ index }: LogRecord) => (side === 'before' ? index >= first : index < first);
     return this.connection.use(async (database) => {
       const tx = database.transaction(['records', 'next'], 'readwrite', strict);
       tx.done.catch(() => {});
       const store = tx.objectStore('records');
       // Only this row can straddle the boundary.
-      const border = await store.openCursor(keys.from);
-      const rest = border ? recordsOf(border.key, border.value).filter(stays) : [];
+      const boundary = await store.openCursor(keys.from);
+      const rest = boundary ? recordsOf(boundary.key, boundary.value).filter(isRetained) : [];
       const [row, last] = [rest.map(({ data }) => data), rest.at(-1)];
       store.delete(keys[side]).catch(() => {});
       if (last) store.put(row, [this.name, last.index]).catch(() => {});

@@ -27,27 +27,27 @@ export interface BackingLog extends Log {
 }
 
 /** Journal limits. A larger record is written directly to the backing log. */
-const most = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
+const limits = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
 
 /**
  * Opens `backing` with a journal, or without if it has none and none can be created. Rejects if its journal is
  * unreadable.
  */
-export async function withJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<Log> {
-  const known = await home.journal();
+export async function withJournal(backing: BackingLog, folder: SegmentFolder, disk: string): Promise<Log> {
+  const known = await backing.journal();
   const number = known ?? randomInt(systemRandom, 2 ** 48);
-  const { name, location, isThere } = journalFile(folder, disk, home.name, number);
-  if (known === undefined) await removeJournals(folder, (of, log) => of === disk && log === home.name);
-  else if (!(await isThere())) throw new CorruptLogError(location, 'the file is missing', await readableOf(home));
+  const { name, location, fileExists } = journalFile(folder, disk, backing.name, number);
+  if (known === undefined) await removeJournals(folder, (of, log) => of === disk && log === backing.name);
+  else if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
   const file = await folder.open(name).catch((error: unknown) => {
     if (known !== undefined) throw error;
   });
   try {
     // Must follow opening the file: a terminated worker may write for as long as it holds it.
-    await home.findEnd();
-    if (!file) return home;
-    if (known === undefined) await home.setJournalId(number);
-    const log = new JournaledLog(home, file, isThere);
+    await backing.findEnd();
+    if (!file) return backing;
+    if (known === undefined) await backing.setJournalId(number);
+    const log = new JournaledLog(backing, file, fileExists);
     await log.recover(location);
     return log;
   } catch (error) {
@@ -57,16 +57,16 @@ export async function withJournal(home: BackingLog, folder: SegmentFolder, disk:
 }
 
 /** The records of `backing` and its journal. Writes nothing, so it works when storage is full. */
-export async function readWithJournal(home: BackingLog, folder: SegmentFolder, disk: string): Promise<LogRecord[]> {
-  const number = await home.journal();
-  if (number === undefined) return home.read();
-  const { name, location, isThere } = journalFile(folder, disk, home.name, number);
-  if (!(await isThere())) throw new CorruptLogError(location, 'the file is missing', await readableOf(home));
+export async function readWithJournal(backing: BackingLog, folder: SegmentFolder, disk: string): Promise<LogRecord[]> {
+  const number = await backing.journal();
+  if (number === undefined) return backing.read();
+  const { name, location, fileExists } = journalFile(folder, disk, backing.name, number);
+  if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
   const bytes = await readWholeFile(folder, name);
-  await home.findEnd();
-  const pending = await pendingRecords(home, bytes, location);
+  await backing.findEnd();
+  const pending = await pendingRecords(backing, bytes, location);
   try {
-    return [...(await home.read()), ...pending];
+    return [...(await backing.read()), ...pending];
   } catch (error) {
     if (!(error instanceof CorruptLogError)) throw error;
     throw new CorruptLogError(disk, error.message, [...error.readable, ...pending]);
@@ -76,12 +76,12 @@ export async function readWithJournal(home: BackingLog, folder: SegmentFolder, d
 function journalFile(folder: SegmentFolder, disk: string, log: string, number: number) {
   const name = [disk, log, number].map(encodeURIComponent).join(' ');
   const location = `OPFS file "${folder.locate?.(name) ?? name}"`;
-  return { name, location, isThere: async () => (await folder.list()).includes(name) };
+  return { name, location, fileExists: async () => (await folder.list()).includes(name) };
 }
 
 /** The records in a journal that are not checkpointed yet. */
-async function pendingRecords(home: BackingLog, bytes: Uint8Array, location: string): Promise<LogRecord[]> {
-  const { next } = home;
+async function pendingRecords(backing: BackingLog, bytes: Uint8Array, location: string): Promise<LogRecord[]> {
+  const { next } = backing;
   const { frames, end, rest } = readFrames(bytes);
   const first = frames[0]?.index ?? next;
   const isDamaged = rest === 'damaged' || rest === 'ambiguous';
@@ -89,14 +89,14 @@ async function pendingRecords(home: BackingLog, bytes: Uint8Array, location: str
     const problem = isDamaged
       ? `damaged record at offset ${end}`
       : `records ${next} to ${first - 1} are missing before offset 0`;
-    const readable = [...(await readableOf(home)), ...frames.filter(({ index }) => index >= next)];
+    const readable = [...(await readableOf(backing)), ...frames.filter(({ index }) => index >= next)];
     throw new CorruptLogError(location, problem, readable);
   }
   return first === next ? frames : [];
 }
 
-function readableOf(home: BackingLog): Promise<readonly LogRecord[]> {
-  return home.read().catch((error: unknown) => {
+function readableOf(backing: BackingLog): Promise<readonly LogRecord[]> {
+  return backing.read().catch((error: unknown) => {
     if (error instanceof CorruptLogError) return error.readable;
     throw error;
   });
@@ -112,98 +112,98 @@ export async function journalsOf(folder: SegmentFolder, disk: string, numbers: n
 /** Best effort: a leftover file is harmless. */
 export async function removeJournals(
   folder: SegmentFolder,
-  goes: (disk: string, log: string) => boolean,
+  shouldDelete: (disk: string, log: string) => boolean,
 ): Promise<void> {
   const removals = (await folder.list().catch(() => [])).map(async (name) => {
     const [disk = '', log = ''] = name.split(' ').map(decodeURIComponent);
-    if (goes(disk, log)) await folder.remove(name);
+    if (shouldDelete(disk, log)) await folder.remove(name);
   });
   await Promise.allSettled(removals);
 }
 
 class JournaledLog implements Log {
-  readonly #home: BackingLog;
+  readonly #backing: BackingLog;
   readonly #file: SegmentFile;
-  readonly #isThere: () => Promise<boolean>;
+  readonly #fileExists: () => Promise<boolean>;
   /** Records in the file that are not checkpointed yet. */
-  #waiting: Uint8Array[] = [];
+  #pending: Uint8Array[] = [];
   /** Whether the file contains exactly those records. */
-  #isSound = false;
+  #isConsistent = false;
   readonly #work = new Serial();
 
   /** `fileExists` is needed because writes to a deleted file still succeed. */
-  constructor(home: BackingLog, file: SegmentFile, isThere: () => Promise<boolean>) {
-    this.#home = home;
+  constructor(backing: BackingLog, file: SegmentFile, fileExists: () => Promise<boolean>) {
+    this.#backing = backing;
     this.#file = file;
-    this.#isThere = isThere;
+    this.#fileExists = fileExists;
   }
 
   /** Recovers the records that the previous process left in the file. */
   async recover(location: string): Promise<void> {
-    const pending = await pendingRecords(this.#home, await this.#file.readAll(), location);
-    this.#waiting = pending.map(({ data }) => data);
-    await this.#moveHome();
+    const pending = await pendingRecords(this.#backing, await this.#file.readAll(), location);
+    this.#pending = pending.map(({ data }) => data);
+    await this.#checkpoint();
   }
 
   append(given: Uint8Array): Promise<number> {
     const data = given.slice();
     return this.#work.run(async () => {
-      const index = this.#home.next + this.#waiting.length;
-      const isWritten = this.#takes(data) && (await this.#write({ index, data }));
-      if (!isWritten) await this.#moveHome(data);
+      const index = this.#backing.next + this.#pending.length;
+      const isWritten = this.#canAppend(data) && (await this.#write({ index, data }));
+      if (!isWritten) await this.#checkpoint(data);
       return index;
     });
   }
 
   read(): Promise<LogRecord[]> {
-    return this.#atHome(() => this.#home.read());
+    return this.#afterCheckpoint(() => this.#backing.read());
   }
 
   dropBefore(first: number): Promise<void> {
-    return this.#atHome(() => this.#home.dropBefore(first));
+    return this.#afterCheckpoint(() => this.#backing.dropBefore(first));
   }
 
   dropFrom(first: number): Promise<void> {
-    return this.#atHome(() => this.#home.dropFrom(first));
+    return this.#afterCheckpoint(() => this.#backing.dropFrom(first));
   }
 
   close(): void {
     void this.#work.run(async () => this.#file.close());
   }
 
-  #takes({ length }: Uint8Array): boolean {
-    const hasRoom = this.#waiting.length < most.records && this.#file.size() + length <= most.bytes;
-    return hasRoom && length <= most.bytesOfRecord && this.#isSound && this.#home.isUndisturbed;
+  #canAppend({ length }: Uint8Array): boolean {
+    const hasRoom = this.#pending.length < limits.records && this.#file.size() + length <= limits.bytes;
+    return hasRoom && length <= limits.bytesOfRecord && this.#isConsistent && this.#backing.isUndisturbed;
   }
 
   async #write(record: LogRecord): Promise<boolean> {
     try {
       await this.#file.append(frameOf({ ...record, kind: kinds.record }));
-      this.#waiting.push(record.data);
+      this.#pending.push(record.data);
     } catch {
-      this.#isSound = false;
+      this.#isConsistent = false;
     }
-    return this.#isSound;
+    return this.#isConsistent;
   }
 
-  async #moveHome(...further: Uint8Array[]): Promise<void> {
-    const isEmpty = this.#isSound && this.#waiting.length === 0;
-    const records = [...this.#waiting, ...further];
-    this.#isSound = false;
-    if (records.length > 0) await this.#home.appendAll(records);
-    this.#waiting = [];
-    this.#isSound = isEmpty || (await this.#empty().catch(() => false));
+  async #checkpoint(...extra: Uint8Array[]): Promise<void> {
+    const isEmpty = this.#isConsistent && this.#pending.length === 0;
+    const records = [...this.#pending, ...extra];
+    this.#isConsistent = false;
+    if (records.length > 0) await this.#backing.appendAll(records);
+    this.#pending = [];
+    this.#isConsistent = isEmpty || (await this.#truncate().catch(() => false));
   }
 
-  async #empty(): Promise<boolean> {
+  async #truncate(): Promise<boolean> {
     await this.#file.truncate(0);
-    if (await this.#isThere()) return true;
+    if (await this.#fileExists()) return true;
     // The database has every record, so the next start must not require the file.
-    await this.#home.setJournalId(undefined);
+    await this.#backing.setJournalId(undefined);
     return false;
   }
 
-  #atHome<T>(work: () => Promise<T>): Promise<T> {
-    return this.#work.run(() => this.#moveHome().then(work));
+  #afterCheckpoint<T>(work: () => Promise<T>): Promise<T> {
+    return this.#work.run(() => this.#checkpoint().then(work));
   }
 }

@@ -4,8 +4,8 @@ import { FullDiskError } from '../disk.ts';
 import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
 
 /** The retry delay in ms, and the number of attempts. A terminated worker may hold its files for two more seconds. */
-const heldPause = 50;
-const heldTries = 200;
+const retryDelay = 50;
+const maxAttempts = 200;
 
 /** Waits for exclusive access to a file. Rejects with NoModificationAllowedError after a timeout. */
 async function openAccess(file: FileSystemFileHandle): Promise<FileSystemSyncAccessHandle> {
@@ -14,8 +14,8 @@ async function openAccess(file: FileSystemFileHandle): Promise<FileSystemSyncAcc
       return await file.createSyncAccessHandle();
     } catch (error) {
       const held = error instanceof DOMException && error.name === 'NoModificationAllowedError';
-      if (!held || tries === heldTries) throw error;
-      await new Promise((resolve) => setTimeout(resolve, heldPause));
+      if (!held || tries === maxAttempts) throw error;
+      await new Promise((resolve) => setTimeout(resolve, retryDelay));
     }
   }
 }

@@ -9,9 +9,9 @@ afterEach(() => {
 test('a reset by one end closes the other, even if its partition has just healed', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const { port1, port2 } = new MessageChannel();
-  const lags = () => ({ in: new MessageDelay(), out: new MessageDelay() });
-  const a = new PortLink(port1, 'b', lags());
-  const b = new PortLink(port2, 'a', lags());
+  const delays = () => ({ in: new MessageDelay(), out: new MessageDelay() });
+  const a = new PortLink(port1, 'b', delays());
+  const b = new PortLink(port2, 'a', delays());
   let lost = 0;
   b.onclose = () => lost++;
   a.setCut(true);

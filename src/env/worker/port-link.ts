@@ -12,7 +12,7 @@ export class PortLink implements Link {
   onclose: (() => void) | undefined;
   readonly peer: string;
   readonly #port: MessagePort;
-  readonly #lags: MessageDelays;
+  readonly #delays: MessageDelays;
   #outbox: LinkMessage[] = [];
   #scheduled = false;
   #open = true;
@@ -21,12 +21,12 @@ export class PortLink implements Link {
   /** Called once when the link closes. */
   onDone: () => void = () => {};
 
-  constructor(port: MessagePort, peer: string, lags: MessageDelays) {
+  constructor(port: MessagePort, peer: string, delays: MessageDelays) {
     this.#port = port;
     this.peer = peer;
-    this.#lags = lags;
+    this.#delays = delays;
     port.onmessage = (event: MessageEvent<LinkMessage[] | 'close'>) => {
-      lags.in.through(() => {
+      delays.in.through(() => {
         if (event.data === 'close') this.abort();
         else for (const message of event.data) if (this.#open) this.onmessage?.(message);
       });
@@ -46,18 +46,18 @@ export class PortLink implements Link {
     if (!this.#open || this.#cut || this.#outbox.length === 0) return;
     const batch = this.#outbox;
     this.#outbox = [];
-    this.#lags.out.through(() => this.#port.postMessage(batch));
+    this.#delays.out.through(() => this.#port.postMessage(batch));
   }
 
   setCut(cut: boolean): void {
     this.#cut = cut;
     clearTimeout(this.#reset);
-    if (cut) this.#reset = setTimeout(() => this.#giveUp(), resetAfter);
+    if (cut) this.#reset = setTimeout(() => this.#resetConnection(), resetAfter);
     else this.#flush();
   }
 
   /** Notifies the other end, whose partition may heal just before its own timeout. */
-  #giveUp(): void {
+  #resetConnection(): void {
     if (this.#open) this.#port.postMessage('close');
     this.abort();
   }
@@ -66,7 +66,7 @@ export class PortLink implements Link {
     if (!this.#open) return;
     this.#flush();
     this.#finish();
-    this.#lags.out.through(() => {
+    this.#delays.out.through(() => {
       this.#port.postMessage('close');
       this.#port.close();
     });

@@ -21,7 +21,7 @@ export class PortNetwork implements Network {
   readonly #dials = new Map<number, (answer: { peer: string; port: MessagePort } | undefined) => void>();
   readonly #channels = new Map<string, PortChannel>();
   readonly #cuts: Set<string>;
-  readonly #lags: MessageDelays = { in: new MessageDelay(), out: new MessageDelay() };
+  readonly #delays: MessageDelays = { in: new MessageDelay(), out: new MessageDelay() };
   /** Fraction of channel messages lost in each direction, 0 to 1. */
   loss = 0;
   #nextDial = 1;
@@ -64,7 +64,7 @@ export class PortNetwork implements Network {
       (peer) => this.#post({ type: 'open', name, peer }),
       () => this.#channels.delete(name),
       (peer) => this.#cuts.has(peer) || (this.loss > 0 && systemRandom.next() < this.loss),
-      this.#lags,
+      this.#delays,
     );
     this.#channels.set(name, channel);
     return channel;
@@ -72,8 +72,8 @@ export class PortNetwork implements Network {
 
   /** Delays all traffic by this many real ms. Infinity blocks it. */
   setDelay(delay: number): void {
-    this.#lags.in.set(delay);
-    this.#lags.out.set(delay);
+    this.#delays.in.set(delay);
+    this.#delays.out.set(delay);
   }
 
   /** Handles a switchboard message. False if it is not about the network. */
@@ -142,7 +142,7 @@ export class PortNetwork implements Network {
   }
 
   #link(port: MessagePort, peer: string): PortLink {
-    const link = new PortLink(port, peer, this.#lags);
+    const link = new PortLink(port, peer, this.#delays);
     this.#links.add(link);
     link.onDone = () => this.#links.delete(link);
     if (this.#cuts.has(peer)) link.setCut(true);
@@ -171,7 +171,7 @@ class PortChannel implements Channel {
   readonly #request: (peer: string) => void;
   readonly #forget: () => void;
   readonly #loses: (peer: string) => boolean;
-  readonly #lags: MessageDelays;
+  readonly #delays: MessageDelays;
   readonly #peers = new Map<string, PeerPort>();
 
   /** `loses`: whether a message to or from a process is lost on its way. */
@@ -179,12 +179,12 @@ class PortChannel implements Channel {
     request: (peer: string) => void,
     forget: () => void,
     loses: (peer: string) => boolean,
-    lags: MessageDelays,
+    delays: MessageDelays,
   ) {
     this.#request = request;
     this.#forget = forget;
     this.#loses = loses;
-    this.#lags = lags;
+    this.#delays = delays;
   }
 
   send(to: string, message: unknown): void {
@@ -210,7 +210,7 @@ class PortChannel implements Channel {
     port.onmessage = (event: MessageEvent<unknown[]>) => {
       const messages = event.data.filter(() => !this.#loses(name));
       if (messages.length === 0) return;
-      this.#lags.in.through(() => {
+      this.#delays.in.through(() => {
         for (const message of messages) this.onmessage?.(name, message);
       });
     };
@@ -221,7 +221,7 @@ class PortChannel implements Channel {
     const peer = this.#peers.get(name);
     if (!peer) return;
     if (up && peer.port) return;
-    hangUp(peer);
+    closePorts(peer);
     this.#peers.delete(name);
   }
 
@@ -230,17 +230,17 @@ class PortChannel implements Channel {
     const { port, outbox } = peer;
     if (!port || outbox.length === 0) return;
     peer.outbox = [];
-    this.#lags.out.through(() => port.postMessage(outbox));
+    this.#delays.out.through(() => port.postMessage(outbox));
   }
 
   close(): void {
-    for (const peer of this.#peers.values()) hangUp(peer);
+    for (const peer of this.#peers.values()) closePorts(peer);
     this.#peers.clear();
     this.#forget();
   }
 }
 
-function hangUp({ port, former }: PeerPort): void {
+function closePorts({ port, former }: PeerPort): void {
   port?.close();
   former?.close();
 }

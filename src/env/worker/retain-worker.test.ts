@@ -7,7 +7,7 @@ setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');
 
 /** Waits for a new task, because deref() keeps its target alive until the current one ends. */
-async function isThere(worker: WeakRef<Worker>): Promise<boolean> {
+async function isAlive(worker: WeakRef<Worker>): Promise<boolean> {
   await new Promise((resolve) => setTimeout(resolve));
   collectGarbage();
   return worker.deref() !== undefined;
@@ -17,9 +17,9 @@ it('an unreferenced worker is retained until it is terminated', async () => {
   let ended = 0;
   const start = () => new WeakRef(retainWorker({ terminate: () => ended++ } as unknown as Worker));
   const worker = start();
-  expect(await isThere(worker)).toBe(true);
+  expect(await isAlive(worker)).toBe(true);
   await new Promise((resolve) => setTimeout(resolve));
   worker.deref()?.terminate();
   expect(ended).toBe(1);
-  expect(await isThere(worker)).toBe(false);
+  expect(await isAlive(worker)).toBe(false);
 });

@@ -8,7 +8,7 @@ import { collectGarbageSoon } from '../gc.ts';
 
 const folderName = 'scratch';
 /** Bytes of the origin's quota that must be free. */
-const leastRoom = 1 << 30;
+const minFreeBytes = 1 << 30;
 
 /** `delay`: real ms before the bytes are moved. Reading throws if the browser has deleted the file. */
 export function inScratchFile(delay: number): OffloadBytes {
@@ -48,6 +48,6 @@ async function openNew(): Promise<FileSystemSyncAccessHandle | undefined> {
   // Removal fails for files that are open.
   await Promise.allSettled(names.map((name) => folder.removeEntry(name)));
   const { quota = 0, usage = 0 } = await navigator.storage.estimate();
-  if (quota - usage < leastRoom) return undefined;
+  if (quota - usage < minFreeBytes) return undefined;
   return (await folder.getFileHandle(crypto.randomUUID(), { create: true })).createSyncAccessHandle();
 }

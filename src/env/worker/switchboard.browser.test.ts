@@ -127,23 +127,23 @@ test('a frozen process responds in order once resumed; a delayed one responds la
     expect(await b.remote.now()).toBe(now);
     return now;
   }, 30_000);
-  const answers: string[] = [];
-  const ask = async (word: string) => {
+  const responses: string[] = [];
+  const request = async (word: string) => {
     await (await switchboard.network.fetch('http://b/echo', { method: 'POST', body: word })).text();
-    answers.push(word);
+    responses.push(word);
   };
-  const asked = Promise.all([ask('first'), ask('second')]);
+  const requests = Promise.all([request('first'), request('second')]);
   await a.remote.send('b', 'two');
   await a.remote.send('b', 'three');
   expect((await switchboard.network.fetch('http://a/echo')).status).toBe(200);
-  expect(answers).toEqual([]);
+  expect(responses).toEqual([]);
   switchboard.setTrouble('b', { skew: 60_000, delay: 40 });
-  await asked;
-  expect(answers).toEqual(['first', 'second']);
+  await requests;
+  expect(responses).toEqual(['first', 'second']);
   await vi.waitFor(async () => expect(await b.remote.received()).toEqual(['a: one', 'a: two', 'a: three']), 30_000);
   expect(await b.remote.now()).toBeGreaterThanOrEqual(stopped + 60_000);
   const began = performance.now();
-  await ask('third');
+  await request('third');
   expect(performance.now() - began).toBeGreaterThanOrEqual(79);
 });
 

@@ -45,7 +45,7 @@ export class Switchboard {
     };
     const post = (message: ToWorker, transfer: Transferable[] = []) => port1.postMessage(message, transfer);
     this.#processes.set(name, post);
-    this.#tellOthers(name, true);
+    this.#notifyOthers(name, true);
     return port2;
   }
 
@@ -91,7 +91,7 @@ export class Switchboard {
         servers.filter((server) => server !== name),
       );
     }
-    this.#tellOthers(name, false);
+    this.#notifyOthers(name, false);
   }
 
   setClock(setting: ClockSetting): void {
@@ -128,7 +128,7 @@ export class Switchboard {
       .map(([a, b]) => (a === process ? b : a));
   }
 
-  #tellOthers(peer: string, up: boolean): void {
+  #notifyOthers(peer: string, up: boolean): void {
     for (const [name, post] of this.#processes) if (name !== peer) post({ type: 'peer', peer, up });
   }
 
@@ -172,21 +172,21 @@ export class Switchboard {
       return;
     }
     const server = (this.#addresses.get(address) ?? []).find((name) => !this.#cuts.has(pairKey(from, name)));
-    const sayServer = server === undefined ? undefined : this.#processes.get(server);
-    if (!server || !sayServer) {
+    const sendToServer = server === undefined ? undefined : this.#processes.get(server);
+    if (!server || !sendToServer) {
       post?.({ type: 'dialled', dial });
       return;
     }
     const { port1, port2 } = new MessageChannel();
-    sayServer({ type: 'accept', address, peer: from, port: port2 }, [port2]);
+    sendToServer({ type: 'accept', address, peer: from, port: port2 }, [port2]);
     post?.({ type: 'dialled', dial, peer: server, port: port1 }, [port1]);
   }
 
   #open(from: string, name: string, peer: string): void {
-    const sayPeer = this.#processes.get(peer);
-    if (!sayPeer) return;
+    const sendToPeer = this.#processes.get(peer);
+    if (!sendToPeer) return;
     const { port1, port2 } = new MessageChannel();
-    sayPeer({ type: 'channel', name, peer: from, port: port2 }, [port2]);
+    sendToPeer({ type: 'channel', name, peer: from, port: port2 }, [port2]);
     this.#processes.get(from)?.({ type: 'channel', name, peer, port: port1 }, [port1]);
   }
 }

@@ -4,7 +4,7 @@ import { memoize } from '../../lib/memoize.ts';
 import type { StampedRecord } from '../process-trace.ts';
 
 /** Batching delays in real ms. */
-const waits = { news: 30, progress: 3000 };
+const batchDelays = { news: 30, progress: 3000 };
 const largestBatch = 500;
 
 /** An etcd member's applied index, which is recorded after every write and is never a cause. */
@@ -23,7 +23,7 @@ export function batchTrace(send: (records: StampedRecord[]) => void) {
   }
 
   function append(record: StampedRecord): void {
-    const wait = isProgress(record) ? waits.progress : waits.news;
+    const wait = isProgress(record) ? batchDelays.progress : batchDelays.news;
     if (pending.push(record) >= largestBatch) flush();
     else if (!scheduled || wait < scheduled.wait) {
       clearTimeout(scheduled?.timer);

@@ -15,7 +15,7 @@ import { PortNetwork } from './port-network.ts';
 import { batchTrace } from './trace-batches.ts';
 
 /** The number of trace records whose work justifies a garbage collection. */
-const wastefulRecords = 300;
+const recordsPerCollection = 300;
 
 /** Builds the Env of this worker's process. `control` is its port to the page's switchboard. */
 export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, openDisk: (name: string) => Disk): Env {
@@ -34,7 +34,7 @@ export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, op
   };
   if (workerInit.processFaults) applyFaults(workerInit.processFaults);
 
-  const noteWork = collectGarbageAfterWork(wastefulRecords);
+  const noteWork = collectGarbageAfterWork(recordsPerCollection);
   const { append, flush } = batchTrace((records) => {
     post({ type: 'trace', records });
     noteWork(records.length);

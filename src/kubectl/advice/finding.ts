@@ -1,6 +1,6 @@
 // A mistake as the checks of this folder hand it on, and changes of the text that may mend it.
 
-import { distance } from '../../command/distance.ts';
+import { editDistance } from '../../command/distance.ts';
 
 export interface Edit {
   start: number;
@@ -40,7 +40,7 @@ export function closest(word: string, names: readonly string[]): string | undefi
   if (same.length > 0) return same[0];
   const limit = word.length <= 3 ? 1 : word.length <= 7 ? 2 : 3;
   const near = names
-    .map((name) => ({ name, far: distance(plain(word), plain(name), { transpositions: true }) }))
+    .map((name) => ({ name, far: editDistance(plain(word), plain(name), { transpositions: true }) }))
     .filter((each) => each.far <= limit && each.far < each.name.length)
     .sort((a, b) => a.far - b.far);
   if (near.length === 0 || (near[1] && near[1].far === near[0]!.far)) return undefined;

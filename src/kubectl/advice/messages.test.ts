@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { distance } from '../../command/distance.ts';
+import { editDistance } from '../../command/distance.ts';
 import { plainly } from './answers.ts';
 import { closest } from './finding.ts';
 
@@ -10,7 +10,7 @@ test("swapped letters are one edit, except in cobra's suggestions", () => {
     'db',
     undefined,
   ]);
-  expect(distance('wbe', 'web')).toBe(2);
+  expect(editDistance('wbe', 'web')).toBe(2);
 });
 
 test.each([

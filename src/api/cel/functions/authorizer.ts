@@ -24,13 +24,13 @@ interface AuthorizationAnswer {
   reason: string;
 }
 
-type Ask = (question: AuthorizationQuestion) => AuthorizationAnswer;
+type Authorize = (question: AuthorizationQuestion) => AuthorizationAnswer;
 type Part = Partial<AuthorizationQuestion>;
 
 abstract class Builder extends OpaqueValue {
-  readonly ask: Ask;
+  readonly ask: Authorize;
   readonly part: Part;
-  constructor(ask: Ask, part: Part) {
+  constructor(ask: Authorize, part: Part) {
     super();
     this.ask = ask;
     this.part = part;

@@ -50,8 +50,8 @@ export function urlError(text: string): string | undefined {
 }
 
 function url(text: string): UrlValue {
-  const wrong = urlError(text);
-  if (wrong) throw new CelError(`URL parse error during conversion from string: ${wrong}`);
+  const problem = urlError(text);
+  if (problem) throw new CelError(`URL parse error during conversion from string: ${problem}`);
   return new UrlValue(text);
 }
 

@@ -58,9 +58,9 @@ function add(a: Value[], b: Value[]): Value[] {
   const { identity } = a;
   const later = new Map(b.map((item) => [identity(item), item]));
   const out = a.map((item) => {
-    const over = later.get(identity(item));
+    const replacement = later.get(identity(item));
     later.delete(identity(item));
-    return over ?? item;
+    return replacement ?? item;
   });
   return AssociativeList.make([...out, ...later.values()], identity);
 }

@@ -45,8 +45,8 @@ export function validateApiService({ metadata, spec }: APIService): FieldErrorLi
   if (!service.namespace) errors.push(required(at.child('namespace')));
   if (!service.name) errors.push(required(at.child('name')));
   const port = service.port ?? 443;
-  const wrong = isValidPortNum(port);
-  if (wrong.length > 0) errors.push(invalid(at.child('port'), port, `port is not valid: ${wrong.join(', ')}`));
+  const problems = isValidPortNum(port);
+  if (problems.length > 0) errors.push(invalid(at.child('port'), port, `port is not valid: ${problems.join(', ')}`));
   if (spec?.insecureSkipTLSVerify && caBundle !== '')
     errors.push(invalid(insecure, true, 'may not be true if caBundle is present'));
   return errors;

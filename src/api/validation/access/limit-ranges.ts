@@ -59,7 +59,7 @@ function validateAmounts(errors: FieldErrorList, limit: LimitRangeItem, name: st
   const of = (list: Amounts): string | undefined => list?.[name];
   const [min, max, ratio] = [of(limit.min), of(limit.max), of(limit.maxLimitRequestRatio)];
   const forPods = limit.type === 'Pod';
-  const usual = forPods ? undefined : of(limit.default);
+  const defaultLimit = forPods ? undefined : of(limit.default);
   const request = forPods ? undefined : of(limit.defaultRequest);
   const order = (
     low: string | undefined,
@@ -77,29 +77,29 @@ function validateAmounts(errors: FieldErrorList, limit: LimitRangeItem, name: st
   order(min, 'min', max, 'max', 'min', min);
   order(min, 'min', request, 'default request', 'defaultRequest', request);
   order(request, 'default request', max, 'max', 'defaultRequest', request);
-  order(request, 'default request', usual, 'default limit', 'defaultRequest', request);
-  order(min, 'min', usual, 'default', 'default', min);
-  order(usual, 'default', max, 'max', 'default', max);
+  order(request, 'default request', defaultLimit, 'default limit', 'defaultRequest', request);
+  order(min, 'min', defaultLimit, 'default', 'default', min);
+  order(defaultLimit, 'default', max, 'max', 'default', max);
   const ratioPath = at.child('maxLimitRequestRatio').key(name);
   if (ratio !== undefined && compareQuantity(ratio, '1') < 0)
     errors.push(invalid(ratioPath, ratio, `ratio ${ratio} is less than 1`));
   if (ratio !== undefined && min !== undefined && max !== undefined) {
-    const most = ratioOf(max, min);
+    const maxRatio = ratioOf(max, min);
     const exact = [ratio, min, max].every((amount) => quantityValue(amount) < maxMilliValue);
-    if ((exact ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > most)
-      errors.push(invalid(ratioPath, ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`));
+    if ((exact ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > maxRatio)
+      errors.push(invalid(ratioPath, ratio, `ratio ${ratio} is greater than max/min = ${maxRatio.toFixed(6)}`));
   }
   if (
     !isOvercommitAllowed(name) &&
-    usual !== undefined &&
+    defaultLimit !== undefined &&
     request !== undefined &&
-    compareQuantity(usual, request) !== 0
+    compareQuantity(defaultLimit, request) !== 0
   )
     errors.push(
       invalid(
         at.child('defaultRequest').key(name),
         request,
-        `default value ${usual} must equal to defaultRequest value ${request} in ${name}`,
+        `default value ${defaultLimit} must equal to defaultRequest value ${request} in ${name}`,
       ),
     );
 }

@@ -4,8 +4,8 @@ import { type FieldErrorList, forbidden, notSupported, path, required } from '..
 import type { PriorityClass } from '../../generated/types.ts';
 import { immutable, metadataPath } from '../common.ts';
 
-const highestOfUsers = 1_000_000_000;
-const ofSystem: Record<string, number> = {
+const highestUserPriority = 1_000_000_000;
+const systemPriorities: Record<string, number> = {
   'system-node-critical': 2_000_001_000,
   'system-cluster-critical': 2_000_000_000,
 };
@@ -13,7 +13,7 @@ const ofSystem: Record<string, number> = {
 /** Why a class with the system prefix is not a known system class. */
 function systemProblem({ metadata, value, globalDefault }: PriorityClass): string | undefined {
   const name = metadata?.name ?? '';
-  const known = ofSystem[name];
+  const known = systemPriorities[name];
   if (known === undefined) return `${name} is not a known system priority class`;
   if (value !== known) return `value of ${name} PriorityClass must be ${known}`;
   return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
@@ -30,8 +30,8 @@ export function validatePriorityClass(object: PriorityClass): FieldErrorList {
           `priority class names with 'system-' prefix are reserved for system use only. error: ${problem}`,
         ),
       );
-  } else if ((object.value ?? 0) > highestOfUsers)
-    errors.push(forbidden(path('value'), `maximum allowed value of a user defined priority is ${highestOfUsers}`));
+  } else if ((object.value ?? 0) > highestUserPriority)
+    errors.push(forbidden(path('value'), `maximum allowed value of a user defined priority is ${highestUserPriority}`));
   const policy = object.preemptionPolicy;
   if (policy === '') errors.push(required(path('preemptionPolicy')));
   else if (policy !== undefined && policy !== 'PreemptLowerPriority' && policy !== 'Never')

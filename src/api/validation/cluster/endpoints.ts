@@ -79,10 +79,10 @@ export function validateEndpointSliceUpdate(slice: EndpointSlice, old: EndpointS
 function validateSlice(slice: EndpointSlice, old: EndpointSlice | undefined): FieldErrorList {
   const errors: FieldErrorList = [];
   requiredOneOf(errors, path('addressType'), slice.addressType, ['FQDN', 'IPv4', 'IPv6']);
-  const ofEndpoints: FieldErrorList = [];
-  checkEndpoints(ofEndpoints, slice);
-  if (ofEndpoints.length > 0 && !(old && deepEqual(slice.endpoints ?? [], old.endpoints ?? [])))
-    errors.push(...ofEndpoints);
+  const endpointErrors: FieldErrorList = [];
+  checkEndpoints(endpointErrors, slice);
+  if (endpointErrors.length > 0 && !(old && deepEqual(slice.endpoints ?? [], old.endpoints ?? [])))
+    errors.push(...endpointErrors);
   checkSlicePorts(errors, slice.ports ?? []);
   return errors;
 }

@@ -14,7 +14,7 @@ const directions = [
 ] as const;
 
 /** The old policy's CIDRs and selectors, which are tolerated even if invalid. */
-interface Kept {
+interface Tolerated {
   cidrs: readonly string[];
   selector?: NetworkPolicy;
 }
@@ -32,9 +32,9 @@ function blocksOf({ spec }: NetworkPolicy): IPBlock[] {
   return peers.flatMap(({ ipBlock }) => ipBlock ?? []);
 }
 
-function validate({ spec }: NetworkPolicy, kept: Kept): FieldErrorList {
+function validate({ spec }: NetworkPolicy, tolerated: Tolerated): FieldErrorList {
   const errors: FieldErrorList = [];
-  const old = kept.selector?.spec?.podSelector;
+  const old = tolerated.selector?.spec?.podSelector;
   checkSelector(errors, specPath.child('podSelector'), spec?.podSelector, old);
   for (const [direction, peersField] of directions) {
     const rules = (spec?.[direction] ?? []) as {
@@ -46,7 +46,7 @@ function validate({ spec }: NetworkPolicy, kept: Kept): FieldErrorList {
       const at = specPath.child(direction).index(i);
       for (const [j, port] of (rule.ports ?? []).entries()) checkPort(errors, at.child('ports').index(j), port);
       for (const [j, peer] of (rule[peersField] ?? []).entries())
-        checkPeer(errors, at.child(peersField).index(j), peer, kept);
+        checkPeer(errors, at.child(peersField).index(j), peer, tolerated);
     }
   }
   const types = spec?.policyTypes ?? [];
@@ -77,13 +77,13 @@ function checkPort(errors: FieldErrorList, at: FieldPath, { protocol, port, endP
   }
 }
 
-function checkPeer(errors: FieldErrorList, at: FieldPath, peer: NetworkPolicyPeer, kept: Kept): void {
+function checkPeer(errors: FieldErrorList, at: FieldPath, peer: NetworkPolicyPeer, tolerated: Tolerated): void {
   const { podSelector, namespaceSelector, ipBlock } = peer;
   // An invalid selector in the old policy relaxes validation of all selectors.
-  const old = kept.selector?.spec?.podSelector;
+  const old = tolerated.selector?.spec?.podSelector;
   checkSelector(errors, at.child('podSelector'), podSelector, old);
   checkSelector(errors, at.child('namespaceSelector'), namespaceSelector, old);
-  if (ipBlock) checkBlock(errors, at.child('ipBlock'), ipBlock, kept.cidrs);
+  if (ipBlock) checkBlock(errors, at.child('ipBlock'), ipBlock, tolerated.cidrs);
   if (!podSelector && !namespaceSelector && !ipBlock) errors.push(required(at, 'must specify a peer'));
   else if (ipBlock && (podSelector || namespaceSelector))
     errors.push(forbidden(at, 'may not specify both ipBlock and another peer'));

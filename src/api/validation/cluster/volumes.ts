@@ -109,18 +109,18 @@ function checkAttributesClass(errors: FieldErrorList, at: FieldPath, spec: Persi
 /** A VolumeAttachment's inline volume must be a CSI volume, without claim-related fields. */
 export function checkInlineVolume(errors: FieldErrorList, at: FieldPath, spec: PersistentVolumeSpec): void {
   const context = 'in the context of inline volumes';
-  const never = (field: string) => errors.push(forbidden(at.child(field), `may not be specified ${context}`));
-  if (spec.claimRef) never('claimRef');
-  if (Object.keys(spec.capacity ?? {}).length > 0) never('capacity');
+  const forbid = (field: string) => errors.push(forbidden(at.child(field), `may not be specified ${context}`));
+  if (spec.claimRef) forbid('claimRef');
+  if (Object.keys(spec.capacity ?? {}).length > 0) forbid('capacity');
   if (!spec.csi) errors.push(required(at.child('csi'), `has to be specified ${context}`));
   const modes = spec.accessModes ?? [];
   if (modes.length === 0) errors.push(required(at.child('accessModes')));
   checkAccessModes(errors, at.child('accessModes'), modes);
   if (spec.persistentVolumeReclaimPolicy && spec.persistentVolumeReclaimPolicy !== 'Retain')
     errors.push(forbidden(at.child('persistentVolumeReclaimPolicy'), `may only be Retain ${context}`));
-  if (spec.nodeAffinity) never('nodeAffinity');
+  if (spec.nodeAffinity) forbid('nodeAffinity');
   checkVolumeSource(errors, { name: '', spec, at });
-  if (spec.storageClassName) never('storageClassName');
+  if (spec.storageClassName) forbid('storageClassName');
   if (spec.volumeMode !== undefined && spec.volumeMode !== 'Filesystem')
     errors.push(forbidden(at.child('volumeMode'), `may not specify volumeMode other than Filesystem ${context}`));
 }

@@ -78,21 +78,21 @@ function checkRange(
     return void errors.push(required(at.child('default'), 'required when validRange is defined'));
   const where = at.child('validRange');
   if (min === undefined) return void errors.push(required(where.child('min'), 'required when validRange is defined'));
-  const wrong = (field: string, value: string, message: string) =>
+  const addInvalid = (field: string, value: string, message: string) =>
     errors.push(invalid(where.child(field), text(value), message));
-  if (compare(min, capacity) > 0) wrong('min', min, `min is larger than capacity value: ${text(capacity)}`);
-  if (compare(preset, min) < 0) wrong('default', preset, `default is less than min: ${text(min)}`);
+  if (compare(min, capacity) > 0) addInvalid('min', min, `min is larger than capacity value: ${text(capacity)}`);
+  if (compare(preset, min) < 0) addInvalid('default', preset, `default is less than min: ${text(min)}`);
   if (max !== undefined) {
-    if (compare(min, max) > 0) wrong('max', min, `min is larger than max: ${text(max)}`);
-    if (compare(max, capacity) > 0) wrong('max', max, `max is larger than capacity value: ${text(capacity)}`);
-    if (compare(preset, max) > 0) wrong('default', preset, `default is more than max: ${text(max)}`);
+    if (compare(min, max) > 0) addInvalid('max', min, `min is larger than max: ${text(max)}`);
+    if (compare(max, capacity) > 0) addInvalid('max', max, `max is larger than capacity value: ${text(capacity)}`);
+    if (compare(preset, max) > 0) addInvalid('default', preset, `default is more than max: ${text(max)}`);
   }
   if (step === undefined) return;
-  if (compare(step, 0) <= 0) return void wrong('step', step, 'must be greater than zero');
+  if (compare(step, 0) <= 0) return void addInvalid('step', step, 'must be greater than zero');
   const one = addQuantity(min, step);
   if (compare(one, capacity) > 0)
-    wrong('step', step, `one step ${formatQuantity(one)} is larger than capacity value: ${text(capacity)}`);
+    addInvalid('step', step, `one step ${formatQuantity(one)} is larger than capacity value: ${text(capacity)}`);
   for (const value of max === undefined ? [preset] : [preset, max])
     if ((quantityValue(value) - quantityValue(min)) % quantityValue(step) !== 0)
-      wrong('step', value, `value is not a multiple of a given step (${text(step)}) from (${text(min)})`);
+      addInvalid('step', value, `value is not a multiple of a given step (${text(step)}) from (${text(min)})`);
 }

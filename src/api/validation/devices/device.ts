@@ -29,7 +29,7 @@ export function checkDevice(
   at: FieldPath,
   device: Device,
   selectsNodes: boolean,
-  stays: { capacity: boolean; taints: boolean },
+  unchanged: { capacity: boolean; taints: boolean },
 ): void {
   const { attributes = {}, capacity = {} } = device;
   common.checkDeviceName(errors, at.child('name'), device.name ?? '');
@@ -40,11 +40,11 @@ export function checkDevice(
     common.checkAttributeName(errors, at.child('attributes'), key);
     checkAttribute(errors, at.child('attributes').key(shortened(key)), attribute);
   }
-  for (const [key, value] of stays.capacity ? [] : Object.entries(capacity)) {
+  for (const [key, value] of unchanged.capacity ? [] : Object.entries(capacity)) {
     common.checkAttributeName(errors, at.child('capacity'), key);
     checkCapacity(errors, at.child('capacity').key(shortened(key)), value, device.allowMultipleAllocations === true);
   }
-  if (!stays.taints) common.checkList(errors, at.child('taints'), device.taints, maxTaints, checkTaint);
+  if (!unchanged.taints) common.checkList(errors, at.child('taints'), device.taints, maxTaints, checkTaint);
   const consumed = at.child('consumesCounters');
   common.checkSet(errors, consumed, device.consumesCounters, maxConsumptions, checkConsumption, (e) => e.counterSet);
   if (selectsNodes) checkNodes(errors, at, device);

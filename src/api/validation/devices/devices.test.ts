@@ -13,7 +13,7 @@ const many = <T>(count: number, make: (i: number) => T) => Array.from({ length: 
 const Claim = 'ResourceV1ResourceClaim';
 const exactly = { deviceClassName: 'gpu' };
 const claim = (...requests: object[]) => ({ spec: { devices: { requests } } });
-const asking = (more: object) => claim({ name: 'r', exactly: { ...exactly, ...more } });
+const requesting = (more: object) => claim({ name: 'r', exactly: { ...exactly, ...more } });
 const requested = 'spec.devices.requests[0]';
 const unknownRequest =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
@@ -29,23 +29,23 @@ test.each<[object, string]>([
     `${requested}: Invalid value: null: exactly one of \`exactly\` or \`firstAvailable\` is required, but multiple fields are set`,
   ],
   [claim({ name: 'r', exactly }, { name: 'r', exactly }), 'spec.devices.requests[1]: Duplicate value: "r"'],
-  [asking({ deviceClassName: '' }), `${requested}.exactly.deviceClassName: Required value`],
+  [requesting({ deviceClassName: '' }), `${requested}.exactly.deviceClassName: Required value`],
   [
-    asking({ allocationMode: 'Some' }),
+    requesting({ allocationMode: 'Some' }),
     `${requested}.exactly.allocationMode: Unsupported value: "Some": supported values: "All", "ExactCount"`,
   ],
   [
-    asking({ allocationMode: 'All', count: 2 }),
+    requesting({ allocationMode: 'All', count: 2 }),
     `${requested}.exactly.count: Invalid value: 2: must not be specified when allocationMode is 'All'`,
   ],
-  [asking({ count: -1 }), `${requested}.exactly.count: Invalid value: -1: must be greater than zero`],
-  [asking({ selectors: [{}] }), `${requested}.exactly.selectors[0].cel: Required value`],
+  [requesting({ count: -1 }), `${requested}.exactly.count: Invalid value: -1: must be greater than zero`],
+  [requesting({ selectors: [{}] }), `${requested}.exactly.selectors[0].cel: Required value`],
   [
-    asking({ selectors: many(33, () => ({ cel: { expression: 'true' } })) }),
+    requesting({ selectors: many(33, () => ({ cel: { expression: 'true' } })) }),
     `${requested}.exactly.selectors: Too many: 33: must have at most 32 items`,
   ],
   [
-    asking({ tolerations: [{ operator: 'Exists', value: 'v', effect: 'Never' }] }),
+    requesting({ tolerations: [{ operator: 'Exists', value: 'v', effect: 'Never' }] }),
     `[${requested}.exactly.tolerations[0].value: Invalid value: "v": must be empty for operator \`Exists\`, ${requested}.exactly.tolerations[0].effect: Unsupported value: "Never": supported values: "NoExecute", "NoSchedule", "None"]`,
   ],
   [constrained({ matchAttribute: 'a.example/b', requests: ['r'] }), '[]'],
@@ -62,7 +62,7 @@ test.each<[object, string]>([
 });
 
 test('a request defaults to one device, and a toleration to the Equal operator', () => {
-  const { spec } = load<ResourceClaim>(Claim, asking({ tolerations: [{ key: 'k' }] }));
+  const { spec } = load<ResourceClaim>(Claim, requesting({ tolerations: [{ key: 'k' }] }));
   expect(spec.devices?.requests?.[0]?.exactly).toMatchObject({
     allocationMode: 'ExactCount',
     count: 1,

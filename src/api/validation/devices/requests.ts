@@ -45,17 +45,21 @@ function checkRequest(errors: FieldErrorList, at: FieldPath, { name, exactly, fi
   const oneOf = 'exactly one of `exactly` or `firstAvailable` is required';
   if (!exactly && !alternatives) errors.push(required(at, oneOf));
   else if (exactly && alternatives) errors.push(invalid(at, null, `${oneOf}, but multiple fields are set`));
-  else if (exactly) checkAsked(errors, at.child('exactly'), exactly);
+  else if (exactly) checkRequestFields(errors, at.child('exactly'), exactly);
   else {
     const sub = (_: FieldErrorList, where: FieldPath, request: DeviceSubRequest) => {
       common.checkRequestName(errors, where.child('name'), request.name);
-      checkAsked(errors, where, request);
+      checkRequestFields(errors, where, request);
     };
     common.checkSet(errors, at.child('firstAvailable'), firstAvailable, maxAlternatives, sub, (each) => each.name);
   }
 }
 
-function checkAsked(errors: FieldErrorList, at: FieldPath, request: ExactDeviceRequest | DeviceSubRequest): void {
+function checkRequestFields(
+  errors: FieldErrorList,
+  at: FieldPath,
+  request: ExactDeviceRequest | DeviceSubRequest,
+): void {
   const { deviceClassName, selectors, allocationMode = '', count = 0, tolerations } = request;
   if (!deviceClassName) errors.push(required(at.child('deviceClassName')));
   else check(errors, at.child('deviceClassName'), deviceClassName, isDns1123Subdomain);
@@ -125,7 +129,7 @@ export function validateClaimTemplate({ spec }: ResourceClaimTemplate): FieldErr
 }
 
 /** The spec of both kinds is immutable. */
-export function validateSpecStays(
+export function validateSpecImmutable(
   { spec }: ResourceClaim | ResourceClaimTemplate,
   old: ResourceClaim | ResourceClaimTemplate,
 ): FieldErrorList {

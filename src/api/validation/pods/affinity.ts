@@ -5,13 +5,13 @@ import type { Affinity, LabelSelector, PodAffinityTerm, PodSpec } from '../../ge
 import { isDns1123Label, isQualifiedName, isValidLabelValue } from '../../names.ts';
 import { check, validateLabelSelector } from '../common.ts';
 import { checkNodeSelector, checkNodeSelectorTerm } from '../node-selector.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 
 const hard = 'requiredDuringSchedulingIgnoredDuringExecution';
 const soft = 'preferredDuringSchedulingIgnoredDuringExecution';
 const podKinds = ['podAffinity', 'podAntiAffinity'] as const;
 
-function hasWildNodeValue({ affinity }: PodSpec): boolean {
+function hasInvalidNodeValue({ affinity }: PodSpec): boolean {
   const terms = affinity?.nodeAffinity?.[hard]?.nodeSelectorTerms ?? [];
   return terms.some(({ matchExpressions = [] }) =>
     matchExpressions.some(({ values = [] }) => values.some((value) => isValidLabelValue(value).length > 0)),
@@ -76,7 +76,7 @@ function validatePodTerm(errors: FieldErrorList, term: PodAffinityTerm, at: Fiel
   const found: FieldErrorList = [];
   validateLabelSelector(found, term.labelSelector, at.child('labelSelector'));
   validateLabelSelector(found, term.namespaceSelector, at.child('namespaceSelector'));
-  if (found.length > 0 && !hadFlaw(options, (old) => hasBadPodSelector(old, at))) errors.push(...found);
+  if (found.length > 0 && !hadViolation(options, (old) => hasBadPodSelector(old, at))) errors.push(...found);
   for (const name of term.namespaces ?? []) check(errors, at.child('namespace'), name, isDns1123Label);
   validateLabelKeys(errors, term.matchLabelKeys, term.mismatchLabelKeys, term.labelSelector, at);
   const { topologyKey = '' } = term;
@@ -94,7 +94,7 @@ export function validateAffinity(errors: FieldErrorList, affinity: Affinity, at:
   if (must) {
     const found: FieldErrorList = [];
     checkNodeSelector(found, at.child('nodeAffinity', hard), must);
-    if (found.length > 0 && hadFlaw(options, hasWildNodeValue))
+    if (found.length > 0 && hadViolation(options, hasInvalidNodeValue))
       checkNodeSelector(errors, at.child('nodeAffinity', hard), must, true);
     else errors.push(...found);
   }

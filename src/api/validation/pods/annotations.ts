@@ -57,8 +57,8 @@ export function validatePodAnnotations(
     const old = oldAnnotations?.[deletionCost];
     if (old === undefined || isCost(old)) errors.push(invalid(at.key(deletionCost), cost, 'must be a 32bit integer'));
   }
-  const ofPod = annotations[podSeccomp];
-  if (ofPod !== undefined) validateSeccomp(errors, ofPod, at.child(podSeccomp));
+  const podProfile = annotations[podSeccomp];
+  if (podProfile !== undefined) validateSeccomp(errors, podProfile, at.child(podSeccomp));
   for (const [key, value] of Object.entries(annotations)) {
     if (key.startsWith(containerSeccomp)) validateSeccomp(errors, value, at.child(key));
     if (!key.startsWith(containerAppArmor)) continue;

@@ -16,14 +16,14 @@ import { requiredOneOf } from '../common.ts';
 import { validateEnv, validateEnvFrom } from './env.ts';
 import { type Volumes, validateDevices, validateMounts } from './mounts.ts';
 import { validateHostPorts, validatePorts } from './network.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 import { validateHooks } from './probes.ts';
 import { validateResizePolicy, validateResources } from './resources.ts';
 import { validateRestartPolicy } from './restart-rules.ts';
 import { validateSecurityContext } from './security-context.ts';
 
 /** The pod-level context for validating containers. */
-export interface Surroundings {
+export interface PodContext {
   readonly spec: PodSpec;
   readonly volumes: Volumes;
   /** Names of the pod's resource claims. */
@@ -31,8 +31,8 @@ export interface Surroundings {
   readonly options: PodOptions;
 }
 
-function validateCommon(errors: FieldErrorList, container: Container, at: FieldPath, around: Surroundings): void {
-  const { spec, volumes, claims, options } = around;
+function validateCommon(errors: FieldErrorList, container: Container, at: FieldPath, podContext: PodContext): void {
+  const { spec, volumes, claims, options } = podContext;
   const { name, image, terminationMessagePolicy, imagePullPolicy, ports, env, envFrom } = container;
   if (!name) errors.push(required(at.child('name')));
   else for (const message of isDns1123Label(name)) errors.push(invalid(at.child('name'), name, message));
@@ -71,17 +71,17 @@ export function validateContainers(
   errors: FieldErrorList,
   containers: readonly Container[],
   at: FieldPath,
-  around: Surroundings,
+  podContext: PodContext,
 ): void {
   if (containers.length === 0) {
     errors.push(required(at));
     return;
   }
-  const { terminationGracePeriodSeconds: grace, os } = around.spec;
+  const { terminationGracePeriodSeconds: grace, os } = podContext.spec;
   const names = new Set<string>();
   for (const [i, container] of containers.entries()) {
     const where = at.index(i);
-    validateCommon(errors, container, where, around);
+    validateCommon(errors, container, where, podContext);
     const { name = '' } = container;
     if (names.has(name)) errors.push(duplicate(where.child('name'), name));
     names.add(name);
@@ -101,13 +101,13 @@ export function validateInitContainers(
   errors: FieldErrorList,
   containers: readonly Container[],
   at: FieldPath,
-  around: Surroundings,
+  podContext: PodContext,
 ): void {
-  const { terminationGracePeriodSeconds: grace, os, containers: regular = [] } = around.spec;
+  const { terminationGracePeriodSeconds: grace, os, containers: regular = [] } = podContext.spec;
   const names = new Set(regular.map(({ name }) => name));
   for (const [i, container] of containers.entries()) {
     const where = at.index(i);
-    validateCommon(errors, container, where, around);
+    validateCommon(errors, container, where, podContext);
     validateRestartPolicy(errors, container, where);
     if (names.has(container.name)) errors.push(duplicate(where.child('name'), container.name));
     else if (container.name) names.add(container.name);
@@ -119,8 +119,9 @@ export function validateInitContainers(
     for (const name of hooks)
       if (container[name])
         errors.push(forbidden(where.child(name), 'may not be set for init containers without restartPolicy=Always'));
-    const had = (old: PodSpec) => (old.initContainers ?? []).some((each) => !isSidecar(each) && restartsOnResize(each));
-    if (!restartsOnResize(container) || hadFlaw(around.options, had)) continue;
+    const hasViolation = (old: PodSpec) =>
+      (old.initContainers ?? []).some((each) => !isSidecar(each) && restartsOnResize(each));
+    if (!restartsOnResize(container) || hadViolation(podContext.options, hasViolation)) continue;
     for (const [j, { restartPolicy }] of (container.resizePolicy ?? []).entries())
       if (restartPolicy === 'RestartContainer')
         errors.push(
@@ -148,14 +149,16 @@ export function validateEphemeralContainers(
   errors: FieldErrorList,
   containers: readonly EphemeralContainer[],
   at: FieldPath,
-  around: Surroundings,
+  podContext: PodContext,
 ): void {
-  const others = new Set([...(around.spec.containers ?? []), ...(around.spec.initContainers ?? [])].map((c) => c.name));
+  const others = new Set(
+    [...(podContext.spec.containers ?? []), ...(podContext.spec.initContainers ?? [])].map((c) => c.name),
+  );
   const names = new Set(others);
   for (const [i, container] of containers.entries()) {
     const where = at.index(i);
     const { name, targetContainerName: target, volumeMounts } = container;
-    validateCommon(errors, container as Container, where, around);
+    validateCommon(errors, container as Container, where, podContext);
     if (container.image !== container.image?.trim())
       errors.push(invalid(where.child('image'), container.image, 'must not have leading or trailing whitespace'));
     if (names.has(name)) errors.push(duplicate(where.child('name'), name));

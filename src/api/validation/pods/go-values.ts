@@ -70,8 +70,8 @@ function print(shape: Shape, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((each) => print(shape, each));
   const out: Record<string, unknown> = {};
   for (const [name, { json, empty, shape: inner }] of Object.entries(shape)) {
-    const there = (value as Record<string, unknown>)[json];
-    out[name] = there === undefined ? empty : inner ? print(inner, there) : there;
+    const fieldValue = (value as Record<string, unknown>)[json];
+    out[name] = fieldValue === undefined ? empty : inner ? print(inner, fieldValue) : fieldValue;
   }
   return out;
 }

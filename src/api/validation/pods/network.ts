@@ -89,10 +89,10 @@ export function validatePorts(errors: FieldErrorList, ports: readonly ContainerP
   for (const [i, { name, containerPort, hostPort, protocol }] of ports.entries()) {
     const where = at.index(i);
     if (name) {
-      const wrong = isValidPortName(name);
-      for (const message of wrong) errors.push(invalid(where.child('name'), name, message));
-      if (wrong.length === 0 && names.has(name)) errors.push(duplicate(where.child('name'), name));
-      else if (wrong.length === 0) names.add(name);
+      const problems = isValidPortName(name);
+      for (const message of problems) errors.push(invalid(where.child('name'), name, message));
+      if (problems.length === 0 && names.has(name)) errors.push(duplicate(where.child('name'), name));
+      else if (problems.length === 0) names.add(name);
     }
     if (!containerPort) errors.push(required(where.child('containerPort')));
     else

@@ -15,4 +15,5 @@ export interface PodOptions {
 }
 
 /** Whether the old spec already had the violation. */
-export const hadFlaw = ({ old }: PodOptions, has: (spec: PodSpec) => boolean): boolean => old !== undefined && has(old);
+export const hadViolation = ({ old }: PodOptions, has: (spec: PodSpec) => boolean): boolean =>
+  old !== undefined && has(old);

@@ -15,7 +15,7 @@ import { validateLabelSelector } from '../common.ts';
 import { validateSignerName } from '../signer-name.ts';
 import { validateFieldSelector, validateResourceSelector } from './env-sources.ts';
 import { goValue } from './go-values.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 import { checkFileMode, checkLocalNonReservedPath } from './paths.ts';
 
 export function validateItems(errors: FieldErrorList, items: readonly KeyToPath[] | undefined, at: FieldPath): void {
@@ -46,7 +46,7 @@ export function validateDownwardFile(errors: FieldErrorList, file: DownwardAPIVo
 }
 
 /** Reserves a source's file path, which must be unique. `value` is shown in the error. */
-type Claim = (path: string | undefined, value: string) => void;
+type ReservePath = (path: string | undefined, value: string) => void;
 
 const minTokenSeconds = 600;
 const maxTokenSeconds = 2 ** 32;
@@ -65,11 +65,11 @@ function validateToken(
   else if (seconds > maxTokenSeconds)
     errors.push(invalid(at.child('expirationSeconds'), seconds, 'may not specify a duration larger than 2^32 seconds'));
   if (!token.path) errors.push(required(volume.child('path')));
-  else if (!hadFlaw(options, (old) => (old.volumes ?? []).some(({ projected }) => hasWildTokenPath(projected))))
+  else if (!hadViolation(options, (old) => (old.volumes ?? []).some(({ projected }) => hasInvalidTokenPath(projected))))
     checkLocalNonReservedPath(errors, volume.child('path'), token.path);
 }
 
-function hasWildTokenPath(projected: ProjectedVolumeSource | undefined): boolean {
+function hasInvalidTokenPath(projected: ProjectedVolumeSource | undefined): boolean {
   return (projected?.sources ?? []).some(({ serviceAccountToken }) => {
     const path = serviceAccountToken?.path ?? '';
     return path.startsWith('/') || path.startsWith('..') || path.split('/').includes('..');
@@ -89,7 +89,7 @@ function validateTrustBundle(
   errors: FieldErrorList,
   bundle: ClusterTrustBundleProjection,
   at: FieldPath,
-  claim: Claim,
+  reservePath: ReservePath,
 ): void {
   const { name, signerName, labelSelector, path = '' } = bundle;
   if (name !== undefined && signerName !== undefined)
@@ -111,7 +111,7 @@ function validateTrustBundle(
   } else errors.push(required(at, 'either name or signerName must be specified'));
   if (path === '') errors.push(required(at.child('path')));
   checkLocalNonReservedPath(errors, at.child('path'), path);
-  claim(path, path);
+  reservePath(path, path);
 }
 
 const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519'];
@@ -121,7 +121,7 @@ function validateCertificate(
   errors: FieldErrorList,
   certificate: PodCertificateProjection,
   at: FieldPath,
-  claim: Claim,
+  reservePath: ReservePath,
 ): void {
   const { signerName = '', keyType = '', maxExpirationSeconds: seconds, userAnnotations = {} } = certificate;
   validateSignerName(errors, at.child('signerName'), signerName);
@@ -133,10 +133,11 @@ function validateCertificate(
   }
   if (!keyTypes.includes(keyType)) errors.push(notSupported(at.child('keyType'), keyType, keyTypes));
   if (seconds !== undefined) {
-    const most = signerName.split('/')[0] === 'kubernetes.io' ? day : 91 * day;
+    const maxSeconds = signerName.split('/')[0] === 'kubernetes.io' ? day : 91 * day;
     const where = at.child('maxExpirationSeconds');
     if (seconds < 3600) errors.push(invalid(where, seconds, 'if provided, maxExpirationSeconds must be >= 3600'));
-    if (seconds > most) errors.push(invalid(where, seconds, `if provided, maxExpirationSeconds must be <= ${most}`));
+    if (seconds > maxSeconds)
+      errors.push(invalid(where, seconds, `if provided, maxExpirationSeconds must be <= ${maxSeconds}`));
   }
   let count = 0;
   for (const field of ['credentialBundlePath', 'keyPath', 'certificateChainPath'] as const) {
@@ -144,7 +145,7 @@ function validateCertificate(
     if (!path) continue;
     count++;
     checkLocalNonReservedPath(errors, at.child(field), path);
-    claim(path, path);
+    reservePath(path, path);
   }
   if (count === 0)
     errors.push(required(at, 'specify at least one of credentialBundlePath, keyPath, and certificateChainPath'));
@@ -158,7 +159,7 @@ export function validateProjected(
 ): void {
   checkFileMode(errors, at.child('defaultMode'), projected.defaultMode);
   const taken = new Set<string>();
-  const claim: Claim = (path, value) => {
+  const reservePath: ReservePath = (path, value) => {
     if (path !== undefined && taken.has(path)) errors.push(invalid(at, value, 'conflicting duplicate paths'));
     else if (path !== undefined) taken.add(path);
   };
@@ -169,17 +170,18 @@ export function validateProjected(
       if (!from) continue;
       if (!from.name) errors.push(required(where.child(name, 'name')));
       validateItems(errors, from.items, where.child(name));
-      for (const { path } of from.items ?? []) claim(path || undefined, from.name ?? '');
+      for (const { path } of from.items ?? []) reservePath(path || undefined, from.name ?? '');
     }
     const { downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate } = source;
     for (const file of downwardAPI?.items ?? []) {
       validateDownwardFile(errors, file, where.child('downwardAPI'));
-      claim(file.path || undefined, file.path);
+      reservePath(file.path || undefined, file.path);
     }
     if (serviceAccountToken)
       validateToken(errors, serviceAccountToken, where.child('serviceAccountToken'), at, options);
-    if (clusterTrustBundle) validateTrustBundle(errors, clusterTrustBundle, where.child('clusterTrustBundle'), claim);
-    if (podCertificate) validateCertificate(errors, podCertificate, where.child('podCertificate'), claim);
+    if (clusterTrustBundle)
+      validateTrustBundle(errors, clusterTrustBundle, where.child('clusterTrustBundle'), reservePath);
+    if (podCertificate) validateCertificate(errors, podCertificate, where.child('podCertificate'), reservePath);
     const count = Object.values(source).filter((each) => each !== undefined && each !== null).length;
     if (count > 1) errors.push(forbidden(where, 'may not specify more than 1 volume type per source'));
   }

@@ -23,7 +23,7 @@ import { compareQuantity, formatQuantity, parseQuantity, type Quantity, tryParse
 import { podAmounts } from '../../quota/pod-resources.ts';
 import { isExtendedResource } from '../cluster/resource-names.ts';
 import { check, nonNegativeMessage } from '../common.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 import {
   checkContainerResource,
   checkPodResource,
@@ -83,7 +83,7 @@ function validateRequirements(
 ): void {
   const { limits = {}, requests = {} } = resources;
   const checkPages = (where: FieldPath, name: string, quantity: Quantity) => {
-    if (!isHugePages(name) || isWholePages(name, quantity) || hadFlaw(options, hasPartialPages)) return;
+    if (!isHugePages(name) || isWholePages(name, quantity) || hadViolation(options, hasPartialPages)) return;
     const text = formatQuantity(quantity);
     errors.push(invalid(where, text, `${text} is not positive integer multiple of ${name}`));
   };
@@ -173,12 +173,12 @@ export function validatePodResources(
   validateRequirements(errors, resources, at, checkPodResource, claims, options);
   const { requests = {}, limits = {} } = resources;
   for (const [name, sum] of aggregate(spec, 'requests')) {
-    const asked = requests[name];
-    if (asked !== undefined && compareQuantity(sum, asked) > 0)
+    const requested = requests[name];
+    if (requested !== undefined && compareQuantity(sum, requested) > 0)
       errors.push(
         invalid(
           at.child('requests').key(name),
-          asked,
+          requested,
           `must be greater than or equal to aggregate container requests of ${sum}`,
         ),
       );

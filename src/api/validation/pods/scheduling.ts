@@ -14,7 +14,7 @@ import type { PodSpec, Toleration, TopologySpreadConstraint } from '../../genera
 import { isQualifiedName, isValidLabelValue } from '../../names.ts';
 import { check, oneOf, validateLabelSelector } from '../common.ts';
 import { validateLabelKeys } from './affinity.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const operators = ['Equal', 'Exists'];
@@ -112,11 +112,11 @@ export function validateSpread(
     }
     oneOf(errors, where.child('nodeAffinityPolicy'), constraint.nodeAffinityPolicy, policies);
     oneOf(errors, where.child('nodeTaintsPolicy'), constraint.nodeTaintsPolicy, policies);
-    if (hadFlaw(options, (old) => hasBadKeys(old, where)))
+    if (hadViolation(options, (old) => hasBadKeys(old, where)))
       validateUnmergedKeys(errors, constraint, where.child('matchLabelKeys'));
     else validateLabelKeys(errors, constraint.matchLabelKeys, undefined, constraint.labelSelector, where);
     const found: FieldErrorList = [];
     validateLabelSelector(found, constraint.labelSelector, where.child('labelSelector'));
-    if (found.length > 0 && !hadFlaw(options, (old) => hasBadSelector(old, where))) errors.push(...found);
+    if (found.length > 0 && !hadViolation(options, (old) => hasBadSelector(old, where))) errors.push(...found);
   }
 }

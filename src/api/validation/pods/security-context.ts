@@ -14,7 +14,7 @@ import type { AppArmorProfile, PodSpec, SeccompProfile, SecurityContext } from '
 import { isInRange } from '../../names.ts';
 import { oneOf } from '../common.ts';
 import { goValue } from './go-values.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 import { checkLocalDescendingPath } from './paths.ts';
 import { validateWindowsOptions } from './windows.ts';
 
@@ -75,9 +75,9 @@ function validateSysctls(errors: FieldErrorList, spec: PodSpec, at: FieldPath, o
       );
     else if (seen.has(name)) errors.push(duplicate(where, name));
     const shared = hostSysctl(name, spec);
-    const had = (old: PodSpec) =>
+    const hasViolation = (old: PodSpec) =>
       (old.securityContext?.sysctls ?? []).some((each) => hostSysctl(each.name, old) !== undefined);
-    if (shared && !hadFlaw(options, had))
+    if (shared && !hadViolation(options, hasViolation))
       errors.push(invalid(where, name, `may not be specified when '${shared}' is true`));
     seen.add(name);
   }

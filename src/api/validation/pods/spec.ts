@@ -16,7 +16,7 @@ import { check, requiredOneOf, validateLabels } from '../common.ts';
 import { validateAffinity } from './affinity.ts';
 import { mirrorAnnotation } from './annotations.ts';
 import {
-  type Surroundings,
+  type PodContext,
   validateContainers,
   validateEphemeralContainers,
   validateInitContainers,
@@ -29,7 +29,7 @@ import {
   validateHostNetwork,
   validateHostnameOverride,
 } from './network.ts';
-import { hadFlaw, type PodOptions } from './options.ts';
+import { hadViolation, type PodOptions } from './options.ts';
 import { validatePodResources, validateResources } from './resources.ts';
 import { validateSpread, validateTolerations } from './scheduling.ts';
 import { validatePodSecurity } from './security-context.ts';
@@ -86,7 +86,7 @@ function validateHostUsers(errors: FieldErrorList, spec: PodSpec, at: FieldPath,
   if (spec.hostNetwork) errors.push(forbidden(at.child('hostNetwork'), why));
   if (spec.hostPID) errors.push(forbidden(at.child('HostPID'), why));
   if (spec.hostIPC) errors.push(forbidden(at.child('HostIPC'), why));
-  if (hadFlaw(options, (old) => old.hostUsers === false && hasDevices(old))) return;
+  if (hadViolation(options, (old) => old.hostUsers === false && hasDevices(old))) return;
   visitContainers(spec, at, ({ volumeDevices = [] }, where) => {
     if (volumeDevices.length > 0) errors.push(forbidden(where().child('volumeDevices'), why));
   });
@@ -136,7 +136,7 @@ export function validatePodSpec(errors: FieldErrorList, spec: PodSpec, at: Field
   const { containers = [], initContainers, ephemeralContainers, volumes, resourceClaims } = spec;
   if (spec.terminationGracePeriodSeconds === undefined)
     errors.push(required(at.child('terminationGracePeriodSeconds')));
-  const around: Surroundings = {
+  const around: PodContext = {
     spec,
     volumes: validateVolumes(errors, volumes ?? [], at.child('volumes'), options),
     claims: validateClaims(errors, resourceClaims ?? [], at.child('resourceClaims'), options),

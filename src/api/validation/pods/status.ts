@@ -83,8 +83,8 @@ function validateHealth(
   for (const [i, { name, resources = [] }] of list.entries()) {
     const where = at.child('allocatedResourcesStatus').index(i);
     const { requests = {}, claims = [] } = container?.resources ?? {};
-    const ofClaim = name.startsWith('claim:');
-    const known = ofClaim
+    const isClaim = name.startsWith('claim:');
+    const known = isClaim
       ? claims.some((claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)
       : Object.hasOwn(requests, name);
     if (container && !known)
@@ -92,7 +92,7 @@ function validateHealth(
         invalid(
           where.child('name'),
           name,
-          ofClaim
+          isClaim
             ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
             : "must match one of the container's resource requests",
         ),

@@ -110,7 +110,7 @@ const order = Object.keys(checks) as Source[];
 
 /** Upstream's irregular field names in errors: for a surplus source, and for an invalid one. */
 const tooMany: Partial<Record<Source, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
-const wrong: Partial<Record<Source, string>> = { gcePersistentDisk: 'persistentDisk' };
+const invalidSourceNames: Partial<Record<Source, string>> = { gcePersistentDisk: 'persistentDisk' };
 
 const maxIscsiName = 64;
 
@@ -124,7 +124,7 @@ function validateSource(errors: FieldErrorList, volume: Volume, at: FieldPath, o
       errors.push(forbidden(at.child(tooMany[source] ?? source), 'may not specify more than 1 volume type'));
       continue;
     }
-    (checks[source] as Check<Source>)(errors, at.child(wrong[source] ?? source), given, options);
+    (checks[source] as Check<Source>)(errors, at.child(invalidSourceNames[source] ?? source), given, options);
   }
   if (count === 0) errors.push(required(at, 'must specify a volume type'));
   const { iscsi, ephemeral, name = '' } = volume;
@@ -160,8 +160,8 @@ export function validateVolumes(
     else for (const message of isDns1123Label(name)) errors.push(invalid(where.child('name'), name, message));
     if (good.has(name)) errors.push(duplicate(where.child('name'), name));
     if (errors.length === before) good.set(name, volume);
-    const makesIt = (other: Volume) => other.ephemeral && claim?.claimName === `${pod}-${other.name}`;
-    if (claim && pod && volumes.some(makesIt))
+    const generatesClaim = (other: Volume) => other.ephemeral && claim?.claimName === `${pod}-${other.name}`;
+    if (claim && pod && volumes.some(generatesClaim))
       errors.push(
         invalid(
           where.child('persistentVolumeClaim', 'claimName'),

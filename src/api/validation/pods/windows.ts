@@ -55,21 +55,21 @@ export function validateWindowsOptions(
 
 /** HostProcess containers: all or none, and on the host's network. */
 export function validateHostProcess(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
-  const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
+  const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
   let all = 0;
   let hosts = 0;
   visitContainers(spec, at, (container, where) => {
     all++;
     const own = container.securityContext?.windowsOptions?.hostProcess;
-    if (ofPod !== undefined && own !== undefined && ofPod !== own)
+    if (podHostProcess !== undefined && own !== undefined && podHostProcess !== own)
       errors.push(
         invalid(
           where().child('securityContext', 'windowsOptions', 'hostProcess'),
           own,
-          `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
+          `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`,
         ),
       );
-    if (own ?? ofPod) hosts++;
+    if (own ?? podHostProcess) hosts++;
   });
   if (hosts === 0) return;
   if (hosts !== all)

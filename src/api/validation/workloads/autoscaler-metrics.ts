@@ -38,8 +38,8 @@ export function validateReference(
   else check(errors, at.child('kind'), kind, isValidPathSegmentName);
   if (!name) errors.push(required(at.child('name')));
   else check(errors, at.child('name'), name, isValidPathSegmentName);
-  const wrong = apiVersionProblem(apiVersion, options);
-  if (wrong) errors.push(invalid(at.child('apiVersion'), apiVersion ?? '', wrong));
+  const problem = apiVersionProblem(apiVersion, options);
+  if (problem) errors.push(invalid(at.child('apiVersion'), apiVersion ?? '', problem));
 }
 
 const types = ['ContainerResource', 'External', 'Object', 'Pods', 'Resource'];

@@ -27,13 +27,13 @@ function optionsFor(spec: V2HorizontalPodAutoscalerSpec, old?: V2HorizontalPodAu
   const before = old?.scaleTargetRef;
   const sameTarget = before && before.apiVersion === target?.apiVersion && before.kind === target?.kind;
   const objects: ReferenceOptions = { coreGroup: true };
-  const wrongBefore = old?.metrics?.some(
+  const wasInvalid = old?.metrics?.some(
     ({ type, object }) => type === 'Object' && object && apiVersionProblem(object.describedObject?.apiVersion, objects),
   );
   return {
     leastReplicas: old?.minReplicas === 0 ? 0 : 1,
     target: { anyVersion: Boolean(sameTarget), coreGroup: target?.kind === 'ReplicationController' },
-    objects: { ...objects, anyVersion: Boolean(wrongBefore) },
+    objects: { ...objects, anyVersion: Boolean(wasInvalid) },
   };
 }
 
@@ -45,9 +45,10 @@ function validate(spec: V2HorizontalPodAutoscalerSpec, options: Options): FieldE
     errors.push(
       invalid(specPath.child('minReplicas'), minReplicas, `must be greater than or equal to ${leastReplicas}`),
     );
-  const most = (why: string) => errors.push(invalid(specPath.child('maxReplicas'), maxReplicas, why));
-  if (maxReplicas < 1) most('must be greater than 0');
-  if (minReplicas !== undefined && maxReplicas < minReplicas) most('must be greater than or equal to `minReplicas`');
+  const rejectMaxReplicas = (why: string) => errors.push(invalid(specPath.child('maxReplicas'), maxReplicas, why));
+  if (maxReplicas < 1) rejectMaxReplicas('must be greater than 0');
+  if (minReplicas !== undefined && maxReplicas < minReplicas)
+    rejectMaxReplicas('must be greater than or equal to `minReplicas`');
   validateReference(
     errors,
     spec.scaleTargetRef ?? { kind: '', name: '' },

@@ -13,8 +13,8 @@ const maxName = 52;
 function validateSchedule(errors: FieldErrorList, { schedule, timeZone }: CronJobSpec, old?: CronJobSpec): void {
   const at = specPath.child('schedule');
   if (!schedule) return void errors.push(required(at));
-  const wrong = cronScheduleError(schedule);
-  if (wrong) errors.push(invalid(at, schedule, wrong));
+  const problem = cronScheduleError(schedule);
+  if (problem) errors.push(invalid(at, schedule, problem));
   if (!schedule.includes('TZ')) return;
   if (!old?.schedule?.includes('TZ'))
     errors.push(invalid(at, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead'));
@@ -28,7 +28,7 @@ function validate(spec: CronJobSpec, old?: CronJobSpec): FieldErrorList {
   nonNegative(errors, specPath.child('startingDeadlineSeconds'), spec.startingDeadlineSeconds);
   const zone = spec.timeZone;
   if (zone !== undefined && zone !== old?.timeZone)
-    for (const wrong of timeZoneErrors(zone)) errors.push(invalid(specPath.child('timeZone'), zone, wrong));
+    for (const problem of timeZoneErrors(zone)) errors.push(invalid(specPath.child('timeZone'), zone, problem));
   requiredOneOf(errors, specPath.child('concurrencyPolicy'), spec.concurrencyPolicy, ['Allow', 'Forbid', 'Replace']);
   const job = spec.jobTemplate?.spec;
   if (job) {

@@ -4,7 +4,7 @@ import { type FieldErrorList, type FieldPath, invalid, notSupported, required } 
 import type { DaemonSet, RollingUpdateDaemonSet } from '../../generated/types.ts';
 import { nonNegative, specPath } from '../common.ts';
 import { validatePodTemplate } from '../pods/pods.ts';
-import { atMostAll, intOrPercent, numberOf, shownRollingUpdate } from './int-or-percent.ts';
+import { atMost100Percent, intOrPercent, numberOf, shownRollingUpdate } from './int-or-percent.ts';
 import { isEmpty, parsedSelector, runsForEver, selectsTemplate, templatePath } from './pod-template.ts';
 
 function validateRollingUpdate(
@@ -14,8 +14,8 @@ function validateRollingUpdate(
 ): void {
   intOrPercent(errors, at.child('maxUnavailable'), maxUnavailable);
   intOrPercent(errors, at.child('maxSurge'), maxSurge);
-  atMostAll(errors, at.child('maxUnavailable'), maxUnavailable);
-  atMostAll(errors, at.child('maxSurge'), maxSurge);
+  atMost100Percent(errors, at.child('maxUnavailable'), maxUnavailable);
+  atMost100Percent(errors, at.child('maxSurge'), maxSurge);
   const unavailable = numberOf(maxUnavailable) !== 0;
   const surge = numberOf(maxSurge) !== 0;
   if (unavailable && surge)

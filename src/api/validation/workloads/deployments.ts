@@ -11,7 +11,7 @@ import type {
 } from '../../generated/types.ts';
 import { selectorFromSet } from '../../selection/labels.ts';
 import { nonNegative, specPath } from '../common.ts';
-import { atMostAll, intOrPercent, numberOf, shownRollingUpdate } from './int-or-percent.ts';
+import { atMost100Percent, intOrPercent, numberOf, shownRollingUpdate } from './int-or-percent.ts';
 import { replicatedTemplate, requiredSelector, templatePath } from './pod-template.ts';
 
 function validateStrategy(errors: FieldErrorList, { type, rollingUpdate }: DeploymentStrategy): void {
@@ -33,7 +33,7 @@ function validateStrategy(errors: FieldErrorList, { type, rollingUpdate }: Deplo
     intOrPercent(errors, where.child('maxSurge'), maxSurge);
     if (numberOf(maxUnavailable) === 0 && numberOf(maxSurge) === 0)
       errors.push(invalid(where.child('maxUnavailable'), maxUnavailable ?? 0, 'may not be 0 when `maxSurge` is 0'));
-    atMostAll(errors, where.child('maxUnavailable'), maxUnavailable);
+    atMost100Percent(errors, where.child('maxUnavailable'), maxUnavailable);
   }
 }
 

@@ -4,7 +4,7 @@ import { type FieldErrorList, invalid, notSupported } from '../../field-error.ts
 import type { PodDisruptionBudget } from '../../generated/types.ts';
 import { nonNegative, specPath, statusPath, validateLabelSelector } from '../common.ts';
 import { validateConditions } from '../conditions.ts';
-import { atMostAll, intOrPercent } from './int-or-percent.ts';
+import { atMost100Percent, intOrPercent } from './int-or-percent.ts';
 
 const evictionPolicies = ['AlwaysAllow', 'IfHealthyBudget'];
 
@@ -26,7 +26,7 @@ export function validateDisruptionBudget({ spec = {} }: PodDisruptionBudget): Fi
     );
   for (const name of ['minAvailable', 'maxUnavailable'] as const) {
     intOrPercent(errors, specPath.child(name), spec[name]);
-    atMostAll(errors, specPath.child(name), spec[name]);
+    atMost100Percent(errors, specPath.child(name), spec[name]);
   }
   validateLabelSelector(errors, spec.selector, specPath.child('selector'));
   if (policy !== undefined && !evictionPolicies.includes(policy))

@@ -12,7 +12,7 @@ export function intOrPercent(errors: FieldErrorList, at: FieldPath, value: IntOr
 }
 
 /** A percentage must not exceed 100 (IsNotMoreThan100Percent). */
-export function atMostAll(errors: FieldErrorList, at: FieldPath, value: IntOrString | undefined): void {
+export function atMost100Percent(errors: FieldErrorList, at: FieldPath, value: IntOrString | undefined): void {
   if (typeof value === 'string' && (parsePercent(value) ?? 0) > 100)
     errors.push(invalid(at, value, 'must not be greater than 100%'));
 }

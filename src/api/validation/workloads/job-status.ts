@@ -12,7 +12,7 @@ import { firstCommonIndex, indexesProblem } from './job-indexes.ts';
 const conditionsPath = statusPath.child('conditions');
 
 /** A Job status with accessors for its conditions. */
-class Seen {
+class StatusView {
   readonly status: JobStatus;
   readonly complete: boolean;
   readonly failed: boolean;
@@ -36,8 +36,8 @@ class Seen {
 
 export function validateJobStatus(job: Job, old: Job): FieldErrorList {
   const errors: FieldErrorList = [];
-  const now = new Seen(job);
-  const before = new Seen(old);
+  const now = new StatusView(job);
+  const before = new StatusView(old);
   validateCounts(errors, now.status);
   validateEnd(errors, now, before);
   validateFinished(errors, now, before);
@@ -62,22 +62,22 @@ function validateCounts(errors: FieldErrorList, status: JobStatus): void {
     }
 }
 
-const wrongConditions = (errors: FieldErrorList, why: string) =>
+const rejectConditions = (errors: FieldErrorList, why: string) =>
   errors.push(invalid(conditionsPath, omitValue, `cannot set ${why}`));
 
 /** Validates terminal conditions and the completion time. */
-function validateEnd(errors: FieldErrorList, now: Seen, before: Seen): void {
+function validateEnd(errors: FieldErrorList, now: StatusView, before: StatusView): void {
   const { startTime, completionTime } = now.status;
   const completes = now.complete !== before.complete;
   const fails = now.failed !== before.failed;
-  const aims = now.failureTarget !== before.failureTarget;
+  const failureTargetChanged = now.failureTarget !== before.failureTarget;
   const ends = completionTime !== before.status.completionTime;
   const starts = startTime !== before.status.startTime;
   const at = statusPath.child('completionTime');
   if ((completes || fails) && now.complete && now.failed)
-    wrongConditions(errors, 'Complete=True and Failed=true conditions');
-  if ((completes || aims) && now.complete && now.failureTarget)
-    wrongConditions(errors, 'Complete=True and FailureTarget=true conditions');
+    rejectConditions(errors, 'Complete=True and Failed=true conditions');
+  if ((completes || failureTargetChanged) && now.complete && now.failureTarget)
+    rejectConditions(errors, 'Complete=True and FailureTarget=true conditions');
   if (completes || ends) {
     if (completionTime !== undefined && !now.complete)
       errors.push(invalid(at, completionTime, 'cannot set completionTime when there is no Complete=True condition'));
@@ -87,14 +87,14 @@ function validateEnd(errors: FieldErrorList, now: Seen, before: Seen): void {
   if ((starts || ends) && startTime !== undefined && completionTime !== undefined)
     if (Date.parse(completionTime) < Date.parse(startTime))
       errors.push(invalid(at, completionTime, 'completionTime cannot be set before startTime'));
-  if ((fails || aims) && now.failed && !now.failureTarget)
-    wrongConditions(errors, 'Failed=True condition without the FailureTarget=true condition');
-  const meets = now.successCriteriaMet !== before.successCriteriaMet;
-  if ((completes || meets) && now.complete && !now.successCriteriaMet)
-    wrongConditions(errors, 'Complete=True condition without the SuccessCriteriaMet=true condition');
+  if ((fails || failureTargetChanged) && now.failed && !now.failureTarget)
+    rejectConditions(errors, 'Failed=True condition without the FailureTarget=true condition');
+  const successCriteriaChanged = now.successCriteriaMet !== before.successCriteriaMet;
+  if ((completes || successCriteriaChanged) && now.complete && !now.successCriteriaMet)
+    rejectConditions(errors, 'Complete=True condition without the SuccessCriteriaMet=true condition');
 }
 
-function validateFinished(errors: FieldErrorList, now: Seen, before: Seen): void {
+function validateFinished(errors: FieldErrorList, now: StatusView, before: StatusView): void {
   if (!now.finished) return;
   const changed = now.finished !== before.finished;
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = now.status;
@@ -122,12 +122,12 @@ function validateIndexes(errors: FieldErrorList, { spec }: Job, status: JobStatu
   const completedAt = statusPath.child('completedIndexes');
   const failedAt = statusPath.child('failedIndexes');
   if (moreCompleted && completions !== undefined) {
-    const wrong = indexesProblem(completed, completions);
-    if (wrong) errors.push(invalid(completedAt, completed, `error parsing completedIndexes: ${wrong}`));
+    const problem = indexesProblem(completed, completions);
+    if (problem) errors.push(invalid(completedAt, completed, `error parsing completedIndexes: ${problem}`));
   }
   if (moreFailed && completions !== undefined && backoffLimitPerIndex !== undefined && failed !== undefined) {
-    const wrong = indexesProblem(failed, completions);
-    if (wrong) errors.push(invalid(failedAt, failed, `error parsing failedIndexes: ${wrong}`));
+    const problem = indexesProblem(failed, completions);
+    if (problem) errors.push(invalid(failedAt, failed, `error parsing failedIndexes: ${problem}`));
   }
   if (moreCompleted && completed !== '' && completionMode !== 'Indexed')
     errors.push(
@@ -142,7 +142,7 @@ function validateIndexes(errors: FieldErrorList, { spec }: Job, status: JobStatu
   }
 }
 
-function validateReady(errors: FieldErrorList, now: Seen, before: Seen): void {
+function validateReady(errors: FieldErrorList, now: StatusView, before: StatusView): void {
   const { terminating = 0, ready, active = 0 } = now.status;
   const old = before.status;
   const changed = now.finished !== before.finished || terminating !== (old.terminating ?? 0);
@@ -152,27 +152,27 @@ function validateReady(errors: FieldErrorList, now: Seen, before: Seen): void {
     errors.push(invalid(statusPath.child('ready'), ready, 'cannot set more ready pods than active'));
 }
 
-function validateSuccess(errors: FieldErrorList, { spec }: Job, now: Seen): void {
+function validateSuccess(errors: FieldErrorList, { spec }: Job, now: StatusView): void {
   if (now.successCriteriaMet && now.failed)
-    wrongConditions(errors, 'SuccessCriteriaMet=True and Failed=true conditions');
+    rejectConditions(errors, 'SuccessCriteriaMet=True and Failed=true conditions');
   if (now.successCriteriaMet && now.failureTarget)
-    wrongConditions(errors, 'SuccessCriteriaMet=True and FailureTarget=true conditions');
+    rejectConditions(errors, 'SuccessCriteriaMet=True and FailureTarget=true conditions');
   if (spec.successPolicy && !now.successCriteriaMet && now.complete)
-    wrongConditions(errors, 'Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
+    rejectConditions(errors, 'Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
 }
 
-function validateTransition(errors: FieldErrorList, { spec }: Job, now: Seen, before: Seen): void {
+function validateTransition(errors: FieldErrorList, { spec }: Job, now: StatusView, before: StatusView): void {
   for (const type of ['Failed', 'Complete', 'FailureTarget'])
     if (before.isTrue(type) && !now.isTrue(type))
       errors.push(invalid(conditionsPath, omitValue, `cannot disable the terminal ${type}=True condition`));
-  const neverLess = (name: 'failed' | 'succeeded') => {
+  const checkNotDecreased = (name: 'failed' | 'succeeded') => {
     const value = now.status[name] ?? 0;
     if (value < (before.status[name] ?? 0))
       errors.push(invalid(statusPath.child(name), value, `cannot decrease the ${name} counter`));
   };
-  neverLess('failed');
+  checkNotDecreased('failed');
   // An elastic Job may be scaled down.
-  if (spec.completionMode !== 'Indexed' || spec.completions !== spec.parallelism) neverLess('succeeded');
+  if (spec.completionMode !== 'Indexed' || spec.completions !== spec.parallelism) checkNotDecreased('succeeded');
   const { startTime, completionTime } = now.status;
   const ended = before.status.completionTime;
   if (completionTime !== undefined && ended !== undefined && completionTime !== ended)
@@ -185,5 +185,5 @@ function validateTransition(errors: FieldErrorList, { spec }: Job, now: Seen, be
   if (before.successCriteriaMet && !now.successCriteriaMet)
     errors.push(invalid(conditionsPath, omitValue, 'cannot disable the SuccessCriteriaMet=True condition'));
   if (before.complete && !before.successCriteriaMet && now.successCriteriaMet)
-    wrongConditions(errors, 'SuccessCriteriaMet=True for Job already has Complete=true conditions');
+    rejectConditions(errors, 'SuccessCriteriaMet=True for Job already has Complete=true conditions');
 }

@@ -26,7 +26,7 @@ function withinReplicas(errors: FieldErrorList, status: Counts, parts: readonly 
     );
 }
 
-function neverLess(errors: FieldErrorList, count: number | undefined, before: number | undefined): void {
+function checkNotDecreased(errors: FieldErrorList, count: number | undefined, before: number | undefined): void {
   if (before !== undefined && (count === undefined || count < before))
     errors.push(invalid(statusPath.child('collisionCount'), count ?? 0, 'cannot be decremented'));
 }
@@ -46,7 +46,7 @@ export function validateDeploymentStatus({ status }: Deployment, old: Deployment
   const counts = status as Counts;
   notNegative(errors, counts, deploymentCounts);
   withinReplicas(errors, counts, ['updatedReplicas', 'readyReplicas', 'availableReplicas'], 'readyReplicas');
-  neverLess(errors, status?.collisionCount, old.status?.collisionCount);
+  checkNotDecreased(errors, status?.collisionCount, old.status?.collisionCount);
   return errors;
 }
 
@@ -87,7 +87,7 @@ export function validateStatefulSetStatus({ status }: StatefulSet, old: Stateful
     ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'],
     'status.readyReplicas',
   );
-  neverLess(errors, status?.collisionCount, old.status?.collisionCount);
+  checkNotDecreased(errors, status?.collisionCount, old.status?.collisionCount);
   return errors;
 }
 
@@ -106,6 +106,6 @@ const daemonSetCounts = [
 export function validateDaemonSetStatus({ status }: DaemonSet, old: DaemonSet): FieldErrorList {
   const errors: FieldErrorList = [];
   notNegative(errors, status as Counts, daemonSetCounts);
-  neverLess(errors, status?.collisionCount, old.status?.collisionCount);
+  checkNotDecreased(errors, status?.collisionCount, old.status?.collisionCount);
   return errors;
 }

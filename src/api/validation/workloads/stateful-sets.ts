@@ -13,7 +13,7 @@ import { isDns1123Label } from '../../names.ts';
 import { clusterRules } from '../cluster/rules.ts';
 import { check, nonNegative, semanticEqual, specPath } from '../common.ts';
 import { validatePodTemplate } from '../pods/pods.ts';
-import { atMostAll, intOrPercent, numberOf } from './int-or-percent.ts';
+import { atMost100Percent, intOrPercent, numberOf } from './int-or-percent.ts';
 import { requiredSelector, runsForEver, selectsTemplate, templatePath } from './pod-template.ts';
 
 const retentions = ['Retain', 'Delete'];
@@ -32,11 +32,12 @@ function validateUpdateStrategy(errors: FieldErrorList, strategy: StatefulSetUpd
     errors.push(invalid(at, { Type: type, RollingUpdate: shown }, "must be 'RollingUpdate' or 'OnDelete'"));
   else if (rollingUpdate) {
     nonNegative(errors, where.child('partition'), rollingUpdate.partition);
-    const most = rollingUpdate.maxUnavailable;
-    if (most === undefined) return;
-    intOrPercent(errors, where.child('maxUnavailable'), most);
-    if (numberOf(most) === 0) errors.push(invalid(where.child('maxUnavailable'), most, 'cannot be 0'));
-    atMostAll(errors, where.child('maxUnavailable'), most);
+    const maxUnavailable = rollingUpdate.maxUnavailable;
+    if (maxUnavailable === undefined) return;
+    intOrPercent(errors, where.child('maxUnavailable'), maxUnavailable);
+    if (numberOf(maxUnavailable) === 0)
+      errors.push(invalid(where.child('maxUnavailable'), maxUnavailable, 'cannot be 0'));
+    atMost100Percent(errors, where.child('maxUnavailable'), maxUnavailable);
   }
 }
 
@@ -98,10 +99,10 @@ function unnamed(template: PodTemplateSpec | undefined): PodTemplateSpec | undef
 }
 
 function claimErrors({ volumeClaimTemplates: claims = [] }: StatefulSetSpec): FieldErrorList {
-  const judge = clusterRules['PersistentVolumeClaim']?.create;
+  const validateClaim = clusterRules['PersistentVolumeClaim']?.create;
   return claims.flatMap((claim, i) => {
     const at = specPath.child('volumeClaimTemplates').index(i);
-    return (judge?.(claim as never) ?? []).map((error) => ({ ...error, field: `${at}.${error.field}` }));
+    return (validateClaim?.(claim as never) ?? []).map((error) => ({ ...error, field: `${at}.${error.field}` }));
   });
 }
 

@@ -7,7 +7,7 @@
 import type { Pod, ResourceQuota } from '../../../api/generated/types.ts';
 import { addQuantity, compareQuantity, formatQuantity, parseQuantity } from '../../../api/quantity.ts';
 import { inScope, isTerminating } from '../../../api/quota/scopes.ts';
-import { increase, namesOf, type Usage, unsaid, usageOf } from '../../../api/quota/usage.ts';
+import { increase, namesOf, type Usage, unspecifiedResources, usageOf } from '../../../api/quota/usage.ts';
 import { type ApiError, isNotFound, newForbidden } from '../../../api/status.ts';
 import { rfc3339 } from '../../../env/clock.ts';
 import type { KubeObject } from '../../object.ts';
@@ -62,7 +62,8 @@ function request(attributes: AdmissionAttributes, object: KubeObject, quota: Res
   const { resource, operation, old, context } = attributes;
   const names = namesOf(resource, Object.keys(quota.status?.hard ?? {}));
   if (names.length === 0 || !inScope(quota, resource, object)) return undefined;
-  const missing = resource.group === '' && resource.resource === 'pods' ? unsaid(object as unknown as Pod, names) : '';
+  const missing =
+    resource.group === '' && resource.resource === 'pods' ? unspecifiedResources(object as unknown as Pod, names) : '';
   if (missing) throw refusal(attributes, `failed quota: ${quota.metadata.name}: must specify ${missing}`);
   if (names.some((name) => quota.status?.used?.[name] === undefined))
     throw refusal(attributes, `status unknown for quota: ${quota.metadata.name}, resources: ${names.sort().join(',')}`);

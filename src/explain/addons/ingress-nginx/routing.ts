@@ -43,7 +43,7 @@ function passwordCommand(secret: string, exists: boolean, key: string | undefine
 
 export async function explainRouting(reader: ClusterReader, ingress: Ingress): Promise<Explanation | undefined> {
   const { namespace, annotations } = ingress.metadata;
-  const { options, ignored, shutBy } = readIngressAnnotations(annotations);
+  const { options, ignored, deniedBy } = readIngressAnnotations(annotations);
   // a real cluster's controller knows more of them than ours
   const isOurs = (await reader.list<Node>('Node')).some(isEmulatedNode);
   if (isCanary(ingress)) {
@@ -65,10 +65,10 @@ export async function explainRouting(reader: ClusterReader, ingress: Ingress): P
   }
   const taken = isOurs && (await takenByOlder(reader, ingress));
   if (taken) return taken;
-  if (isOurs && shutBy)
+  if (isOurs && deniedBy)
     return {
       state: 'stuck',
-      sentence: `Every request gets status 503: its annotation \`${shutBy}\` restricts access, and the controller does not support its value.`,
+      sentence: `Every request gets status 503: its annotation \`${deniedBy}\` restricts access, and the controller does not support its value.`,
       fix: { text: 'Correct or remove that annotation.' },
     };
   const name = passwordSecretOf(options, namespace);
