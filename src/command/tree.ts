@@ -1,6 +1,6 @@
 // Trees of subcommands, with cobra's lookup rules.
 
-import { editDistance } from './distance.ts';
+import { editDistance } from '../lib/edit-distance.ts';
 import type { FlagSpec } from './flags.ts';
 import { type Syntax, scan } from './scan.ts';
 

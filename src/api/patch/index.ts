@@ -13,10 +13,10 @@ import {
 import { applyMergePatch } from './merge-patch.ts';
 import { applyStrategicMergePatch } from './strategic-merge.ts';
 
+export { conversionError } from './conversion-error.ts';
 export { applyJsonPatch, PatchError } from './json-patch.ts';
 export { applyMergePatch, createMergePatch } from './merge-patch.ts';
 export { applyStrategicMergePatch, goMap } from './strategic-merge.ts';
-export { conversionError } from './unfit.ts';
 
 export const patchTypes = {
   json: 'application/json-patch+json',

@@ -10,7 +10,7 @@ import { canonicalQuantity, inThousandths, QuantityError } from '../quantity.ts'
 import { type FieldSchema, findType, type Scalar, type Shape, type TypeSchema, typeSchema } from '../schema/schema.ts';
 import { newBadRequest, quote } from '../status.ts';
 import { formatDuration, formatMicroTime, formatTime, parseDuration, parseTime, parseTimeError } from '../time.ts';
-import { tryFastParse } from './faultless-json.ts';
+import { tryFastParse } from './json-fast-path.ts';
 import { formatJsonPath, JsonSyntaxError, parseJson } from './json-text.ts';
 
 /** The value does not fit its Go type. */

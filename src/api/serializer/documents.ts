@@ -2,7 +2,7 @@
 
 import { newBadRequest } from '../status.ts';
 import { parseJsonDocument, type RawDocument } from './decode.ts';
-import { tryFastParse } from './faultless-json.ts';
+import { tryFastParse } from './json-fast-path.ts';
 import { parseYaml, YamlError } from './yaml-text.ts';
 
 export { toYaml } from '../../lib/encoding/yaml.ts';

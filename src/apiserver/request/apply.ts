@@ -4,7 +4,7 @@ import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/m
 import { applyConfiguration, layOver, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
 import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
-import { tryFastParse } from '../../api/serializer/faultless-json.ts';
+import { tryFastParse } from '../../api/serializer/json-fast-path.ts';
 import { newBadRequest } from '../../api/status.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { deepCopy, type KubeObject } from '../object.ts';

@@ -1,6 +1,6 @@
 // A mistake as the checks of this folder hand it on, and changes of the text that may mend it.
 
-import { editDistance } from '../../command/distance.ts';
+import { editDistance } from '../../lib/edit-distance.ts';
 
 export interface Edit {
   start: number;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { editDistance } from '../../command/distance.ts';
+import { editDistance } from '../../lib/edit-distance.ts';
 import { plainly } from './answers.ts';
 import { closest } from './finding.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tryFastParse } from './faultless-json.ts';
+import { tryFastParse } from './json-fast-path.ts';
 import { parseJson } from './json-text.ts';
 
 test.each([
