@@ -3,16 +3,16 @@
 
 let last: Promise<unknown> = Promise.resolve();
 let outstanding = 0;
-let inTurn = false;
+let isSerialized = false;
 
 /** Serializes all later calls, for a simulation in this thread. */
 export function orderCrypto(ordered = true): void {
-  inTurn = ordered;
+  isSerialized = ordered;
 }
 
 /** Runs one WebCrypto call. */
 export function withCrypto<T>(call: (subtle: SubtleCrypto) => Promise<T>): Promise<T> {
-  if (!inTurn) return call(crypto.subtle);
+  if (!isSerialized) return call(crypto.subtle);
   outstanding++;
   const result = last.then(() => call(crypto.subtle));
   last = result.then(
@@ -22,7 +22,7 @@ export function withCrypto<T>(call: (subtle: SubtleCrypto) => Promise<T>): Promi
   return result;
 }
 
-/** Whether no call is under way. */
+/** Whether no call is in flight. */
 export function cryptoIdle(): boolean {
   return outstanding === 0;
 }
@@ -30,4 +30,4 @@ export function cryptoIdle(): boolean {
 /** Resolves when the calls made so far have finished. */
 export const cryptoSettled = (): Promise<unknown> => last;
 
-export const isCryptoOrdered = (): boolean => inTurn;
+export const isCryptoOrdered = (): boolean => isSerialized;

@@ -1,6 +1,7 @@
 // The API for lesson checks. A check only reads the cluster, and may run at any time and any number of times.
 
 import type { ObjectMeta } from '../api/generated/types.ts';
+import { isReady as hasReadyCondition } from '../api/helpers/readiness.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { TraceLog } from '../trace/log.ts';
@@ -71,9 +72,7 @@ interface Conditioned {
 
 /** Whether a Pod or a Node is Ready and is not being deleted. */
 export const isReady = (object: Conditioned | undefined): boolean =>
-  !!object &&
-  !object.metadata.deletionTimestamp &&
-  (object.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false);
+  !!object && !object.metadata.deletionTimestamp && hasReadyCondition(object);
 
 /** Objects of a collection that carry these labels and are not being deleted. */
 export async function labelled<T extends { metadata: ObjectMeta }>(

@@ -1,4 +1,4 @@
-// How far two words are from each other: for "did you mean".
+// Edit distance, for "did you mean" suggestions.
 
 /** Levenshtein distance, as in cobra's suggestions. With `transpositions`, swapping adjacent letters is one edit. */
 export function editDistance(a: string, b: string, { transpositions = false } = {}): number {

@@ -2,7 +2,8 @@
 // with API servers that restart and stale caches. Whatever happens, the end is that of an undisturbed run.
 
 import { describe, expect, test, vi } from 'vitest';
-import type { Deployment, Pod } from '../../src/api/generated/types.ts';
+import type { Deployment } from '../../src/api/generated/types.ts';
+import { isReady } from '../../src/api/helpers/readiness.ts';
 import {
   type Draft,
   deployments,
@@ -50,8 +51,6 @@ async function start(seed: number): Promise<ControllerCluster> {
   await cluster.do(cluster.client.create(deployments, web));
   return cluster;
 }
-
-const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 
 /** What does not depend on the order in which things happened. */
 async function outcome(cluster: ControllerCluster) {

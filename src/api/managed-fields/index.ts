@@ -4,8 +4,9 @@
 // A manager is identified by its name, operation, API version and subresource. An apply owns the fields that it sets,
 // removes those that it no longer sets, and conflicts with other owners unless forced. Other writes own the fields that
 // they change.
-// Invariants: arguments are not mutated; an entry's time changes only with its fields; server-set fields
-// have no owner.
+//
+// Invariants: arguments are not mutated; an entry's time changes only with its fields; server-set fields have no
+// owner.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { getOrInsert } from '../../lib/maps.ts';

@@ -3,6 +3,7 @@
 // Invariant: a pod that was just bound counts on its node before the informer sees the binding.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import {
   InformerFactory,
   keyOf,
@@ -21,11 +22,7 @@ import { type ControllerDependencies, errorPrinter } from './controller.ts';
 import type { KubeObject, SchedulerOptions } from './drydock.ts';
 
 const asKube = (object: Pod | Node) => structuredClone(object) as unknown as KubeObject;
-const isReady = (node: KubeObject) =>
-  !node['spec']?.unschedulable &&
-  node['status']?.conditions?.some(
-    ({ type, status }: { type: string; status: string }) => type === 'Ready' && status === 'True',
-  );
+const isSchedulable = ({ spec, status }: KubeObject) => !spec?.unschedulable && isReady({ status });
 
 /** Why no node will do: "0/2 nodes are available: 2 it is full." */
 function refusal(reasons: readonly string[], nodeCount: number): string {
@@ -42,7 +39,7 @@ export async function runScheduler(
   signal: AbortSignal,
 ): Promise<void> {
   const { env, client, print } = parts;
-  const { name, filter = (_pod, node) => isReady(node) || 'node(s) were not ready', score = () => 0 } = options;
+  const { name, filter = (_pod, node) => isSchedulable(node) || 'node(s) were not ready', score = () => 0 } = options;
   const informers = new InformerFactory(env, client, {
     onError: (of, error) => print(`${name}: cannot watch ${of.resource}: ${messageOf(error)}`),
   });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DaemonSet, DaemonSetSpec, Node, Pod } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { controllerRevisions, type Draft, daemonSets, events, nodes, pods } from '../../client/index.ts';
 import { ControllerCluster, type ControllerClusterOptions } from '../testing/controller-cluster.ts';
 
@@ -31,7 +32,6 @@ async function start(spec: Partial<DaemonSetSpec> = {}, options: ControllerClust
   return cluster;
 }
 
-const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 const imageOf = (pod: Pod) => pod.spec.containers[0]?.image;
 const present = async (cluster: ControllerCluster) =>
   (await cluster.list(pods)).filter((pod) => !pod.metadata.deletionTimestamp);

@@ -4,6 +4,7 @@
 // the order of the endpoints.
 
 import type { Endpoint, Node, Service } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
 
 /** Overload threshold: 20% above an endpoint's fair share of traffic. */
@@ -29,13 +30,13 @@ export function hintWhereTheyAre(endpoints: readonly Endpoint[], distribution: s
 }
 
 /** The node fields that hints depend on. */
-export function topologyOf({ metadata: { labels = {} }, status }: Node) {
-  const isReady = status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false;
+export function topologyOf(node: Node) {
+  const { labels = {} } = node.metadata;
   const isWorker = !['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
   return {
     zone: labels['topology.kubernetes.io/zone'],
-    cpu: status?.allocatable?.['cpu'],
-    counts: isReady && isWorker,
+    cpu: node.status?.allocatable?.['cpu'],
+    counts: isReady(node) && isWorker,
   };
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Pod, StatefulSet, StatefulSetSpec } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import {
   controllerRevisions,
   type Draft,
@@ -39,7 +40,6 @@ async function start(spec: Partial<StatefulSetSpec> = {}, options: ControllerClu
   return cluster;
 }
 
-const isReady = (pod: Pod) => pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 const imageOf = (pod: Pod) => pod.spec.containers[0]?.image;
 const texts = async (cluster: ControllerCluster) =>
   (await cluster.list(pods)).map((pod) => `${pod.metadata.name} ${imageOf(pod)}`).sort();

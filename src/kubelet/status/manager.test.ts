@@ -1,10 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import type { Pod } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { pods } from '../../client/resources.ts';
 import { boundPod } from '../testing/node-world.ts';
 import { worldWithNode } from '../testing/shared-node.ts';
-
-const isReady = (pod: Pod) => pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 
 test('a pod marked not ready stays that way until the runtime recovers', async () => {
   const { world, node } = await worldWithNode();

@@ -3,6 +3,7 @@
 
 import type { Addon } from '../../../src/addons/addon.ts';
 import type { Node } from '../../../src/api/generated/types.ts';
+import { isReady } from '../../../src/api/helpers/readiness.ts';
 import { allNodes, type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
 import { makeCredentials } from '../../../src/cluster/config/plan.ts';
 import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
@@ -62,7 +63,7 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
       await started.get('/api/v1/namespaces/default/serviceaccounts/default');
       const { items } = await started.get<{ items: Node[] }>('/api/v1/nodes');
       const hasNetwork = !config.networking.disableDefaultCNI || config.addons?.length;
-      return (hasNetwork ? items.filter(isReady) : items).length === allNodes(config).length;
+      return (hasNetwork ? items.filter(isSchedulable) : items).length === allNodes(config).length;
     }, 300_000);
     for (const addon of addons) await started.ok(`addons enable ${addon}`);
     return started;
@@ -72,9 +73,8 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
   }
 }
 
-const isReady = ({ spec, status }: Node) =>
-  !spec?.taints?.some(({ key }) => !key.startsWith('node-role.')) &&
-  status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+const isSchedulable = (node: Node) =>
+  isReady(node) && !node.spec?.taints?.some(({ key }) => !key.startsWith('node-role.'));
 
 async function startLinux(config: ClusterConfig, { assets }: Options) {
   const { startLinuxCluster } = await import('./linux.ts');

@@ -2,6 +2,7 @@
 // that exists or existed upstream maps to the closest bundled build, and the substitution is reported. Other tags are
 // not found, which lets lessons show failing rollouts.
 
+import { editDistance } from '../../../lib/edit-distance.ts';
 import type { Descriptor } from './bundled-registry.ts';
 
 export interface ImageChoice {
@@ -155,24 +156,6 @@ function byVersion(candidates: Descriptor[], repository: string, version: string
   return known.length > 0 ? nearest(known, version) : undefined;
 }
 
-/** Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent transpositions. */
-function editDistance(a: string, b: string): number {
-  let before: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const change = (last[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      row[j] = Math.min(change, (last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1);
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
-        row[j] = Math.min(row[j] ?? 0, (before[j - 2] ?? 0) + 1);
-    }
-    before = last;
-    last = row;
-  }
-  return last[b.length] ?? 0;
-}
-
 const familiarName = (repository: string) => repository.replace(/^docker\.io\/(?:library\/)?/, '');
 
 /**
@@ -199,7 +182,7 @@ export function suggestAlternatives(
   const close = names.find((each) => shortName(each) === name);
   if (close) return `this cluster has it as ${familiarName(close)}`;
   const typo = names
-    .map((each) => ({ each, steps: editDistance(shortName(each), name) }))
+    .map((each) => ({ each, steps: editDistance(shortName(each), name, { transpositions: true }) }))
     .sort((a, b) => a.steps - b.steps)[0];
   if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3))) return `did you mean ${familiarName(typo.each)}?`;
   const usual = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));

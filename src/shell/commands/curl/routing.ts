@@ -4,6 +4,7 @@
 import { afterTlsPort } from '../../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../../api/generated/types.ts';
 import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import type { LocalPort } from '../../../kubectl/io.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
@@ -70,9 +71,6 @@ export function openedAt(host: string, port: number, io: RoutingContext): LocalP
   const addresses = (node && opened?.kind === 'pod' && opened.addresses) || [];
   return addresses.some((each) => ['0.0.0.0', '::', node?.ip].includes(each)) ? opened : undefined;
 }
-
-const isReady = ({ status }: Node) =>
-  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
 
 const refused = (host: string, port: number): Route => ({ problem: connectFailure(`${host} port ${port}`) });
 
