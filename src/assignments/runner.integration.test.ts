@@ -23,6 +23,18 @@ test.each([...assignments])(
   },
 );
 
+test.each([
+  ['leader-election', 'forced-apply'],
+  ['operator', 'finalizer-first'],
+  ['replicaset', 'counts-by-label'],
+  ['rolling-update', 'ignores-readiness'],
+  ['scheduler', 'ignores-taints'],
+])('the wrong program %s/%s fails for its stated reason', async (assignment, name) => {
+  const { source, fails } = programsOf(assignment, 'wrong').find((program) => program.name === `wrong/${name}.ts`)!;
+  const { failure } = await runner.test({ assignment, stage: fails!.stage, source });
+  expect(failure && reasonOf(failure)).toBe(fails!.reason);
+});
+
 test('a failure is reduced to the faults that cause it, and replays identically', async () => {
   const submission = submit(reference('wrong', 'trusts-the-cache'), 'two-replicas');
   const { failure } = await runner.test(submission);
