@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { racksConfig } from '../../../src/cluster/config/config.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
@@ -128,12 +128,12 @@ skipIf(noImage).describe('flannel', { timeout: 600_000 }, () => {
     );
   });
 
-  test('survives a reboot', async () => {
+  skipIf(releaseOnly).test('survives a reboot', async () => {
     await reboot(c, 'node-3');
     await expectResponse('far/small', 'far');
   });
 
-  test('without the daemon, traffic continues but a new node is unreachable', async () => {
+  skipIf(releaseOnly).test('without the daemon, traffic continues but a new node is unreachable', async () => {
     c.cluster.faults.kill('node-3');
     await c.ok('kubectl delete pod far --force && kubectl delete node node-3');
     await c.eventually(async () => expect(await onNode('node-1', 'ip route')).not.toContain('10.244.3.0'));

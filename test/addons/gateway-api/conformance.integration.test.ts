@@ -1,5 +1,5 @@
-// Our own tests of the behaviours that the GATEWAY-HTTP conformance profile checks, named after upstream's tests, with
-// real traffic on Linux nodes. The Gateway `edge` never changes; tests reconfigure `lab`, which keeps its proxy pod.
+// Our own tests of the behaviours that the GATEWAY-HTTP conformance profile checks, named after upstream's tests.
+// The Gateway `edge` never changes; tests reconfigure `lab`, which keeps its proxy pod.
 
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import type { GatewayClass } from '../../../src/addons/gateway-api/api.ts';
@@ -12,6 +12,7 @@ import { connectTls } from '../../../src/lib/tls/index.ts';
 import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
+import { needsLinux, tierNodes } from '../support/tier.ts';
 import {
   accepted,
   backend,
@@ -38,7 +39,7 @@ import {
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
 
-const { describe } = skipIf(process.env.ADDON_NODES !== 'hollow' && noImage);
+const { describe } = skipIf(tierNodes === 'linux' && noImage);
 const shop = await issueCertificate('shop.test');
 const blog = await issueCertificate('blog.test');
 let c: AddonCluster;
@@ -97,7 +98,7 @@ const nearMisses = (from: object, target: object) => [
 ];
 
 beforeAll(async () => {
-  c = await startAddonCluster({ addons: ['gateway-api'], nodes: 'linux' });
+  c = await startAddonCluster({ addons: ['gateway-api'], nodes: tierNodes });
   await c.ok('kubectl create namespace team && kubectl label namespace team tier=web');
   await c.eventually(() => c.get('serviceaccount default -n team'));
   await c.apply([
@@ -582,24 +583,21 @@ describe('extended', () => {
     await expectTraffic(c, lab, { '/': 'red' });
   });
 
-  skipIf(process.env.ADDON_NODES === 'hollow' && 'needs Linux nodes').test(
-    'is reachable with curl from the terminal and from a pod',
-    async () => {
-      await c.apply([
-        gateway('lab', [http(), https({ name: 'shop' })]),
-        route('app', [to('red')], onLab(undefined, ['shop.test'])),
-      ]);
-      await c.ok('kubectl run client --image=curlimages/curl --command -- sleep 3600');
-      await c.eventually(() => c.ok(`kubectl exec client -- sh -c 'echo "${shop.cert}" > /tmp/ca.crt'`));
-      for (const line of [
-        'kubectl exec client -- curl -sS -H "Host: shop.test" http://lab-drydock',
-        `kubectl exec client -- curl -sS --cacert /tmp/ca.crt --resolve shop.test:443:${lab} https://shop.test`,
-        `curl -sS -H "Host: shop.test" http://${lab}`,
-        `curl -sSk --resolve shop.test:443:${lab} https://shop.test`,
-      ])
-        await c.eventually(async () => expect(await c.ok(line), line).toContain('"pod": "red"'));
-    },
-  );
+  skipIf(needsLinux).test('is reachable with curl from the terminal and from a pod', async () => {
+    await c.apply([
+      gateway('lab', [http(), https({ name: 'shop' })]),
+      route('app', [to('red')], onLab(undefined, ['shop.test'])),
+    ]);
+    await c.ok('kubectl run client --image=curlimages/curl --command -- sleep 3600');
+    await c.eventually(() => c.ok(`kubectl exec client -- sh -c 'echo "${shop.cert}" > /tmp/ca.crt'`));
+    for (const line of [
+      'kubectl exec client -- curl -sS -H "Host: shop.test" http://lab-drydock',
+      `kubectl exec client -- curl -sS --cacert /tmp/ca.crt --resolve shop.test:443:${lab} https://shop.test`,
+      `curl -sS -H "Host: shop.test" http://${lab}`,
+      `curl -sSk --resolve shop.test:443:${lab} https://shop.test`,
+    ])
+      await c.eventually(async () => expect(await c.ok(line), line).toContain('"pod": "red"'));
+  });
 
   it('keeps serving while the controller has no replicas, and then catches up', async () => {
     await serves([to('red')], { '/': 'red' });

@@ -1,7 +1,7 @@
 // The behaviours of Istio's security tasks with real clients on Linux nodes, and what a packet capture shows.
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import {
@@ -13,7 +13,7 @@ import {
 } from './security-support.ts';
 import { curlClient, curlFrom, deploy, httpbin, tcpEcho } from './support.ts';
 
-skipIf(noImage).describe('mesh security on Linux nodes', { timeout: 600_000 }, () => {
+skipIf(releaseOnly ?? noImage).describe('mesh security on Linux nodes', { timeout: 600_000 }, () => {
   let c: AddonCluster;
   beforeAll(async () => {
     c = await startAddonCluster({ addons: [], nodes: 'linux', workers: 1 });

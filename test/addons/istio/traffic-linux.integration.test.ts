@@ -4,12 +4,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { HttpRoute } from '../../../src/addons/istio/api/index.ts';
 import { destinationRule, subsets, to, virtualService } from '../../../src/addons/istio/model/testing/objects.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { curlClient, curlFrom, deploy, httpbin, tcpEcho } from './support.ts';
 
-skipIf(noImage).describe('traffic management', { timeout: 300_000 }, () => {
+skipIf(releaseOnly ?? noImage).describe('traffic management', { timeout: 300_000 }, () => {
   let c: AddonCluster;
   beforeAll(async () => {
     c = await startAddonCluster({ addons: ['istio'], nodes: 'linux' });

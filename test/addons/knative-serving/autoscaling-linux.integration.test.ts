@@ -1,14 +1,15 @@
 // Autoscaling with real traffic on Linux nodes. KNATIVE_CYCLES=20 runs the long version.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { configureAutoscaler, cycle, deploy, twoPerPod } from './autoscaling-support.ts';
 
 const cycles = Number(process.env.KNATIVE_CYCLES ?? 2);
+const skipReason = (!process.env.KNATIVE_CYCLES && releaseOnly) || noImage;
 
-skipIf(noImage).describe('autoscaling on Linux nodes', { timeout: 300_000 * cycles }, () => {
+skipIf(skipReason).describe('autoscaling on Linux nodes', { timeout: 300_000 * cycles }, () => {
   let c: AddonCluster;
   beforeAll(async () => {
     c = await startAddonCluster({ addons: ['knative-serving'], nodes: 'linux' });

@@ -5,13 +5,15 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { annotationKeys, labelKeys } from '../../../src/addons/knative-serving/api/names.ts';
 import type { KnativeService, Revision } from '../../../src/addons/knative-serving/api/types.ts';
 import type { Pod } from '../../../src/api/generated/types.ts';
+import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { needsLinux, tierNodes } from '../support/tier.ts';
 import { apiVersion, greeter, resource, type Serving, startServing, template, urlOf } from './conformance-support.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 600_000 });
 
 let c: Serving;
 beforeAll(async () => {
-  c = await startServing('linux');
+  c = await startServing(tierNodes);
 });
 afterAll(() => c?.stop());
 
@@ -192,7 +194,7 @@ describe('a Configuration and a Route', () => {
   });
 });
 
-describe.skipIf(process.env.ADDON_NODES === 'hollow')('guest processes', () => {
+skipIf(needsLinux).describe('guest processes', () => {
   /** Serves the container's files, and runs the body of each script for /cgi-bin/NAME. */
   function server(scripts: Record<string, string>, port = '$PORT') {
     const install = Object.entries(scripts).map(
