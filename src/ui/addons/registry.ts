@@ -2,19 +2,20 @@
 
 import type { Component } from 'svelte';
 import type { AddonKind } from '../cluster-view/addon-chips.ts';
-import type { LinkSteps } from '../share/addons.ts';
 import type { KubeObject } from '../state/kube.ts';
+import type { ViewId } from '../views/ids.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
 import { istio } from './istio/addon.ts';
 import { knativeServing } from './knative-serving/addon.ts';
+import type { LinkSteps } from './link-steps.ts';
 
-export interface UiAddon<ViewId extends string = never> {
+export interface UiAddon<Id extends ViewId = never> {
   /** For the menu. */
   title: string;
   /** A view of the cluster pane. Remote clusters do not have it. */
   view?: {
-    /** Stored in URLs and lessons. */
-    id: ViewId;
+    /** Stored in URLs and lessons, and listed in src/ui/views/ids.ts. */
+    id: Id;
     title: string;
     description: string;
     /** The object that shows that the add-on is installed. */
@@ -39,6 +40,7 @@ export interface UiAddon<ViewId extends string = never> {
 
 const entries = [gatewayApi, knativeServing, istio] as const;
 
+/** The views that add-ons implement. The view registry fails to compile if an ID is missing here. */
 export type AddonViewId = NonNullable<(typeof entries)[number]['view']>['id'];
 
 export const uiAddons: readonly UiAddon<AddonViewId>[] = [...entries, { title: 'Prometheus' }];

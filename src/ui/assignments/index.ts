@@ -2,3 +2,4 @@
 
 export { default as Assignment } from './Assignment.svelte';
 export { default as StageTest } from './StageTest.svelte';
+export { AssignmentTests } from './tests.svelte.ts';

@@ -9,10 +9,11 @@ import { type Detail, wholeTrace } from '../../explain/sequence/selection.ts';
 import { buildSequence, type Sequence } from '../../explain/sequence/sequence.ts';
 import { TraceIndex } from '../../explain/sequence/trace-index.ts';
 import { groupBy } from '../../lib/group-by.ts';
+import { objectKey } from '../../manifests/object.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
 import { type Activity, activityOf } from '../objects/activity.ts';
-import { idOf, type Objects, objectKey } from '../objects/types.ts';
+import { idOf, type Objects } from '../objects/types.ts';
 import { writtenFields } from '../objects/written-fields.ts';
 import type { KubeObject } from '../state/kube.ts';
 

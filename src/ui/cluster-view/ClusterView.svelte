@@ -2,6 +2,7 @@
 <script lang="ts">
   import { addonNamespaces } from '../../addons/system-namespaces.ts';
   import { isolatedPairs } from '../../explain/diagnose/network/isolation.ts';
+  import type { Chip } from '../common/chip.ts';
   import { useFeatures } from '../state/features.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
   import { createPodAnimation } from './animation.ts';
@@ -15,7 +16,7 @@
   import PodField from './PodField.svelte';
   import { Places } from './pod-groups.ts';
   import ResourceGroups from './ResourceGroups.svelte';
-  import { type Chip, groupResources } from './resource-groups.ts';
+  import { groupResources } from './resource-groups.ts';
   import { searchFor } from './search.ts';
 
   let { asText, controls }: { asText: boolean; controls: DiagramControls } = $props();

@@ -1,8 +1,9 @@
 <!-- Objects other than pods, grouped below the nodes. -->
 <script lang="ts">
+  import type { Chip } from '../common/chip.ts';
   import { useFeatures } from '../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
-  import type { Chip, ResourceGroup } from './resource-groups.ts';
+  import type { ResourceGroup } from './resource-groups.ts';
 
   interface Props {
     resourceGroups: readonly ResourceGroup[];

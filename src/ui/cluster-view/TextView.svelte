@@ -1,11 +1,11 @@
 <!-- The cluster view as text, with a live region that announces changes to screen readers. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { rackLines } from '../racks/racks.ts';
   import { useFeatures } from '../state/features.ts';
   import { viewNode } from '../state/kube.ts';
   import { repeat } from '../state/page-time.ts';
   import type { Places } from './pod-groups.ts';
+  import { rackLines } from './rack-lines.ts';
   import type { ResourceGroup } from './resource-groups.ts';
   import { changesBetween, type Line, toneCounts } from './text-view.ts';
 

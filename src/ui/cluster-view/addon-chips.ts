@@ -1,7 +1,7 @@
 // How the custom resources of add-ons appear in the cluster view.
 
+import type { Chip } from '../common/chip.ts';
 import { type KubeObject, keyOf } from '../state/kube.ts';
-import type { Chip } from './resource-groups.ts';
 
 type Condition = { type: string; status: string; reason?: string | undefined };
 type Status = Pick<Chip, 'note' | 'tone'>;

@@ -1,11 +1,11 @@
 // Watches the custom resources that the cluster view shows. Loaded once an add-on that has any is installed.
 
 import { uiAddons } from '../addons/registry.ts';
+import type { Chip } from '../common/chip.ts';
 import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { LiveList } from '../state/live-list.svelte.ts';
 import { type AddonKind, addonChip } from './addon-chips.ts';
-import type { Chip } from './resource-groups.ts';
 
 type Dependencies = Pick<Features, 'connection' | 'lists' | 'namespaceFilter'>;
 

@@ -3,26 +3,11 @@
 import { rootCertificateConfigMaps } from '../../addons/system-namespaces.ts';
 import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../api/generated/types.ts';
 import { selects } from '../../explain/diagnose/network/isolation.ts';
+import type { Chip } from '../common/chip.ts';
 import { counted } from '../common/counted.ts';
 import { type KubeObject, keyOf } from '../state/kube.ts';
 import { type ServiceView, serviceViews } from './model.ts';
 import type { ViewObjects } from './objects.ts';
-
-export interface Chip {
-  /** "Deployment default/web". */
-  key: string;
-  kind: string;
-  /** As kubectl abbreviates the kind: "deploy". */
-  short: string;
-  namespace: string | undefined;
-  name: string;
-  /** A short status, such as "2/2" or "10.96.0.7:80". */
-  note: string;
-  /** 'short': below the desired state. 'failed': will not recover by itself. */
-  tone: 'plain' | 'good' | 'short' | 'failed';
-  /** Keys of the pods that it owns or selects, or that use it. */
-  pods: readonly string[];
-}
 
 export interface ResourceGroup {
   title: string;

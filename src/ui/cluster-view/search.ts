@@ -1,8 +1,8 @@
 // Searches the cluster view by name, kind, namespace, label, image, node, IP address or status.
 
 import type { Pod } from '../../api/generated/types.ts';
+import type { Chip } from '../common/chip.ts';
 import { blockOf } from './model.ts';
-import type { Chip } from './resource-groups.ts';
 
 const texts = new WeakMap<Pod, string>();
 

@@ -2,7 +2,9 @@
 
 import { backgroundHeader } from '../../api/endpoints/background.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { later } from '../state/page-time.ts';
+import { kubectlClock } from '../state/kubectl.ts';
+import { later, pageNow } from '../state/page-time.ts';
+import type { Api } from './validation/dry-run.ts';
 
 export type Fetch = Cluster['fetch'];
 type Connection = { readonly cluster: Pick<Cluster, 'fetch' | 'real' | 'readOnly'> | undefined };
@@ -20,6 +22,9 @@ export function backgroundFetch({ connection }: { connection: Connection }): Fet
   fetches.set(connection, fetch);
   return fetch;
 }
+
+/** Adds the wall clock, so that dry runs work while the cluster is paused. */
+export const withPageClock = (fetch: Fetch): Api => ({ fetch, clock: kubectlClock(pageNow) });
 
 async function send({ cluster }: Connection, path: string, init: RequestInit): Promise<Response> {
   if (!cluster) throw new Error('the cluster is still starting');

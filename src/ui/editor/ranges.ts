@@ -2,7 +2,6 @@
 
 import type * as monaco from 'monaco-editor/editor';
 import type { Place } from '../../kubectl/advice/locate.ts';
-import type { LineEdit } from './problems/diagnostics.ts';
 
 export const rangeOf = ({ line, column, endLine, endColumn }: Place): monaco.IRange => ({
   startLineNumber: line,
@@ -17,6 +16,13 @@ export const placeOfRange = ({ startLineNumber, startColumn, endLineNumber, endC
   endLine: endLineNumber,
   endColumn,
 });
+
+/** An edit that replaced text from `line` to `endLine`, and moved the lines below by `added`. */
+export interface LineEdit {
+  line: number;
+  endLine: number;
+  added: number;
+}
 
 /** In the order in which they apply. */
 export function lineEdits({ changes }: monaco.editor.IModelContentChangedEvent): LineEdit[] {

@@ -2,13 +2,22 @@
 
 import type { Place } from '../../kubectl/advice/locate.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { AssignmentTests } from '../assignments/tests.svelte.ts';
 import { examMode } from '../exams/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import type { Outcome } from './apply.ts';
 import type { EditSession } from './edit-session.svelte.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files' | 'layout'>;
+
+/** What the editor needs to test an assignment's program. */
+interface ProgramTests {
+  readonly file: string;
+  readonly running: object | undefined;
+  readonly program: { readonly others: readonly unknown[]; readonly hasNewer: boolean };
+  testCurrent(): void;
+  cancel(): void;
+  showVersions(): void;
+}
 
 export class EditorState {
   /** The field to highlight in the editor. */
@@ -20,7 +29,7 @@ export class EditorState {
   /** A lesson is loading, so `assistance` is not known yet. */
   awaitsLesson = $state(false);
   /** The tests of the open assignment. */
-  tests = $state.raw<AssignmentTests | undefined>();
+  tests = $state.raw<ProgramTests | undefined>();
   working = $state<'apply' | 'delete' | ''>('');
   /** The result of each file's last Apply or Delete. */
   outcomes = $state.raw<Readonly<Record<string, Outcome>>>({});

@@ -39,7 +39,9 @@
           <AnswerField {...task.field} passed={task.state === 'passed'} verdict={task.hint} onsubmit={(answer) => session.submit(task.id, answer)} />
         {/if}
         {#if editorState.tests}
-          {#await import('../assignments/index.ts') then { StageTest }}<StageTest tests={editorState.tests} stage={task.id} />{/await}
+          {#await import('../assignments/index.ts') then { AssignmentTests, StageTest }}
+            {#if editorState.tests instanceof AssignmentTests}<StageTest tests={editorState.tests} stage={task.id} />{/if}
+          {/await}
         {/if}
         {#if task.hasScript}<Verification {session} task={task.id} passed={task.state === 'passed'} />{/if}
         {#if task.state === 'open'}

@@ -7,13 +7,14 @@ import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { formatSelector, selectorMatches } from '../../api/selection/labels.ts';
 import { groupBy } from '../../lib/group-by.ts';
+import { objectKey } from '../../manifests/object.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { groupSimilar } from './grouping.ts';
 import { Field } from './references/field.ts';
 import { lacksPart, type NameReference, type SelectorReference } from './references/reference.ts';
 import { objectReferences, podDataReferences, podOf } from './references/rules.ts';
 import { podOwnerKinds } from './summary.ts';
-import { type GraphEdge, type GraphNode, idOf, type ObjectGraph, type Objects, objectKey } from './types.ts';
+import { type GraphEdge, type GraphNode, idOf, type ObjectGraph, type Objects } from './types.ts';
 import { valuesAt } from './values-at.ts';
 
 /** Of several edges between two nodes, the one whose state comes last is kept. */

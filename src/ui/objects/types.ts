@@ -1,7 +1,7 @@
 // The object graph's nodes and edges.
 
-import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { KubeObject, ObjectKey } from '../state/kube.ts';
+import type { Relation } from './references/reference.ts';
 
 /** Objects by qualified kind. A kind that is absent has not been loaded, so nothing of it is known to be missing. */
 export type Objects = ReadonlyMap<string, readonly KubeObject[]>;
@@ -21,7 +21,7 @@ export interface GraphNode extends ObjectKey {
 export interface GraphEdge {
   from: string;
   to: string;
-  type: 'owns' | 'scales' | 'selects' | 'lists' | 'routes to' | 'applies to' | 'uses';
+  type: Relation;
   /** 'idle': has no effect at present. 'reserved': not drawn, but holds the layout for pods that may appear. */
   state: 'ok' | 'broken' | 'idle' | 'reserved';
 }
@@ -33,12 +33,6 @@ export interface ObjectGraph {
 
 /** "Deployment default/web". */
 export const idOf = ({ kind, namespace, name }: ObjectKey): string => `${kind} ${namespace ?? ''}/${name}`;
-
-export const objectKey = (object: KubeObject): ObjectKey => ({
-  kind: qualifiedKind(object),
-  namespace: object.metadata.namespace,
-  name: object.metadata.name,
-});
 
 /** The node that shows an object. */
 export const findNode = ({ nodes }: ObjectGraph, key: ObjectKey): GraphNode | undefined =>

@@ -1,13 +1,11 @@
 // The racks and the router as the cluster view shows them, at the displayed time.
 
 import { allNodes, type RackConfig, type WorkerNode } from '../../cluster/config/config.ts';
-import { formatList } from '../../explain/explanation.ts';
 import { gatewayOf } from '../../network/subnet.ts';
 import { describeRouterFaults } from '../../network/underlay.ts';
-import type { Line } from '../cluster-view/text-view.ts';
 import type { Features } from '../state/features.ts';
 
-type Dependencies = Pick<Features, 'connection' | 'diagnostics' | 'faults'>;
+export type RackDependencies = Pick<Features, 'connection' | 'diagnostics' | 'faults'>;
 
 export interface RackView extends RackConfig {
   gateway: string;
@@ -16,7 +14,7 @@ export interface RackView extends RackConfig {
   isCut: boolean;
 }
 
-export function viewRacks({ connection, faults }: Dependencies): RackView[] {
+export function viewRacks({ connection, faults }: RackDependencies): RackView[] {
   // Read first: the configuration is not reactive, and changes together with the processes.
   const killed = new Set(connection.processes.flatMap(({ name, state }) => (state === 'killed' ? name : [])));
   const config = connection.cluster?.config;
@@ -30,31 +28,5 @@ export function viewRacks({ connection, faults }: Dependencies): RackView[] {
 }
 
 /** Empty during a troubleshooting exercise, whose cause they may be. */
-export const visibleRouterFaults = ({ connection, diagnostics, faults }: Dependencies): string[] =>
+export const visibleRouterFaults = ({ connection, diagnostics, faults }: RackDependencies): string[] =>
   diagnostics.onlyAsked ? [] : describeRouterFaults(connection.past ? (connection.past.router ?? {}) : faults.router);
-
-export function rackLines(page: Dependencies): Line[] {
-  const racks = viewRacks(page);
-  if (racks.length === 0) return [];
-  const facts = (...all: (string | false)[]) => all.filter(Boolean).join('; ');
-  return [
-    ...racks.map(({ name, subnet, zone, nodes, isOff, isCut }) => ({
-      name: `Rack ${name}`,
-      state: facts(
-        isOff && 'powered off',
-        isCut && 'cut off',
-        `subnet ${subnet}`,
-        `zone ${zone}`,
-        `its switch connects ${formatList(nodes.map((node) => `${node.name} (${node.ip})`)) || 'no nodes'}`,
-      ),
-    })),
-    {
-      name: 'Router',
-      state: facts(
-        ...visibleRouterFaults(page),
-        `joins ${formatList(racks.map(({ name, gateway }) => `${name} at ${gateway}`))}`,
-        'has no route to pod addresses',
-      ),
-    },
-  ];
-}

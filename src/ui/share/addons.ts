@@ -53,17 +53,6 @@ export function addonsReady(
   return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
 }
 
-/** How a link recreates custom resources whose effect depends on their history. */
-export interface LinkSteps {
-  /** The earlier versions of objects in `state`, oldest first, and what they create that must be deleted afterwards. */
-  history(
-    state: KubeObject[],
-    fetch: KubectlIo['fetch'],
-  ): Promise<{ versions: [KubeObject, KubeObject[]][]; placeholders: KubeObject[] }>;
-  /** Whether the next version may be applied. */
-  isSettled(fetch: KubectlIo['fetch']): Promise<boolean>;
-}
-
 /** The states to apply in order, of which the last is `state`, and the objects to delete afterwards. */
 export async function addonHistory(state: KubeObject[], fetch: KubectlIo['fetch']) {
   const used = addonLinkSteps.filter(({ apiVersion }) => state.some((object) => object.apiVersion === apiVersion));

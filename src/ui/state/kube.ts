@@ -1,21 +1,11 @@
 // API paths by kind, and pod and node status as kubectl prints it.
 
-import type { ContainerStatus, Node, ObjectMeta, Pod } from '../../api/generated/types.ts';
+import type { ContainerStatus, Node, Pod } from '../../api/generated/types.ts';
 import { apiPath, pathSegment } from '../../api/paths.ts';
 import { humanDuration } from '../../api/time.ts';
+import type { KubeObject, ObjectKey } from '../../manifests/object.ts';
 
-export interface KubeObject {
-  apiVersion?: string;
-  kind?: string;
-  metadata: ObjectMeta;
-}
-
-/** Names one object. */
-export interface ObjectKey {
-  kind: string;
-  namespace?: string | undefined;
-  name: string;
-}
+export type { KubeObject, ObjectKey };
 
 interface KindInfo {
   prefix: string;

@@ -4,8 +4,8 @@
 // Invariant: ticks slow down only while no visible element counts seconds, and any input restores them.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { addonViews } from '../addons/registry.ts';
 import { MemberViews } from '../cluster-view/etcd-view.ts';
+import type { ViewId } from '../views/ids.ts';
 import type { Features } from './features.ts';
 import { repeat } from './page-time.ts';
 
@@ -19,11 +19,14 @@ const dozing = { after: 60, oneIn: 10 };
 export class Ticker {
   isIdle = $state(false);
   readonly #page: Dependencies;
+  readonly #clockViews: readonly ViewId[];
   #quietBeats = 0;
   #beat = () => {};
 
-  constructor(page: Dependencies) {
+  /** The page does not idle while one of `clockViews` is open. */
+  constructor(page: Dependencies, clockViews: readonly ViewId[]) {
     this.#page = page;
+    this.#clockViews = clockViews;
   }
 
   /** Called on user input. */
@@ -70,7 +73,7 @@ export class Ticker {
       selection.current !== undefined ||
       connection.past !== undefined ||
       layout.lessonOpen ||
-      addonViews.some(({ id, followsClock }) => followsClock && id === layout.view) ||
+      this.#clockViews.includes(layout.view) ||
       faultCount > 0
     );
   }

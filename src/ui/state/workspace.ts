@@ -3,6 +3,7 @@
 // Invariants: the editor and the layout work before there is a cluster; `adopt` may be called again with another one.
 
 import type { Cluster } from '../../cluster/cluster.ts';
+import { addonViews } from '../addons/registry.ts';
 import { ClusterClock } from '../clock/clock.svelte.ts';
 import { Traffic } from '../cluster-view/traffic.svelte.ts';
 import { EditorFiles } from '../editor/files.svelte.ts';
@@ -51,7 +52,10 @@ export class Workspace implements Features {
   readonly breakpoints: Breakpoints = new Breakpoints(this);
   readonly diagnostics: Diagnostics = new Diagnostics(this);
   readonly stepping: Stepping = new Stepping(this);
-  readonly ticker: Ticker = new Ticker(this);
+  readonly ticker: Ticker = new Ticker(
+    this,
+    addonViews.flatMap(({ id, followsClock }) => (followsClock ? id : [])),
+  );
   readonly files: EditorFiles;
   readonly editorState: EditorState;
   readonly commands: Commands;

@@ -1,6 +1,6 @@
 // The IDs of the cluster pane's views, as `?show=` and a lesson's `show:` links name them.
 
-import { addonViews } from '../addons/registry.ts';
+const addonViewIds = ['autoscaling', 'mesh'] as const;
 
 export const viewIds = [
   'cluster',
@@ -10,7 +10,7 @@ export const viewIds = [
   'network',
   'raft',
   'keys',
-  ...addonViews.map(({ id }) => id),
+  ...addonViewIds,
 ] as const;
 
 export type ViewId = (typeof viewIds)[number];

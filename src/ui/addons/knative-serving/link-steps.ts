@@ -5,7 +5,7 @@ import type { ObjectMeta } from '../../../api/generated/types.ts';
 import { maxActions } from '../../../cluster/persistence/sandbox-recipe.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import type { KubeObject } from '../../../kubectl/object.ts';
-import type { LinkSteps } from '../../share/addons.ts';
+import type { LinkSteps } from '../link-steps.ts';
 
 type Fetch = KubectlIo['fetch'];
 type Item = { metadata: ObjectMeta; spec: object; status?: { observedGeneration?: number } };

@@ -1,16 +1,10 @@
 // What the editor gives to its extensions. They load after the user first interacts with it.
 
 import type * as monaco from 'monaco-editor/editor';
-import type { Place } from '../../../kubectl/advice/locate.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import type { Features } from '../../state/features.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import type { Scheduler } from './scheduler.ts';
-
-export interface Diagnostic extends Place {
-  severity: 'error' | 'warning' | 'info';
-  message: string;
-  fix?: { label: string; edits: (Place & { text: string })[] } | undefined;
-}
 
 /** An action or a label after the end of a line. Lenses of one line are shown side by side. */
 export interface Lens {

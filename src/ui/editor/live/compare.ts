@@ -6,6 +6,8 @@ import { unifiedDiff } from '../../../kubectl/print/unified-diff.ts';
 import { lastApplied } from '../../../kubectl/resource/helper.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import type { KubeObject } from '../../state/kube.ts';
+import type { Fetch } from '../background-fetch.ts';
+import { withPageClock } from '../background-fetch.ts';
 import { nonEmptyDocuments } from '../manifests/limits.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { type DryRun, dryRunApply } from '../validation/dry-run.ts';
@@ -52,14 +54,14 @@ export function compare(dryRun: DryRun): Comparison {
 
 /** Whether all of a file's objects except `applied` are in sync. A document that does not parse is not. */
 export async function othersInSync(
-  fetch: Parameters<typeof dryRunApply>[0],
+  fetch: Fetch,
   { text, manifests }: ManifestFile,
   applied: object,
   namespace: string,
 ): Promise<boolean> {
   for (const { object } of manifests) {
     if (object === applied) continue;
-    const comparison = await dryRunApply(fetch, object, namespace).then(compare, () => undefined);
+    const comparison = await dryRunApply(withPageClock(fetch), object, namespace).then(compare, () => undefined);
     if (comparison?.state !== 'in sync') return false;
   }
   return manifests.length >= nonEmptyDocuments(text).length;

@@ -1,7 +1,7 @@
 // Shows how each visible document compares with the cluster, with Apply, Diff and Why?.
 
 import { mount, unmount, untrack } from 'svelte';
-import { objectKey } from '../../objects/types.ts';
+import { objectKey } from '../../../manifests/object.ts';
 import { debounced } from '../../state/page-time.ts';
 import { backgroundFetch } from '../background-fetch.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';

@@ -4,7 +4,7 @@ import { openTerminal } from '../../../helm/testing/terminal.ts';
 import { TraceLog } from '../../../trace/log.ts';
 import { activityOf } from '../../objects/activity.ts';
 import { type ObjectKey, pathOf } from '../../state/kube.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../background-fetch.ts';
 import { parseManifests } from '../manifests/parse.ts';
 import { samples } from '../samples.ts';
 import { dryRunApply } from '../validation/dry-run.ts';
@@ -18,7 +18,9 @@ const { cluster, pass, send } = useSimulatedCluster(singleControlPlane);
 const fetch = backgroundFetch({ connection: { cluster } });
 const parse = (text: string) => parseManifests('live.yaml', text);
 const comparison = async (text: string) =>
-  compare(await cluster.simulation.finish(dryRunApply(fetch, parse(text).manifests[0]!.object, 'default')));
+  compare(
+    await cluster.simulation.finish(dryRunApply(withPageClock(fetch), parse(text).manifests[0]!.object, 'default')),
+  );
 const kubectl = (verb: string, text: string) =>
   cluster.simulation.finish(
     openTerminal({ 'a.yaml': text }, { fetch: cluster.fetch }).run(`kubectl ${verb} -f a.yaml`),

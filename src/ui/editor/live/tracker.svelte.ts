@@ -4,12 +4,13 @@ import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
 import { collectionPathOf, type Resource } from '../../../kubectl/rest/discovery.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { idOf, objectKey } from '../../objects/types.ts';
+import { objectKey } from '../../../manifests/object.ts';
+import { idOf } from '../../objects/types.ts';
 import type { Features } from '../../state/features.ts';
 import { type KubeObject, kinds } from '../../state/kube.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
 import { later } from '../../state/page-time.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../background-fetch.ts';
 import type { Manifest } from '../manifests/manifest.ts';
 import { dryRunApply } from '../validation/dry-run.ts';
 import { affectsAdmission } from '../validation/prerequisites.ts';
@@ -72,7 +73,7 @@ export class Tracker {
           if (events.some(({ gate, subject }) => gate === 'committed' && subject && affectsAdmission(subject, object)))
             cancelRefresh ??= later(refreshMs, () => attempt++);
         });
-        void dryRunApply(backgroundFetch(features), object, editorState.namespace, abort.signal)
+        void dryRunApply(withPageClock(backgroundFetch(features)), object, editorState.namespace, abort.signal)
           .then(compare, (error): Comparison => ({ state: 'not compared', error: messageOf(error) }))
           .then((comparison) => {
             if (abort.signal.aborted) return;

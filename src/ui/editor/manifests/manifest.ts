@@ -1,7 +1,7 @@
 // The objects of a YAML file and the positions of their fields. Independent of Monaco.
 
 import type { Place } from '../../../kubectl/advice/locate.ts';
-import type { KubeObject } from '../../state/kube.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 
 export type FieldPath = readonly (string | number)[];
 

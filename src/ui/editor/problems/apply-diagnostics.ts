@@ -3,7 +3,7 @@
 import type { Mistake } from '../../../kubectl/advice/index.ts';
 import { placeOf } from '../../../kubectl/advice/locate.ts';
 import { plainLines } from '../../../lib/encoding/text.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 
 /** Replaces only the lines that differ, so that the cursor stays in place. */
 function editBetween(before: string, after: string) {

@@ -1,17 +1,11 @@
 // Merges a file's diagnostics from all sources, and keeps them in place while it is edited. Independent of Monaco.
 
 import type { Place } from '../../../kubectl/advice/locate.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import type { LineEdit } from '../ranges.ts';
 
 export interface SourcedDiagnostic extends Diagnostic {
   source: string;
-}
-
-/** An edit that replaced text from `line` to `endLine`, and moved the lines below by `added`. */
-export interface LineEdit {
-  line: number;
-  endLine: number;
-  added: number;
 }
 
 export const applySource = 'Last Apply';

@@ -1,6 +1,6 @@
 // The only writer of Monaco's markers for manifests. Shows the merged diagnostics of all sources, with their quick fixes.
 
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import * as monaco from '../monaco-api.ts';
 import { lineEdits, rangeOf } from '../ranges.ts';
 import { afterEdit, mergeDiagnostics, type SourcedDiagnostic } from './diagnostics.ts';

@@ -1,8 +1,8 @@
 // When a reference narrowly misses a name that nothing else uses, the typo is as likely to be in the declaration.
 
 import { basename } from '../../../files/path.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import { Field } from '../../objects/references/field.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import type { Entry } from './entries.ts';
 import { fieldsOf, placeOf } from './navigation.ts';

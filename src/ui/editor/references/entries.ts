@@ -2,10 +2,10 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import { Field } from '../../objects/references/field.ts';
 import { labelsIn } from '../../objects/references/reference.ts';
 import { podOf, rulesOf } from '../../objects/references/rules.ts';
-import type { KubeObject } from '../../state/kube.ts';
 import { originalName } from '../buffer-names.ts';
 import type { FieldPath, Manifest, ManifestFile } from '../manifests/manifest.ts';
 import type { Kustomizations, Overlay } from './kustomizations.ts';

@@ -2,9 +2,10 @@
 
 import { getAbortSignal } from 'svelte';
 import { plainLines } from '../../../lib/encoding/text.ts';
+import type { ObjectKey } from '../../../manifests/object.ts';
+import { objectKey } from '../../../manifests/object.ts';
 import { allReferences } from '../../objects/references/rules.ts';
-import { objectKey } from '../../objects/types.ts';
-import { keyOf, type ObjectKey } from '../../state/kube.ts';
+import { keyOf } from '../../state/kube.ts';
 import { pause } from '../../state/page-time.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';

@@ -1,10 +1,10 @@
 // Go to definition and find usages.
 
 import type { Place } from '../../../kubectl/advice/locate.ts';
+import type { ObjectKey } from '../../../manifests/object.ts';
+import { objectKey } from '../../../manifests/object.ts';
 import { Field } from '../../objects/references/field.ts';
 import type { Part, Reference } from '../../objects/references/reference.ts';
-import { objectKey } from '../../objects/types.ts';
-import type { ObjectKey } from '../../state/kube.ts';
 import { originalName } from '../buffer-names.ts';
 import type { Manifest, ManifestFile } from '../manifests/manifest.ts';
 import type { Entry } from './entries.ts';

@@ -1,6 +1,6 @@
 // Monaco's completion, definition and reference providers.
 
-import type { ObjectKey } from '../../state/kube.ts';
+import type { ObjectKey } from '../../../manifests/object.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { parseManifests } from '../manifests/parse.ts';

@@ -3,9 +3,9 @@
 import { type Selector, selectorMatches } from '../../../api/selection/labels.ts';
 import { groupBy } from '../../../lib/group-by.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import { labelMapsAt, type Reference } from '../../objects/references/reference.ts';
 import { allReferences } from '../../objects/references/rules.ts';
-import type { KubeObject } from '../../state/kube.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { clusterEntries, type Entry, type FileEntries, type FileEntry } from './entries.ts';
 

@@ -1,6 +1,6 @@
 // What each selector of a file matches in the cluster.
 
-import type { KubeObject } from '../../state/kube.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { isPodTemplate } from './entries.ts';
 import { matching, type Resolver } from './resolver.ts';

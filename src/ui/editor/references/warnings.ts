@@ -5,6 +5,7 @@ import { splitKind } from '../../../api/qualified-kind.ts';
 import { formatSelector, type Selector } from '../../../api/selection/labels.ts';
 import { dirname } from '../../../files/path.ts';
 import { closest } from '../../../kubectl/advice/finding.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import type { Field } from '../../objects/references/field.ts';
 import {
   lacksPart,
@@ -14,7 +15,6 @@ import {
   type SelectorReference,
 } from '../../objects/references/reference.ts';
 import { originalName } from '../buffer-names.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { yamlScalar } from '../manifests/scalar.ts';
 import { misspelledDeclaration } from './declarations.ts';

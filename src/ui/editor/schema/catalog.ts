@@ -2,7 +2,6 @@
 
 import { groupVersion, resources } from '../../../api/resources.ts';
 import { type Document, findKind, type SchemaNode } from '../../../kubectl/rest/openapi.ts';
-import { pause } from '../../state/page-time.ts';
 
 /** How long to wait for the API server before using the built-in schema, in ms. */
 const fallbackDelay = 1000;
@@ -16,14 +15,20 @@ async function builtIn(apiVersion: string): Promise<Document | undefined> {
 
 export class SchemaCatalog {
   readonly #fetch: (path: string) => Promise<Response>;
+  readonly #sleep: (milliseconds: number) => Promise<void>;
   readonly #onChange: () => void;
   /** The last known documents, by apiVersion. */
   readonly #documents = new Map<string, Promise<Document | undefined>>();
   /** Pending and successful requests since the last `invalidate`. */
   readonly #requests = new Map<string, Promise<Document | undefined>>();
 
-  constructor(fetch: (path: string) => Promise<Response>, onChange: () => void) {
+  constructor(
+    sleep: (milliseconds: number) => Promise<void>,
+    fetch: (path: string) => Promise<Response>,
+    onChange: () => void,
+  ) {
     this.#fetch = fetch;
+    this.#sleep = sleep;
     this.#onChange = onChange;
   }
 
@@ -56,7 +61,7 @@ export class SchemaCatalog {
       () => isLatest() && this.#requests.delete(apiVersion),
     );
     if (this.#documents.has(apiVersion)) return;
-    const first = Promise.race([request.catch(() => undefined), pause(fallbackDelay)]);
+    const first = Promise.race([request.catch(() => undefined), this.#sleep(fallbackDelay)]);
     this.#documents.set(
       apiVersion,
       first.then((document) => document ?? builtIn(apiVersion)),

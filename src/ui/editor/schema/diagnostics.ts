@@ -4,7 +4,7 @@ import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
 import { goYamlOptions, jsonOfDocument, YamlError } from '../../../api/serializer/yaml-text.ts';
 import { placeOf } from '../../../kubectl/advice/locate.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import type { Manifest, ManifestFile } from '../manifests/manifest.ts';
 import { fieldSpan } from '../manifests/positions.ts';
 import { yamlScalar } from '../manifests/scalar.ts';

@@ -3,7 +3,7 @@
 import { untrack } from 'svelte';
 import type { CustomResourceDefinition } from '../../../api/generated/types.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
-import { debounced } from '../../state/page-time.ts';
+import { debounced, pause } from '../../state/page-time.ts';
 import { backgroundFetch } from '../background-fetch.ts';
 import type { Extension } from '../extensions/extension.ts';
 import { SchemaCatalog } from './catalog.ts';
@@ -17,7 +17,7 @@ const publishDelay = 300;
 
 export const schemaExtension: Extension = (host) => {
   let revision = $state(0);
-  const catalog = new SchemaCatalog(backgroundFetch(host.features), () => revision++);
+  const catalog = new SchemaCatalog(pause, backgroundFetch(host.features), () => revision++);
   const invalidate = debounced(publishDelay, () => catalog.invalidate());
   const definitions = new LiveList<CustomResourceDefinition>(
     '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',

@@ -12,7 +12,8 @@ import { manifestSkeletons, toolSkeletons } from './skeletons.ts';
 let api: Harness;
 let isDown = false;
 const fetch = (path: string) => (isDown ? Promise.reject(new TypeError('fetch failed')) : api.raw('GET', path));
-const catalog = new SchemaCatalog(fetch, () => {});
+const sleep = (milliseconds: number) => new Promise<void>((resolve) => setTimeout(resolve, milliseconds));
+const catalog = new SchemaCatalog(sleep, fetch, () => {});
 const preserve = { 'x-kubernetes-preserve-unknown-fields': true };
 const fields = {
   mode: { type: 'string', enum: ['On', 'Auto'], default: 'Auto', description: 'How it runs.' },
@@ -187,6 +188,7 @@ describe('at the cursor', () => {
 
 test('uses the built-in schema if the server never responds', async () => {
   const silent = new SchemaCatalog(
+    sleep,
     () => new Promise(() => {}),
     () => {},
   );

@@ -2,7 +2,7 @@
 // one per document, and it restarts its worker whenever one changes.
 
 import { configureMonacoYaml } from 'monaco-yaml';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import { isManifestName, isTemplate } from '../manifests/limits.ts';
 import { nameOfUri } from '../models.ts';
 import * as monaco from '../monaco-api.ts';

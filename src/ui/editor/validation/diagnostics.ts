@@ -6,7 +6,7 @@ import { goYamlOptions } from '../../../api/serializer/yaml-text.ts';
 import type { Edit } from '../../../kubectl/advice/finding.ts';
 import { type Place, placeOf } from '../../../kubectl/advice/locate.ts';
 import { ruleFindings } from '../../../kubectl/advice/rules.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import type { Manifest } from '../manifests/manifest.ts';
 import type { Finding } from './finding.ts';
 

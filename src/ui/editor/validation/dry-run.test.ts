@@ -1,7 +1,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { backgroundHeader } from '../../../api/endpoints/background.ts';
 import { useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../background-fetch.ts';
 import type { Manifest } from '../manifests/manifest.ts';
 import { dryRunApply } from './dry-run.ts';
 
@@ -16,7 +16,7 @@ const service = (name: string) =>
     spec: { type: 'NodePort', clusterIP: '10.96.0.77', ports: [{ port: 80, nodePort: 30077 }] },
   });
 const dryRun = (object: Manifest['object'], namespace = 'default') =>
-  cluster.simulation.finish(dryRunApply(fetch, object, namespace));
+  cluster.simulation.finish(dryRunApply(withPageClock(fetch), object, namespace));
 
 /** Creates, an update, a list, and the admission lookups that miss the cache. */
 async function exercise(): Promise<void> {
@@ -62,7 +62,7 @@ test('leaves no object, quota usage, cluster IP or node port', async () => {
 test('leaves nothing in the trace, which feeds the timeline, traffic animation, audit log and lesson checks', async () => {
   await exercise();
   expect(traced(/draft|dryRun|"kubectl"/)).toEqual([]);
-  await cluster.simulation.finish(dryRunApply(cluster.fetch, pod(), 'default'));
+  await cluster.simulation.finish(dryRunApply(withPageClock(cluster.fetch), pod(), 'default'));
   expect(traced(/dryRun/)).toHaveLength(1);
 });
 

@@ -5,17 +5,18 @@ import type { CustomResourceDefinition } from '../../../api/generated/types.ts';
 import { Flags } from '../../../command/flags.ts';
 import { modifiedConfiguration, patchFor } from '../../../kubectl/apply/client-side.ts';
 import { isNotFound, type Status, StatusError } from '../../../kubectl/cli/errors.ts';
+import type { KubectlIo } from '../../../kubectl/io.ts';
 import { globalFlags, Kube } from '../../../kubectl/kube.ts';
 import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
 import type { KubeObject as KubectlObject } from '../../../kubectl/object.ts';
 import { createObject, patchObject } from '../../../kubectl/resource/helper.ts';
 import { pathOf, type Resource } from '../../../kubectl/rest/discovery.ts';
-import type { KubeObject } from '../../state/kube.ts';
-import { kubectlClock } from '../../state/kubectl.ts';
-import { pageNow } from '../../state/page-time.ts';
-import type { Fetch } from '../background-fetch.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { Manifest } from '../manifests/manifest.ts';
 import { definesKind } from './prerequisites.ts';
+
+/** Access to the API server. */
+export type Api = Pick<KubectlIo, 'fetch' | 'clock'>;
 
 export interface DryRun {
   /** Undefined if the cluster does not serve the kind. */
@@ -42,15 +43,15 @@ const options = { dryRun: 'server', fieldManager: 'kubectl-client-side-apply', v
  * `kubectl create`.
  */
 export async function dryRunApply(
-  fetch: Fetch,
+  api: Api,
   manifest: Manifest['object'],
   defaultNamespace: string,
   signal?: AbortSignal,
   { assumed = [], isEdit = false }: DryRunOptions = {},
 ): Promise<DryRun> {
   const warnings: string[] = [];
-  const reader = kubectl(fetch, signal, []);
-  const writer = kubectl(assuming(fetch, assumed), signal, warnings);
+  const reader = kubectl(api, signal, []);
+  const writer = kubectl({ ...api, fetch: assuming(api, assumed) }, signal, warnings);
   const { apiVersion, kind } = manifest;
   const slash = apiVersion.indexOf('/');
   const [group, version] = [apiVersion.slice(0, Math.max(slash, 0)), apiVersion.slice(slash + 1)];
@@ -102,8 +103,7 @@ export async function dryRunApply(
   }
 }
 
-export const servedResources = (fetch: Fetch): Promise<Resource[]> =>
-  kubectl(fetch, undefined, []).discovery.resources();
+export const servedResources = (api: Api): Promise<Resource[]> => kubectl(api, undefined, []).discovery.resources();
 
 function resourceOf(crd: KubeObject, version: string): Resource {
   const { group, names, scope } = (crd as unknown as CustomResourceDefinition).spec;
@@ -117,7 +117,7 @@ function withoutVersion({ metadata: { resourceVersion: _, ...metadata }, ...rest
 
 const isPathSegment = (name: unknown): name is string => typeof name === 'string' && !/^\.{0,2}$|[/%]/.test(name);
 
-function assuming(fetch: Fetch, assumed: readonly KubeObject[]): Fetch {
+function assuming({ fetch }: Api, assumed: readonly KubeObject[]): Api['fetch'] {
   if (assumed.length === 0) return fetch;
   return (path, init) => {
     const headers = new Headers(init?.headers);
@@ -126,7 +126,7 @@ function assuming(fetch: Fetch, assumed: readonly KubeObject[]): Fetch {
   };
 }
 
-function kubectl(fetch: Fetch, signal: AbortSignal | undefined, warnings: string[]): Kube {
+function kubectl({ fetch, clock }: Api, signal: AbortSignal | undefined, warnings: string[]): Kube {
   return new Kube(
     {
       fetch,
@@ -134,7 +134,7 @@ function kubectl(fetch: Fetch, signal: AbortSignal | undefined, warnings: string
       stdout: () => {},
       stderr: (line) => warnings.push(String(line).replace(/^Warning: |\n$/g, '')),
       files: { read: async () => undefined, list: async () => undefined },
-      clock: kubectlClock(pageNow),
+      clock,
       config: createKubeconfig(),
     },
     new Flags(globalFlags),

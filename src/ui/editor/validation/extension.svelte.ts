@@ -2,7 +2,7 @@
 
 import { getAbortSignal, untrack } from 'svelte';
 import { later } from '../../state/page-time.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../background-fetch.ts';
 import type { Extension } from '../extensions/extension.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { indentationDiagnostics } from './indentation.ts';
@@ -15,7 +15,7 @@ const retryDelay = 3000;
 
 export const validationExtension: Extension = (host) => {
   const { connection, editorState, files } = host.features;
-  const validator = new Validator(backgroundFetch(host.features));
+  const validator = new Validator(withPageClock(backgroundFetch(host.features)));
 
   /** The cursor's line, or the visible line nearest to it. */
   function focusLine(): number {

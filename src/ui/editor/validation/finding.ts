@@ -1,6 +1,6 @@
 // A problem at a field of an object, and access to fields by path.
 
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import type { FieldPath } from '../manifests/manifest.ts';
 
 export interface Finding {

@@ -1,7 +1,7 @@
 // The YAML parser often reports bad indentation on a neighbouring line. kubectl's advice finds the line by trial.
 
 import { findIndentationMistake } from '../../../kubectl/advice/index.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import { splitDocuments } from '../manifests/limits.ts';
 import type { ManifestFile } from '../manifests/manifest.ts';
 import { placeEdit } from './diagnostics.ts';

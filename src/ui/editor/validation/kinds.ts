@@ -4,10 +4,10 @@ import { addonHints } from '../../../kubectl/advice/addon-hints.ts';
 import { closest } from '../../../kubectl/advice/finding.ts';
 import { meantBy } from '../../../kubectl/advice/versions.ts';
 import { apiVersionOf } from '../../../kubectl/rest/discovery.ts';
-import type { Fetch } from '../background-fetch.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import { splitDocuments } from '../manifests/limits.ts';
 import type { Manifest } from '../manifests/manifest.ts';
+import type { Api } from './dry-run.ts';
 import { servedResources } from './dry-run.ts';
 import { errorAt, type Finding } from './finding.ts';
 
@@ -19,7 +19,7 @@ export const isToolConfig = ({ apiVersion, kind }: Manifest['object']): boolean 
   (apiVersion === 'v1' && ['Config', 'List'].includes(kind));
 
 export async function unknownKindFindings(
-  fetch: Fetch,
+  api: Api,
   { apiVersion, kind }: Manifest['object'],
   error: string,
 ): Promise<Finding[]> {
@@ -28,9 +28,9 @@ export async function unknownKindFindings(
     meant?.[key] ? { ...errorAt([key], meant[key].message), replacement: meant[key].right } : [],
   );
   if (builtIn.length > 0) return builtIn;
-  const [hint] = await addonHints({ fetch }, [], error);
+  const [hint] = await addonHints({ fetch: api.fetch }, [], error);
   if (hint) return [errorAt(['kind'], hint)];
-  const served = await servedResources(fetch);
+  const served = await servedResources(api);
   const versions = served.filter((each) => each.kind === kind).map(apiVersionOf);
   const version =
     closest(apiVersion, versions) ?? versions.find((each) => each.startsWith(`${apiVersion.split('/')[0]}/`));

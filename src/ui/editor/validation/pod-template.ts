@@ -5,7 +5,7 @@ import { subQuantity } from '../../../api/quantity.ts';
 import { inScope } from '../../../api/quota/scopes.ts';
 import { usageOf } from '../../../api/quota/usage.ts';
 import { findKind } from '../../../api/resources.ts';
-import type { KubeObject } from '../../state/kube.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { FieldPath, Manifest } from '../manifests/manifest.ts';
 import type { DryRun } from './dry-run.ts';
 import { type Finding, valueAt } from './finding.ts';

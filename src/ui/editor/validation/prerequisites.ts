@@ -1,7 +1,7 @@
 // The objects that admission looks up. A dry run stores nothing, so those earlier in the file are sent along with it.
 
 import type { ResourceQuota } from '../../../api/generated/types.ts';
-import type { KubeObject } from '../../state/kube.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { FieldPath, Manifest } from '../manifests/manifest.ts';
 import { valueAt } from './finding.ts';
 

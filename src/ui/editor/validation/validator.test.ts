@@ -2,7 +2,7 @@ import { beforeAll, expect, test, vi } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
 import { modifiedConfiguration } from '../../../kubectl/apply/client-side.ts';
 import type { KubeObject } from '../../../kubectl/object.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../background-fetch.ts';
 import { parseManifests } from '../manifests/parse.ts';
 import { Validator } from './validator.ts';
 
@@ -13,7 +13,7 @@ function validate(
   text: string,
   {
     others = {} as Record<string, string>,
-    validator = new Validator(fetch),
+    validator = new Validator(withPageClock(fetch)),
     isEdit = false,
     line = 1,
     report = vi.fn(),
@@ -216,7 +216,7 @@ test('offers the fixes of kubectl advice', async () => {
 });
 
 test('repeats a dry run only after a relevant change', async () => {
-  const validator = new Validator(fetch);
+  const validator = new Validator(withPageClock(fetch));
   const text = doc('ConfigMap', 'a', '  namespace: late');
   await validate(text, { validator });
   fetch.mockClear();
@@ -230,7 +230,7 @@ test('repeats a dry run only after a relevant change', async () => {
 });
 
 test('reports the nearest object first, after its prerequisites, and keeps the other marks meanwhile', async () => {
-  const [validator, report] = [new Validator(fetch), vi.fn()];
+  const [validator, report] = [new Validator(withPageClock(fetch)), vi.fn()];
   const text = doc('ConfigMap', 'A') + team('baseline') + pod('', 'hostPID: true', inTeam('a'));
   const reported = () => report.mock.calls.map(([all]) => all.map(({ line }: { line: number }) => line));
   await validate(text, { validator, report, line: 20 });
@@ -243,8 +243,10 @@ test('reports the nearest object first, after its prerequisites, and keeps the o
 
 test('one failed dry run leaves the marks of the other objects', async () => {
   const report = vi.fn();
-  const validator = new Validator((path, init) =>
-    String(path).includes('/secrets') ? Promise.reject(new TypeError('fetch failed')) : fetch(path, init),
+  const validator = new Validator(
+    withPageClock((path, init) =>
+      String(path).includes('/secrets') ? Promise.reject(new TypeError('fetch failed')) : fetch(path, init),
+    ),
   );
   await expect(validate(doc('Secret', 'a') + doc('ConfigMap', 'B'), { validator, report })).rejects.toThrow();
   expect(report.mock.lastCall).toMatchObject([[{ line: 11 }]]);

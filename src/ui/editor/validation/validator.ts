@@ -1,10 +1,10 @@
 // Validates a file by dry runs, one object after the other. A verdict is cached until its object or the cluster changes.
 
-import type { KubeObject } from '../../state/kube.ts';
-import type { Fetch } from '../background-fetch.ts';
-import type { Diagnostic } from '../extensions/extension.ts';
+import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { Manifest, ManifestFile } from '../manifests/manifest.ts';
 import { diagnosticOf } from './diagnostics.ts';
+import type { Api } from './dry-run.ts';
 import { errorAt, type Finding } from './finding.ts';
 import { isToolConfig, missingTypeFields } from './kinds.ts';
 import { kustomizeRole } from './kustomize-patches.ts';
@@ -96,14 +96,14 @@ function validationOrder(manifests: readonly Manifest[], line: number): Set<numb
 }
 
 export class Validator {
-  readonly #fetch: Fetch;
+  readonly #api: Api;
   /** An entry is added before its request, so that a change during the request invalidates it. */
   readonly #cache = new Map<Manifest['object'], { context: string; verdict?: Verdict }>();
   /** Outlives invalidation, so that marks do not flicker. */
   readonly #lastVerdicts = new WeakMap<Manifest['object'], Verdict>();
 
-  constructor(fetch: Fetch) {
-    this.#fetch = fetch;
+  constructor(api: Api) {
+    this.#api = api;
   }
 
   /** Drops the verdicts that a change to an object can affect, or all of them. Returns whether there were any. */
@@ -162,7 +162,7 @@ export class Validator {
       const isCached = entry.verdict !== undefined;
       if (!isCached && failuresInRow < maxFailures)
         try {
-          entry.verdict = await verdictOn(this.#fetch, object, namespace, signal, { assumed, isEdit });
+          entry.verdict = await verdictOn(this.#api, object, namespace, signal, { assumed, isEdit });
           failuresInRow = 0;
         } catch (error) {
           errors.push(error);

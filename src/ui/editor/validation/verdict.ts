@@ -2,9 +2,9 @@
 
 import type { ResourceQuota } from '../../../api/generated/types.ts';
 import { collectionPath } from '../../../api/paths.ts';
-import type { KubeObject } from '../../state/kube.ts';
-import type { Fetch } from '../background-fetch.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import type { Manifest } from '../manifests/manifest.ts';
+import type { Api } from './dry-run.ts';
 import { type DryRun, type DryRunOptions, dryRunApply } from './dry-run.ts';
 import type { Finding } from './finding.ts';
 import { unknownKindFindings } from './kinds.ts';
@@ -28,7 +28,7 @@ export const asWarning = (finding: Finding, condition: string): Finding =>
 
 /** Rejects if the API server does not respond. */
 export async function verdictOn(
-  fetch: Fetch,
+  api: Api,
   object: Manifest['object'],
   namespace: string,
   signal: AbortSignal,
@@ -37,7 +37,7 @@ export async function verdictOn(
   const assumed = [...options.assumed];
 
   async function dryRun(draft: Manifest['object'], missing: Missing[] = []): Promise<DryRun> {
-    const response = await dryRunApply(fetch, draft, namespace, signal, { ...options, assumed });
+    const response = await dryRunApply(api, draft, namespace, signal, { ...options, assumed });
     const next = missingIn(response.status?.message);
     if (!next || missing.some(({ kind }) => kind === next.kind)) return response;
     const { kind, name } = next;
@@ -48,7 +48,7 @@ export async function verdictOn(
 
   async function listQuotas(): Promise<ResourceQuota[]> {
     const path = collectionPath({ group: '', version: 'v1', plural: 'resourcequotas', namespaced: true }, namespace);
-    const { items = [] } = await (await fetch(path, { signal })).json();
+    const { items = [] } = await (await api.fetch(path, { signal })).json();
     const all: ResourceQuota[] = [...items, ...assumed.filter(({ kind }) => kind === 'ResourceQuota')];
     return [...new Map(all.map((quota) => [quota.metadata.name, quota])).values()];
   }
@@ -57,7 +57,7 @@ export async function verdictOn(
   const response = await dryRun(object, missing);
   const { resource, status, result, live, warnings } = response;
   if (!resource)
-    return { findings: await unknownKindFindings(fetch, object, status?.message ?? ''), missing, isServed: false };
+    return { findings: await unknownKindFindings(api, object, status?.message ?? ''), missing, isServed: false };
   const mayBeMutated = warnings.some((warning) => warning.startsWith('Mutating admission webhook'));
   const masked = await maskedFindings(object, response, (draft) => dryRun(draft, missing));
   const findings = [...statusFindings(object, response), ...masked].map((finding) =>

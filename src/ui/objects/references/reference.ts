@@ -4,8 +4,9 @@ import type { LabelSelector } from '../../../api/generated/types.ts';
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { labelSelectorAsSelector, type Selector } from '../../../api/selection/labels.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import type { GraphEdge } from '../types.ts';
 import { Field } from './field.ts';
+
+export type Relation = 'owns' | 'scales' | 'selects' | 'lists' | 'routes to' | 'applies to' | 'uses';
 
 /** Names something inside the target, such as a key or a port. */
 export interface Part {
@@ -24,7 +25,7 @@ interface Common {
   /** A missing target or part is not a mistake. */
   optional?: boolean;
   /** The object graph draws only the references that have one. */
-  edge?: GraphEdge['type'] | undefined;
+  edge?: Relation | undefined;
 }
 
 export interface NameReference extends Common {

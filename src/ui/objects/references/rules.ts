@@ -2,8 +2,8 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
+import type { KubeObject } from '../../../manifests/object.ts';
 import { addonRules } from '../../addons/reference-registry.ts';
-import type { KubeObject } from '../../state/kube.ts';
 import { builtInRules } from './built-in-rules.ts';
 import { Field } from './field.ts';
 import { dataReferences, podSpecReferences } from './pod-rules.ts';
