@@ -17,6 +17,9 @@ export interface JsonDialect {
 
 const isDigit = (char: string) => char >= '0' && char <= '9';
 
+/** Characters that a string contains literally: all but the quote, the backslash and control characters. */
+const unescaped = /[ !#-[\]-\uffff]*/y;
+
 /** Its methods throw a JsonSyntaxError. */
 export class JsonScanner {
   /** The offset of the next character. */
@@ -88,10 +91,13 @@ export class JsonScanner {
 
   #string(): string {
     const from = this.at++;
-    while (!this.#take('"')) {
-      if (this.#char < ' ') this.#fail('in string literal');
-      if (!this.#take('\\')) this.at++;
-      else if (this.#take('u')) {
+    for (;;) {
+      unescaped.lastIndex = this.at;
+      unescaped.test(this.#text);
+      this.at = unescaped.lastIndex;
+      if (this.#take('"')) break;
+      if (!this.#take('\\')) this.#fail('in string literal');
+      if (this.#take('u')) {
         for (let i = 0; i < 4; i++)
           if (!this.#take('0123456789abcdefABCDEF')) this.#fail('in \\u hexadecimal character escape');
       } else if (!this.#take('bfnrt\\/"')) this.#fail('in string escape code');
