@@ -1,4 +1,4 @@
-// Runs every lesson with one seed, on copies of a bootstrapped cluster. `npm run lessons:check` uses many seeds and new clusters.
+// Runs every lesson with one seed, on copies of a bootstrapped cluster. `npm run lessons:check` uses many seeds.
 
 import { describe, expect, test } from 'vitest';
 import { lessonFolders, loadFolder } from '../scripts/lib/lesson-folders.ts';
@@ -7,6 +7,7 @@ import { leaveLesson, resetLesson, startLesson } from '../src/lessons/runner/lif
 import { filesOf, type Player } from '../src/lessons/runner/play.ts';
 import { onSimulatedCluster, simulateScenario } from '../src/lessons/testing/simulated.ts';
 import { planScenarios } from '../src/lessons/verify/scenarios.ts';
+import { releaseOnly, skipIf } from '../src/lib/testing/skip.ts';
 
 test('the page bundles every lesson folder', async () => {
   expect(lessonIds()).toEqual(lessonFolders());
@@ -111,14 +112,22 @@ test('a reset deletes only the Ingresses and policies for the lesson’s pods', 
   }),
 );
 
-describe.each(lessonFolders())('%s', (id) => {
-  test('tasks fail at first and after mistakes, and pass with every solution', { timeout: 600_000 }, async () => {
-    const loaded = await loadFolder(id);
+for (const id of lessonFolders()) {
+  const loaded = await loadFolder(id);
+  describe(id, { timeout: 600_000 }, () => {
     const { scenarios, errors } = planScenarios(loaded.lesson, loaded.checks);
-    expect([...loaded.warnings, ...errors].map(({ message }) => message)).toEqual([]);
-    // skip the plain solution, because the other scenarios cover each of its steps
-    // The project's scenarios are long, so `npm run lessons:check` covers its "Show me".
-    const chosen = scenarios.slice(1).filter(({ kind }) => id !== 'project' || kind === 'variation');
-    for (const scenario of chosen) await simulateScenario(loaded, scenario, 7, true);
+
+    test('has no errors or warnings', () => {
+      expect([...loaded.warnings, ...errors].map(({ message }) => message)).toEqual([]);
+    });
+
+    for (const scenario of scenarios) {
+      const index = scenarios.filter(({ kind }) => kind === scenario.kind).indexOf(scenario);
+      // Any "show me" scenario runs the solution of every step, and any variation ends with a reset.
+      const inFullTier = index === 0 && scenario.kind !== 'solution';
+      skipIf(!inFullTier && releaseOnly).test(`${scenario.kind} ${index + 1}`, () =>
+        simulateScenario(loaded, scenario, 7, true),
+      );
+    }
   });
-});
+}
