@@ -1,7 +1,10 @@
 // The page's entry: brings together what it shows (ui), what it teaches (lessons) and what it runs (sandbox, kubectl). Rooms of one floor do not know
 // each other, so they meet here.
 
+import { loadValuesBeforeAddingKeys } from './cluster/sandboxes/firefox-storage.ts';
 import { startPage } from './ui/main.ts';
+
+if (navigator.userAgent.includes('Firefox/')) loadValuesBeforeAddingKeys();
 
 // The service worker keeps this release's files while the lock is held. Insecure pages have neither.
 navigator.locks?.request(import.meta.url, { mode: 'shared' }, () => new Promise(() => {})).catch(() => {});
