@@ -1,8 +1,8 @@
 // The page's entry: brings together what it shows (ui), what it teaches (lessons) and what it runs (sandbox, kubectl). Rooms of one floor do not know
 // each other, so they meet here.
 
-import { loadValuesBeforeAddingKeys } from './cluster/sandboxes/firefox-storage.ts';
-import { startPage } from './ui/main.ts';
+import { loadValuesBeforeAddingKeys } from './cluster/storage/firefox-storage.ts';
+import { startPage } from './ui/app/main.ts';
 
 if (navigator.userAgent.includes('Firefox/')) loadValuesBeforeAddingKeys();
 

@@ -2,7 +2,7 @@
 
 import * as Comlink from 'comlink';
 import { currentData } from '../src/cluster/kubeadm/data-directory.ts';
-import type { DiskNames, RecoveryWorker } from '../src/cluster/persistence/recover-etcd.ts';
+import type { DiskNames, RecoveryWorker } from '../src/cluster/storage/etcd/recover-etcd.ts';
 import type { Disk } from '../src/env/disk.ts';
 import { lockDisk, openIndexedDbDisk, readIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
 import { offlineBackup, planRecovery } from '../src/etcd/server/recovery.ts';

@@ -127,7 +127,7 @@ async function end({ runtime, os }: Node): Promise<void> {
   }
 }
 
-/** The editor's example (src/ui/editor/samples.ts), and the commands that people try first. */
+/** The editor's example (src/ui/state/files/samples.ts), and the commands that people try first. */
 async function runExample({ runtime, os }: Node): Promise<void> {
   const sandbox = await runtime.runPodSandbox(plainSandbox('web', 'web', { hostNetwork: true }));
   const container = await runtime.createContainer(sandbox, plainContainer('nginx:1.22', []));

@@ -22,7 +22,7 @@ const allowed = {
   'lessons/course.ts': "a lesson's ID",
   'shell/registry.ts': 'an example',
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
-  'ui/racks/RacksDialog.svelte': "a preset's label",
+  'ui/sandboxes/RacksDialog.svelte': "a preset's label",
 };
 
 test('generic code names no add-on', () => {

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { Node } from '../../src/api/generated/types.ts';
 import { openSite } from '../../src/bridge/site/site.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import { measureFirstVisit } from './first-visit.ts';
 import { measurePreset } from './preset.ts';

@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { preview } from 'vite';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { openBareBrowser } from './bare-browser.ts';
 import { median } from './median.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { openBareBrowser } from './bare-browser.ts';
 
 const megabitsPerSecond = 20;

@@ -3,7 +3,7 @@
 
 import { preview } from 'vite';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import { type Cluster, whenReady } from './loops-cluster.ts';
 

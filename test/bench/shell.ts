@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { preview } from 'vite';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { openBareBrowser } from './bare-browser.ts';
 import { median } from './median.ts';
 

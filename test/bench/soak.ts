@@ -10,7 +10,7 @@
 import { preview } from 'vite';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import type { Usage } from './browser-usage.ts';
 

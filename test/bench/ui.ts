@@ -20,7 +20,7 @@ import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { History } from '../../src/trace/history.ts';
 import { TraceLog } from '../../src/trace/log.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { median } from './median.ts';
 import { compareTyping } from './ui-editor.ts';
 import { compareViews } from './ui-views.ts';

@@ -7,7 +7,7 @@ import { currentId } from '../../src/lessons/progress/former-ids.ts';
 import { readStudent, writeProgress } from '../../src/lessons/progress/progress-file.ts';
 import { requiredTasks } from '../../src/lessons/progress/revisions.ts';
 import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
-import { findStep } from '../../src/ui/lesson/lesson-url.ts';
+import { findStep } from '../../src/ui/learn/session/lesson-url.ts';
 import released from './released-lessons.json';
 import renamed from './released-lessons-2.json';
 import stepNames from './released-steps.json';

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { saveScreenshot } from '../support/screenshot.ts';
 
 /** What a shell of the page prints, errors among the rest; one that says nothing for too long is given up. */

@@ -1,6 +1,6 @@
-// Compares what an origin stores with the list in src/cluster/sandboxes/stores.ts.
+// Compares what an origin stores with the list in src/cluster/storage/stores.ts.
 
-import { findStore } from '../../src/cluster/sandboxes/stores.ts';
+import { findStore } from '../../src/cluster/storage/stores.ts';
 
 type Area = Parameters<typeof findStore>[0];
 type StoredNames = Record<Area, string[]>;
@@ -37,4 +37,4 @@ export const unlistedNames = (stored: Partial<StoredNames>): string[] =>
       .map((name) => `${area}: ${name}`),
   );
 
-export const unlistedMessage = 'names that are stored but not listed in src/cluster/sandboxes/stores.ts';
+export const unlistedMessage = 'names that are stored but not listed in src/cluster/storage/stores.ts';

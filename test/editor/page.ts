@@ -2,8 +2,8 @@
 
 import type { Browser, Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/persistence/stored-config.ts';
-import type {} from '../../src/ui/automation.ts';
+import { configKey } from '../../src/cluster/storage/stored-config.ts';
+import type {} from '../../src/ui/app/automation.ts';
 
 export interface Problem {
   severity: string;

@@ -12,7 +12,7 @@ import { loadAvailable } from '../../src/lessons/killercoda/available.ts';
 import { type Available, requirementsOf } from '../../src/lessons/killercoda/requirements.ts';
 import { messageOf } from '../../src/lib/errors.ts';
 import { fetchPublic } from '../../src/machine/testing/image.ts';
-import { fromFiles } from '../../src/ui/lesson/sources.ts';
+import { fromFiles } from '../../src/ui/learn/imports/sources.ts';
 import { describeVerdict, notStarted, type Result, summarize, type Verdict } from './verdict.ts';
 
 const { values, positionals } = parseArgs({

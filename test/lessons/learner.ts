@@ -2,7 +2,7 @@
 // window.drydock is used only to create files, to read values, and to fast-forward by less than a minute.
 
 import type { Locator, Page } from '@playwright/test';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 import { openFile, screenOf } from '../e2e/drydock.ts';
 
 const activeTerminal = 'section.terminal:not(.hidden)';

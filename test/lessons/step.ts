@@ -3,7 +3,7 @@
 import type { Action, Command } from '../../src/lessons/format/actions.ts';
 import type { Lesson, Step } from '../../src/lessons/format/format.ts';
 import { solutionOf } from '../../src/lessons/runner/show-me.ts';
-import { keysFor } from '../../src/ui/lesson/commands.ts';
+import { keysFor } from '../../src/ui/learn/session/commands.ts';
 import { eventually, type Learner } from './learner.ts';
 
 const taskTimeoutSeconds = 120;

@@ -10,8 +10,13 @@ import { systemRandom } from '../../env/system-random.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
-import { PageStorage } from '../persistence/page-storage.ts';
-import { requestPersistence } from '../persistence/persistent-storage.ts';
+import { running } from '../storage/access.ts';
+import { currentSandbox, unlistedIds } from '../storage/list.ts';
+import { maintainSandboxes } from '../storage/maintenance.ts';
+import { volumeSetKey, volumesOf } from '../storage/names.ts';
+import { PageStorage } from '../storage/page-storage.ts';
+import { requestPersistence } from '../storage/persistent-storage.ts';
+import { loadSettings, readSetting, writeSetting } from '../storage/settings.ts';
 import {
   configKey,
   dockerHostsKey,
@@ -20,12 +25,7 @@ import {
   storedConfig,
   storedExternalEtcd,
   storedSeed,
-} from '../persistence/stored-config.ts';
-import { running } from '../sandboxes/access.ts';
-import { currentSandbox, unlistedIds } from '../sandboxes/list.ts';
-import { maintainSandboxes } from '../sandboxes/maintenance.ts';
-import { volumeSetKey, volumesOf } from '../sandboxes/names.ts';
-import { loadSettings, readSetting, writeSetting } from '../sandboxes/settings.ts';
+} from '../storage/stored-config.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
 import { nodePoolOf } from './node-pool.ts';
 import { localServer, PageBridge } from './page-bridge.ts';

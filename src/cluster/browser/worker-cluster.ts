@@ -35,7 +35,7 @@ import {
 } from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
-import { diskOf, volumesOf } from '../sandboxes/names.ts';
+import { diskOf, volumesOf } from '../storage/names.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
 import type { WorkerProcess } from './worker-process.ts';
 
@@ -238,7 +238,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   }
 
   async planRecovery(): Promise<EtcdRecovery> {
-    const { planPageRecovery } = await import('../persistence/recover-etcd.ts');
+    const { planPageRecovery } = await import('../storage/etcd/recover-etcd.ts');
     return planPageRecovery(this, (name) => this.#workerInit(name).disk);
   }
 

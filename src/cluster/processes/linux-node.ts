@@ -12,7 +12,7 @@ import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 import { underlayOf } from '../config/underlay.ts';
-import { imageDiskOf } from '../sandboxes/names.ts';
+import { imageDiskOf } from '../storage/names.ts';
 import { emulationSetting } from './emulation-setting.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';

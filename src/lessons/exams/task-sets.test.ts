@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { mergeLessons, splitLessons } from '../../cluster/sandboxes/imported-record.ts';
-import { withTaskOrigins } from '../../cluster/sandboxes/sitting.ts';
+import { mergeLessons, splitLessons } from '../../cluster/storage/learner/imported-record.ts';
+import { withTaskOrigins } from '../../cluster/storage/learner/sitting.ts';
 import { parsePaperId } from './paper-id.ts';
 import { drawPaper, taskSets, tasksOfSitting } from './task-sets.ts';
 

@@ -1,6 +1,6 @@
 // Orders a question's choices for a learner, grades an answer, and tallies a class's answers.
 
-import type { Answer } from '../../cluster/sandboxes/progress-record.ts';
+import type { Answer } from '../../cluster/storage/learner/progress-record.ts';
 import { seededRandom, shuffled } from '../../env/random.ts';
 
 type Choices = readonly { right: boolean }[];

@@ -1,6 +1,6 @@
 // Progress files, which students hand in. They are untrusted: only well-typed values of known lessons are read.
 
-import { baseId, sourceTag } from '../../cluster/sandboxes/imported-id.ts';
+import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';

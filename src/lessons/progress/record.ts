@@ -2,7 +2,6 @@
 //
 // Invariant: each change is applied to what is stored at that moment, so a tab never undoes another tab's progress.
 
-import { firstId } from '../../cluster/sandboxes/names.ts';
 import {
   type Answer,
   combineProgress,
@@ -12,7 +11,8 @@ import {
   type Progress,
   readLessonState,
   readProgress,
-} from '../../cluster/sandboxes/progress-record.ts';
+} from '../../cluster/storage/learner/progress-record.ts';
+import { firstId } from '../../cluster/storage/names.ts';
 import { progressKey } from '../render/view.ts';
 import { storageId } from './former-ids.ts';
 

@@ -1,7 +1,7 @@
 // Keeps the meaning of stored progress when a lesson is extended. A step, question or task that is marked
 // `<!-- added in revision N -->` takes no number from older ones, and is optional for learners who began before N.
 
-import type { Progress } from '../../cluster/sandboxes/progress-record.ts';
+import type { Progress } from '../../cluster/storage/learner/progress-record.ts';
 import type { Question, Step } from '../format/step-text.ts';
 
 /** The revision of each task that is not in the first one. */

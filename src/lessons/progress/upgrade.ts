@@ -1,6 +1,6 @@
 // Continues a bundled lesson from progress format 1. The lesson then had the same tasks, but its objects had other names.
 
-import type { LessonState } from '../../cluster/sandboxes/progress-record.ts';
+import type { LessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
 import { parseActions } from '../format/actions.ts';
 import type { Lesson } from '../format/format.ts';

@@ -1,6 +1,6 @@
 // A lesson as the page shows it. All HTML here is sanitised (markdown.ts).
 
-import { type Answer, lessonKey, type Progress } from '../../cluster/sandboxes/progress-record.ts';
+import { type Answer, lessonKey, type Progress } from '../../cluster/storage/learner/progress-record.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
@@ -16,7 +16,7 @@ import {
 } from '../progress/revisions.ts';
 import { type StepLink, stepLinks } from './step-links.ts';
 
-export { type Answer, type Progress, readProgress } from '../../cluster/sandboxes/progress-record.ts';
+export { type Answer, type Progress, readProgress } from '../../cluster/storage/learner/progress-record.ts';
 
 export interface LessonSummary {
   id: string;

@@ -1,7 +1,7 @@
 // What the reader agrees to before a lesson gets its own cluster.
 
 import { allNodes, type ClusterConfig } from '../../cluster/config/config.ts';
-import { baseId } from '../../cluster/sandboxes/imported-id.ts';
+import { baseId } from '../../cluster/storage/learner/imported-id.ts';
 import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';

@@ -3,7 +3,7 @@
 // A task is checked once its step has been opened, and stays passed until a reset. Checks never overlap.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { readLessonState } from '../../cluster/sandboxes/progress-record.ts';
+import { readLessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { type Check, isKill, lookAt, newestEvent } from '../check.ts';

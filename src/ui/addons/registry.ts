@@ -1,9 +1,9 @@
 // What add-ons contribute to the page. The entries are part of the first paint, so anything large is behind `import()`.
 
 import type { Component } from 'svelte';
-import type { AddonKind } from '../cluster-view/addon-chips.ts';
 import type { KubeObject } from '../state/kube.ts';
-import type { ViewId } from '../views/ids.ts';
+import type { ViewId } from '../state/view-ids.ts';
+import type { AddonKind } from './addon-chips.ts';
 import { gatewayApi } from './gateway-api/addon.ts';
 import { istio } from './istio/addon.ts';
 import { knativeServing } from './knative-serving/addon.ts';
@@ -14,7 +14,7 @@ export interface UiAddon<Id extends ViewId = never> {
   title: string;
   /** A view of the cluster pane. Remote clusters do not have it. */
   view?: {
-    /** Stored in URLs and lessons, and listed in src/ui/views/ids.ts. */
+    /** Stored in URLs and lessons, and listed in src/ui/state/view-ids.ts. */
     id: Id;
     title: string;
     description: string;

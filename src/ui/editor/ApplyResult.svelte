@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Mistake } from '../../kubectl/advice/index.ts';
   import Icon from '../common/Icon.svelte';
-  import type { Outcome } from './apply.ts';
+  import type { Outcome } from '../state/editor/apply.ts';
 
   interface Props {
     outcome: Outcome;

@@ -7,14 +7,14 @@
   import { isYours } from '../../trace/event.ts';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
-  import { examMode } from '../exams/exam-mode.svelte.ts';
+  import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
-  import type { TextEditor } from './monaco.ts';
-  import { scheduleMonacoPreload } from './monaco-preload.ts';
+  import type { TextEditor } from './monaco/monaco.ts';
+  import { scheduleMonacoPreload } from './monaco/monaco-preload.ts';
+  import { editorLabel, isCode } from './monaco/user-code.ts';
   import type ProgramPanel from './ProgramPanel.svelte';
   import type { ProblemState } from './problems/problem-state.svelte.ts';
   import Project from './project/Project.svelte';
-  import { editorLabel, isCode } from './user-code.ts';
 
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
   const locating = () => import('../../kubectl/advice/locate.ts');
@@ -65,7 +65,7 @@
     async function load() {
       await Promise.race([touched, scheduleMonacoPreload(() => connection.hasStarted && traffic.isCalm)]);
       if (gone) return;
-      const { openEditor } = await import('./monaco.ts');
+      const { openEditor } = await import('./monaco/monaco.ts');
       if (gone) return;
       const opened = openEditor(box, {
         dark: layout.dark,
@@ -84,7 +84,7 @@
       opened.takeOver(hadFocus ? selectionStart : 0, hadFocus ? selectionEnd : 0, scrollTop);
       if (hadFocus) opened.focus();
       await touched;
-      const { startExtensions } = await import('./extensions/host.svelte.ts');
+      const { startExtensions } = await import('./host.svelte.ts');
       if (!gone) extensions = startExtensions(opened, features);
     }
     return () => {

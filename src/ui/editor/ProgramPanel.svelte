@@ -4,7 +4,7 @@
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
-  import type { TextEditor } from './monaco.ts';
+  import type { TextEditor } from './monaco/monaco.ts';
 
   interface Props {
     name: string;

@@ -2,14 +2,14 @@ import { expect, test, vi } from 'vitest';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { FileTree } from '../../files/file-tree.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { isTemplate } from '../../manifests/limits.ts';
+import { parseManifests } from '../../manifests/parse.ts';
+import { toolOf } from '../../manifests/schema/tool-schemas.ts';
+import { kustomizeRole } from '../../manifests/validation/kustomize-patches.ts';
 import { Shell } from '../../shell/shell.ts';
-import { EditSession } from './edit-session.svelte.ts';
-import { EditorFiles } from './files.svelte.ts';
-import { languageOf } from './language.ts';
-import { isTemplate } from './manifests/limits.ts';
-import { parseManifests } from './manifests/parse.ts';
-import { toolOf } from './schema/tool-schemas.ts';
-import { kustomizeRole } from './validation/kustomize-patches.ts';
+import { EditSession } from '../state/editor/edit-session.svelte.ts';
+import { EditorFiles } from '../state/files/files.svelte.ts';
+import { languageOf } from './monaco/language.ts';
 
 function terminal() {
   const files = new EditorFiles({ tree: new FileTree(), isNew: false });

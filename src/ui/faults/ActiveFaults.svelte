@@ -6,8 +6,8 @@
   import { formatDuration } from '../../explain/explanation.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import { viewRacks } from '../racks/racks.ts';
   import { useFeatures } from '../state/features.ts';
+  import { viewRacks } from '../state/racks.ts';
   import { withDisplayNames } from '../timeline/components.ts';
 
   interface Row extends FaultImpact {

@@ -1,6 +1,6 @@
 // Clears page state tied to a deleted cluster: revisions, history, and the state of lessons. Progress stays.
 
-import { upgradeProgress } from '../../cluster/sandboxes/progress.ts';
+import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { removeStored, storedKeys } from '../state/local-storage.ts';
 
 export function clearClusterState(): void {

@@ -3,7 +3,7 @@
   import Banner from '../common/Banner.svelte';
   import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
-  import type { ServiceLoad } from './load.svelte.ts';
+  import type { ServiceLoad } from '../state/load.svelte.ts';
 
   let { load }: { load: ServiceLoad } = $props();
   const { selection } = useFeatures();

@@ -3,7 +3,7 @@
   import type { Service } from '../../api/generated/types.ts';
   import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
-  import { rates, ServiceLoad } from './load.svelte.ts';
+  import { rates, ServiceLoad } from '../state/load.svelte.ts';
 
   let { service }: { service: Service } = $props();
   const features = useFeatures();

@@ -6,16 +6,16 @@
   import { messageOf } from '../../lib/errors.ts';
   import { type AddonViewId, addonViews } from '../addons/registry.ts';
   import Icon from '../common/Icon.svelte';
+  import Diagnosis from '../diagnosis/Diagnosis.svelte';
   import { LogScope } from '../logs/scope.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { type KubeObject, keyOf, ownedBy } from '../state/kube.ts';
+  import { objectPath } from '../state/object-path.ts';
   import { isAvailable } from '../views/registry.ts';
   import Conditions from './Conditions.svelte';
   import Describe from './Describe.svelte';
-  import Diagnosis from './Diagnosis.svelte';
   import Frame from './Frame.svelte';
   import NodeActions from './NodeActions.svelte';
-  import { objectPath } from './object-path.ts';
   import PropertyList from './PropertyList.svelte';
   import { kindsWithProseSummary, readerOf, summaryOf } from './summary.ts';
   import Why from './Why.svelte';
@@ -211,7 +211,7 @@
     <Describe {kind} {namespace} {name} resourceVersion={object.metadata.resourceVersion} />
   {:else}
     {#if isAvailable('keys', features)}<button type="button" class="link-btn" onclick={showInEtcd}>Show in etcd</button>{/if}
-    {#await import('./YamlView.svelte') then { default: YamlView }}<YamlView value={object} {fieldPath} />{/await}
+    {#await import('../common/yaml/YamlView.svelte') then { default: YamlView }}<YamlView value={object} {fieldPath} />{/await}
   {/if}
 </Frame>
 

@@ -1,9 +1,9 @@
 <!-- Checks a pod's connectivity to a Service or pod, including DNS and NetworkPolicies. -->
 <script lang="ts">
   import type { Explanation } from '../../explain/diagnose/diagnose.ts';
+  import SuggestedFix from '../diagnosis/SuggestedFix.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
-  import SuggestedFix from './SuggestedFix.svelte';
 
   let { namespace, name }: { namespace: string | undefined; name: string } = $props();
   const { clock, connection, diagnostics, lists, namespaceFilter } = useFeatures();

@@ -1,10 +1,10 @@
 <!-- The Why? tab: an object's diagnosis, its chain of causes and the full trace. -->
 <script lang="ts">
   import type { TraceEvent } from '../../trace/event.ts';
-  import { examMode } from '../exams/exam-mode.svelte.ts';
+  import Diagnosis from '../diagnosis/Diagnosis.svelte';
+  import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import CausalChain from './CausalChain.svelte';
-  import Diagnosis from './Diagnosis.svelte';
   import EventRowSmall from './EventRowSmall.svelte';
 
   interface Props {

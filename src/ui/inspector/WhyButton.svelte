@@ -1,6 +1,6 @@
 <!-- The small "Why?" beside a value, a condition or an event. -->
 <script lang="ts">
-  import { examMode } from '../exams/exam-mode.svelte.ts';
+  import { examMode } from '../state/exam-mode.svelte.ts';
 
   interface Props {
     /** The subject, for the accessible name. */

@@ -5,8 +5,8 @@
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
   import type { KubeObject } from '../state/kube.ts';
+  import { objectPath } from '../state/object-path.ts';
   import CausalChain from './CausalChain.svelte';
-  import { objectPath } from './object-path.ts';
 
   interface Props {
     kind: string;

@@ -3,8 +3,8 @@
   import { explainControlPlane } from '../../explain/diagnose/control-plane.ts';
   import Banner from '../common/Banner.svelte';
   import Icon from '../common/Icon.svelte';
-  import { examMode } from '../exams/exam-mode.svelte.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import StoppedReason from './StoppedReason.svelte';
 

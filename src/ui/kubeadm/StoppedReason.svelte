@@ -1,9 +1,9 @@
 <!-- Why the static pod of a process is not running, refreshed every few seconds. -->
 <script lang="ts">
   import { explainStaticPod } from '../../explain/diagnose/static-pod.ts';
-  import { examMode } from '../exams/exam-mode.svelte.ts';
+  import SuggestedFix from '../diagnosis/SuggestedFix.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
-  import SuggestedFix from '../inspector/SuggestedFix.svelte';
+  import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
 

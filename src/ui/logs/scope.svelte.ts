@@ -4,9 +4,9 @@
 import { SvelteMap } from 'svelte/reactivity';
 import type { OwnerReference, Pod, Service } from '../../api/generated/types.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { objectPath } from '../inspector/object-path.ts';
 import type { Features } from '../state/features.ts';
 import type { KubeObject, ObjectKey } from '../state/kube.ts';
+import { objectPath } from '../state/object-path.ts';
 
 const workloads = ['Deployment', 'ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'];
 /** Owner references can form a cycle. */

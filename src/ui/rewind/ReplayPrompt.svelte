@@ -3,7 +3,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-  import { ownPaper } from '../exams/exam-mode.svelte.ts';
+  import { ownPaper } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
   import { later } from '../state/page-time.ts';

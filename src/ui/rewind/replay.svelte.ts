@@ -7,7 +7,7 @@ import { isYours } from '../../trace/event.ts';
 import type { Features } from '../state/features.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { later } from '../state/page-time.ts';
-import type { ViewId } from '../views/ids.ts';
+import type { ViewId } from '../state/view-ids.ts';
 import { type Rewind, rewindOf } from './rewind.svelte.ts';
 
 type Dependencies = Pick<

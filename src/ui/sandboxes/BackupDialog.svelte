@@ -1,7 +1,7 @@
 <!-- Writes and downloads a backup as soon as it opens. Needs no running cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { createBackup } from '../../cluster/sandboxes/backup/create.ts';
+  import { createBackup } from '../../cluster/storage/backup/create.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';

@@ -1,9 +1,9 @@
 <!-- Opens a preset cluster in a sandbox of its own, or returns to it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { createSandbox } from '../../cluster/sandboxes/index.ts';
-  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
-  import { type PresetSlot, presets } from '../../cluster/sandboxes/presets.ts';
+  import { createSandbox } from '../../cluster/storage/index.ts';
+  import { currentSandbox } from '../../cluster/storage/list.ts';
+  import { type PresetSlot, presets } from '../../cluster/storage/presets.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
   import { Operation } from './operation.svelte.ts';

@@ -1,6 +1,6 @@
 <!-- Why a sandbox could not be created. If space is short, also the list, so that the user can delete one and retry. -->
 <script lang="ts">
-  import { NoSpaceError } from '../../cluster/sandboxes/index.ts';
+  import { NoSpaceError } from '../../cluster/storage/index.ts';
   import { sentenceOf } from './format.ts';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';

@@ -2,9 +2,9 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
-  import { storedResults } from '../../cluster/sandboxes/exam-results.ts';
-  import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside, sizeOfSandbox } from '../../cluster/sandboxes/index.ts';
-  import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/sandboxes/list.ts';
+  import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside, sizeOfSandbox } from '../../cluster/storage/index.ts';
+  import { storedResults } from '../../cluster/storage/learner/exam-results.ts';
+  import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/storage/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';

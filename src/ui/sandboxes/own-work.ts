@@ -2,10 +2,10 @@
 // feature has to report its writes, and work from earlier visits and other tabs counts too.
 
 import { openDB } from 'idb';
-import { isPersisted, onPersisted, requestPersistence } from '../../cluster/persistence/persistent-storage.ts';
-import { listSandboxes } from '../../cluster/sandboxes/list.ts';
-import { samples } from '../editor/samples.ts';
+import { listSandboxes } from '../../cluster/storage/list.ts';
+import { isPersisted, onPersisted, requestPersistence } from '../../cluster/storage/persistent-storage.ts';
 import type { Features } from '../state/features.ts';
+import { samples } from '../state/files/samples.ts';
 import { readStored, storedKeys } from '../state/local-storage.ts';
 import { pause } from '../state/page-time.ts';
 

@@ -8,7 +8,7 @@ import {
   type Sandbox,
   sandboxUrl,
   switchSandbox,
-} from '../../cluster/sandboxes/list.ts';
+} from '../../cluster/storage/list.ts';
 import type { Features } from '../state/features.ts';
 
 const subscribe = createSubscriber((notify) => {
@@ -42,7 +42,7 @@ export async function leaveFor(
   const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
   if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
   // A node that cannot flush its volumes must not keep the user here.
-  await import('../../cluster/sandboxes/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+  await import('../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
   // An embedded page changes neither what new tabs open nor the history of its host.
   if (id && window !== top) location.replace(sandboxUrl(id, hash));
   else switchSandbox(id, hash);

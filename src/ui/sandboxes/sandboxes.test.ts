@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { stubBrowser } from '../../cluster/sandboxes/testing/browser.ts';
+import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { FileTree } from '../../files/file-tree.ts';
-import { EditorFiles } from '../editor/files.svelte.ts';
+import { EditorFiles } from '../state/files/files.svelte.ts';
 import { leaveFor } from './sandboxes.svelte.ts';
 
 afterEach(() => void vi.unstubAllGlobals());

@@ -1,9 +1,9 @@
 <!-- Describes a link, file or fork. After confirmation, stores it as a new sandbox and switches to that. -->
 <script lang="ts">
-  import { examResultsData, newResultsInFile, resultsInFile } from '../../cluster/sandboxes/exam-results.ts';
-  import { importSandbox, NoSpaceError } from '../../cluster/sandboxes/index.ts';
-  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
-  import { mergeProgress, needsProgressConsent } from '../../cluster/sandboxes/progress.ts';
+  import { importSandbox, NoSpaceError } from '../../cluster/storage/index.ts';
+  import { examResultsData, newResultsInFile, resultsInFile } from '../../cluster/storage/learner/exam-results.ts';
+  import { mergeProgress, needsProgressConsent } from '../../cluster/storage/learner/progress.ts';
+  import { currentSandbox } from '../../cluster/storage/list.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { maxTitleLength } from '../sandboxes/format.ts';

@@ -1,7 +1,7 @@
 <!-- Shares the cluster as a link, or as a file if the link would be too long. -->
 <script lang="ts">
-  import { packSandbox } from '../../cluster/persistence/sandbox-file.ts';
-  import { withEntries } from '../../cluster/persistence/sandbox-files.ts';
+  import { packSandbox } from '../../cluster/storage/sandbox-file.ts';
+  import { withEntries } from '../../cluster/storage/sandbox-files.ts';
   import { exportEntries } from '../../files/archive.ts';
   import { lessonStash } from '../../files/path.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
@@ -12,7 +12,7 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { addressOf, type Part, parts, viewIn } from '../state/parts.ts';
-  import { viewIds } from '../views/ids.ts';
+  import { viewIds } from '../state/view-ids.ts';
   import { isAvailable, views } from '../views/registry.ts';
   import { countObjects, loginFiles } from './contents.ts';
   import { exportManifests } from './export-manifests.ts';

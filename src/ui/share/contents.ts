@@ -1,11 +1,11 @@
 // Describes what opening a sandbox will do, without running any of it.
 
 import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
-import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/persistence/sandbox-file.ts';
-import { entriesOf } from '../../cluster/persistence/sandbox-files.ts';
-import type { FaultState, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
-import { resultsInFile, resultsSetting } from '../../cluster/sandboxes/exam-results.ts';
-import { sittingIn } from '../../cluster/sandboxes/sitting.ts';
+import { resultsInFile, resultsSetting } from '../../cluster/storage/learner/exam-results.ts';
+import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
+import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file.ts';
+import { entriesOf } from '../../cluster/storage/sandbox-files.ts';
+import type { FaultState, SandboxRecipe } from '../../cluster/storage/sandbox-recipe.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
 import type { FileEntry } from '../../files/archive.ts';

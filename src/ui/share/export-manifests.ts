@@ -11,7 +11,7 @@ export async function exportManifests(
 ): Promise<ExportedManifests | undefined> {
   const [kubectlModule, { loadedImages }] = await Promise.all([
     page.commands.loadKubectl(),
-    import('../../cluster/persistence/load-image.ts'),
+    import('../../cluster/storage/load-image.ts'),
   ]);
   const io = { ...page.commands.kubectlIo(fetch), stdout: () => {}, stderr: () => {} };
   const taken = await kubectlModule.exportManifests(io, await loadedImages());

@@ -5,12 +5,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
-import {
-  type Action,
-  type FaultState,
-  maxActions,
-  type RecipeSteps,
-} from '../../cluster/persistence/sandbox-recipe.ts';
+import { type Action, type FaultState, maxActions, type RecipeSteps } from '../../cluster/storage/sandbox-recipe.ts';
 import { type Changes, Changing, stateOf } from '../../kubectl/export/changes.ts';
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';

@@ -2,10 +2,10 @@
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { faultTargets, withoutExternalHosts } from '../../cluster/config/config.ts';
-import type { RecipeSteps, SandboxRecipe } from '../../cluster/persistence/sandbox-recipe.ts';
-import type { StoredSeed } from '../../cluster/persistence/stored-config.ts';
-import { isBackup } from '../../cluster/sandboxes/backup/magic.ts';
-import { sandboxUrl } from '../../cluster/sandboxes/list.ts';
+import { isBackup } from '../../cluster/storage/backup/magic.ts';
+import { sandboxUrl } from '../../cluster/storage/list.ts';
+import type { RecipeSteps, SandboxRecipe } from '../../cluster/storage/sandbox-recipe.ts';
+import type { StoredSeed } from '../../cluster/storage/stored-config.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { rewindOf } from '../rewind/rewind.svelte.ts';

@@ -3,7 +3,7 @@
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { TraceEvent } from '../../trace/event.ts';
-import type { EtcdView } from '../cluster-view/etcd-view.ts';
+import type { EtcdView } from './etcd-view.ts';
 
 /** The cluster's state at a rewound time. */
 export interface Past {

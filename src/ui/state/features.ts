@@ -2,26 +2,26 @@
 // declares them with `Pick<Features, ...>`. The instances never change, so destructuring keeps reactivity.
 
 import { createContext } from 'svelte';
-import type { ClusterClock } from '../clock/clock.svelte.ts';
-import type { Traffic } from '../cluster-view/traffic.svelte.ts';
-import type { EditorFiles } from '../editor/files.svelte.ts';
-import type { EditorState } from '../editor/state.svelte.ts';
-import type { FaultControls } from '../faults/faults.svelte.ts';
-import type { ActiveLoad } from '../inspector/active-load.svelte.ts';
-import type { Diagnostics } from '../inspector/diagnostics.svelte.ts';
-import type { Selection } from '../inspector/selection.svelte.ts';
-import type { LatestPath } from '../network/latest-path.svelte.ts';
-import type { Commands } from '../terminal/commands.ts';
-import type { TerminalRequests } from '../terminal/requests.svelte.ts';
-import type { Breakpoints } from '../timeline/breakpoints.svelte.ts';
-import type { TimelineState } from '../timeline/state.svelte.ts';
-import type { Stepping } from '../timeline/stepping.svelte.ts';
-import type { NamespaceFilter } from '../views/namespace-filter.svelte.ts';
+import type { ActiveLoad } from './active-load.svelte.ts';
+import type { ClusterClock } from './clock.svelte.ts';
+import type { Commands } from './commands.ts';
 import type { Connection } from './connection.svelte.ts';
+import type { Diagnostics } from './diagnostics.svelte.ts';
 import type { Dialogs } from './dialogs.svelte.ts';
+import type { EditorState } from './editor/state.svelte.ts';
+import type { FaultControls } from './faults.svelte.ts';
+import type { EditorFiles } from './files/files.svelte.ts';
+import type { LatestPath } from './latest-path.svelte.ts';
 import type { Layout } from './layout.svelte.ts';
+import type { NamespaceFilter } from './namespace-filter.svelte.ts';
 import type { ObjectLists } from './object-lists.ts';
+import type { Selection } from './selection.svelte.ts';
+import type { TerminalRequests } from './terminal-requests.svelte.ts';
 import type { Ticker } from './ticker.svelte.ts';
+import type { Breakpoints } from './trace/breakpoints.svelte.ts';
+import type { Stepping } from './trace/stepping.svelte.ts';
+import type { TimelineState } from './trace/timeline.svelte.ts';
+import type { Traffic } from './traffic.svelte.ts';
 
 export interface Features {
   readonly breakpoints: Breakpoints;

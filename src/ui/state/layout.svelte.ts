@@ -1,9 +1,9 @@
 // Pane sizes, visible panes and the theme. Stored in localStorage.
 
 import { MediaQuery } from 'svelte/reactivity';
-import type { ViewId } from '../views/ids.ts';
 import { readStored, writeStored } from './local-storage.ts';
 import { type Part, partsIn, viewIn } from './parts.ts';
+import type { ViewId } from './view-ids.ts';
 
 export type BottomPanelTab = 'terminal' | 'timeline' | 'preview';
 export type PaneId = 'lesson' | 'editor' | 'picture' | 'panel' | 'inspector';

@@ -1,7 +1,7 @@
 // Stores JSON values in localStorage under "drydock/". Never throws if storage is blocked or full.
 
-import { keysUnder, scopedKey, unscopedKey } from '../../cluster/sandboxes/list.ts';
-import { readSetting, writeSetting } from '../../cluster/sandboxes/settings.ts';
+import { keysUnder, scopedKey, unscopedKey } from '../../cluster/storage/list.ts';
+import { readSetting, writeSetting } from '../../cluster/storage/settings.ts';
 
 const prefix = 'drydock/';
 

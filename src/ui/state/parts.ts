@@ -1,7 +1,7 @@
 // Selects the visible panes of an embedded page from its URL: `?show=picture,terminal`.
 // A view's ID stands for the cluster pane with that view open: `?show=raft,terminal`.
 
-import { isViewId, type ViewId } from '../views/ids.ts';
+import { isViewId, type ViewId } from './view-ids.ts';
 
 export const parts = {
   bar: 'Top bar',

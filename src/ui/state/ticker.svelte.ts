@@ -4,10 +4,10 @@
 // Invariant: ticks slow down only while no visible element counts seconds, and any input restores them.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { MemberViews } from '../cluster-view/etcd-view.ts';
-import type { ViewId } from '../views/ids.ts';
+import { MemberViews } from './etcd-view.ts';
 import type { Features } from './features.ts';
 import { repeat } from './page-time.ts';
+import type { ViewId } from './view-ids.ts';
 
 type Dependencies = Pick<Features, 'clock' | 'connection' | 'faults' | 'layout' | 'lists' | 'selection' | 'traffic'>;
 

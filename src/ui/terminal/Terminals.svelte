@@ -4,9 +4,9 @@
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
   import { useFeatures } from '../state/features.ts';
+  import type { TerminalRequest } from '../state/terminal-requests.svelte.ts';
   import type { Screen } from './command.ts';
   import { kubectlSession } from './prompt.ts';
-  import type { TerminalRequest } from './requests.svelte.ts';
   import { execSession, type Session, type TerminalScript } from './sessions.ts';
   import TerminalView from './TerminalView.svelte';
 

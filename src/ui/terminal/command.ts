@@ -4,7 +4,7 @@
 
 import type { KubectlTty } from '../../kubectl/io.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { examMode } from '../exams/exam-mode.svelte.ts';
+import { examMode } from '../state/exam-mode.svelte.ts';
 import { ConnectionHints, type ExplainCall, formatHint } from './connection-hints.ts';
 
 export interface Screen {

@@ -5,10 +5,10 @@ import { CliError } from '../../command/errors.ts';
 import type { EditOptions } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
-import { EditSession } from '../editor/edit-session.svelte.ts';
-import { maxEditableBytes } from '../editor/editor-file.ts';
 import { supportsVim, vimKeys } from '../editor/vim/setting.svelte.ts';
+import { EditSession } from '../state/editor/edit-session.svelte.ts';
 import type { Features } from '../state/features.ts';
+import { maxEditableBytes } from '../state/files/editor-file.ts';
 import type { Command } from './command.ts';
 
 interface Terminal {

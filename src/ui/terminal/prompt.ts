@@ -2,10 +2,10 @@
 //
 // Invariants: a prompt begins on a line of its own, whatever was printed last; what a background job prints goes above it.
 
-import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+import { currentSandbox } from '../../cluster/storage/list.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
-import { examMode } from '../exams/exam-mode.svelte.ts';
+import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import type { ShellModule } from '../state/kubectl.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';

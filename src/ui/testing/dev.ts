@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import { lessonCatalog } from '../../lessons/index.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { openShell } from '../../shell/index.ts';
-import { startPage } from '../main.ts';
+import { startPage } from '../app/main.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { fillKinds, fillPods, rollPods } from './populate.ts';

@@ -3,12 +3,12 @@
 import { expect } from 'vitest';
 import { page } from 'vitest/browser';
 import { render } from 'vitest-browser-svelte';
-import App from '../App.svelte';
+import App from '../app/App.svelte';
 import '../design/base.css';
 import { openShell } from '../../shell/index.ts';
-import type { LessonCatalog } from '../lesson/catalog.ts';
+import { Workspace } from '../app/workspace.ts';
+import type { LessonCatalog } from '../learn/session/catalog.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
-import { Workspace } from '../state/workspace.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 export const noLessons: LessonCatalog = {

@@ -5,9 +5,9 @@ import { mount, unmount } from 'svelte';
 import { expect, vi } from 'vitest';
 import { startWorkerCluster } from '../../cluster/browser/worker-cluster.ts';
 import { defaultClusterConfig, type NodeConfig } from '../../cluster/config/config.ts';
-import App from '../App.svelte';
+import App from '../app/App.svelte';
 import '../design/base.css';
-import { Workspace } from '../state/workspace.ts';
+import { Workspace } from '../app/workspace.ts';
 import { noLessons } from './open-page.ts';
 
 export type RealPage = Awaited<ReturnType<typeof openRealPage>>;

@@ -3,7 +3,7 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { kinds } from '../state/kube.ts';
-  import { describeBreakpoint } from './breakpoints.svelte.ts';
+  import { describeBreakpoint } from '../state/trace/breakpoints.svelte.ts';
   import { shortName } from './components.ts';
 
   const { breakpoints, connection, selection } = useFeatures();

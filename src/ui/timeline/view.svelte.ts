@@ -4,10 +4,10 @@ import { narrate } from '../../explain/narrate/narrate.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { later } from '../state/page-time.ts';
+import type { TimelineState } from '../state/trace/timeline.svelte.ts';
 import { keyEventsOf, lineOf, weightOf } from './describe.ts';
 import { type Row, Rows } from './rows.ts';
 import { Search } from './search.ts';
-import type { TimelineState } from './state.svelte.ts';
 
 /** Events that are looked at in one go: some ms. */
 const slice = 1000;

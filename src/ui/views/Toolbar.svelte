@@ -1,10 +1,10 @@
 <!-- The cluster pane's toolbar. Search, zoom and the namespace filter appear once they are useful. -->
 <script lang="ts">
   import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-  import type { DiagramControls } from '../cluster-view/diagram-controls.svelte.ts';
   import Icon from '../common/Icon.svelte';
   import { latch } from '../common/latch.svelte.ts';
   import { useFeatures } from '../state/features.ts';
+  import type { DiagramControls } from './cluster/diagram-controls.svelte.ts';
   import OptionsMenu from './OptionsMenu.svelte';
   import { isAvailable } from './registry.ts';
   import ViewSwitcher from './ViewSwitcher.svelte';

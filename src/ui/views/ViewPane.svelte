@@ -1,10 +1,10 @@
 <!-- The cluster pane: its toolbar and the current view. -->
 <script lang="ts">
   import { messageOf } from '../../lib/errors.ts';
-  import ClusterView from '../cluster-view/ClusterView.svelte';
-  import { DiagramControls } from '../cluster-view/diagram-controls.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
+  import ClusterView from './cluster/ClusterView.svelte';
+  import { DiagramControls } from './cluster/diagram-controls.svelte.ts';
   import { views } from './registry.ts';
   import Toolbar from './Toolbar.svelte';
 

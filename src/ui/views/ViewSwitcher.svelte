@@ -3,7 +3,7 @@
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
   import { useFeatures } from '../state/features.ts';
-  import { type ViewId, viewIds } from './ids.ts';
+  import { type ViewId, viewIds } from '../state/view-ids.ts';
   import { isAvailable, views } from './registry.ts';
 
   /** `compact` leaves only the menu. */

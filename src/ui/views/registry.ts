@@ -2,9 +2,9 @@
 
 import type { Component } from 'svelte';
 import { type AddonViewId, addonViews } from '../addons/registry.ts';
-import { examMode, historyIsOff } from '../exams/exam-mode.svelte.ts';
+import { examMode, historyIsOff } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
-import type { ViewId } from './ids.ts';
+import type { ViewId } from '../state/view-ids.ts';
 
 type Dependencies = Pick<Features, 'connection' | 'layout' | 'lists'>;
 
@@ -36,19 +36,19 @@ export const views: Record<ViewId, ViewDefinition> = {
   objects: {
     title: 'Objects',
     description: 'Ownership, and desired versus actual state',
-    load: () => import('../objects/ObjectsView.svelte'),
+    load: () => import('./objects/ObjectsView.svelte'),
   },
   sequence: {
     title: 'Sequence',
     description: 'Requests and watch events after one action',
     unavailable: needsHistory,
-    load: () => import('../sequence/SequenceView.svelte'),
+    load: () => import('./sequence/SequenceView.svelte'),
   },
   scheduling: {
     title: 'Scheduling',
     description: 'How nodes were filtered and scored for a pod',
     unavailable: needsTrace,
-    load: () => import('../scheduling/SchedulingView.svelte'),
+    load: () => import('./scheduling/SchedulingView.svelte'),
   },
   network: {
     title: 'Network',
@@ -57,14 +57,14 @@ export const views: Record<ViewId, ViewDefinition> = {
       if (layout.window) return 'Packets cannot be captured on the nodes of a remote cluster.';
       return cluster && !cluster.fetchNode ? 'Only the tab that runs the cluster can capture packets.' : undefined;
     },
-    load: () => import('../network/NetworkView.svelte'),
+    load: () => import('./network/NetworkView.svelte'),
   },
   raft: {
     title: 'Raft',
     description: 'Log replication and leader election in etcd',
     unavailable: (page) =>
       page.connection.usesExternalEtcd ? 'An external etcd does not expose its Raft log.' : needsTrace(page),
-    load: () => import('../raft/RaftView.svelte'),
+    load: () => import('./raft/RaftView.svelte'),
   },
   keys: {
     title: 'etcd keys',
@@ -74,7 +74,7 @@ export const views: Record<ViewId, ViewDefinition> = {
       (page.connection.cluster && !page.connection.cluster.fetchEtcd
         ? 'Only the tab that runs the cluster can reach etcd.'
         : undefined),
-    load: () => import('../keys/KeysView.svelte'),
+    load: () => import('./etcd-keys/KeysView.svelte'),
   },
   ...(Object.fromEntries(addonViews.map((view) => [view.id, ofAddon(view)])) as Record<AddonViewId, ViewDefinition>),
 };

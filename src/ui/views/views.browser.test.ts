@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
+import { currentStep } from '../state/trace/current-step.ts';
 import { choose, openReady, webDeployment } from '../testing/open-page.ts';
-import { currentStep } from './current-step.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 

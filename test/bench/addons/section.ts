@@ -1,7 +1,7 @@
 // What the sections of the add-on benchmark share.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type {} from '../../../src/ui/automation.ts';
+import type {} from '../../../src/ui/app/automation.ts';
 import type { BareBrowser } from '../bare-browser.ts';
 
 interface Result {

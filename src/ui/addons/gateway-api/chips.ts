@@ -1,7 +1,7 @@
 // Gateways and HTTPRoutes in the cluster view.
 
 import type { Gateway, HTTPRoute } from '../../../addons/gateway-api/api.ts';
-import { type AddonKind, statusOf } from '../../cluster-view/addon-chips.ts';
+import { type AddonKind, statusOf } from '../addon-chips.ts';
 
 const gatewayApi = {
   systemNamespace: 'gateway-system',

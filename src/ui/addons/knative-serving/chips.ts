@@ -1,8 +1,8 @@
 // Knative Services and Revisions in the cluster view.
 
 import type { KnativeService, Revision } from '../../../addons/knative-serving/api/types.ts';
-import { type AddonKind, statusOf } from '../../cluster-view/addon-chips.ts';
 import { counted } from '../../common/counted.ts';
+import { type AddonKind, statusOf } from '../addon-chips.ts';
 
 const knative = {
   systemNamespace: 'knative-serving',

@@ -2,8 +2,8 @@
 
 import type * as monaco from 'monaco-editor/editor';
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import type { ManifestFile } from '../../../manifests/manifest.ts';
 import type { Features } from '../../state/features.ts';
-import type { ManifestFile } from '../manifests/manifest.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** An action or a label after the end of a line. Lenses of one line are shown side by side. */

@@ -1,8 +1,8 @@
 // Draws lenses after the end of their line. Monaco's CodeLens would add rows, which move the text as they come and go.
 
 import { groupBy } from '../../../lib/group-by.ts';
-import * as monaco from '../monaco-api.ts';
-import { lineEdits } from '../ranges.ts';
+import * as monaco from '../monaco/monaco-api.ts';
+import { lineEdits } from '../monaco/ranges.ts';
 import type { Lens } from './extension.ts';
 import './lenses.css';
 

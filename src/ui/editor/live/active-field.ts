@@ -2,9 +2,9 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { at } from '../../../kubectl/object.ts';
-import type { Activity, Write } from '../../objects/activity.ts';
+import type { FieldPath, Manifest } from '../../../manifests/manifest.ts';
 import type { KubeObject, ObjectKey } from '../../state/kube.ts';
-import type { FieldPath, Manifest } from '../manifests/manifest.ts';
+import type { Activity, Write } from '../../views/objects/activity.ts';
 
 type Read = (key: ObjectKey) => Promise<KubeObject | undefined>;
 

@@ -5,12 +5,12 @@ import { diffSide } from '../../../kubectl/print/diff-side.ts';
 import { unifiedDiff } from '../../../kubectl/print/unified-diff.ts';
 import { lastApplied } from '../../../kubectl/resource/helper.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
+import { nonEmptyDocuments } from '../../../manifests/limits.ts';
+import type { ManifestFile } from '../../../manifests/manifest.ts';
+import { type DryRun, dryRunApply } from '../../../manifests/validation/dry-run.ts';
 import type { KubeObject } from '../../state/kube.ts';
-import type { Fetch } from '../background-fetch.ts';
-import { withPageClock } from '../background-fetch.ts';
-import { nonEmptyDocuments } from '../manifests/limits.ts';
-import type { ManifestFile } from '../manifests/manifest.ts';
-import { type DryRun, dryRunApply } from '../validation/dry-run.ts';
+import type { Fetch } from '../extensions/background-fetch.ts';
+import { withPageClock } from '../extensions/background-fetch.ts';
 
 export interface Comparison extends Partial<DryRun> {
   state: 'not applied' | 'in sync' | 'differs' | 'not compared';

@@ -2,12 +2,12 @@
 
 import { mount, unmount, untrack } from 'svelte';
 import { objectKey } from '../../../manifests/object.ts';
+import { parseManifests } from '../../../manifests/parse.ts';
+import { kustomizeRole } from '../../../manifests/validation/kustomize-patches.ts';
 import { debounced } from '../../state/page-time.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch } from '../extensions/background-fetch.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';
-import { parseManifests } from '../manifests/parse.ts';
-import * as monaco from '../monaco-api.ts';
-import { kustomizeRole } from '../validation/kustomize-patches.ts';
+import * as monaco from '../monaco/monaco-api.ts';
 import { othersInSync } from './compare.ts';
 import DiffDialog from './DiffDialog.svelte';
 import { type Document, documentAt, documentsOf, hasSeveralObjects } from './documents.ts';

@@ -2,9 +2,9 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
-import { desiredPods } from '../../objects/summary.ts';
-import { valuesAt } from '../../objects/values-at.ts';
 import type { KubeObject } from '../../state/kube.ts';
+import { desiredPods } from '../../views/objects/summary.ts';
+import { valuesAt } from '../../views/objects/values-at.ts';
 import type { Comparison } from './compare.ts';
 
 export interface Impact {

@@ -1,13 +1,13 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
 import { openTerminal } from '../../../helm/testing/terminal.ts';
+import { parseManifests } from '../../../manifests/parse.ts';
+import { dryRunApply } from '../../../manifests/validation/dry-run.ts';
 import { TraceLog } from '../../../trace/log.ts';
-import { activityOf } from '../../objects/activity.ts';
+import { samples } from '../../state/files/samples.ts';
 import { type ObjectKey, pathOf } from '../../state/kube.ts';
-import { backgroundFetch, withPageClock } from '../background-fetch.ts';
-import { parseManifests } from '../manifests/parse.ts';
-import { samples } from '../samples.ts';
-import { dryRunApply } from '../validation/dry-run.ts';
+import { activityOf } from '../../views/objects/activity.ts';
+import { backgroundFetch, withPageClock } from '../extensions/background-fetch.ts';
 import { activeField } from './active-field.ts';
 import { compare, diffLines, needsRetry, othersInSync, versionOf } from './compare.ts';
 import { documentAt, documentsOf, hasSeveralObjects } from './documents.ts';

@@ -2,9 +2,9 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { qualifiedKind, splitKind } from '../../../api/qualified-kind.ts';
-import { type Gauge, summarizeObject } from '../../objects/summary.ts';
-import { reachable } from '../../objects/types.ts';
 import { type KubeObject, ownedBy, viewPod } from '../../state/kube.ts';
+import { type Gauge, summarizeObject } from '../../views/objects/summary.ts';
+import { reachable } from '../../views/objects/types.ts';
 
 function describeGauge({ labels, desired, actual, ready, isMinimum }: Gauge): string {
   if (ready !== undefined)

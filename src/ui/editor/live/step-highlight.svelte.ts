@@ -1,11 +1,11 @@
 // Highlights the field that the current step acts on, and names the actor beside it.
 
 import { untrack } from 'svelte';
-import { objectPath } from '../../inspector/object-path.ts';
-import { describeWrites } from '../../objects/activity.ts';
-import { followActivity } from '../../objects/step.svelte.ts';
 import type { KubeObject, ObjectKey } from '../../state/kube.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { objectPath } from '../../state/object-path.ts';
+import { describeWrites } from '../../views/objects/activity.ts';
+import { followActivity } from '../../views/objects/step.svelte.ts';
+import { backgroundFetch } from '../extensions/background-fetch.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
 import { activeField } from './active-field.ts';
 

@@ -1,7 +1,7 @@
 <!-- In the editor's footer: the problem count, the list that it opens, and notes on what is not checked. -->
 <script lang="ts">
   import Icon from '../../common/Icon.svelte';
-  import { examMode } from '../../exams/exam-mode.svelte.ts';
+  import { examMode } from '../../state/exam-mode.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { ProblemState } from './problem-state.svelte.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Place } from '../../../kubectl/advice/locate.ts';
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
-import type { LineEdit } from '../ranges.ts';
+import type { LineEdit } from '../monaco/ranges.ts';
 
 export interface SourcedDiagnostic extends Diagnostic {
   source: string;

@@ -1,8 +1,8 @@
 // The only writer of Monaco's markers for manifests. Shows the merged diagnostics of all sources, with their quick fixes.
 
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
-import * as monaco from '../monaco-api.ts';
-import { lineEdits, rangeOf } from '../ranges.ts';
+import * as monaco from '../monaco/monaco-api.ts';
+import { lineEdits, rangeOf } from '../monaco/ranges.ts';
 import { afterEdit, mergeDiagnostics, type SourcedDiagnostic } from './diagnostics.ts';
 
 type Model = monaco.editor.ITextModel;

@@ -1,10 +1,10 @@
 // The open file's problems, and why any analysis was skipped. The count does not change while the user types.
 
 import { later } from '../../state/page-time.ts';
-import type { ManifestIndex } from '../manifests/manifest-index.svelte.ts';
-import type { TextEditor } from '../monaco.ts';
-import * as monaco from '../monaco-api.ts';
-import { rangeOf } from '../ranges.ts';
+import type { ManifestIndex } from '../extensions/manifest-index.svelte.ts';
+import type { TextEditor } from '../monaco/monaco.ts';
+import * as monaco from '../monaco/monaco-api.ts';
+import { rangeOf } from '../monaco/ranges.ts';
 import type { SourcedDiagnostic } from './diagnostics.ts';
 import { problemsOf } from './markers.ts';
 

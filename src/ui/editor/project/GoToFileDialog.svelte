@@ -3,7 +3,7 @@
   import fuzzysort from 'fuzzysort';
   import Dialog from '../../common/Dialog.svelte';
   import { useFeatures } from '../../state/features.ts';
-  import type { EditorFiles } from '../files.svelte.ts';
+  import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
   let { files, onclose }: { files: EditorFiles; onclose: () => void } = $props();
   const { editorState, layout } = useFeatures();

@@ -1,12 +1,12 @@
 <!-- What surrounds the editor's text: tabs, the Files menu, the side bar, and files that are dropped on the page. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isBackup } from '../../../cluster/sandboxes/backup/magic.ts';
+  import { isBackup } from '../../../cluster/storage/backup/magic.ts';
   import Icon from '../../common/Icon.svelte';
+  import { chosenFiles, droppedFiles, isForEditor, type LocalFile } from '../../common/local-files.ts';
   import Menu from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
-  import { chosenFiles, droppedFiles, isForEditor, type LocalFile } from '../local-files.ts';
-  import { firstController } from '../user-code.ts';
+  import { firstController } from '../monaco/user-code.ts';
   import type { commands } from './commands.ts';
   import FileTabs from './FileTabs.svelte';
   import { ProjectState } from './state.svelte.ts';
@@ -28,7 +28,7 @@
     project.run(async () => {
       const found = await finding;
       const file = found.length === 1 ? found[0]?.file : undefined;
-      if (!file || !(await isBackup(file))) return (await import('../import-files.ts')).importFiles(found, files);
+      if (!file || !(await isBackup(file))) return (await import('./import-files.ts')).importFiles(found, files);
       dialogs.restore = { file };
       return '';
     });

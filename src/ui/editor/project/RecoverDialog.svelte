@@ -7,8 +7,8 @@
   import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import Dialog from '../../common/Dialog.svelte';
-  import { EditorFile } from '../editor-file.ts';
-  import type { EditorFiles } from '../files.svelte.ts';
+  import { EditorFile } from '../../state/files/editor-file.ts';
+  import type { EditorFiles } from '../../state/files/files.svelte.ts';
   import FilterList from './FilterList.svelte';
   import { deletedFolderOf, restore, type Version } from './recover.ts';
 

@@ -3,8 +3,8 @@
 import { pathOf } from '../../../files/path.ts';
 import { download } from '../../common/download.ts';
 import type { Features } from '../../state/features.ts';
-import { save } from '../save-file.ts';
 import { Operations } from './operations.ts';
+import { save } from './save-file.ts';
 
 export const commands = {
   delete: ({ files }: Features) => new Operations(files).delete([pathOf(files.openName)]),
@@ -12,7 +12,7 @@ export const commands = {
   save: ({ files }: Features) => (files.open ? save(files.open, files) : ''),
 
   async downloadFiles({ files }: Features) {
-    download('drydock-files.zip', (await import('../zip-files.ts')).zipFiles(files), 'application/zip');
+    download('drydock-files.zip', (await import('./zip-files.ts')).zipFiles(files), 'application/zip');
     return 'Downloaded drydock-files.zip.';
   },
 

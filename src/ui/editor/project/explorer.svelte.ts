@@ -2,8 +2,8 @@
 
 import { SvelteSet } from 'svelte/reactivity';
 import { dirname, home } from '../../../files/path.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { pageNow } from '../../state/page-time.ts';
-import type { EditorFiles } from '../files.svelte.ts';
 import { indexFolders, type Row, visibleRows } from './tree-rows.ts';
 
 const typeAheadTimeout = 700;

@@ -3,7 +3,7 @@
 import { absolute, basename, dirname, isWithin, lessonStash, nameOf, pathOf, unusedPath } from '../../../files/path.ts';
 import { trashLimits } from '../../../files/trash.ts';
 import { counted } from '../../common/counted.ts';
-import type { EditorFiles } from '../files.svelte.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { restore } from './recover.ts';
 
 export interface Notice {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FileTree } from '../../../files/file-tree.ts';
 import { home, lessonStash, pathOf } from '../../../files/path.ts';
-import { EditorFiles } from '../files.svelte.ts';
+import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { type Notice, Operations } from './operations.ts';
 import { search } from './search.ts';
 import { indexFolders, visibleRows } from './tree-rows.ts';

@@ -2,7 +2,7 @@
 
 import type { FileTree } from '../../../files/file-tree.ts';
 import { dirname, nameOf } from '../../../files/path.ts';
-import type { EditorFiles } from '../files.svelte.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 export type Version = ReturnType<FileTree['trash']['list']>[number];
 

@@ -2,8 +2,8 @@
 
 import { plainLines } from '../../../lib/encoding/text.ts';
 import { compileGlob } from '../../../lib/glob.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { pageNow, pause } from '../../state/page-time.ts';
-import type { EditorFiles } from '../files.svelte.ts';
 
 const maxMatches = 1000;
 /** How long to search, in ms, before letting the page handle input. */

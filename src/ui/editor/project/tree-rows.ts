@@ -10,7 +10,7 @@ import {
   standardDirectories,
   swapDirectory,
 } from '../../../files/path.ts';
-import type { EditorFiles } from '../files.svelte.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 interface Entry {
   path: string;

@@ -8,7 +8,7 @@ import type { KubeObject } from '../../../manifests/object.ts';
 import type { Features } from '../../state/features.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
 import { pageNow, pause } from '../../state/page-time.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch } from '../extensions/background-fetch.ts';
 
 /** In ms. */
 const discoveryInterval = 5000;

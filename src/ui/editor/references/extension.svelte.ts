@@ -2,20 +2,20 @@
 
 import { getAbortSignal } from 'svelte';
 import { plainLines } from '../../../lib/encoding/text.ts';
+import type { ManifestFile } from '../../../manifests/manifest.ts';
 import type { ObjectKey } from '../../../manifests/object.ts';
 import { objectKey } from '../../../manifests/object.ts';
-import { allReferences } from '../../objects/references/rules.ts';
+import { FileEntries } from '../../../manifests/references/entries.ts';
+import { readKustomizations } from '../../../manifests/references/kustomizations.ts';
+import { Resolver } from '../../../manifests/references/resolver.ts';
+import { allReferences } from '../../../manifests/references/rules.ts';
+import { type SelectorMatches, selectorMatchesIn } from '../../../manifests/references/selector-matches.ts';
+import { danglingReferences } from '../../../manifests/references/warnings.ts';
 import { keyOf } from '../../state/kube.ts';
 import { pause } from '../../state/page-time.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';
-import type { ManifestFile } from '../manifests/manifest.ts';
 import { ClusterWatch } from './cluster-watch.ts';
-import { FileEntries } from './entries.ts';
-import { readKustomizations } from './kustomizations.ts';
 import { type Query, registerProviders } from './providers.ts';
-import { Resolver } from './resolver.ts';
-import { type SelectorMatches, selectorMatchesIn } from './selector-matches.ts';
-import { danglingReferences } from './warnings.ts';
 
 const source = 'References';
 /** The least time between updates for changes in the cluster, in ms. */

@@ -1,16 +1,22 @@
 // Monaco's completion, definition and reference providers.
 
+import type { ManifestFile } from '../../../manifests/manifest.ts';
 import type { ObjectKey } from '../../../manifests/object.ts';
+import { parseManifests } from '../../../manifests/parse.ts';
+import {
+  isAtImage,
+  isAtReference,
+  markCursor,
+  type Suggestion,
+  suggestionsAt,
+} from '../../../manifests/references/completion.ts';
+import { bundledImages } from '../../../manifests/references/images.ts';
+import { definitionAt, type FileLocation, usagesAt } from '../../../manifests/references/navigation.ts';
+import type { Resolver } from '../../../manifests/references/resolver.ts';
+import { documentAt } from '../../../manifests/schema/cursor.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
-import type { ManifestFile } from '../manifests/manifest.ts';
-import { parseManifests } from '../manifests/parse.ts';
-import * as monaco from '../monaco-api.ts';
-import { rangeOf } from '../ranges.ts';
-import { documentAt } from '../schema/cursor.ts';
-import { isAtImage, isAtReference, markCursor, type Suggestion, suggestionsAt } from './completion.ts';
-import { bundledImages } from './images.ts';
-import { definitionAt, type FileLocation, usagesAt } from './navigation.ts';
-import type { Resolver } from './resolver.ts';
+import * as monaco from '../monaco/monaco-api.ts';
+import { rangeOf } from '../monaco/ranges.ts';
 
 /** Runs a query with `file` in place of its last parsed version, once the kinds that it needs have loaded. */
 export type Query = <T>(file: ManifestFile, run: (resolver: Resolver) => T) => Promise<T>;

@@ -2,12 +2,12 @@
 
 import { untrack } from 'svelte';
 import type { CustomResourceDefinition } from '../../../api/generated/types.ts';
+import { SchemaCatalog } from '../../../manifests/schema/catalog.ts';
+import { schemaDiagnostics } from '../../../manifests/schema/diagnostics.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
 import { debounced, pause } from '../../state/page-time.ts';
-import { backgroundFetch } from '../background-fetch.ts';
+import { backgroundFetch } from '../extensions/background-fetch.ts';
 import type { Extension } from '../extensions/extension.ts';
-import { SchemaCatalog } from './catalog.ts';
-import { schemaDiagnostics } from './diagnostics.ts';
 import { registerProviders } from './providers.ts';
 import { showSkeletonHint } from './skeleton-hint.ts';
 import { startYamlService } from './yaml-service.ts';

@@ -1,7 +1,7 @@
 // Adapts schema completion and hover to Monaco.
 
-import * as monaco from '../monaco-api.ts';
-import { type AssistRequest, complete, describeField, wordAt } from './assist.ts';
+import { type AssistRequest, complete, describeField, wordAt } from '../../../manifests/schema/assist.ts';
+import * as monaco from '../monaco/monaco-api.ts';
 
 const { CompletionItemKind: Kind, CompletionItemInsertTextRule: Rule } = monaco.languages;
 const kinds = { field: Kind.Property, value: Kind.EnumMember, skeleton: Kind.Snippet };

@@ -1,9 +1,9 @@
 // Offers the skeletons while the open file is empty.
 
 import { mount, unmount } from 'svelte';
+import { hasSkeletons } from '../../../manifests/schema/assist.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
-import * as monaco from '../monaco-api.ts';
-import { hasSkeletons } from './assist.ts';
+import * as monaco from '../monaco/monaco-api.ts';
 import SkeletonHint from './SkeletonHint.svelte';
 
 export function showSkeletonHint({ editor, nameOf }: ExtensionHost): monaco.IDisposable[] {

@@ -3,12 +3,12 @@
 
 import { configureMonacoYaml } from 'monaco-yaml';
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
-import { isManifestName, isTemplate } from '../manifests/limits.ts';
-import { nameOfUri } from '../models.ts';
-import * as monaco from '../monaco-api.ts';
+import { isManifestName, isTemplate } from '../../../manifests/limits.ts';
+import { parserFailures } from '../../../manifests/schema/cursor.ts';
+import { nameOfUri } from '../monaco/models.ts';
+import * as monaco from '../monaco/monaco-api.ts';
+import { placeOfRange } from '../monaco/ranges.ts';
 import { setMarkers } from '../problems/markers.ts';
-import { placeOfRange } from '../ranges.ts';
-import { parserFailures } from './cursor.ts';
 import YamlWorker from './yaml.worker.ts?worker';
 
 const maxMarkers = 20;

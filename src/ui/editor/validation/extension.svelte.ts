@@ -1,12 +1,12 @@
 // Shows the API server's verdict on the open file, and renews it when the cluster changes.
 
 import { getAbortSignal, untrack } from 'svelte';
+import type { ManifestFile } from '../../../manifests/manifest.ts';
+import { indentationDiagnostics } from '../../../manifests/validation/indentation.ts';
+import { type Progress, Validator } from '../../../manifests/validation/validator.ts';
 import { later } from '../../state/page-time.ts';
-import { backgroundFetch, withPageClock } from '../background-fetch.ts';
+import { backgroundFetch, withPageClock } from '../extensions/background-fetch.ts';
 import type { Extension } from '../extensions/extension.ts';
-import type { ManifestFile } from '../manifests/manifest.ts';
-import { indentationDiagnostics } from './indentation.ts';
-import { type Progress, Validator } from './validator.ts';
 
 const source = 'API server';
 /** In ms. */

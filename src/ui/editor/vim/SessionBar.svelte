@@ -3,8 +3,8 @@
   import type * as monaco from 'monaco-editor/editor';
   import { type Snippet, tick, untrack } from 'svelte';
   import { messageOf } from '../../../lib/errors.ts';
+  import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
-  import type { EditSession } from '../edit-session.svelte.ts';
   import type { VimMode } from './attach.ts';
   import { supportsVim, vimKeys } from './setting.svelte.ts';
 

@@ -1,9 +1,9 @@
 // A Monaco editor behind the CodeMirror 5 interface that the Vim engine calls: selections, scrolling and events.
 
 import type { CM5RangeInterface, Pos, vimState } from '@replit/codemirror-vim-core';
-import type { EditSession } from '../edit-session.svelte.ts';
-import { listItemIndents } from '../language.ts';
-import * as monaco from '../monaco-api.ts';
+import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
+import { listItemIndents } from '../monaco/language.ts';
+import * as monaco from '../monaco/monaco-api.ts';
 import type { CommandLine } from './command-line.ts';
 import { posOf, VimDocument } from './document.ts';
 

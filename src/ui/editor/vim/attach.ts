@@ -1,7 +1,7 @@
 // Turns on Vim keys for the buffer that Monaco shows.
 
 import type * as monaco from 'monaco-editor/editor';
-import type { EditSession } from '../edit-session.svelte.ts';
+import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
 import { Adapter } from './adapter.ts';
 import { CommandLine } from './command-line.ts';
 import { asCodeMirror, insertKeys, overrideCase, Vim } from './engine.ts';

@@ -3,7 +3,7 @@
 // Monaco has an empty line after the final newline. Vim does not, so that line is hidden from the engine.
 
 import type { Pos } from '@replit/codemirror-vim-core';
-import * as monaco from '../monaco-api.ts';
+import * as monaco from '../monaco/monaco-api.ts';
 
 export const posOf = ({ lineNumber, column }: monaco.IPosition): Pos => ({ line: lineNumber - 1, ch: column - 1 });
 

@@ -1,8 +1,8 @@
 // The stored switch for Vim keys.
 
+import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import { readStored, writeStored } from '../../state/local-storage.ts';
-import type { EditSession } from '../edit-session.svelte.ts';
 
 let enabled = $state(readStored<boolean>('vim-keys', true));
 

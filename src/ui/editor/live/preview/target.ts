@@ -2,7 +2,7 @@
 
 import { shellQuote } from '../../../../explain/explanation.ts';
 import { basename, dirname, nameOf, pathOf } from '../../../../files/path.ts';
-import { isKustomizationName } from '../../manifests/limits.ts';
+import { isKustomizationName } from '../../../../manifests/limits.ts';
 
 export interface Target {
   tool: 'helm' | 'kustomize';

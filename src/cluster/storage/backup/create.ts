@@ -1,0 +1,70 @@
+// Writes all sandboxes and learner data to one file. Only one sandbox is in memory at a time.
+//
+// Invariant: what cannot be read does not stop the rest, and is named in a warning that the file also records.
+
+import { realNow } from '../../../env/scaled-clock.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { TransferOptions } from '../../cluster.ts';
+import { warnIfArriving } from '../export.ts';
+import { currentSandbox, listSandboxes, type Sandbox } from '../list.ts';
+import { migrateSetAside } from '../migrate.ts';
+import { streamSandbox } from '../sandbox-file.ts';
+import { settingsOf } from '../settings.ts';
+import { sizeOfSandbox } from '../space.ts';
+import { storeOfSetting } from '../stores.ts';
+import { digestOfBlob } from './digest.ts';
+import { type Backup, packBackup, type SavedSandbox } from './file.ts';
+import { learnerData } from './learner.ts';
+import { snapshotOf } from './snapshot.ts';
+import { type Spool, withSpool } from './spool.ts';
+
+async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Promise<SavedSandbox> {
+  const { content, bytes, version } = await snapshotOf(entry, options);
+  warnIfArriving(content, options);
+  const all = Object.entries(await settingsOf(entry.id));
+  const settings = Object.fromEntries(all.filter(([key]) => storeOfSetting(key).backup === 'private'));
+  const size = (content.entries ?? []).reduce((sum, each) => sum + (each.content?.length ?? 0), bytes.size);
+  const file = await spool(() => streamSandbox(content, bytes, options), size + content.store.length);
+  return { entry, settings, version, file, digest: await digestOfBlob(file, options.signal) };
+}
+
+/** Works when storage is full. The file stays readable for ten minutes. */
+export async function createBackup(options: TransferOptions = {}): Promise<{ file: Blob; sandboxes: number }> {
+  const { signal, onProgress, onWarning } = options;
+  const backup: Backup = { created: Math.round(realNow()), learner: {}, sandboxes: [], warnings: [] };
+  const warn = (message: string) => {
+    backup.warnings.push(message);
+    onWarning?.(message);
+  };
+  const omit = (what: string) => (error: unknown) => {
+    signal?.throwIfAborted();
+    warn(`The backup lacks ${what}: ${messageOf(error)}.`);
+  };
+  await migrateSetAside().catch(omit('the sandbox that an earlier release set aside'));
+  // First, because exporting migrates older data, which can change the sandboxes.
+  for (const [kind, { label, data }] of Object.entries(learnerData))
+    backup.learner[kind] = await data.export().catch(omit(`your ${label}`));
+
+  const isCurrent = ({ id }: Sandbox) => Number(id === currentSandbox.id);
+  const sizes = new Map<Sandbox, number>();
+  for (const sandbox of listSandboxes().sort((a, b) => isCurrent(b) - isCurrent(a))) {
+    signal?.throwIfAborted();
+    sizes.set(sandbox, await sizeOfSandbox(sandbox.id).catch(() => 0));
+  }
+  const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  return withSpool(async (spool) => {
+    let done = 0;
+    for (const [sandbox, size] of sizes) {
+      onProgress?.(done, total);
+      const saved = await save(sandbox, spool, {
+        ...options,
+        onProgress: (part, whole) => onProgress?.(done + (size * part) / whole, total),
+        onWarning: (message) => warn(`“${sandbox.title}”: ${message}`),
+      }).catch(omit(`the sandbox “${sandbox.title}”`));
+      if (saved) backup.sandboxes.push(saved);
+      done += size;
+    }
+    signal?.throwIfAborted();
+    return { file: await packBackup(backup), sandboxes: backup.sandboxes.length };
+  });
+}

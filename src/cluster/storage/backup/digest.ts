@@ -1,0 +1,70 @@
+// Digests that detect a damaged backup, and that tell whether two sandboxes hold the same work.
+
+import { canonicalJson } from '../../../client/equality.ts';
+import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
+import type { Version } from '../../../etcd/mvcc/store.ts';
+import { readBackup } from '../../../etcd/server/backup.ts';
+import { readPiece } from '../../../etcd/server/snapshot.ts';
+import { standardDirectories } from '../../../files/path.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { type SandboxContent, sizeOfData } from '../sandbox-file.ts';
+import { storeOfSetting } from '../stores.ts';
+
+const sliceSize = 4 << 20;
+
+const digestOfLines = (lines: string[]) => digestOf(new TextEncoder().encode(lines.join('\n')));
+const digestOfSet = (items: unknown[]) => digestOfLines(items.map(canonicalJson).sort());
+
+/** The digest of the digests of its slices, because Web Crypto cannot hash a stream. */
+export async function digestOfBlob(blob: Blob, signal?: AbortSignal): Promise<string> {
+  const digests: string[] = [];
+  for (let at = 0; at < blob.size; at += sliceSize) {
+    signal?.throwIfAborted();
+    digests.push(await digestOf(new Uint8Array(await blob.slice(at, at + sliceSize).arrayBuffer())));
+  }
+  return digestOfLines(digests);
+}
+
+/** Covers files, settings, node files, volumes and images. `bytes`: what `content.data` lists. */
+export async function digestOfData(content: SandboxContent, bytes: Blob, signal?: AbortSignal): Promise<string> {
+  const { kept, staticPods = {}, entries = [] } = content;
+  const { disks = [], images = [] } = content.data ?? {};
+  const files = [];
+  for (const { path, mode, target, content: file } of entries)
+    if (!standardDirectories.includes(path)) files.push([path, mode, target, file && (await digestOf(file.slice()))]);
+  return digestOfSet([
+    ...files,
+    ...Object.entries(kept).filter(([key]) => !storeOfSetting(key).volatile),
+    ...images.map(({ name, descriptor }) => [name, descriptor.digest]),
+    // Rewriting a node file with the same content is no change.
+    ...Object.entries(staticPods).flatMap(([node, blobs]) =>
+      Object.entries(blobs).map(([name, json]) => [node, name, json.replace(/"mtime":[\d.]+/, '')]),
+    ),
+    disks,
+    await digestOfBlob(bytes.slice(0, sizeOfData({ disks })), signal),
+  ]);
+}
+
+const transientKey =
+  /^(compact_rev_key$|history_notes$|\/registry\/(events|masterleases|leases\/kube-(system|node-lease))\/)/;
+const derivedLabel = /^endpoints(lice)?\.kubernetes\.io\/managed-by=endpoint(slice)?-controller/;
+
+function desiredStateOf(value: string): unknown {
+  const { status: _status, metadata, ...rest } = attempt(() => JSON.parse(value)) ?? {};
+  if (!metadata) return value;
+  if (Object.entries(metadata.labels ?? {}).some((label) => derivedLabel.test(label.join('=')))) return null;
+  const { managedFields: _managedFields, resourceVersion: _resourceVersion, ...own } = metadata;
+  return [own, rest];
+}
+
+/** Covers the current objects of an etcd backup, apart from what an idle cluster rewrites, such as status and Leases. */
+export function digestOfObjects(store: string): Promise<string> {
+  const versions: Version[] = [];
+  for (const chunk of readBackup(store).chunks) readPiece(chunk, versions);
+  const latest = [...new Map(versions.map((each) => [each.key, each])).values()];
+  return digestOfSet(
+    latest
+      .filter(({ key, version }) => version > 0 && !transientKey.test(key))
+      .map(({ key, value }) => [key, desiredStateOf(value)]),
+  );
+}

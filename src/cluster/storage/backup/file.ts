@@ -1,0 +1,89 @@
+// The backup file: a header line, a JSON manifest, and then one sandbox file after another. See docs/sharing.md.
+
+import { attempt } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import type { Sandbox } from '../list.ts';
+import { firstId, idPrefix } from '../names.ts';
+import { isSize, isStringMap } from '../sandbox-recipe.ts';
+import type { Settings } from '../settings.ts';
+import { digestOfBlob } from './digest.ts';
+import { isBackup, magic } from './magic.ts';
+
+const format = 1;
+const maxHeaderSize = 256;
+
+export interface SavedSandbox {
+  entry: Sandbox;
+  /** The settings that a sandbox file leaves out, such as the CA. */
+  settings: Settings;
+  /** Digests of its work. `objects` is empty if etcd could not be read. */
+  version: { data: string; objects: string };
+  file: Blob;
+  /** Of `file`. */
+  digest: string;
+}
+
+export interface Backup {
+  created: number;
+  /** By `LearnerKind`. */
+  learner: Record<string, unknown>;
+  /** The current one first. */
+  sandboxes: SavedSandbox[];
+  /** What the backup lacks. */
+  warnings: string[];
+}
+
+export const damagedBackupError = () => new Error('this backup is truncated or damaged, so nothing was restored');
+
+export async function packBackup({ sandboxes, ...rest }: Backup): Promise<Blob> {
+  const index = sandboxes.map(({ file, ...fields }) => ({ ...fields, size: file.size }));
+  const manifest = new Blob([JSON.stringify({ ...rest, sandboxes: index })]);
+  const header = `${magic}${format} ${manifest.size} ${await digestOfBlob(manifest)}\n`;
+  return new Blob([header, manifest, ...sandboxes.map(({ file }) => file)], { type: 'application/octet-stream' });
+}
+
+const isTime = (value: unknown): value is number => typeof value === 'number' && value >= 0 && value < 8e15;
+const textOf = (value: unknown) => (typeof value === 'string' && value ? value : undefined);
+
+/** Drops the disposable mark: the learner restores a sandbox in order to have it. */
+function readEntry(entry: unknown): Sandbox {
+  const fields = isObject(entry) ? entry : {};
+  const { created, opened, isolated } = fields;
+  const names = ['id', 'title', 'slot', 'owner', 'loginNode', 'source', 'previous'];
+  const [id, title, slot, owner, loginNode, source, previous] = names.map((name) => textOf(fields[name]));
+  // Slots and IDs are looked up together, so such a slot would hide another sandbox.
+  const isId = slot === firstId || [idPrefix, 'separate-'].some((prefix) => slot?.startsWith(prefix));
+  if (!id || !title || !isTime(created) || !isTime(opened) || isId) throw damagedBackupError();
+  return {
+    ...{ id, title, created, opened, slot, owner, loginNode, source, previous },
+    isolated: isolated || slot || owner || loginNode ? true : isolated === false ? false : undefined,
+  };
+}
+
+/** Reads and verifies the manifest, but not the sandbox files. Rejects with a message for the user. */
+export async function openBackup(file: Blob): Promise<Backup> {
+  if (!(await isBackup(file))) throw new Error('this is not a Drydock backup');
+  const [header = ''] = (await file.slice(0, maxHeaderSize).text()).split('\n');
+  const [, fileFormat, manifestSize, manifestDigest] = header.split(' ');
+  if (Number(fileFormat) > format) throw new Error('a newer version of Drydock wrote this backup: restore it there');
+  let end = header.length + 1;
+  const take = (size: unknown) => {
+    if (!isSize(size) || end + Number(size) > file.size) throw damagedBackupError();
+    end += Number(size);
+    return file.slice(end - Number(size), end);
+  };
+  const manifest = take(Number(manifestSize));
+  if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
+  const text = await manifest.text();
+  const { created, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
+  if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
+    throw damagedBackupError();
+  const saved = sandboxes.map((each): SavedSandbox => {
+    const { entry, settings, version, digest, size } = each ?? {};
+    if (!isStringMap(settings) || !isStringMap(version) || typeof digest !== 'string') throw damagedBackupError();
+    const { data = '', objects = '' } = version;
+    return { entry: readEntry(entry), settings, version: { data, objects }, digest, file: take(size) };
+  });
+  if (end !== file.size || new Set(saved.map(({ entry }) => entry.id)).size < saved.length) throw damagedBackupError();
+  return { created, learner, sandboxes: saved, warnings: warnings.flatMap((each) => textOf(each) ?? []) };
+}

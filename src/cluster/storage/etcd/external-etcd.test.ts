@@ -1,0 +1,185 @@
+import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { LocalNetwork } from '../../../env/node/local-network.ts';
+import { createNodeEnv } from '../../../env/node/node-env.ts';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { createEtcdClient } from '../../../etcd/client/index.ts';
+import { startEtcdMember } from '../../../etcd/index.ts';
+import { type StandaloneEtcd, startStandaloneEtcd } from '../../../etcd/standalone.ts';
+import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { ProcessStatus } from '../../cluster.ts';
+import { type ClusterConfig, defaultClusterConfig } from '../../config/config.ts';
+import { socketTo } from '../../testing/local-server.ts';
+
+/** The browser's databases. */
+const browser = vi.hoisted(() => ({
+  disks: {} as ReturnType<typeof createMemoryDisks>,
+  names: new Set<string>(),
+  full: false,
+}));
+vi.mock('../../../env/worker/indexeddb-disk.ts', () => ({
+  openIndexedDbDisk(name: string) {
+    if (browser.full && name.includes('/etcd-')) throw new Error('no space left on device');
+    browser.names.add(name);
+    return browser.disks.open(name);
+  },
+  async deleteIndexedDbDisks(prefix: string) {
+    for (const name of browser.names) if (name.startsWith(prefix)) browser.disks.wipe(name);
+  },
+}));
+
+// other files have loaded it with the real databases, and will again
+vi.resetModules();
+const { PageStorage } = await import('../page-storage.ts');
+afterAll(() => void vi.resetModules());
+
+const clock = new ScaledClock();
+afterAll(() => clock.close());
+beforeEach(() => Object.assign(browser, { disks: createMemoryDisks(), full: false }));
+afterEach(() => void vi.unstubAllGlobals());
+
+const objects = { key: '/registry/', rangeEnd: '/registry0' };
+const there = ['http://127.0.0.1:2379'];
+
+/** A page with one member of its own, or a line to an etcd outside in its place; `store` is what answers there. */
+async function pageWith(etcd?: ClusterConfig['etcd']) {
+  const settings: Record<string, string> = { 'drydock/bridge': 'key', 'drydock/rewind': '[]' };
+  if (etcd) settings['drydock/etcd'] = JSON.stringify(etcd);
+  const methods = {
+    getItem: (key: string) => settings[key] ?? null,
+    setItem: (key: string, value: string) => void Object.assign(settings, { [key]: value }),
+    removeItem: (key: string) => void delete settings[key],
+  };
+  vi.stubGlobal(
+    'localStorage',
+    new Proxy(settings, { get: (_, key) => Reflect.get({ ...settings, ...methods }, key) }),
+  );
+  vi.stubGlobal('location', { href: 'http://127.0.0.1:4173/' });
+  const [store, outside] = [
+    startStandaloneEtcd({ clock, random: systemRandom }),
+    startStandaloneEtcd({ clock, random: systemRandom }),
+  ];
+  for (const name of ['a', 'b']) await store.client.put(`/registry/pods/${name}`, name);
+  vi.stubGlobal(
+    'WebSocket',
+    socketTo(async (request) => {
+      const { url, method } = request;
+      const body = await request.text();
+      return outside.handler(new Request(url, { method, ...(body && { body }) }));
+    }),
+  );
+  const states = new Map<string, ProcessStatus>();
+  const set = (name: string, role: ProcessStatus['role'], state: ProcessStatus['state']) =>
+    void states.set(name, { name, role, state });
+  set('etcd-1', 'etcd', 'running');
+  set('kube-apiserver-1', 'kube-apiserver', 'starting');
+  const change = (state: ProcessStatus['state']) => (name: string) =>
+    set(name, states.get(name)?.role as ProcessStatus['role'], state);
+  const controlPlane = { ...defaultClusterConfig.controlPlane, etcd: 1 };
+  const cluster = {
+    config: { ...defaultClusterConfig, controlPlane, ...(etcd && { etcd }) },
+    clock,
+    faults: { kill: change('killed'), start: change('running') },
+    processes: () => [...states.values()],
+    ask: (url: string, init?: RequestInit) => store.handler(new Request(url, init)),
+    stop: vi.fn(),
+  };
+  const state = (name: string) => states.get(name)?.state;
+  return { settings, store, outside, cluster, state, storage: new PageStorage(cluster as unknown as WorkerCluster) };
+}
+const valuesIn = async ({ client }: Pick<StandaloneEtcd, 'client'>) =>
+  (await client.range(objects)).kvs.map(({ value }) => value);
+
+test('objects move to an etcd outside while no API server writes; one that is started meanwhile calls it off', async () => {
+  const { settings, outside, cluster, state, storage } = await pageWith();
+  const { ask } = cluster;
+  cluster.ask = (url, init) => {
+    expect(state('kube-apiserver-1')).toBe('killed');
+    cluster.faults.start('kube-apiserver-1');
+    cluster.ask = ask;
+    return ask(url, init);
+  };
+  await expect(storage.move(there)).rejects.toThrow('the API server was started during the migration');
+  expect([settings['drydock/etcd'], settings['drydock/rewind'], state('kube-apiserver-1')]).toEqual([
+    undefined,
+    '[]',
+    'running',
+  ]);
+
+  await storage.move([`${there}/`]);
+  expect(JSON.parse(settings['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: there } });
+  expect(settings['drydock/rewind']).toBeUndefined();
+  expect(await valuesIn(outside)).toEqual(['a', 'b']);
+});
+
+const etcd = { external: { endpoints: [...there, 'http://127.0.0.1:2380'] }, holder: 'mine' };
+
+test('a way back that breaks off leaves the objects in the etcd, and Go on without it has them, too', async () => {
+  const { settings, cluster, state, storage } = await pageWith(etcd);
+  browser.full = true;
+  await expect(storage.move()).rejects.toThrow('no space left on device');
+  expect([settings['drydock/etcd'], state('etcd-1'), state('kube-apiserver-1')]).toEqual([
+    JSON.stringify(etcd),
+    'running',
+    'running',
+  ]);
+
+  browser.full = false;
+  cluster.ask = () => Promise.reject(new Error('the etcd is gone'));
+  await storage.forsake();
+  expect(settings['drydock/etcd']).toBeUndefined();
+  const network = new LocalNetwork();
+  const env = createNodeEnv('etcd-1', { network, clock, disk: browser.disks.open('drydock/drydock/etcd-1') });
+  const member = await startEtcdMember(env, { name: 'etcd-1', members: [{ name: 'etcd-1', client: 'etcd-1:2379' }] });
+  const { fetch } = network.for('kube-apiserver-1');
+  const client = createEtcdClient({ endpoints: ['http://etcd-1:2379'], fetch, clock, random: systemRandom });
+  expect(await valuesIn({ client })).toEqual(['a', 'b']);
+  await member.stop();
+});
+
+test('what the reader went on without is not written over, and can be taken up again', async () => {
+  const { settings, outside, cluster, storage } = await pageWith();
+  await storage.move(there);
+  const kept = settings['drydock/etcd'] ?? '';
+  await outside.client.put('/registry/pods/there', 'there');
+
+  const line = { ...cluster.config, etcd: JSON.parse(kept) };
+  await new PageStorage({ ...cluster, config: line } as unknown as WorkerCluster).forsake();
+  expect(settings['drydock/etcd']).toBeUndefined();
+  await expect(storage.move(there)).rejects.toThrow('that etcd still holds objects from before you disconnected it');
+  expect(await valuesIn(outside)).toEqual(['a', 'b', 'there']);
+  const aside = browser.disks.open('drydock-aside');
+  await aside.put('returning', new TextEncoder().encode('of a sandbox that was here before'));
+  await storage.move(there, (whose) => whose === 'left behind');
+  expect(await aside.get('returning')).toBeUndefined();
+  expect(JSON.parse(settings['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: there } });
+  expect(await valuesIn(outside)).toEqual(['a', 'b', 'there']);
+
+  // of what was moved back nothing is asked
+  delete settings['drydock/etcd'];
+  cluster.faults.kill('kube-apiserver-1');
+  await storage.move(there);
+  expect(await valuesIn(outside)).toEqual(['a', 'b']);
+});
+
+test('a browser that lost its data takes up what its etcd holds, if the reader wants that', async () => {
+  const before = await pageWith();
+  await before.storage.move(there);
+  const { settings, storage } = await pageWith();
+  vi.stubGlobal(
+    'WebSocket',
+    socketTo(async (request) => {
+      const { url, method } = request;
+      return before.outside.handler(new Request(url, { method, body: await request.text() }));
+    }),
+  );
+  await expect(storage.move(there)).rejects.toThrow('holds the data of another cluster');
+  expect(settings['drydock/etcd']).toBeUndefined();
+  await before.outside.client.put('/registry/pods/there', 'there');
+  await storage.move(there, (whose) => whose === 'another');
+  const { holder } = JSON.parse(settings['drydock/etcd'] ?? '') as { holder: string };
+  expect((await before.outside.client.range({ key: 'drydock_holder' })).kvs[0]?.value).toBe(holder);
+  expect(await valuesIn(before.outside)).toEqual(['a', 'b', 'there']);
+  expect(Object.keys(settings).filter((key) => key.includes('/left/'))).toEqual([]);
+});

@@ -1,0 +1,123 @@
+// Switches the current sandbox between its built-in etcd and an external one.
+
+import { randomUuid } from '../../../env/random.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { localServer } from '../../browser/page-bridge.ts';
+import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { ConfirmExistingData } from '../../cluster.ts';
+import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
+import { scopedKey } from '../list.ts';
+import { asideDisk, dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
+import { externalEtcdKey } from '../stored-config.ts';
+import { backupOfCluster, etcdAccessOf, restoreMembers } from './etcd-backup.ts';
+import { foreignDataMessage, openTarget, sandboxOf } from './migrate-etcd.ts';
+
+/** The blob that holds the external etcd's objects until the built-in members are rebuilt. */
+const returning = 'returning';
+const backupDisk = ({ config: { name } }: WorkerCluster) =>
+  openIndexedDbDisk(name === firstId ? asideDisk : `${dataOf(name)}etcd-backup`);
+
+/** Set for the ownership marker of an etcd that was abandoned with its objects. */
+const leftBehind = (marker: string) => scopedKey(`${externalEtcdKey}/left/${marker}`);
+
+export async function moveEtcd(
+  cluster: WorkerCluster,
+  endpoints?: readonly string[],
+  takeUp: ConfirmExistingData = () => false,
+): Promise<void> {
+  const { faults, config } = cluster;
+  if (config.kubeadm) throw new Error('a kubeadm-style cluster runs its own etcd and cannot use an external one');
+  const server = localServer();
+  if (!server) throw new Error('an external etcd requires the local server: start drydock and open its URL');
+  if (endpoints && config.etcd) throw new Error('the objects are already in an external etcd: move them back first');
+  const sandbox = `${server.cluster}/${config.name === firstId ? (localStorage.getItem(volumeSetKey) ?? '') : config.name}`;
+  const holder = `${sandbox}#${randomUuid(systemRandom).slice(0, 8)}`;
+  const target = endpoints && (await openTarget(server, endpoints, holder));
+  const isOther = target?.holds && sandboxOf(target.holds) !== sandbox;
+  if (target && (isOther || localStorage.getItem(leftBehind(target.holds)) !== null)) {
+    try {
+      if (!takeUp(isOther ? 'another' : 'left behind'))
+        throw new Error(
+          isOther
+            ? foreignDataMessage(target.endpoints)
+            : 'that etcd still holds objects from before you disconnected it: use another, or empty that one (etcdctl del --prefix /registry/)',
+        );
+      // a page that ends in between asks again
+      localStorage.setItem(leftBehind(holder), '');
+      await target.takeUp();
+    } finally {
+      target.close();
+    }
+    await backupDisk(cluster).delete(returning);
+    useEtcd({ external: { endpoints: target.endpoints }, holder });
+    for (const mark of [holder, target.holds]) localStorage.removeItem(leftBehind(mark));
+    return;
+  }
+  const [servers, stores] = [upProcesses(cluster, 'kube-apiserver'), upProcesses(cluster, 'etcd')];
+  // Stop all writes.
+  for (const name of servers) faults.kill(name);
+  try {
+    if (target) await target.fill(etcdAccessOf(cluster));
+    else if (config.etcd) {
+      const store = await backupOfCluster(cluster);
+      for (const name of stores) faults.kill(name);
+      await rebuildMembers(cluster, store);
+    }
+    if (target) await backupDisk(cluster).delete(returning);
+    // what it wrote since would be lost
+    if (upProcesses(cluster, 'kube-apiserver').length > 0)
+      throw new Error('the API server was started during the migration: move the objects again');
+    useEtcd(target && { external: { endpoints: target.endpoints }, holder });
+  } catch (error) {
+    for (const name of [...stores, ...servers]) faults.start(name);
+    throw error;
+  } finally {
+    target?.close();
+  }
+}
+
+export async function abandonEtcd(cluster: WorkerCluster): Promise<void> {
+  const store = await backupDisk(cluster).get(returning);
+  if (store) {
+    const { faults } = cluster;
+    const proxies = upProcesses(cluster, 'etcd');
+    for (const name of proxies) faults.kill(name);
+    await rebuildMembers(cluster, new TextDecoder().decode(store)).catch((error) => {
+      for (const name of proxies) faults.start(name);
+      throw error;
+    });
+  }
+  const { etcd } = cluster.config;
+  if (etcd) localStorage.setItem(leftBehind(etcd.holder), '');
+  useEtcd(undefined);
+}
+
+/** Takes effect at the next page load. Undefined selects the built-in members. */
+function useEtcd(etcd: ExternalEtcd | undefined): void {
+  if (etcd) localStorage.setItem(scopedKey(externalEtcdKey), JSON.stringify(etcd));
+  else localStorage.removeItem(scopedKey(externalEtcdKey));
+  // The history refers to revisions that the other etcd does not have
+  localStorage.removeItem(scopedKey('drydock/rewind'));
+}
+
+/** Processes that are running or starting. */
+function upProcesses(cluster: WorkerCluster, role: ProcessRole): string[] {
+  const isUp = (state: string) => state === 'running' || state === 'starting';
+  return cluster.processes().flatMap((each) => (each.role === role && isUp(each.state) ? [each.name] : []));
+}
+
+/**
+ * Rebuilds the built-in members. Until then the external etcd is authoritative; if this is interrupted, the backup is
+ * kept for `abandonEtcd`.
+ */
+async function rebuildMembers(cluster: WorkerCluster, store: string): Promise<void> {
+  const { createMemoryDisks } = await import('../../../env/simulated/memory-disk.ts');
+  const { config } = cluster;
+  await restoreMembers(store, config, createMemoryDisks().open);
+  const kept = backupDisk(cluster);
+  await kept.put(returning, new TextEncoder().encode(store));
+  await deleteIndexedDbDisks(diskOf(config.name, 'etcd-'));
+  await restoreMembers(store, config, (process) => openIndexedDbDisk(diskOf(config.name, process)));
+  await kept.delete(returning);
+}

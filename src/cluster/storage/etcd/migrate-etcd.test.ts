@@ -1,0 +1,98 @@
+import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import type { Handler } from '../../../env/network.ts';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { type StandaloneEtcd, startStandaloneEtcd } from '../../../etcd/standalone.ts';
+import { socketTo } from '../../testing/local-server.ts';
+import { type EtcdAccess, openTarget } from './migrate-etcd.ts';
+
+const clock = new ScaledClock();
+const server = { url: 'ws://127.0.0.1:4173/bridge', key: 'key', cluster: 'one' };
+const there = ['http://127.0.0.1:2379'];
+const all = { key: '/registry/', rangeEnd: '/registry0' };
+let target: StandaloneEtcd;
+/** Hears of every call before the etcd does, and may answer in its place. */
+let before: (body: string) => Response | undefined | Promise<Response | undefined>;
+
+const answer: Handler = async (request) => {
+  const body = await request.text();
+  const { url, method } = request;
+  // without its headers: a real etcd speaks the gateway's form only
+  return (await before(body)) ?? target.handler(new Request(url, { method, ...(body && { body }) }));
+};
+
+/** A store with these pods. */
+async function storeWith(...names: string[]): Promise<EtcdAccess & StandaloneEtcd> {
+  const own = startStandaloneEtcd({ clock, random: systemRandom });
+  for (const name of names) await own.client.put(`/registry/pods/${name}`, name);
+  return { ...own, endpoints: ['http://etcd-1:2379'], fetch: (url, init) => own.handler(new Request(url, init)) };
+}
+const namesThere = async () => (await target.client.range(all)).kvs.map(({ value }) => value);
+
+beforeEach(() => {
+  vi.stubGlobal('WebSocket', socketTo(answer));
+  target = startStandaloneEtcd({ clock, random: systemRandom });
+  before = () => undefined;
+});
+afterAll(() => {
+  vi.unstubAllGlobals();
+  clock.close();
+});
+
+test('a move that breaks off midway is not taken for whole, and is made anew', async () => {
+  const source = await storeWith('a', 'b', 'c');
+  const key = btoa('/registry/pods/b');
+  before = (body) => (body.includes(key) ? new Response('does not answer', { status: 503 }) : undefined);
+  const first = await openTarget(server, there, 'mine');
+  await expect(first.fill(source)).rejects.toThrow('does not answer');
+  expect(await namesThere()).toEqual(['a']);
+  expect((await target.client.range({ key: 'drydock_holder' })).kvs[0]?.value).not.toBe('mine');
+
+  before = () => undefined;
+  await expect(openTarget(server, there, 'of another')).rejects.toThrow('holds the data of another cluster');
+  await (await openTarget(server, there, 'mine')).fill(source);
+  expect(await namesThere()).toEqual(['a', 'b', 'c']);
+  expect((await target.client.range({ key: 'drydock_holder' })).kvs[0]?.value).toBe('mine');
+});
+
+test('of two sandboxes that go to the same empty etcd, the one that has arrived keeps what it has', async () => {
+  const [first, second] = [await openTarget(server, there, 'one'), await openTarget(server, there, 'two')];
+  await first.fill(await storeWith('a'));
+  await expect(second.fill(await storeWith('b'))).rejects.toThrow('another sandbox was moved to that etcd meanwhile');
+  expect(await namesThere()).toEqual(['a']);
+});
+
+test('what hangs on a lease that runs out on the way is left behind', async () => {
+  const source = await storeWith('a');
+  const { id } = await source.client.leaseGrant(600);
+  for (const name of ['one', 'two']) await source.client.put(`/registry/events/${name}`, name, { lease: id });
+  const key = btoa('/registry/events/two');
+  before = async (body) => {
+    if (body.includes(key)) for (const lease of target.state.lessor.list()) await target.client.leaseRevoke(lease.id);
+    return undefined;
+  };
+  await (await openTarget(server, there, 'mine')).fill(source);
+  expect(await namesThere()).toEqual(['a']);
+});
+
+test('a lease is asked after at any member that answers', async () => {
+  const source = await storeWith('a');
+  const { id } = await source.client.leaseGrant(600);
+  await source.client.put('/registry/events/one', 'one', { lease: id });
+  const { fetch } = source;
+  source.endpoints = ['http://gone:2379', 'http://etcd-1:2379'];
+  source.fetch = async (url, init) =>
+    url.startsWith('http://gone') ? new Response('is gone', { status: 503 }) : fetch(url, init);
+  await (await openTarget(server, there, 'mine')).fill(source);
+  expect(await namesThere()).toEqual(['one', 'a']);
+});
+
+test('addresses are taken as people write them, or refused with an example', async () => {
+  expect((await openTarget(server, ['http://127.0.0.1:2379/', 'http://127.0.0.1:2379'], 'mine')).endpoints).toEqual(
+    there,
+  );
+  for (const text of ['127.0.0.1:2379', 'localhost:2379', 'ftp://a'])
+    await expect(openTarget(server, [text], 'mine')).rejects.toThrow(
+      `${JSON.stringify(text)} is not an etcd URL, such as http://127.0.0.1:2379`,
+    );
+});

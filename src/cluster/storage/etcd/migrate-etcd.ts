@@ -1,0 +1,178 @@
+// Copies the cluster's objects from a built-in or external etcd to an external etcd or a backup.
+//
+// Invariants: objects are copied in revision order; data that this sandbox does not own is never overwritten, even in a
+// race; an incomplete copy has a distinct marker and is redone.
+
+import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import type { LeaseTimeToLiveResponse, StatusResponse } from '../../../etcd/api/types.ts';
+import { prefixRangeEnd } from '../../../etcd/bytes.ts';
+import { TransportedClient } from '../../../etcd/client/index.ts';
+import { HttpTransport, type Transport } from '../../../etcd/client/transport.ts';
+import { type Compare, type EtcdClient, EtcdError, type KeyValue, type Op } from '../../../etcd/client/types.ts';
+import { grpc } from '../../../etcd/errors.ts';
+import type { LocalServer } from '../../config/plan.ts';
+import { holderKey } from '../../processes/external-etcd.ts';
+import { openServerConnection } from '../../processes/server-connection.ts';
+
+/** How to reach an etcd. */
+export interface EtcdAccess {
+  endpoints: string[];
+  fetch: (url: string, init?: RequestInit) => Promise<Response>;
+}
+
+interface Content {
+  revision: number;
+  /** In the order of their keys. */
+  kvs: KeyValue[];
+  /** Seconds, by the lease's id. */
+  leases: Map<string, { granted: number; left: number }>;
+}
+
+/** What the API server keeps there besides objects is about the store itself. */
+const objects = { key: '/registry/', rangeEnd: prefixRangeEnd('/registry/') };
+const historyNotes = 'history_notes';
+const page = 500;
+
+/** The mark of an etcd that is being filled. */
+const arriving = (holder: string) => `${holder}#arrives`;
+/** The prefix shared by all ownership markers of one sandbox. */
+export const sandboxOf = (mark: string) => mark.split('#', 1)[0];
+
+/** Lets `work` ask a store. What falls silent is given up. */
+async function ask<T>(store: EtcdAccess, work: (client: EtcdClient, calls: Transport) => Promise<T>): Promise<T> {
+  const clock = new ScaledClock();
+  try {
+    const calls = new HttpTransport({ ...store, clock, random: systemRandom });
+    return await work(new TransportedClient(calls), calls);
+  } finally {
+    clock.close();
+  }
+}
+
+async function read(store: EtcdAccess, at?: number): Promise<Content> {
+  const kvs: KeyValue[] = [];
+  const leases: Content['leases'] = new Map();
+  const revision = await ask(store, async (client, calls) => {
+    let { key } = objects;
+    let revision = at;
+    for (;;) {
+      const answer = await client.range({ ...objects, key, limit: page, ...(revision ? { revision } : {}) });
+      revision ??= answer.revision;
+      kvs.push(...answer.kvs);
+      if (!answer.more) break;
+      key = `${answer.kvs.at(-1)?.key}\0`;
+    }
+    for (const ID of new Set(kvs.map(({ lease }) => lease))) {
+      if (ID === '0') continue;
+      const lease = await calls.call<LeaseTimeToLiveResponse>('/v3/lease/timetolive', { ID }, { retry: true });
+      const { TTL: left = 0, grantedTTL: granted = left } = lease;
+      if (left > 0) leases.set(ID, { granted, left });
+    }
+    return revision;
+  });
+  // whatever hung on a lease that ran out is gone
+  return { revision, leases, kvs: kvs.filter(({ lease }) => lease === '0' || leases.has(lease)) };
+}
+
+/** A backup for restoreBackup, of the current or a given revision. Rejects if that revision was compacted. */
+export async function backupFrom(store: EtcdAccess, at?: number): Promise<string> {
+  const { revision, kvs, leases } = await read(store, at);
+  const { backupOf } = await import('../../../etcd/index.ts');
+  return backupOf(
+    revision,
+    kvs,
+    [...leases].map(([id, { granted, left }]) => [id, granted, left]),
+  );
+}
+
+/**
+ * Opens an etcd to fill or adopt, after which it has the marker `holder` ("SANDBOX#MOVE"). Rejects if it is unusable or
+ * holds data other than a complete sandbox.
+ */
+export async function openTarget(server: LocalServer, addresses: readonly string[], holder: string) {
+  const endpoints = [...new Set(addresses.map(endpointOf))];
+  const { link, closed } = await openServerConnection(server, 'etcd');
+  const target: EtcdAccess = { endpoints, fetch: (url, init) => link.fetch(url, init) };
+  const { revision, holds } = await check(target, holder).catch((error) => {
+    link.close();
+    throw error;
+  });
+  return {
+    endpoints,
+    /** The mark of all that an earlier move brought there, of this sandbox or another; nothing if there is none. */
+    holds,
+    /** Leaves everything there, and from whoever held it until now. */
+    takeUp: () => ask(target, (client) => writeIf(client, markedAt(revision), mark(holder))),
+    /** Puts what a store has in the place of what this one has. */
+    async fill(source: EtcdAccess): Promise<void> {
+      const content = await read(source);
+      await Promise.race([
+        ask(target, (client) => write(client, content, holder, revision)),
+        closed.then((error) => Promise.reject(error)),
+      ]);
+    },
+    close: () => link.close(),
+  };
+}
+
+function endpointOf(text: string): string {
+  if (/^https?:\/\//.test(text) && URL.canParse(text)) return new URL(text).origin;
+  throw new Error(`${JSON.stringify(text)} is not an etcd URL, such as http://127.0.0.1:2379`);
+}
+
+/** Returns the revision of the mark that it has, 0 for none, and the mark itself where it stands for objects. */
+async function check(target: EtcdAccess, holder: string): Promise<{ revision: number; holds: string }> {
+  const clusters = new Set<string | undefined>();
+  for (const endpoint of target.endpoints) {
+    const one = { ...target, endpoints: [endpoint] };
+    const status = await ask(one, (_, calls) => calls.call<StatusResponse>('/v3/maintenance/status', {}));
+    clusters.add(status.header?.clusterId);
+  }
+  if (clusters.size > 1) throw new Error(`${target.endpoints.join(' and ')} are not members of the same etcd cluster`);
+  return ask(target, async (client) => {
+    const [held, mark] = [await client.range({ ...objects, limit: 1 }), await client.range({ key: holderKey })];
+    const { value = '', modRevision = 0 } = mark.kvs[0] ?? {};
+    const holds = held.kvs.length === 0 || value.endsWith(arriving('')) ? '' : value;
+    if (held.kvs.length > 0 && !holds && sandboxOf(value) !== sandboxOf(holder))
+      throw new Error(foreignDataMessage(target.endpoints));
+    return { revision: modRevision, holds };
+  });
+}
+
+export const foreignDataMessage = ([endpoint]: readonly string[]): string =>
+  `${endpoint} holds the data of another cluster: use an empty etcd, or empty that one (etcdctl del --prefix /registry/)`;
+
+const mark = (value: string): Op => ({ type: 'put', key: holderKey, value });
+
+/** What an etcd is marked with since a revision, or not at all (0). */
+const markedAt = (value: number): Compare => ({ target: 'modRevision', key: holderKey, result: 'equal', value });
+
+async function writeIf(client: EtcdClient, compare: Compare, ...success: Op[]): Promise<void> {
+  const { succeeded } = await client.txn({ compare: [compare], success });
+  if (!succeeded) throw new Error('another sandbox was moved to that etcd meanwhile');
+}
+
+async function write(client: EtcdClient, { kvs, leases }: Content, holder: string, seen: number): Promise<void> {
+  const when = (compare: Compare, ...success: Op[]) => writeIf(client, compare, ...success);
+  const emptied: Op[] = [
+    { type: 'delete', ...objects },
+    { type: 'delete', key: historyNotes },
+  ];
+  await when(markedAt(seen), mark(arriving(holder)), ...emptied);
+  const isOurs: Compare = { target: 'value', key: holderKey, result: 'equal', value: arriving(holder) };
+  const granted = new Map<string, string>();
+  for (const { key, value, lease } of kvs.toSorted((a, b) => a.modRevision - b.modRevision)) {
+    const old = leases.get(lease);
+    if (old && !granted.has(lease)) granted.set(lease, (await client.leaseGrant(old.left)).id);
+    const own = granted.get(lease);
+    await when(isOurs, { type: 'put', key, value, ...(own ? { lease: own } : {}) }).catch((error) => {
+      // it ran out on the way, and what hung on it is gone
+      if (!own || !(error instanceof EtcdError) || error.code !== grpc.notFound) throw error;
+    });
+  }
+  const { count } = await client.range({ ...objects, countOnly: true });
+  const lasting = kvs.filter(({ lease }) => lease === '0').length;
+  if (count < lasting) throw new Error(`only ${count} of ${lasting} objects were migrated`);
+  await when(isOurs, mark(holder));
+}

@@ -1,0 +1,76 @@
+// Stores the learner's exam results. src/lessons/exams/result.ts defines their content.
+//
+// Invariant: adding a result never replaces a different one. An ID only names a result in URLs, so it is kept
+// across browsers; a sitting finds its result by its paper and times.
+
+import { attempt } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { keysUnder } from '../list.ts';
+import { type Settings, writeSetting } from '../settings.ts';
+import type { LearnerData } from './learner-data.ts';
+
+const prefix = 'drydock/exam-results/';
+
+type Entry = [id: string, result: object];
+
+/** Accepts later formats too, so that they survive a backup. */
+const isEntry = (entry: [string, unknown]): entry is Entry =>
+  /^[\w.~-]{1,200}$/.test(entry[0]) && isObject(entry[1]) && typeof entry[1]['paper'] === 'string';
+
+export const storedResults = (): Entry[] =>
+  keysUnder(prefix)
+    .map((key): [string, unknown] => [
+      key.slice(prefix.length),
+      attempt(() => JSON.parse(localStorage.getItem(key) ?? '')),
+    ])
+    .filter(isEntry);
+
+/** The valid entries of what `examResultsData.export` returned. */
+const resultsIn = (offered: unknown): Entry[] => (isObject(offered) ? Object.entries(offered).filter(isEntry) : []);
+
+/** As JSON. This identifies a result, and is all that is stored of it when storage is nearly full. */
+const withoutTexts = (result: object): string =>
+  JSON.stringify(result, (key, value) => (key === 'text' || key === 'solution' ? '' : value));
+
+export function unusedResultId(wanted: string): string {
+  let id = wanted;
+  for (let n = 2; attempt(() => localStorage.getItem(prefix + id)); n++) id = `${wanted}.${n}`;
+  return id;
+}
+
+/** Returns whether it was stored, with or without its texts. */
+export const storeResult = (id: string, result: object): boolean =>
+  writeSetting(prefix + id, JSON.stringify(result)) || writeSetting(prefix + id, withoutTexts(result));
+
+export const removeResult = (id: string): void => localStorage.removeItem(prefix + id);
+
+/** The setting in which a sandbox file carries all results. It is never in localStorage. */
+export const resultsSetting = 'drydock/exam-results';
+
+export const resultsInFile = (kept: Readonly<Settings>): Entry[] =>
+  resultsIn(attempt(() => JSON.parse(kept[resultsSetting] ?? '')));
+
+/** The results that the learner must be asked about, because they may be someone else's. */
+export function newResultsInFile(kept: Readonly<Settings>): Entry[] {
+  const own = new Set(storedResults().map(([, result]) => withoutTexts(result)));
+  return resultsInFile(kept).filter(([, result]) => !own.has(withoutTexts(result)));
+}
+
+export const examResultsData: LearnerData = {
+  export: async () => Object.fromEntries(storedResults()),
+
+  async merge(offered) {
+    const known = new Map(storedResults().map(([id, result]) => [withoutTexts(result), id]));
+    let added = 0;
+    for (const [wanted, result] of resultsIn(offered)) {
+      const [whole, short] = [JSON.stringify(result), withoutTexts(result)];
+      const id = known.get(short) ?? unusedResultId(wanted);
+      const addsTexts = whole !== short && localStorage.getItem(prefix + id) === short;
+      if (known.has(short) && !addsTexts) continue;
+      localStorage.setItem(prefix + id, whole);
+      known.set(short, id);
+      added++;
+    }
+    return added;
+  },
+};

@@ -1,0 +1,115 @@
+// The two stored records of a lesson: the learner's progress, and the lesson's state in one sandbox. Either may come
+// from someone else's file, so only well-typed values are read.
+
+import { isObject } from '../../../lib/is-object.ts';
+import { baseId } from './imported-id.ts';
+
+/** A choice by its position in the lesson's source, or the checked ones if several are right. */
+export type Answer = number | number[];
+
+export interface Progress {
+  format: 4;
+  started: boolean;
+  /** The lesson's revision when the first task passed. */
+  revision: number;
+  step: number;
+  passed: string[];
+  /** The latest answers, by question. */
+  answers: Record<string, Answer>;
+  /** The first answers to the questions that were answered again. */
+  firstAnswers: Record<string, Answer>;
+  /** Texts of answer fields, by task. */
+  submitted: Record<string, string>;
+  tries: Record<string, number>;
+  /** Tasks that "Show me" solved. */
+  helped: string[];
+  /** Milliseconds since the epoch: when it began, and when the last task passed. */
+  began: number;
+  ended: number;
+  /** The sandbox that it was last taken in, or '' if unknown. */
+  sandbox: string;
+}
+
+export interface LessonState {
+  /** The start state has been applied. */
+  started: boolean;
+  /** The tasks that passed in this sandbox. */
+  passed: string[];
+  /** 1 if the lesson was started before its objects were renamed, otherwise 2. */
+  format: 1 | 2;
+  /** When it started, in cluster time; older objects belong to the learner. 0 if unknown. */
+  since: number;
+  keeps: boolean;
+  cleared: boolean;
+  /** How many of a scenario's set-up scripts have started and ended. */
+  setUp: { started: number; ended: number } | undefined;
+}
+
+const isText = (value: unknown): value is string => typeof value === 'string';
+const isCount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
+const isAnswer = (value: unknown): value is Answer => [value].flat().every(isCount);
+const count = (value: unknown): number => (isCount(value) ? Math.floor(value) : 0);
+const textSet = (value: unknown): string[] => (Array.isArray(value) ? [...new Set(value.filter(isText))] : []);
+export const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
+const mapOf = <T>(value: unknown, isValid: (each: unknown) => each is T) =>
+  Object.fromEntries(Object.entries(fieldsOf(value)).filter((entry): entry is [string, T] => isValid(entry[1])));
+
+/** Formats 1 and 2 hold both records in one. */
+export const isLegacyProgress = (stored: unknown): boolean => isObject(stored) && count(stored['format']) < 3;
+
+/** Names a lesson in storage keys. Unlike the ID of an imported lesson, it is the same in every browser. */
+export const lessonKey = (id: string, source = ''): string => (id.startsWith('~') ? `${baseId(id)}/${source}` : id);
+
+/** The sandbox's setting for a lesson's state. */
+export const lessonStateKey = (id: string, source?: string): string => `lesson-state/${lessonKey(id, source)}`;
+
+export function readProgress(stored: unknown): Progress {
+  const { started, revision, step, passed, answers, firstAnswers, submitted, tries, helped, began, ended, sandbox } =
+    fieldsOf(stored);
+  return {
+    format: 4,
+    started: started === true,
+    revision: count(revision) || 1,
+    step: count(step),
+    passed: textSet(passed),
+    answers: mapOf(answers, isAnswer),
+    firstAnswers: mapOf(firstAnswers, isAnswer),
+    submitted: mapOf(submitted, isText),
+    tries: mapOf(tries, isCount),
+    helped: textSet(helped),
+    began: count(began),
+    ended: count(ended),
+    sandbox: isText(sandbox) ? sandbox : '',
+  };
+}
+
+export function readLessonState(stored: unknown): LessonState {
+  const { started, passed, format, since, keeps, cleared, setUp } = fieldsOf(stored);
+  return {
+    started: started === true,
+    passed: textSet(passed),
+    format: format === 2 ? 2 : 1,
+    since: count(since),
+    keeps: keeps === true,
+    cleared: cleared === true,
+    setUp: isObject(setUp) ? { started: count(setUp['started']), ended: count(setUp['ended']) } : undefined,
+  };
+}
+
+/** Adds `other` to `own`. The step, revision, sandbox and times are those of the one with more passed tasks. */
+export function combineProgress(own: Progress, other: Progress): Progress {
+  const added = other.passed.filter((task) => !own.passed.includes(task));
+  const isNew = !own.started && own.passed.length === 0;
+  const addedAnswers = Object.entries(other.submitted).filter(([task]) => added.includes(task));
+  return {
+    ...(isNew || other.passed.length > own.passed.length ? other : own),
+    started: own.started || other.started,
+    passed: [...own.passed, ...added],
+    // a task that the learner solved alone stays that way
+    helped: textSet([...own.helped, ...other.helped.filter((task) => added.includes(task))]),
+    answers: { ...other.answers, ...own.answers },
+    firstAnswers: { ...other.firstAnswers, ...own.firstAnswers },
+    submitted: { ...other.submitted, ...own.submitted, ...Object.fromEntries(addedAnswers) },
+    tries: { ...other.tries, ...own.tries },
+  };
+}

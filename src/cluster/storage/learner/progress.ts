@@ -1,0 +1,226 @@
+// Upgrades the learner's progress, and moves it between this browser and a sandbox file or backup.
+//
+// Invariant: a merge only adds, one key at a time, so an interrupted merge loses nothing and can be repeated.
+
+import { deepEqual } from '../../../lib/deep-equal.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { findSandbox, keysUnder, listSandboxes, scopedKey } from '../list.ts';
+import { firstId, idPrefix } from '../names.ts';
+import {
+  importedLessonsData,
+  lessonsIn,
+  lessonsSetting,
+  listImportedLessons,
+  openCollectionKey,
+} from './imported-lessons.ts';
+import { type ImportedLesson, isTexts, titleOf, versionsOf } from './imported-record.ts';
+import type { LearnerData } from './learner-data.ts';
+import {
+  combineProgress,
+  fieldsOf,
+  isLegacyProgress,
+  lessonKey,
+  lessonStateKey,
+  readLessonState,
+  readProgress,
+} from './progress-record.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+const progressPrefix = 'drydock/lesson/';
+const pathKey = 'drydock/lesson-path';
+/** Where earlier releases kept the progress in each collection of imported lessons that was not open. */
+const archivePrefix = 'drydock/lessons-aside/';
+
+const parse = (text: string | null | undefined): unknown => attempt(() => JSON.parse(text ?? ''));
+const read = (key: string) => parse(localStorage.getItem(key));
+const write = (key: string, value: unknown) => localStorage.setItem(key, JSON.stringify(value));
+
+interface Lesson {
+  id: string;
+  /** Ignored for a bundled lesson. Empty if it is unknown. */
+  source: string;
+}
+
+interface Entry extends Lesson {
+  /** The setting that holds it. */
+  key: string;
+  stored: unknown;
+}
+
+const progressKeyOf = ({ id, source }: Lesson) => progressPrefix + lessonKey(id, source);
+const stateKeyOf = ({ id, source }: Lesson) => `drydock/${lessonStateKey(id, source)}`;
+
+function entriesIn(settings: Settings): Entry[] {
+  const { name } = fieldsOf(parse(settings[openCollectionKey]));
+  const entries = Object.entries(settings).flatMap(([key, text]) => {
+    if (key.startsWith(archivePrefix))
+      return Object.entries(fieldsOf(parse(text))).map(([id, stored]) => ({
+        key,
+        id,
+        source: key.slice(archivePrefix.length),
+        stored,
+      }));
+    if (!key.startsWith(progressPrefix)) return [];
+    const [id = '', ...rest] = key.slice(progressPrefix.length).split('/');
+    return {
+      key,
+      id,
+      source: rest.length === 0 && typeof name === 'string' ? name : rest.join('/'),
+      stored: parse(text),
+    };
+  });
+  return entries.filter(({ stored }) => isObject(stored));
+}
+
+const storedSettings = (): Record<string, string> =>
+  Object.fromEntries(
+    [progressPrefix, pathKey, archivePrefix, openCollectionKey]
+      .flatMap(keysUnder)
+      .map((key) => [key, localStorage.getItem(key) ?? '']),
+  );
+
+/** Adds progress that was made in `sandbox`, and returns whether that changed anything. */
+function addProgress(entry: Entry, sandbox: string): boolean {
+  const own = readProgress(read(progressKeyOf(entry)));
+  const merged = combineProgress(own, { ...readProgress(entry.stored), sandbox });
+  const exists = (id: string) => id !== '' && (id === sandbox || findSandbox(id) !== undefined);
+  merged.sandbox = [merged.sandbox, own.sandbox, sandbox].find(exists) ?? own.sandbox;
+  if (deepEqual(merged, own)) return false;
+  write(progressKeyOf(entry), merged);
+  return true;
+}
+
+/** Formats 1 and 2 ran a lesson in the clusters that were created for it, or else in the first sandbox. */
+function moveStateToSandbox(entry: Entry): string {
+  const owned = listSandboxes()
+    .filter(({ id, owner }) => !id.startsWith(idPrefix) && owner?.startsWith(`${entry.id}@`))
+    .sort((a, b) => Number(a.slot === 'fork') - Number(b.slot === 'fork'));
+  const [sandbox = firstId, ...forks] = owned.map(({ id }) => id);
+  for (const id of [sandbox, ...forks]) write(scopedKey(stateKeyOf(entry), id), readLessonState(entry.stored));
+  return sandbox;
+}
+
+function upgradeRecords(): void {
+  const entries = entriesIn(storedSettings());
+  for (const [at, entry] of entries.entries()) {
+    const progress = readProgress(entry.stored);
+    const isLegacy = isLegacyProgress(entry.stored);
+    const sandbox = isLegacy ? moveStateToSandbox(entry) : progress.sandbox;
+    if (entry.key !== progressKeyOf(entry)) {
+      addProgress(entry, sandbox);
+      // an archive holds several entries
+      if (entries[at + 1]?.key !== entry.key) localStorage.removeItem(entry.key);
+    } else if (isLegacy) write(entry.key, { ...progress, sandbox });
+  }
+}
+
+/** Converts the formats and keys of earlier releases, which an old tab may write at any time. */
+export function upgradeProgress(): void {
+  try {
+    upgradeRecords();
+  } catch {
+    // Storage is full. The remaining records stay as they are.
+  }
+}
+
+/** Gives a new lesson the progress of its ID that has no source, because an earlier release could not store the import. */
+export function adoptProgress({ id, source }: Lesson): void {
+  const key = progressKeyOf({ id, source: '' });
+  const stored = read(key);
+  if (!source || stored === undefined) return;
+  addProgress({ key, id, source, stored }, readProgress(stored).sandbox);
+  localStorage.removeItem(key);
+}
+
+/** Removes a lesson's progress, and its state in every sandbox. */
+export function removeProgress(lesson: Lesson): void {
+  upgradeProgress();
+  localStorage.removeItem(progressKeyOf(lesson));
+  for (const { id } of listSandboxes()) localStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
+}
+
+/** Unreadable imported lessons must not keep progress or a sandbox from being saved. */
+async function readAll(onWarning?: (message: string) => void) {
+  const lessons = await listImportedLessons().catch((error) => {
+    onWarning?.(`Your imported lessons could not be read: ${messageOf(error)}.`);
+    return [];
+  });
+  upgradeProgress();
+  const all = storedSettings();
+  const { [openCollectionKey]: _, ...current } = all;
+  const isUpgraded = entriesIn(all).every((entry) => entry.key === progressKeyOf(entry));
+  return { lessons, settings: isUpgraded ? current : all };
+}
+
+/** The settings of the learner that a saved sandbox carries: no name, class membership or display preferences. */
+export async function progressSettings(onWarning?: (message: string) => void): Promise<Record<string, string>> {
+  const { lessons, settings } = await readAll(onWarning);
+  return lessons.length > 0 ? { ...settings, [lessonsSetting]: JSON.stringify(lessons) } : settings;
+}
+
+/** Every passed task and answered question. */
+const achievements = (settings: Settings): string[] =>
+  entriesIn(settings).flatMap((entry) => {
+    const { passed, answers } = readProgress(entry.stored);
+    return [...passed, ...Object.keys(answers)].map((each) => JSON.stringify([progressKeyOf(entry), each]));
+  });
+
+/** Whether this browser has progress of its own, to which the file would add. */
+export function needsProgressConsent(kept: Settings): boolean {
+  const own = new Set(achievements(storedSettings()));
+  return own.size > 0 && achievements(kept).some((each) => !own.has(each));
+}
+
+/** Titles by progress key. Of two versions in an old file, the first has the progress. */
+const titlesOf = (lessons: readonly ImportedLesson[]): Settings =>
+  Object.fromEntries(lessons.toReversed().map((each) => [progressKeyOf(each), titleOf(each)]));
+
+/** A lesson from a file is stored under a numbered source if a different one has its source and ID here. */
+function relocate(entry: Entry, titles: Readonly<Record<string, unknown>>, own: readonly ImportedLesson[]): Entry {
+  const { source } = versionsOf(own, entry).find((each) => titleOf(each) === titles[progressKeyOf(entry)]) ?? entry;
+  return { ...entry, source };
+}
+
+function mergePath(settings: Settings): void {
+  const path = parse(settings[pathKey]);
+  if (typeof path === 'string' && read(pathKey) === undefined) write(pathKey, path);
+}
+
+/** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
+export async function mergeProgress(kept: Settings, sandboxId: string): Promise<void> {
+  upgradeRecords();
+  const merge = (entry: Entry, target = entry) => {
+    const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(kept[stateKeyOf(entry)]));
+    const key = scopedKey(stateKeyOf(target), sandboxId);
+    if ((state.started || isLegacyProgress(entry.stored)) && localStorage.getItem(key) === null) write(key, state);
+    addProgress(target, state.started ? sandboxId : '');
+  };
+  const entries = entriesIn(kept);
+  // before the lessons, which are large and may not fit
+  for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
+  mergePath(kept);
+  const lessons = lessonsIn(kept);
+  await importedLessonsData.merge(lessons, () => undefined);
+  const [titles, own] = [titlesOf(lessons), await listImportedLessons()];
+  for (const entry of entries) if (entry.id.startsWith('~')) merge(entry, relocate(entry, titles, own));
+}
+
+/** Merge `importedLessonsData` first. */
+export const progressData: LearnerData = {
+  async export() {
+    const { lessons, settings } = await readAll();
+    return { settings, titles: titlesOf(lessons) };
+  },
+  async merge(offered, sandboxIds) {
+    const { settings, titles } = fieldsOf(offered);
+    if (!isTexts(settings)) return 0;
+    const own = await listImportedLessons();
+    upgradeRecords();
+    mergePath(settings);
+    return entriesIn(settings).filter((entry) =>
+      addProgress(relocate(entry, fieldsOf(titles), own), sandboxIds(readProgress(entry.stored).sandbox) ?? ''),
+    ).length;
+  },
+};

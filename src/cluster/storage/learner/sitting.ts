@@ -1,0 +1,53 @@
+// The exam in a sandbox file, and how it refers to imported tasks.
+
+import { attempt } from '../../../lib/errors.ts';
+import type { SandboxContent } from '../sandbox-file.ts';
+import type { SandboxRecipe } from '../sandbox-recipe.ts';
+import { baseId, sourceTag } from './imported-id.ts';
+import { type ImportedLesson, titleOf, versionsOf } from './imported-record.ts';
+
+const sittingSetting = 'drydock/exam-sitting';
+
+/**
+ * Undefined unless its set-up had finished. `paper` is '' if the file names none. A file can claim no other owner,
+ * because that would stand for the learner's consent to run a lesson's or paper's set-up scripts.
+ */
+export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: string; isMarked: boolean } | undefined {
+  if (!('store' in content)) return undefined;
+  const { began, tasks, flagged, isMarked } = attempt(() => JSON.parse(content.kept[sittingSetting] ?? '')) ?? {};
+  if (!Number.isFinite(began) || began <= 0 || ![tasks, flagged].every(Array.isArray)) return undefined;
+  return { paper: content.owner?.startsWith('exam/') ? content.owner : '', isMarked: Boolean(isMarked) };
+}
+
+/** Identifies an imported task in any browser, which its ID does not. */
+export interface TaskOrigin {
+  source: string;
+  title: string;
+  digest: string;
+}
+
+export const originOf = (task: ImportedLesson): TaskOrigin => ({
+  source: task.source,
+  title: titleOf(task),
+  digest: sourceTag(task.texts[`${task.root}lesson.md`] ?? ''),
+});
+
+/** The task with the same text, or else a revision from the same source. Earlier releases stored no origin. */
+export function findTask(list: readonly ImportedLesson[], id: string, origin: TaskOrigin | undefined) {
+  if (!origin) return list.find((each) => each.id === id);
+  const versions = versionsOf(list, { id, source: origin.source });
+  const named = list.filter((each) => baseId(each.id) === baseId(id));
+  return (
+    [...versions, ...named].find((each) => originOf(each).digest === origin.digest) ??
+    versions.find((each) => titleOf(each) === origin.title)
+  );
+}
+
+/** Adds origins to the sitting of an earlier release, before it leaves the browser in which its IDs are valid. */
+export function withTaskOrigins(kept: Record<string, string>, list: readonly ImportedLesson[]): Record<string, string> {
+  const sitting = attempt(() => JSON.parse(kept[sittingSetting] ?? ''));
+  if (!Array.isArray(sitting?.tasks) || sitting.origins) return kept;
+  const origins = list.filter(({ id }) => sitting.tasks.includes(id)).map((task) => [task.id, originOf(task)]);
+  if (origins.length === 0) return kept;
+  return { ...kept, [sittingSetting]: JSON.stringify({ ...sitting, origins: Object.fromEntries(origins) }) };
+}

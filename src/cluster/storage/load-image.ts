@@ -1,0 +1,49 @@
+// Imports image archives into browser storage, which nodes check before any registry.
+
+import { emulationName } from '../../api/emulation.ts';
+import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
+import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
+import { platformUse, supersededNotice } from '../../cri/v86/images/platform.ts';
+import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import type { FetchFile } from '../../machine/image.ts';
+import { currentSandbox } from './list.ts';
+import { imageDiskOf } from './names.ts';
+
+const imageDisk = imageDiskOf(currentSandbox.id);
+
+/** Names of the images that were loaded: "docker.io/library/shop:1". */
+export async function loadedImages(): Promise<string[]> {
+  return (await new BlobCache(openIndexedDbDisk(imageDisk)).loaded()).map(({ name }) => name);
+}
+
+/** Resolves with a notice that tells how to use the images. Rejects if the file is not an image, is too large, or is for another platform. */
+export async function loadImage(
+  file: File,
+  openDisk = openIndexedDbDisk,
+  fetchAsset: FetchFile = (path) => fetch(path),
+): Promise<string> {
+  const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
+  checkArchiveSize(file.size);
+  const name = file.name
+    .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-');
+  const kept = new BlobCache(openDisk(imageDisk));
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', kept);
+  const bundled = new BundledRegistry(fetchAsset);
+  const usable: string[] = [];
+  const superseded: string[] = [];
+  let isAmd64 = false;
+  for (const image of (await kept.loaded()).filter((each) => names.includes(each.name))) {
+    const use = await platformUse(image, kept.source(), bundled);
+    (use === 'superseded' ? superseded : usable).push(image.name.replace(/^docker\.io\/(library\/)?/, ''));
+    isAmd64 ||= use !== 'native';
+  }
+  const lines = superseded.map(supersededNotice);
+  if (usable.length > 0) lines.unshift(`Use it with image: ${usable.join(', ')}`);
+  const platform = isAmd64
+    ? ` It is built for amd64, so it runs under emulation while the add-on ${emulationName} is enabled.`
+    : '';
+  return `Imported the image for all nodes.${platform} ${lines.join('. ')}`;
+}

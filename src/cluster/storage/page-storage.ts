@@ -1,0 +1,89 @@
+// `drydock.cluster.storage`. The operations are loaded on demand.
+
+import type { WorkerCluster } from '../browser/worker-cluster.ts';
+import type { ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
+import { findSandbox, selectSandbox, writeEntry } from './list.ts';
+import { isPersisted, onPersisted } from './persistent-storage.ts';
+
+export class PageStorage implements ClusterStorage {
+  readonly subscribe = onPersisted;
+  /** Resolves when no operation is in progress that a handover to another tab would interrupt. */
+  settled: Promise<unknown> = Promise.resolve();
+  readonly #cluster: WorkerCluster;
+  /** The ID of the sandbox in each file that `setAside` has returned. */
+  readonly #asides = new WeakMap<Blob, string>();
+  /** `open` has selected another sandbox, and the page has not been reloaded yet. */
+  #opened = false;
+
+  constructor(cluster: WorkerCluster) {
+    this.#cluster = cluster;
+  }
+
+  get promised(): boolean | undefined {
+    return isPersisted();
+  }
+
+  async estimate(): Promise<{ usage?: number; quota?: number }> {
+    return (await navigator.storage?.estimate?.()) ?? {};
+  }
+
+  async save(options?: TransferOptions): Promise<Blob> {
+    return (await import('./export.ts')).exportSandbox(this.#cluster.config.name, options);
+  }
+
+  async saveAt(moment: { revision: number; time: number }): Promise<Blob> {
+    return (await import('./export.ts')).exportAt(this.#cluster, moment);
+  }
+
+  async open(file: Blob, options: OpenOptions = {}): Promise<void> {
+    const listed = findSandbox(this.#asides.get(file) ?? '');
+    if (listed) writeEntry({ ...listed, previous: this.#cluster.config.name });
+    const { id } = listed ?? (await this.#import(file, options));
+    await (await import('./export.ts')).flushRunning();
+    history.replaceState(history.state, '', selectSandbox(id, location.hash));
+    this.#opened = true;
+  }
+
+  async #import(file: Blob, { progress = true, ...options }: OpenOptions) {
+    const [{ importSandbox }, { mergeProgress }, { unpackSandbox }] = await Promise.all([
+      import('./import.ts'),
+      import('./learner/progress.ts'),
+      import('./sandbox-file.ts'),
+    ]);
+    const content = await unpackSandbox(file);
+    const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
+    const sandbox = await importSandbox(file, { ...options, title });
+    if (progress && 'store' in content) await mergeProgress(content.kept, sandbox.id);
+    return sandbox;
+  }
+
+  async setAside(): Promise<Blob | undefined> {
+    const { exportSandbox, migrateSetAside } = await import('./index.ts');
+    await migrateSetAside();
+    const own = findSandbox(this.#cluster.config.name);
+    const previous = this.#opened ? own : findSandbox(own?.previous ?? '');
+    if (!previous) return undefined;
+    const file = await exportSandbox(previous.id);
+    this.#asides.set(file, previous.id);
+    return file;
+  }
+
+  wasHere(file: Blob): boolean {
+    return this.#asides.has(file);
+  }
+
+  move(endpoints?: readonly string[], takeUp?: ConfirmExistingData): Promise<void> {
+    return this.#track(
+      import('./etcd/external-etcd.ts').then(({ moveEtcd }) => moveEtcd(this.#cluster, endpoints, takeUp)),
+    );
+  }
+
+  forsake(): Promise<void> {
+    return this.#track(import('./etcd/external-etcd.ts').then(({ abandonEtcd }) => abandonEtcd(this.#cluster)));
+  }
+
+  #track(work: Promise<void>): Promise<void> {
+    this.settled = Promise.allSettled([this.settled, work]);
+    return work;
+  }
+}

@@ -1,0 +1,114 @@
+// Parses a file into manifests. Each document is cached by its text, so an edit reparses only its own document.
+
+import { isMap, isSeq, LineCounter } from 'yaml';
+import { parseAllDocuments } from '../api/serializer/yaml-parser.ts';
+import { goYamlOptions, jsonOfDocument, YamlError } from '../api/serializer/yaml-text.ts';
+import { isObject } from '../lib/is-object.ts';
+import { runToEnd } from '../lib/run-to-end.ts';
+import { sizeProblem, splitDocuments } from './limits.ts';
+import type { Manifest, ManifestFile } from './manifest.ts';
+import { fieldAt, fieldSpan } from './positions.ts';
+
+interface ParsedObject {
+  object: Manifest['object'];
+  node: unknown;
+}
+
+interface ParsedDocument {
+  text: string;
+  lines: LineCounter;
+  objects: ParsedObject[];
+}
+
+/** The documents of each file's latest version. */
+const cache = new Map<string, Map<string, ParsedDocument>>();
+
+function objectsOf(value: unknown, node: unknown): ParsedObject[] {
+  if (!isObject(value) || !isMap(node)) return [];
+  const { apiVersion, kind, metadata, items } = value;
+  if (typeof apiVersion !== 'string' || typeof kind !== 'string' || !apiVersion || !kind) return [];
+  const list = node.get('items');
+  if (kind.endsWith('List') && Array.isArray(items) && isSeq(list))
+    return items.flatMap((item, index) => objectsOf(item, list.items[index]));
+  return [
+    { object: { ...value, metadata: isObject(metadata) ? metadata : {} } as unknown as Manifest['object'], node },
+  ];
+}
+
+function parseDocument(text: string): ParsedDocument {
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
+  const documents = text.includes('kind')
+    ? parseAllDocuments(text.endsWith('\n') ? text : `${text}\n`, goYamlOptions)
+    : [];
+  const objects = documents.flatMap((document) => {
+    try {
+      return document.errors.length > 0 ? [] : objectsOf(jsonOfDocument(document), document.contents);
+    } catch (error) {
+      if (error instanceof YamlError) return [];
+      throw error;
+    }
+  });
+  return { text, lines, objects };
+}
+
+function manifestOf(
+  { object, node }: ParsedObject,
+  { text, lines, objects }: ParsedDocument,
+  linesAbove: number,
+): Manifest {
+  const [start, end] = fieldSpan(node, []);
+  const lineEnd = (line: number) => (lines.lineStarts[line] ?? text.length + 1) - 1;
+  const first = lines.linePos(start).line;
+  const last = lines.linePos(text.slice(0, end).trimEnd().length).line;
+  // The next field is typed on the blank lines that end the document.
+  const lastEditable = objects.at(-1)?.node === node ? lines.linePos(text.length - 1).line : last;
+  return {
+    object,
+    line: linesAbove + first,
+    endLine: linesAbove + last,
+    locate(path, part) {
+      const [from, to] = fieldSpan(node, path, part);
+      const { line, col } = lines.linePos(from);
+      const endColumn = col + Math.max(0, Math.min(to, lineEnd(line)) - from);
+      return { line: linesAbove + line, column: col, endLine: linesAbove + line, endColumn };
+    },
+    pathAt(lineInFile, column) {
+      const line = lineInFile - linesAbove;
+      if (line < first || line > lastEditable) return undefined;
+      return fieldAt(node, text, Math.min((lines.lineStarts[line - 1] ?? 0) + column - 1, lineEnd(line)));
+    },
+  };
+}
+
+/** Like `parseManifests`, but yields after each document that it had to parse. */
+export function* parseInSteps(name: string, text: string): Generator<void, ManifestFile> {
+  const known = cache.get(name) ?? new Map<string, ParsedDocument>();
+  cache.set(name, known);
+  const parts = sizeProblem(text) ? [] : splitDocuments(text);
+  const current = new Set(parts);
+  for (const part of known.keys()) if (!current.has(part)) known.delete(part);
+  const manifests: Manifest[] = [];
+  let linesAbove = 0;
+  for (const part of parts) {
+    let document = known.get(part);
+    if (!document) {
+      document = parseDocument(part);
+      known.set(part, document);
+      yield;
+    }
+    for (const object of document.objects) manifests.push(manifestOf(object, document, linesAbove));
+    linesAbove += document.lines.lineStarts.length - 1;
+  }
+  return { name, text, manifests };
+}
+
+/** The text must have LF line endings. Beyond the size limits, it has no manifests. */
+export function parseManifests(name: string, text: string): ManifestFile {
+  return runToEnd(parseInSteps(name, text));
+}
+
+export function evictManifests(keep: (name: string) => boolean): void {
+  for (const name of cache.keys()) if (!keep(name)) cache.delete(name);
+}

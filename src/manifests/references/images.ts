@@ -1,0 +1,25 @@
+// The bundled images, as completions.
+
+import type { Descriptor } from '../../cri/v86/images/bundled-registry.ts';
+import { repositoryOf, tagsOf } from '../../cri/v86/images/catalogue.ts';
+import type { Suggestion } from './completion.ts';
+
+let cached: Suggestion[] | undefined;
+
+/** Empty if the site was built without images, or cannot be reached. */
+export async function bundledImages(): Promise<Suggestion[]> {
+  if (cached) return cached;
+  try {
+    const response = await fetch(new URL('images/index.json', document.baseURI));
+    const { manifests } = (await response.json()) as { manifests: Descriptor[] };
+    // Every valid spelling is listed, or Enter after "nginx" would accept a longer one.
+    const names = manifests.flatMap((entry) => {
+      const repository = repositoryOf(entry).replace(/^docker\.io\/(library\/)?/, '');
+      return tagsOf(entry).flatMap((tag) => [`${repository}:${tag}`, ...(tag === 'latest' ? [repository] : [])]);
+    });
+    cached = [...new Set(names)].map((text) => ({ text, detail: 'bundled' }));
+    return cached;
+  } catch {
+    return [];
+  }
+}

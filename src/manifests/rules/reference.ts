@@ -1,0 +1,153 @@
+// The forms of a reference, and the constructors that rules are written with.
+
+import type { LabelSelector } from '../../api/generated/types.ts';
+import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { labelSelectorAsSelector, type Selector } from '../../api/selection/labels.ts';
+import { isObject } from '../../lib/is-object.ts';
+import { Field } from './field.ts';
+
+export type Relation = 'owns' | 'scales' | 'selects' | 'lists' | 'routes to' | 'applies to' | 'uses';
+
+/** Names something inside the target, such as a key or a port. */
+export interface Part {
+  noun: string;
+  field: Field;
+  /** Undefined if the target accepts any value. The target of a pod selector is a pod or a pod template. */
+  definedIn(target: Field): Field[] | undefined;
+}
+
+interface Common {
+  field: Field;
+  kind: string;
+  /** By default, that of the referring object. Empty for a cluster-scoped kind, or for any namespace. */
+  namespace?: string | undefined;
+  parts?: Part[];
+  /** A missing target or part is not a mistake. */
+  optional?: boolean;
+  /** The object graph draws only the references that have one. */
+  edge?: Relation | undefined;
+}
+
+export interface NameReference extends Common {
+  by: 'name';
+  name: string;
+  /** The edge points to the referring object, as traffic flows from a Gateway to its routes. */
+  reversed?: boolean;
+}
+
+export interface SelectorReference extends Common {
+  by: 'selector';
+  /** Undefined if it is invalid. */
+  selector: Selector | undefined;
+  /** The label keys that it mentions, each with its values. */
+  terms: { key: Field; values: Field[] }[];
+  namespaceSelector?: Selector | undefined;
+  /** It selects among the pods of this Service. */
+  service?: NameReference;
+  /** A workload's selector, which must match its own pod template. */
+  own?: boolean;
+}
+
+/** Refers to parts of the objects that pass a test or, without one, of the referring object. */
+interface PartReference extends Common {
+  by: 'part';
+  where?(target: Field): boolean;
+}
+
+export type Reference = NameReference | SelectorReference | PartReference;
+
+export interface KindRules {
+  references?(root: Field): Reference[];
+  /** The path of its pod template. */
+  podTemplate?: string;
+  /** Matches the keys of the labels that controllers add to its pods. */
+  addedLabels?: RegExp;
+  /** The objects that can be referred to because it exists, usually because its controller creates them. */
+  implies?(root: Field): NameReference[];
+}
+
+/** By qualified kind. */
+export type Rules = Readonly<Record<string, KindRules>>;
+
+export const clusterScoped = { namespace: '' };
+
+export const byName = (field: Field, kind: string, options?: Partial<NameReference>): NameReference => ({
+  by: 'name',
+  field,
+  kind,
+  name: field.text,
+  ...options,
+});
+
+export const namesAt = (root: Field, path: string, kind: string, options?: Partial<NameReference>): NameReference[] =>
+  root.all(path).map((field) => byName(field, kind, options));
+
+export const partsAt = (root: Field, path: string, noun: string, definedIn: Part['definedIn']): Part[] =>
+  root.all(path).map((field) => ({ noun, field, definedIn }));
+
+/** A `{name, namespace}` object, whose `kind` and `group`, `apiGroup` or `apiVersion` override `defaultKind`. */
+export function byObject(ref: Field, defaultKind: string, options?: Partial<NameReference>): NameReference {
+  const [kind = '', ...defaultGroup] = defaultKind.split('.');
+  const group = ref.all('group|apiGroup')[0]?.text ?? defaultGroup.join('.');
+  const type = { apiVersion: ref.get('apiVersion').text || `${group}/`, kind: ref.get('kind').text || kind };
+  return byName(ref.get('name'), qualifiedKind(type), {
+    namespace: ref.get('namespace').text || undefined,
+    ...options,
+  });
+}
+
+export const labelsIn = (map: Field): Record<string, string> =>
+  Object.fromEntries(map.children.map(({ key, text }) => [key, text]));
+
+/** The keys of a map, as values. */
+const keysIn = (map: Field): Field[] => map.children.map(({ key, path }) => new Field(key, path, true));
+
+function selectorReference(field: Field, kind: string, labels: Field, expressions: Field[]): SelectorReference {
+  const terms = [
+    ...labels.children.map((label) => ({ key: new Field(label.key, label.path, true), values: [label] })),
+    ...expressions.map((each) => ({ key: each.get('key'), values: each.all('values') })),
+  ];
+  const reference: SelectorReference = { by: 'selector', field, kind, terms, selector: undefined };
+  if (!isObject(field.value) || !isObject(labels.value ?? {})) return reference;
+  if (labels.children.some(({ value }) => typeof value === 'object')) return reference;
+  const matchExpressions = expressions.map((each) => ({
+    key: each.get('key').text,
+    operator: each.get('operator').text,
+    values: each.all('values').map(({ text }) => text),
+  }));
+  try {
+    const selector = labelSelectorAsSelector({ matchLabels: labelsIn(labels), matchExpressions } as LabelSelector);
+    return { ...reference, selector };
+  } catch {
+    return reference;
+  }
+}
+
+/** LabelSelector objects. */
+export const selectorsAt = (root: Field, path: string, kind: string, options?: Partial<SelectorReference>) =>
+  root.all(path).map(
+    (field): SelectorReference => ({
+      ...selectorReference(field, kind, field.get('matchLabels'), field.all('matchExpressions')),
+      // With an unknown field, it would appear to select everything.
+      ...(field.children.some(({ key }) => !/^match(Labels|Expressions)$/.test(key)) && { selector: undefined }),
+      ...options,
+    }),
+  );
+
+/** Selectors that are plain maps of labels. An empty one counts as absent. */
+export const labelMapsAt = (root: Field, path: string, kind: string, options?: Partial<SelectorReference>) =>
+  root
+    .all(path)
+    .filter(({ children }) => children.length > 0)
+    .map((field): SelectorReference => ({ ...selectorReference(field, kind, field, []), ...options }));
+
+/** The keys of a ConfigMap or Secret. */
+export const dataKeys = (target: Field): Field[] => target.all('data|binaryData|stringData').flatMap(keysIn);
+
+export const servicePortsAt = (root: Field, path: string, by: 'name' | 'port' = 'port'): Part[] =>
+  partsAt(root, path, 'port', (service) =>
+    service.get('spec.externalName').text ? undefined : service.all(`spec.ports.${by}`),
+  );
+
+export const lacksPart = (target: Field, { field, definedIn }: Part): boolean =>
+  field.text !== '' && definedIn(target)?.some(({ text }) => text === field.text) === false;

@@ -1,0 +1,114 @@
+// Checks the structure of a value against an OpenAPI schema, as leniently as the API server decodes it. Patterns,
+// formats, ranges and CEL rules are left to the dry run, so that nothing from a CRD is executed in the page.
+
+import { closest } from '../../kubectl/advice/finding.ts';
+import type { Schema, SchemaNode } from '../../kubectl/rest/openapi.ts';
+import { isObject } from '../../lib/is-object.ts';
+import type { FieldPath } from '../manifest.ts';
+
+export interface Violation {
+  rule: 'unknown' | 'type' | 'enum' | 'required';
+  path: FieldPath;
+  message: string;
+  /** The key or value that was probably meant. */
+  replacement?: string | undefined;
+}
+
+/** The JSON types that a schema allows. Empty if it allows any. */
+export function typesOf(schema: Schema): string[] {
+  if (schema['x-kubernetes-int-or-string']) return ['integer', 'string'];
+  const alternatives = schema.oneOf?.flatMap(({ type }) => type ?? []) ?? [];
+  return alternatives.length > 0 || !schema.type ? alternatives : [schema.type];
+}
+
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  return Number.isInteger(value) ? 'integer' : typeof value;
+}
+
+const isImplicit = (key: string) => key === 'apiVersion' || key === 'kind' || key === 'metadata';
+
+/** Required fields that have no default. The `{}` of a built-in struct is only Go's zero value. */
+export const requiredFields = (node: SchemaNode): string[] =>
+  (node.schema.required ?? []).filter((name) => {
+    const field = node.property(name);
+    return field?.schema.default === undefined || (field.typeName !== undefined && field.schema.type === 'object');
+  });
+
+export function* violations(
+  value: unknown,
+  node: SchemaNode | undefined,
+  path: FieldPath = [],
+  inPreservedList = false,
+): Generator<Violation> {
+  if (!node || value === null || value === undefined) return;
+  const { schema } = node;
+  // A built-in type without fields, such as RawExtension, holds any JSON.
+  if (node.typeName && schema.type === 'object' && !schema.properties) return;
+  const types = typesOf(schema);
+  const type = typeOf(value);
+  const preserve = inPreservedList || schema['x-kubernetes-preserve-unknown-fields'] === true;
+  if (types.length > 0 && !types.includes(type) && !(type === 'integer' && types.includes('number'))) {
+    const hint = types.includes('string') && typeof value !== 'object' ? ' Put the value in quotes.' : '';
+    yield {
+      rule: 'type',
+      path,
+      message: `Incorrect type. Expected "${types.join('" or "')}", found "${type}".${hint}`,
+    };
+  } else if (Array.isArray(value)) {
+    const items = node.items();
+    for (const [index, item] of value.entries()) yield* violations(item, items, [...path, index], preserve);
+  } else if (isObject(value)) {
+    yield* fieldViolations(value, node, path, preserve);
+  } else if (value !== '' && schema.enum?.length && !schema.enum.includes(value)) {
+    const values = schema.enum.filter((each) => each !== '').map((each) => JSON.stringify(each));
+    const valid =
+      values.length > 8
+        ? `Press Ctrl-Space to list the ${values.length} valid values`
+        : `Valid values: ${values.join(', ')}`;
+    const replacement = nearMiss(
+      String(value),
+      schema.enum.filter((each) => typeof each === 'string'),
+    );
+    yield { rule: 'enum', path, message: `Unsupported value. ${valid}.`, replacement };
+  }
+}
+
+/** Edit distance is quadratic, so long words get no suggestion. */
+const nearMiss = (word: string, names: string[]) => (word.length > 64 ? undefined : closest(word, names));
+
+function* fieldViolations(
+  object: Record<string, unknown>,
+  node: SchemaNode,
+  path: FieldPath,
+  preserve: boolean,
+): Generator<Violation> {
+  const { type, properties = {}, additionalProperties, 'x-kubernetes-embedded-resource': embedded } = node.schema;
+  const missing = new Set(requiredFields(node).filter((name) => !Object.hasOwn(object, name)));
+  const empty = new Set(Object.keys(object).filter((name) => object[name] === null));
+  for (const [key, value] of Object.entries(object)) {
+    const field = node.property(key);
+    if (embedded && isImplicit(key)) continue;
+    // The server usually discards the status before it validates.
+    if (field && key === 'status' && path.length === 0) continue;
+    if (field) yield* violations(value, field, [...path, key]);
+    // Keys such as $patch are directives of a strategic merge patch.
+    else if (key.startsWith('$')) missing.clear();
+    else if (type === 'object' && !preserve && additionalProperties === undefined) {
+      const replacement = nearMiss(
+        key,
+        Object.keys(properties).filter((name) => !Object.hasOwn(object, name)),
+      );
+      if (replacement) missing.delete(replacement);
+      const message = `Unknown field "${key}".${replacement ? ` Did you mean "${replacement}"?` : ''}`;
+      yield { rule: 'unknown', path: [...path, key], message, replacement };
+      const parent = [...empty].find((name) => node.property(name)?.property(key));
+      if (parent && !replacement) {
+        empty.delete(parent);
+        const advice = `"${parent}" is empty. To belong to it, "${key}" must be indented further than "${parent}".`;
+        yield { rule: 'required', path: [...path, parent], message: advice };
+      }
+    }
+  }
+  for (const name of missing) yield { rule: 'required', path, message: `Missing field "${name}".` };
+}

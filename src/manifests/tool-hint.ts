@@ -1,0 +1,23 @@
+// Recognizes files that are meant for Helm, Docker or kustomize, so that Apply runs or names the right command.
+
+import { originalName } from './buffer-names.ts';
+import { isKustomizationName, isTemplate } from './limits.ts';
+
+export const isDockerfile = (name: string): boolean =>
+  /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/.test(originalName(name));
+
+export const isHelmSettings = (name: string): boolean =>
+  /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/.test(originalName(name));
+
+/** The operand of `-k`. Flux's Kustomization is an ordinary manifest, although its file often has the same name. */
+export function kustomizationFolder({ name, text }: { name: string; text: string }): string | undefined {
+  if (!isKustomizationName(name) || /^apiVersion: *(?!.*kustomize\.config\.k8s\.io)\S+\//m.test(text)) return undefined;
+  return name.replace(/[^/]*$/, '') || '.';
+}
+
+export function toolHint({ name, text }: { name: string; text: string }): string | undefined {
+  if (isDockerfile(name)) return 'This is a Dockerfile, not a manifest. Use docker build in the terminal.';
+  if (isTemplate(name, text) || (isHelmSettings(name) && !/^\s*"?metadata"?:/m.test(text)))
+    return 'This file is for Helm, and is not a manifest. Use helm install or helm upgrade in the terminal.';
+  return undefined;
+}

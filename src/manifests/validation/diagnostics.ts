@@ -1,0 +1,50 @@
+// Places findings in the text, with the quick fixes of kubectl's advice.
+
+import { isMap } from 'yaml';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
+import type { Edit } from '../../kubectl/advice/finding.ts';
+import { type Place, placeOf } from '../../kubectl/advice/locate.ts';
+import { ruleFindings } from '../../kubectl/advice/rules.ts';
+import type { Diagnostic } from '../diagnostic.ts';
+import type { Manifest } from '../manifest.ts';
+import type { Finding } from './finding.ts';
+
+/** The message of a finding after its path, and that of the advice that fixes it. */
+const fixable: [finding: RegExp, advice: RegExp][] = [
+  [/^metadata\.name `name` cannot be/, /^Names/],
+  [/ `restartPolicy`/, /restartPolicy/],
+  [/ `selector` is missing/, /^`selector` is missing/],
+  [/^spec\.template.*`selector` does not match/, /^The selector/],
+];
+
+function adviceFix({ path, message }: Finding, manifest: Manifest, lines: readonly string[]): Diagnostic['fix'] {
+  const pattern = fixable.find(([finding]) => finding.test(`${path.join('.')} ${message}`))?.[1];
+  if (!pattern) return undefined;
+  const text = `${lines.slice(manifest.line - 1, manifest.endLine).join('\n')}\n`;
+  const contents = parseAllDocuments(text, goYamlOptions)[0]?.contents;
+  if (!isMap(contents)) return undefined;
+  const { label, edits } =
+    ruleFindings(text, contents, manifest.object.kind).find((each) => pattern.test(each.message)) ?? {};
+  if (!label || !edits) return undefined;
+  return { label, edits: edits.map((edit) => placeEdit(edit, text, manifest.line - 1)) };
+}
+
+/** Converts offsets in a document to a place in its file, which has `above` lines before it. */
+export function placeEdit({ start, end, text }: Edit, document: string, above: number): Place & { text: string } {
+  const from = placeOf(document, start, start);
+  const to = placeOf(document, end, end);
+  return { line: above + from.line, column: from.column, endLine: above + to.line, endColumn: to.column, text };
+}
+
+/** `lines` are those of the whole file. */
+export function diagnosticOf(finding: Finding, manifest: Manifest, lines: readonly string[]): Diagnostic {
+  const { path, severity, message, replacement } = finding;
+  let fix = adviceFix(finding, manifest, lines);
+  if (replacement) {
+    const value = manifest.locate(path, 'value');
+    const isQuoted = lines[value.line - 1]?.[value.column - 1] === '"';
+    fix = { label: `Write ${replacement}`, edits: [{ ...value, text: isQuoted ? `"${replacement}"` : replacement }] };
+  }
+  return { ...manifest.locate(path), severity, message, fix };
+}

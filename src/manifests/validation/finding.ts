@@ -1,0 +1,41 @@
+// A problem at a field of an object, and access to fields by path.
+
+import type { Diagnostic } from '../diagnostic.ts';
+import type { FieldPath } from '../manifest.ts';
+
+export interface Finding {
+  /** If the field is missing, its nearest ancestor is marked. */
+  path: FieldPath;
+  severity: Diagnostic['severity'];
+  message: string;
+  /** The value that was probably meant. */
+  replacement?: string | undefined;
+}
+
+export interface Field {
+  path: FieldPath;
+  value: unknown;
+}
+
+export const errorAt = (path: FieldPath, message: string): Finding => ({ path, severity: 'error', message });
+
+export const isCollection = (value: unknown): value is Record<string | number, unknown> =>
+  typeof value === 'object' && value !== null;
+
+export const valueAt = (root: unknown, path: FieldPath): unknown =>
+  path.reduce((value, step) => (isCollection(value) && Object.hasOwn(value, step) ? value[step] : undefined), root);
+
+export function childrenAt(root: unknown, path: FieldPath): Field[] {
+  const parent = valueAt(root, path);
+  const entries = Array.isArray(parent) ? [...parent.entries()] : isCollection(parent) ? Object.entries(parent) : [];
+  return entries.map(([step, value]) => ({ path: [...path, step], value }));
+}
+
+/** The field itself, and everything below it. */
+export const fieldsAt = (root: unknown, path: FieldPath): Field[] => [
+  { path, value: valueAt(root, path) },
+  ...childrenAt(root, path).flatMap((child) => fieldsAt(root, child.path)),
+];
+
+/** The last step that is not a list index. */
+export const keyOf = (path: FieldPath): string => path.findLast((step) => typeof step === 'string') ?? '';

@@ -1,0 +1,112 @@
+<!-- The page: top bar, banners, panes and global keyboard shortcuts. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { currentSandbox } from '../../cluster/storage/list.ts';
+  import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
+  import { preserveFocus } from '../common/preserve-focus.ts';
+  import { TabEscape } from '../common/tab-escape.svelte.ts';
+  import type { LessonCatalog } from '../learn/session/catalog.ts';
+  import { LessonSession } from '../learn/session/session.svelte.ts';
+  import { provideFeatures } from '../state/features.ts';
+  import ClusterBanners from './ClusterBanners.svelte';
+  import IncomingLinks from './IncomingLinks.svelte';
+  import PaneGrid from './PaneGrid.svelte';
+  import StuckBanner from './StuckBanner.svelte';
+  import TopBar from './top-bar/TopBar.svelte';
+  import type { Workspace } from './workspace.ts';
+
+  interface Props {
+    workspace: Workspace;
+    lessons: LessonCatalog;
+    restart: () => Promise<void>;
+  }
+  let { workspace, lessons, restart }: Props = $props();
+  // svelte-ignore state_referenced_locally
+  const { connection, dialogs, files, layout, selection, serviceLoad, stepping, ticker } = provideFeatures(workspace);
+  // svelte-ignore state_referenced_locally
+  const session = new LessonSession(lessons, workspace);
+
+  const tabEscape = new TabEscape();
+
+  // the notice outlives the members' statuses: a failed recovery restarts them
+  let sawDamage = $state(false);
+  let etcdIsDamaged = $state(false);
+  $effect(() => {
+    if (connection.processesNow.some(({ damage }) => damage)) sawDamage = true;
+  });
+
+  onMount(() => {
+    const disposers = [preserveFocus(), layout.connect(), files.connect(), ...(layout.window ? [] : [session.connect()])];
+    return () => {
+      for (const dispose of disposers) dispose();
+    };
+  });
+
+  function onShortcut(event: KeyboardEvent) {
+    if (event.key === 'Escape' && !(event.target as HTMLElement).closest('.xterm, .monaco-editor, textarea, input, dialog')) {
+      if (layout.maximised) layout.maximised = undefined;
+      else selection.select(undefined);
+      return;
+    }
+    const typing = (event.target as HTMLElement).closest('input:not([type="checkbox"]), textarea, select, .monaco-editor, .xterm, [contenteditable]');
+    if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.key === 'p') stepping.togglePause();
+    else if (event.key === 'n' && stepping.steps.length > 0) connection.cluster?.conductor.step();
+    else if (event.key === '`') {
+      event.preventDefault();
+      layout.showBottomPanel('terminal');
+      layout.terminalFocus++;
+    }
+  }
+</script>
+
+<svelte:window onkeydown={onShortcut} onkeydowncapture={tabEscape.hear} onpointerdown={tabEscape.stay} />
+<svelte:document onpointermove={ticker.wake} onpointerdowncapture={ticker.wake} onkeydowncapture={ticker.wake} />
+
+<div class="page" class:narrow={layout.narrow}>
+  {#snippet clusterNotice(inBar: boolean)}
+    {#if currentSandbox.isolated}{#await import('../sandboxes/ReturnBanner.svelte') then { default: ReturnBanner }}<ReturnBanner {inBar} />{/await}{/if}
+  {/snippet}
+  {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
+  {@render clusterNotice(false)}
+  <LoadFailureBanner />
+  <ClusterBanners {restart} />
+  {#if sawDamage}{#await import('../recovery/DamageNotice.svelte') then { default: DamageNotice }}{#key connection.cluster}<DamageNotice bind:blocking={etcdIsDamaged} />{/key}{/await}{/if}
+  {#if !etcdIsDamaged}<StuckBanner />{/if}
+  {#if serviceLoad.current}{#await import('../inspector/LoadBanner.svelte') then { default: LoadBanner }}{#if serviceLoad.current}<LoadBanner load={serviceLoad.current} />{/if}{/await}{/if}
+  {#if !layout.window}<IncomingLinks {session} />{/if}
+  <PaneGrid {session} showGuide={layout.whole && !layout.lessonOpen && !etcdIsDamaged} />
+  {#if tabEscape.from}<p class="tab-hint outlined" role="status"><kbd>Tab</kbd> leaves the {tabEscape.from}</p>{/if}
+  {#if dialogs.sandboxOpen}
+    {#await import('../sandboxes/SandboxesDialog.svelte') then { default: SandboxesDialog }}<SandboxesDialog />{/await}
+  {/if}
+  {#if dialogs.backupOpen}
+    {#await import('../sandboxes/BackupDialog.svelte') then { default: BackupDialog }}<BackupDialog />{/await}
+  {/if}
+  {#if dialogs.restore}
+    {#await import('../sandboxes/RestoreDialog.svelte') then { default: RestoreDialog }}<RestoreDialog />{/await}
+  {/if}
+  {#if session.overview}
+    {#await import('../learn/overview/CourseDialog.svelte') then { default: CourseDialog }}<CourseDialog {session} />{/await}
+  {/if}
+</div>
+
+<style>
+  .tab-hint {
+    position: fixed;
+    bottom: 12px;
+    left: 50%;
+    z-index: 40;
+    padding: 4px 12px;
+    box-shadow: var(--shadow-2);
+    font-size: var(--t-s);
+    transform: translateX(-50%);
+    pointer-events: none;
+  }
+
+  .page {
+    display: flex;
+    flex-direction: column;
+    height: 100dvh;
+  }
+</style>

@@ -1,0 +1,124 @@
+<!-- Cluster-wide status banners, such as a failed start, a read-only tab or an unreachable API server. -->
+<script lang="ts">
+  import { messageOf } from '../../lib/errors.ts';
+  import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
+
+  let { restart }: { restart: () => Promise<void> } = $props();
+  const { clock, connection, dialogs, faults, files, layout, lists } = useFeatures();
+  const real = $derived(connection.cluster?.real);
+  let asking = $state(false);
+  let refused = $state('');
+  let bridgeReplaced = $state(false);
+
+  $effect(() => {
+    const bridge = connection.cluster?.bridge;
+    const update = () => (bridgeReplaced = bridge?.replaced ?? false);
+    update();
+    return bridge?.subscribe(update);
+  });
+
+  async function takeOver() {
+    asking = true;
+    refused = '';
+    try {
+      await connection.cluster?.takeOver?.();
+    } catch (error) {
+      refused = messageOf(error);
+    }
+    asking = false;
+  }
+
+  /** Failed processes, grouped by message. ActiveFaults reports injected disk faults. */
+  const failures = $derived.by(() => {
+    const said = new Map<string, string[]>();
+    for (const { name, state, message = '' } of connection.processesNow)
+      if (state === 'failed' && !connection.nodeOf(name) && !faults.troubles.get(name)?.diskFull) said.set(message, [...(said.get(message) ?? []), name]);
+    return [...said];
+  });
+</script>
+
+{#if connection.failure}
+  <div class="sized banner failed" role="alert">
+    <Icon name="warning" />
+    <p><strong>{layout.window ? 'There is no cluster to show.' : 'The cluster could not start.'}</strong> {connection.failure}</p>
+    <button type="button" class="btn" onclick={restart}>Try again</button>
+    {#if !layout.window}<button type="button" class="btn" onclick={() => (dialogs.sandboxOpen = true)}>Sandboxes</button>{/if}
+  </div>
+{:else if real && lists.nodes.error}
+  <div class="sized banner waiting" role="status">
+    <Icon name="warning" />
+    <p><strong>Cannot list the nodes of {real.context}.</strong> {lists.nodes.state === 'broken' ? 'Showing the last known state.' : ''} {lists.nodes.error}</p>
+  </div>
+{:else if real}
+  <div class="sized banner" role="status">
+    <Icon name="info" />
+    <p>
+      <strong>Connected to a real cluster: {real.context}{connection.readOnly ? ' (read-only)' : ' (read-write)'}.</strong>
+      Pausing, stepping, fault injection, rewinding, the timeline and the control plane view are not available for real clusters.
+    </p>
+  </div>
+{:else if connection.readOnly}
+  <div class="sized banner" role="status">
+    <Icon name="info" />
+    <p>
+      <strong>This tab is read-only.</strong>
+      {clock.stopped ? 'The cluster is paused in another tab of this browser.' : 'The cluster is running in another tab of this browser.'}
+      {refused ? `It could not be moved to this tab: ${refused}.` : ''}
+    </p>
+    <button type="button" class="btn" disabled={asking} onclick={takeOver}>Use this tab</button>
+  </div>
+{:else if failures.length > 0}
+  <div class="sized banner failed" role="alert">
+    <Icon name="warning" />
+    <p>
+      {#each failures as [message, names] (message)}<strong>{names.join(', ')} failed.</strong> {message}{' '}{/each}
+    </p>
+    <button type="button" class="btn" onclick={() => connection.startFailed()}>Start</button>
+  </div>
+{:else if connection.cluster && !connection.cluster.config.kubeadm && lists.nodes.state === 'broken'}
+  <div class="sized banner waiting" role="status">
+    <Icon name="warning" />
+    <p><strong>The API server is not responding.</strong> Showing the last known state. {lists.nodes.error}</p>
+  </div>
+{/if}
+
+{#if bridgeReplaced}
+  <div class="sized banner waiting" role="status">
+    <Icon name="warning" />
+    <p><strong>Your local kubectl now uses the sandbox in another tab.</strong> So do any Docker hosts.</p>
+    <button type="button" class="btn" onclick={() => connection.cluster?.bridge?.reconnect()}>Use this sandbox</button>
+  </div>
+{/if}
+
+{#if connection.cluster?.config.kubeadm}
+  {#await import('../kubeadm/ControlPlaneBanner.svelte') then { default: ControlPlaneBanner }}<ControlPlaneBanner />{/await}
+{/if}
+
+{#if files.storageFailed}
+  {@const [first, ...others] = files.unsaved}
+  <div class="sized banner waiting" role="alert">
+    <Icon name="warning" />
+    {#if first}
+      <p><strong>Your changes to {first.name}{others.length > 0 ? ` and ${others.length} more` : ''} are not saved: {first.error}.</strong> They stay in the editor, and saving is retried. Free some space, or download your files before you close the tab.</p>
+    {:else}
+      <p><strong>Your files may not be saved.</strong> Browser storage is unavailable ({files.openError}). Files saved earlier may be missing here, but have not been deleted. Download your work before you reload or close the tab.</p>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .failed {
+    background: var(--failed-soft);
+    color: var(--failed);
+  }
+
+  .waiting {
+    background: var(--waiting-soft);
+    color: var(--waiting);
+  }
+
+  .btn {
+    color: var(--ink);
+  }
+</style>

@@ -1,0 +1,155 @@
+<!-- Arranges the panes. The side column holds the editor, or the lesson; in a lesson the editor and the cluster view share the upper area.
+     All layouts use one grid, so that switching between them never remounts a terminal. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import Splitter from '../common/Splitter.svelte';
+  import EditorPane from '../editor/EditorPane.svelte';
+  import FirstSteps from '../guide/FirstSteps.svelte';
+  import type { LessonSession } from '../learn/session/session.svelte.ts';
+  import { examMode } from '../state/exam-mode.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
+  import type { PaneId } from '../state/layout.svelte.ts';
+  import ViewPane from '../views/ViewPane.svelte';
+  import BottomPanel from './BottomPanel.svelte';
+  import Pane from './Pane.svelte';
+  import PaneNav from './PaneNav.svelte';
+
+  let { session, showGuide }: { session: LessonSession; showGuide: boolean } = $props();
+  const { connection, layout, selection } = useFeatures();
+
+  // not needed for the first paint
+  const scrubber = import('../rewind/Scrubber.svelte');
+  const inspector = import('../inspector/Inspector.svelte');
+
+  let width = $state(innerWidth);
+  let height = $state(innerHeight);
+  const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
+
+  const hasPanel = layout.shows('terminal', 'timeline', 'preview');
+  const showsExam = $derived(session.exam !== '');
+  const hasUpper = $derived(layout.shows('picture') || layout.inLesson);
+  const hasLower = $derived(hasPanel || selection.current !== undefined);
+
+  /** The pane that fills the page, if any. */
+  const single = $derived.by((): PaneId | undefined => {
+    if (!layout.narrow) return hasUpper || hasPanel ? layout.maximised : 'editor';
+    if (layout.pane === 'picture' && selection.current && layout.inspectorCovers) return 'inspector';
+    return layout.pane === 'terminal' || layout.pane === 'timeline' ? 'panel' : layout.pane;
+  });
+  /** The lesson text stays beside a maximised pane. */
+  const hasSide = $derived(layout.inLesson ? single !== 'lesson' : !single && layout.shows('editor'));
+
+  const lessonScale = $derived(layout.scale * (layout.presenting ? 1.5 : 1));
+  const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
+  const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
+  /** On a low screen, a replay borrows height from the bottom panel. */
+  const lendsHeight = $derived(connection.past?.frame !== undefined && !selection.current);
+  const lowerHeight = $derived(clamp(layout.panelShare * height, 120, lendsHeight ? Math.max(120, height - 420 * layout.scale) : height - 200));
+  const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
+
+  function resizeSide(pixels: number) {
+    if (layout.inLesson) layout.lessonWidth = limitSide(sideWidth + pixels) / lessonScale;
+    else layout.left = limitSide(sideWidth + pixels) / width;
+  }
+
+  function isVisible(id: PaneId): boolean {
+    if (single) return id === single || (id === 'lesson' && hasSide);
+    return !layout.inLesson || (id !== 'editor' && id !== 'picture') || id === layout.upper;
+  }
+
+  function areaOf(id: PaneId): string {
+    if (id === single || id === 'picture' || (id === 'editor' && layout.inLesson)) return 'upper';
+    if (id === 'lesson' || id === 'editor') return 'side';
+    return hasPanel ? id : 'panel';
+  }
+
+  const placed = (id: PaneId) => ({ id, area: areaOf(id), visible: isVisible(id) });
+  const splitsLower = $derived(!single && hasPanel && selection.current !== undefined);
+  const showsScrubber = $derived(layout.narrow ? layout.pane === 'picture' : isVisible('picture') || connection.past !== undefined);
+
+  $effect.pre(() => {
+    const selected = selection.current;
+    untrack(() => (selected ? layout.show('inspector') : layout.closed('inspector')));
+  });
+  $effect.pre(() => {
+    if (layout.editorFocus > 0) untrack(() => layout.show('editor'));
+  });
+</script>
+
+<main
+  class="fill-height"
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+  style:grid-template-columns="{hasSide ? sideWidth : 0}px auto auto minmax(0, 1fr) auto {splitsLower ? inspectorWidth : 0}px"
+  style:grid-template-rows="auto minmax(0, 1fr) auto auto {single || !hasLower ? '0' : hasUpper ? `${lowerHeight}px` : '100%'}"
+>
+  {#if layout.inLesson || (layout.narrow && (layout.lessonOpen || layout.pane === 'lesson'))}
+    <Pane {...placed('lesson')} label="Lesson">
+      {#await showsExam ? import('../learn/exams/ExamPane.svelte') : import('../learn/player/LessonPane.svelte') then { default: Content }}<Content {session} />{/await}
+    </Pane>
+  {/if}
+  {#if layout.inLesson && hasSide}<div style:grid-area="nav"><PaneNav /></div>{/if}
+  {#if layout.shows('editor')}
+    <!-- narrow windows use a plain text field instead of Monaco -->
+    <Pane {...placed('editor')} label="Editor">{#key layout.narrow}<EditorPane />{/key}</Pane>
+  {/if}
+  {#if hasSide}
+    <div style:grid-area="side-bar">
+      <Splitter axis="x" label={layout.inLesson ? 'Lesson width' : 'Editor width'} value={(sideWidth / width) * 100} onmove={resizeSide} ondone={() => layout.save()} />
+    </div>
+  {/if}
+  {#if showGuide}<div style:grid-area="guide" hidden={!['cluster', 'objects', 'sequence'].includes(layout.view) || (layout.narrow ? layout.pane !== 'picture' : single !== undefined)}><FirstSteps /></div>{/if}
+  {#if layout.shows('picture')}
+    <Pane {...placed('picture')} label="Cluster"><ViewPane visible={isVisible('picture')} /></Pane>
+    {#if !layout.window && !examMode.on}<div class="rewind" hidden={!showsScrubber}>{#await scrubber then { default: Scrubber }}<Scrubber />{/await}</div>{/if}
+  {/if}
+  {#if !single && hasUpper && hasLower && !lendsHeight}
+    <div style:grid-area="lower-bar">
+      <Splitter
+        axis="y"
+        label="Bottom panel height"
+        value={layout.panelShare * 100}
+        onmove={(pixels) => (layout.panelShare = clamp((lowerHeight - pixels) / height, 0.12, 0.8))}
+        ondone={() => layout.save()}
+      />
+    </div>
+  {/if}
+  {#if hasPanel}<Pane {...placed('panel')} label="Bottom panel"><BottomPanel /></Pane>{/if}
+  {#if splitsLower}
+    <div style:grid-area="inspector-bar">
+      <Splitter
+        axis="x"
+        label="Inspector width"
+        value={(inspectorWidth / width) * 100}
+        onmove={(pixels) => (layout.inspector = clamp(layout.inspector - pixels / layout.scale, 280, 760))}
+        ondone={() => layout.save()}
+      />
+    </div>
+  {/if}
+  {#if selection.current}
+    <Pane {...placed('inspector')} label="Inspector">{#await inspector then { default: Inspector }}<Inspector />{/await}</Pane>
+  {/if}
+</main>
+{#if layout.narrow}<PaneNav />{/if}
+
+<style>
+  main {
+    display: grid;
+    grid-template-areas:
+      "side side-bar nav guide guide guide"
+      "side side-bar nav upper upper upper"
+      "side side-bar nav rewind rewind rewind"
+      "side side-bar nav lower-bar lower-bar lower-bar"
+      "side side-bar nav panel inspector-bar inspector";
+  }
+
+  div:not([hidden], .rewind) {
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+  }
+
+  .rewind {
+    grid-area: rewind;
+    background: var(--surface);
+  }
+</style>

@@ -1,0 +1,46 @@
+<!-- A banner that diagnoses an object once it has been stuck for a few seconds. -->
+<script lang="ts">
+  import { splitKind } from '../../api/qualified-kind.ts';
+  import Banner from '../common/Banner.svelte';
+  import Icon from '../common/Icon.svelte';
+  import GlossaryProse from '../glossary/GlossaryProse.svelte';
+  import { useFeatures } from '../state/features.ts';
+
+  const { connection, diagnostics, faults, layout, selection } = useFeatures();
+  const stuck = $derived(diagnostics.stuck);
+  /** The dismissed diagnosis, without digits so that changing durations do not bring it back. */
+  let away = $state('');
+  const shape = $derived(stuck ? `${stuck.key?.kind} ${stuck.key?.name} ${stuck.why.sentence.replace(/\d+/g, '')}` : '');
+
+  const loadActiveFaults = () => import('../faults/ActiveFaults.svelte');
+  /** ActiveFaults already reports this. */
+  const told = $derived(faults.faulty.length > 0 && (!stuck?.key || faults.faulty.some(({ name }) => name === stuck.key?.name)));
+  /** ControlPlaneBanner reports this. */
+  const isStaticPod = $derived(connection.nodeOf(stuck?.why.fix?.start ?? '') !== undefined);
+
+  const name = $derived(stuck?.key ? `${splitKind(stuck.key.kind).kind} ${stuck.key.name}: ` : '');
+
+  function show() {
+    const key = stuck?.key;
+    if (key) selection.selectObject(key.kind, key.namespace, key.name);
+  }
+</script>
+
+{#if faults.faulty.length + Object.keys(faults.router).length > 0 && !connection.past}
+  {#await loadActiveFaults() then { default: ActiveFaults }}<ActiveFaults />{/await}
+{/if}
+<!-- Lessons break things on purpose, and the banner would give away their exercises. -->
+{#if stuck && !told && !isStaticPod && !layout.lessonOpen && !diagnostics.onlyAsked && !connection.past && away !== shape}
+  <Banner icon="warning" warns>
+    <strong>{name}</strong><GlossaryProse text={stuck.why.sentence} />
+    {#snippet actions()}
+      {#if stuck.key}
+        <button type="button" class="btn" onclick={show}>Show</button>
+      {:else if stuck.why.fix?.start}
+        {@const process = stuck.why.fix.start}
+        <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.faults.start(process)}>Start {process}</button>
+      {/if}
+      <button type="button" class="icon-btn" aria-label="Dismiss this warning" title="Dismiss" onclick={() => (away = shape)}><Icon name="close" size={14} /></button>
+    {/snippet}
+  </Banner>
+{/if}

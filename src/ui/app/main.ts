@@ -1,0 +1,103 @@
+// Starts the cluster, mounts the UI and installs window.drydock. src/page.ts injects the dependencies, so that tests
+// can replace them.
+//
+// Invariant: the shell (editor, files, layout) works before and without a cluster.
+
+import { mount } from 'svelte';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { messageOf } from '../../lib/errors.ts';
+import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
+import { guardReload, watchLoadFailures } from '../common/load-failures.ts';
+import App from './App.svelte';
+import { openAutomation } from './automation.ts';
+import '../design/base.css';
+import type { LessonCatalog } from '../learn/session/catalog.ts';
+import { loadEditorFiles } from '../state/files/load-files.ts';
+import type { KubectlModule } from '../state/kubectl.ts';
+import { Layout } from '../state/layout.svelte.ts';
+import { pause } from '../state/page-time.ts';
+import { Workspace } from './workspace.ts';
+
+export interface PageOptions {
+  kubectl: () => Promise<KubectlModule>;
+  /** Starts the cluster. `small` selects hollow nodes, for phones. `replace` is called on a tab takeover. */
+  start: (options: { small: boolean; replace: (cluster: Cluster) => void }) => Promise<Cluster>;
+  lessons: LessonCatalog;
+}
+
+/** Delays the window's load event until the returned function is called: it waits for a frame whose document is open. */
+function delayLoadEvent(): () => void {
+  const frame = document.createElement('iframe');
+  frame.hidden = true;
+  document.body.append(frame);
+  frame.contentDocument?.open();
+  return () => {
+    frame.contentDocument?.close();
+    frame.remove();
+  };
+}
+
+const slowStorageMs = 20_000;
+
+/** Explains the wait on the loading screen, if that is still shown. Resolves if the user chooses not to wait. */
+function offerToSkipFiles(target: Element): Promise<unknown> {
+  return new Promise((onclick) => {
+    const text = Object.assign(document.createElement('p'), {
+      role: 'alert',
+      textContent: 'Still loading your files: browser storage is slow to respond. Closing other Drydock tabs may help.',
+    });
+    const button = Object.assign(document.createElement('button'), {
+      className: 'btn',
+      textContent: 'Continue without my files',
+      onclick,
+    });
+    target.querySelector(':scope > .boot')?.replaceChildren(text, button);
+  });
+}
+
+/** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
+export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
+  const target = document.getElementById('app') ?? document.body;
+  watchLoadFailures();
+  if (new URLSearchParams(location.search).has('board')) {
+    new Layout().applyTheme();
+    target.replaceChildren();
+    mount(LoadFailureBanner, { target });
+    const { showBoard } = await import('../learn/classroom/board.ts');
+    showBoard(target, lessons);
+    return;
+  }
+  // Scripts expect the synchronous drydock.files to work once the page has loaded, but IndexedDB is asynchronous.
+  const allowLoadEvent = delayLoadEvent();
+  const skipped = pause(slowStorageMs).then(() => {
+    allowLoadEvent();
+    return offerToSkipFiles(target);
+  });
+  const mounted: Promise<Workspace> = loadEditorFiles(skipped).then((files) => {
+    const workspace = new Workspace({ kubectl, files });
+    guardReload(() => files.flush().then(() => files.storageFailed));
+    const restart = () => {
+      workspace.connection.failure = '';
+      return startCluster();
+    };
+    workspace.layout.applyTheme();
+    target.replaceChildren();
+    mount(App, { target, props: { workspace, lessons, restart } });
+    if (!workspace.layout.window)
+      void import('../sandboxes/own-work.ts').then(({ protectOwnWork }) => protectOwnWork(workspace));
+    return workspace;
+  });
+  openAutomation(mounted);
+  void window.drydock.files.ready.finally(allowLoadEvent);
+
+  async function startCluster(): Promise<void> {
+    const adopt = async (cluster: Cluster) => (await mounted).adopt(cluster);
+    try {
+      await adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace: adopt }));
+    } catch (error) {
+      (await mounted).connection.failure = messageOf(error);
+    }
+  }
+  // The workers start while the files load, since each takes about a second.
+  await startCluster();
+}

@@ -1,0 +1,170 @@
+<!-- Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` and `wide` styles. -->
+<script lang="ts">
+  import { counted } from '../../common/counted.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { latch } from '../../common/latch.svelte.ts';
+  import Menu from '../../common/Menu.svelte';
+  import { useFeatures } from '../../state/features.ts';
+
+  const { clock, connection, faults, layout, stepping, ticker } = useFeatures();
+
+  const rates = [0.1, 0.25, 0.5, 1, 2, 5, 10];
+  const names: Record<number, string> = { 0.1: '1/10', 0.25: '1/4', 0.5: '1/2' };
+  const rateName = (rate: number) => `${names[rate] ?? (rate < 10 ? Number(rate.toFixed(1)) : Math.round(rate))}×`;
+  const jumps = [1, 5];
+  const lagName = (milliseconds: number) => {
+    const minutes = Math.floor(milliseconds / 60_000);
+    return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  };
+  const canJump = $derived(connection.cluster !== undefined && !clock.forwarding && !stepping.conductor.paused && !connection.readOnly);
+  /** Lessons and faults involve waiting for timeouts. */
+  const needsJumps = latch(() => layout.lessonOpen || faults.faulty.length + faults.networkAndProcessFaults > 0);
+  const time = $derived(clock.timeNow ? new Date(clock.timeNow).toISOString().slice(11, 19) : '--:--:--');
+</script>
+
+{#if !layout.window}
+  <div class="clock hstack">
+    <!-- Step appears on the left, so that Resume stays under the pointer. -->
+    {#if stepping.conductor.paused || layout.allControls}
+      <button type="button"
+        class="control"
+        disabled={stepping.steps.length === 0}
+        aria-label={`Step${stepping.steps.length > 0 ? ` · ${stepping.steps.length}` : ''}: run the next step`}
+        title="Step (n)"
+        onclick={() => connection.cluster?.conductor.step()}
+      >
+        <Icon name="step" />
+        <span class="wide">Step{stepping.steps.length > 0 ? ` · ${stepping.steps.length}` : ''}</span>
+      </button>
+    {/if}
+    <button type="button"
+      class="control"
+      class:on={stepping.conductor.paused}
+      disabled={!connection.cluster || connection.readOnly}
+      aria-label={stepping.conductor.paused ? 'Resume the cluster' : 'Pause the cluster'}
+      title="{stepping.conductor.paused ? 'Resume' : 'Pause'} (p)"
+      onclick={() => stepping.togglePause()}
+    >
+      <Icon name={stepping.conductor.paused ? 'play' : 'pause'} />
+      <span class="wide">{stepping.conductor.paused ? 'Resume' : 'Pause'}</span>
+    </button>
+    <time class="mono" datetime={clock.timeNow ? new Date(clock.timeNow).toISOString() : undefined} title="Cluster time (UTC)">
+      {time.slice(0, 5)}<span style:visibility={ticker.isIdle ? 'hidden' : undefined}>{time.slice(5)}</span>
+    </time>
+    <Menu
+      label="Cluster clock"
+      value={rateName(clock.rate)}
+      class="control speed"
+      items={[
+        ...(layout.narrow && clock.behind >= 60_000
+          ? [{ label: 'Catch up', note: `${lagName(clock.behind)} behind`, disabled: !canJump, action: () => void clock.fastForward(clock.behind) }]
+          : []),
+        ...jumps.map((minutes) => ({
+          label: `+${minutes} min`,
+          note: 'Fast-forward',
+          disabled: !canJump,
+          action: () => void clock.fastForward(minutes * 60_000),
+        })),
+        ...rates.map((rate, i) => ({
+          label: rateName(rate),
+          separated: i === 0,
+          checked: clock.rate === rate,
+          disabled: connection.readOnly,
+          action: () => connection.cluster?.clock.setRate(rate),
+        })),
+      ]}
+    >
+      {rateName(clock.rate)}<Icon name="down" size={12} />
+    </Menu>
+    {#if layout.allControls || needsJumps()}
+      <span class="jumps">
+        {#each jumps as minutes (minutes)}
+          <button type="button"
+            class="control"
+            disabled={!canJump}
+            title="Fast-forward cluster time by {counted(minutes, 'minute')}"
+            onclick={() => clock.fastForward(minutes * 60_000)}
+          >
+            +{minutes} min
+          </button>
+        {/each}
+      </span>
+    {/if}
+  </div>
+{/if}
+{#if clock.behind >= 60_000 && !clock.forwarding && !connection.readOnly}
+  <button type="button"
+    class="control behind"
+    disabled={!canJump}
+    title="The cluster clock stopped while the cluster was paused or this tab was inactive. Fast-forward to the current time."
+    onclick={() => clock.fastForward(clock.behind)}
+  >
+    {lagName(clock.behind)} behind{canJump ? ': catch up' : ''}
+  </button>
+{/if}
+{#if clock.forwarding}<div class="progress" role="progressbar" aria-label="Fast-forwarding"></div>{/if}
+
+<style>
+  .clock {
+    gap: 2px;
+    margin-left: auto;
+    padding: 2px;
+    border: 1px solid var(--bar-line);
+    border-radius: 8px;
+  }
+
+  time {
+    padding: 0 8px;
+    font-size: var(--t-s);
+    color: var(--bar-ink);
+    font-variant-numeric: tabular-nums;
+    user-select: none;
+  }
+
+  .jumps {
+    display: contents;
+  }
+
+  .clock :global(.control.speed) {
+    min-width: 44px;
+    font-variant-numeric: tabular-nums;
+  }
+
+  /* on phones this is in the clock menu */
+  @media (max-width: 560px) {
+    .control.behind {
+      display: none;
+    }
+  }
+
+  .behind:not(:disabled) {
+    color: #e6b450;
+  }
+
+  .progress {
+    position: absolute;
+    inset: auto 0 -1px;
+    height: 2px;
+    background: linear-gradient(90deg, transparent, var(--flag-bar), transparent);
+    background-size: 40% 100%;
+    background-repeat: no-repeat;
+    animation: run 1s linear infinite;
+  }
+
+  @keyframes run {
+    from {
+      background-position: -70% 0;
+    }
+
+    to {
+      background-position: 170% 0;
+    }
+  }
+
+  @media (max-width: 820px) {
+    .jumps,
+    time {
+      display: none;
+    }
+  }
+</style>

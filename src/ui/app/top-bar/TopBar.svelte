@@ -1,0 +1,189 @@
+<!-- Lays out the top bar, and mounts the dialogs that its menu opens. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import DownloadProgress from '../../common/DownloadProgress.svelte';
+  import Icon from '../../common/Icon.svelte';
+  import Logo from '../../common/Logo.svelte';
+  import type { LessonSession } from '../../learn/session/session.svelte.ts';
+  import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import ClockControls from './ClockControls.svelte';
+  import ClusterStatus from './ClusterStatus.svelte';
+  import MainMenu from './MainMenu.svelte';
+
+  let { session, children }: { session: LessonSession; children?: Snippet } = $props();
+  const { connection, dialogs, layout } = useFeatures();
+
+  let help = $state(false);
+</script>
+
+<header class="sized hstack">
+  <h1 class="visually-hidden">Drydock</h1>
+  <a class="brand hstack" href="./" aria-label="Drydock">
+    <Logo />
+    <span>Drydock</span>
+  </a>
+  <div class="identity hstack">
+    {#if !layout.window}
+      <button type="button" class="control sandbox" aria-haspopup="dialog" aria-label="Sandbox: {sandboxes.currentTitle}" title="Switch or manage sandboxes" onclick={() => (dialogs.sandboxOpen = true)}>
+        <span class="truncate">{sandboxes.currentTitle}</span><Icon name="down" size={12} />
+      </button>
+    {/if}
+    <ClusterStatus />
+  </div>
+  {#if !layout.window}<DownloadProgress />{/if}
+  {@render children?.()}
+
+  <ClockControls />
+  <div class="end hstack">
+    {#if connection.cluster?.bridge}{#await import('./ExternalClientsMenu.svelte') then { default: ExternalClientsMenu }}<ExternalClientsMenu />{/await}{/if}
+    {#if !layout.narrow && !layout.window}
+      <button type="button" class="control" onclick={() => session.showOverview()}><Icon name="book" /><span>Lessons</span></button>
+    {/if}
+    <MainMenu onhelp={() => (help = true)} />
+  </div>
+</header>
+<!-- loaded when first opened -->
+{#if help}
+  {#await import('../../guide/Help.svelte') then { default: Help }}<Help bind:open={help} />{/await}
+{/if}
+{#if dialogs.shareOpen}
+  {#await import('../../share/ShareDialog.svelte') then { default: ShareDialog }}<ShareDialog />{/await}
+{/if}
+{#if dialogs.addonsOpen}
+  {#await import('../../addons/AddonsDialog.svelte') then { default: AddonsDialog }}<AddonsDialog />{/await}
+{/if}
+{#if dialogs.kubeadmOpen}
+  {#await import('../../kubeadm/KubeadmDialog.svelte') then { default: KubeadmDialog }}<KubeadmDialog />{/await}
+{/if}
+{#if dialogs.racksOpen}
+  {#await import('../../sandboxes/RacksDialog.svelte') then { default: RacksDialog }}<RacksDialog />{/await}
+{/if}
+
+<style>
+  header {
+    position: relative;
+    flex: none;
+    gap: 14px;
+    height: 44px;
+    padding: 0 10px 0 14px;
+    background: var(--bar);
+    color: var(--bar-ink);
+    border-bottom: 1px solid var(--bar-line);
+  }
+
+  header :global(:focus-visible) {
+    outline-color: #8cc7f6;
+  }
+
+  .brand {
+    gap: 8px;
+    color: inherit;
+    text-decoration: none;
+    font-size: 15px;
+    font-weight: 650;
+    letter-spacing: -0.01em;
+  }
+
+  .identity {
+    gap: 6px;
+    min-width: 0;
+    height: 18px;
+    padding-left: 14px;
+    border-left: 1px solid var(--bar-line);
+  }
+
+  header .control.sandbox {
+    flex-shrink: 8;
+    min-width: 64px;
+    max-width: 260px;
+    margin-left: -9px;
+    color: var(--bar-ink);
+  }
+
+  header :global(.control) {
+    display: inline-flex;
+    align-items: center;
+    justify-content: center;
+    gap: 6px;
+    height: 28px;
+    padding: 0 9px;
+    border-radius: 6px;
+    font-size: var(--t-s);
+    font-weight: 500;
+    color: var(--bar-ink-2);
+    white-space: nowrap;
+  }
+
+  header :global(.control:hover:not(:disabled)) {
+    background: var(--bar-raised);
+    color: var(--bar-ink);
+  }
+
+  header :global(.control:disabled) {
+    color: #5f7487;
+    cursor: default;
+  }
+
+  header :global(.control.on),
+  header :global(.control.on:hover:not(:disabled)) {
+    background: #e6b450;
+    color: #1d1503;
+  }
+
+  .end {
+    gap: 2px;
+  }
+
+  .identity + .end {
+    margin-left: auto;
+  }
+
+  @media (max-width: 1080px) {
+    header :global(.wide) {
+      display: none;
+    }
+  }
+
+  @media (max-width: 820px) {
+    .brand {
+      min-width: 40px;
+      min-height: 40px;
+      justify-content: center;
+    }
+
+    header {
+      height: 52px;
+      gap: 8px;
+      padding: 0 6px 0 12px;
+    }
+
+    .brand span {
+      display: none;
+    }
+
+    .identity {
+      flex: 1;
+      flex-direction: column;
+      align-items: flex-start;
+      gap: 0;
+      height: auto;
+      border: 0;
+      padding: 0;
+    }
+
+    header .control.sandbox {
+      min-width: 40px;
+      max-width: 100%;
+      height: 40px;
+      /* The touch target extends over the status. */
+      margin: 0 0 -20px;
+      padding: 0 0 20px;
+    }
+
+    header :global(.control) {
+      height: 40px;
+      min-width: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,36 @@
+// Chooses a file's language. The YAML language service has no limits of its own, so it gets no text that exceeds ours.
+
+import { exceededLimit, maxDepth, parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
+import { sizeProblem, splitDocuments } from '../../../manifests/limits.ts';
+import { isDockerfile } from '../../../manifests/tool-hint.ts';
+
+/** Highlighted like YAML, but not analysed. */
+export const uncheckedYaml = 'yaml-unchecked';
+
+/** After a list item's first key, a new line is indented past the dash by the spaces of the first match. */
+export const listItemIndents = [
+  { beforeText: /^\s*- [\w./-]+:( [|>][+-]?)?\s*$/, spaces: 4 },
+  { beforeText: /^\s*- [\w./-]+: /, spaces: 2 },
+];
+
+/** Most documents have neither aliases nor the punctuation for deep nesting, which saves parsing them. */
+function mayExceedParserLimits(document: string): boolean {
+  if (/&[^\s&]/.test(document) && document.includes('*')) return true;
+  if (document.replace(/[^[{]+/g, '').length > maxDepth / 4) return true;
+  return /^[ ?:-]{64}|(?:: [^:\n]*){64}/m.test(document);
+}
+
+function parserProblem(text: string): string | undefined {
+  const limit = exceededLimit(parseAllDocuments(splitDocuments(text).filter(mayExceedParserLimits).join('')));
+  return limit && `the YAML parser stopped: ${limit}`;
+}
+
+export function languageOf(name: string, text: string): { id: string; whyUnchecked?: string } {
+  if (isDockerfile(name)) return { id: 'dockerfile' };
+  if (/\.(?!ya?ml$|json$)\w+$/i.test(name)) return { id: 'plaintext' };
+  const tooLarge = sizeProblem(text);
+  if (tooLarge) return { id: uncheckedYaml, whyUnchecked: tooLarge };
+  // Deep nesting also overflows the highlighter's stack.
+  const tooComplex = parserProblem(text);
+  return tooComplex ? { id: 'plaintext', whyUnchecked: tooComplex } : { id: 'yaml' };
+}

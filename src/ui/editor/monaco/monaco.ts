@@ -1,0 +1,160 @@
+// Creates the Monaco editor. Whatever needs the cluster or a schema is in extensions/.
+
+import EditorWorker from 'monaco-editor/editor/editor.worker?worker';
+import * as monaco from './monaco-api.ts';
+import 'monaco-editor/languages/definitions/dockerfile/register';
+import 'monaco-editor/languages/definitions/typescript/register';
+import 'monaco-editor/languages/definitions/yaml/register';
+import TypescriptWorker from 'monaco-editor/languages/features/typescript/ts.worker?worker';
+import type { Place } from '../../../kubectl/advice/locate.ts';
+import { Models } from './models.ts';
+import { addProblemKeys } from './navigation.ts';
+import { themeName } from './themes.ts';
+import { editorLabel } from './user-code.ts';
+
+self.MonacoEnvironment = {
+  getWorker: (_id: string, label: string) =>
+    label === 'typescript' ? new TypescriptWorker({ name: 'typescript' }) : new EditorWorker({ name: 'monaco' }),
+};
+
+export interface TextEditor {
+  readonly instance: monaco.editor.IStandaloneCodeEditor;
+  readonly models: Models;
+  /** Shows or updates a file, keeping each one's undo history and scroll position. */
+  show(name: string, text: string): void;
+  forget(name: string): void;
+  reveal(place: Place): void;
+  /** Highlights and reveals lines. Pass undefined to clear the highlight. */
+  point(place: Place | undefined): void;
+  /** Compiles a user program to JavaScript. Rejects on a syntax error. */
+  compile(name: string): Promise<string>;
+  setDark(dark: boolean): void;
+  /** Sets the font scale factor. */
+  setScale(scale: number): void;
+  focus(): void;
+  /** Continues with the selection and scroll position of the text area that the editor has just replaced. */
+  takeOver(start: number, end: number, scrollTop: number): void;
+  close(): void;
+}
+
+const maxEagerLines = 2000;
+
+/** Features that start Monaco's worker. They stay off until the editor is focused. */
+const byItsWorker = (wanted: boolean): monaco.editor.IEditorOptions => ({
+  links: wanted,
+  colorDecorators: wanted,
+  unicodeHighlight: { nonBasicASCII: false, ambiguousCharacters: wanted, invisibleCharacters: wanted },
+});
+
+/** Opens an editor in an element. */
+export function openEditor(
+  element: HTMLElement,
+  options: { dark: boolean; typed: (name: string, text: string) => void; apply: () => void },
+): TextEditor {
+  const mono = getComputedStyle(document.documentElement).getPropertyValue('--mono').trim();
+  const editor = monaco.editor.create(element, {
+    model: null,
+    theme: themeName(options.dark),
+    automaticLayout: true,
+    fontFamily: mono,
+    fontSize: 12.5,
+    lineHeight: 19,
+    tabSize: 2,
+    insertSpaces: true,
+    minimap: { enabled: false, showMarkSectionHeaders: false, showRegionSectionHeaders: false },
+    ...byItsWorker(false),
+    scrollBeyondLastLine: false,
+    renderLineHighlight: 'line',
+    lineNumbersMinChars: 3,
+    lineDecorationsWidth: 6,
+    folding: true,
+    unusualLineTerminators: 'off',
+    // Leaves room for the first document's lenses.
+    padding: { top: 24, bottom: 10 },
+    codeLens: false,
+    overviewRulerLanes: 0,
+    guides: { indentation: true },
+    // a small editor needs its lines for the text
+    stickyScroll: { enabled: false },
+    // Enter ends a line that needs no completing; words of the text are no suggestions where there is a schema
+    acceptSuggestionOnEnter: 'smart',
+    wordBasedSuggestions: 'off',
+    quickSuggestions: { strings: true, other: true, comments: false },
+    fixedOverflowWidgets: true,
+    scrollbar: { verticalScrollbarSize: 10, horizontalScrollbarSize: 10 },
+  });
+  editor.onDidFocusEditorText(() => editor.updateOptions(byItsWorker(true)));
+  // Monaco indents after a colon only if the lines above are tokenized, which it leaves until the page is idle.
+  editor.onKeyDown(({ keyCode }) => {
+    const [model, line] = [editor.getModel(), editor.getPosition()?.lineNumber ?? 1];
+    if (keyCode === monaco.KeyCode.Enter && model && line <= maxEagerLines)
+      monaco.editor.colorizeModelLine(model, line);
+  });
+  editor.addAction({
+    id: 'drydock.apply',
+    label: 'Apply to the cluster',
+    keybindings: [monaco.KeyMod.CtrlCmd | monaco.KeyCode.Enter],
+    run: () => options.apply(),
+  });
+  addProblemKeys(editor);
+  const models = new Models(options.typed);
+  const views = new Map<string, ReturnType<typeof editor.saveViewState>>();
+  const pointed = editor.createDecorationsCollection();
+  let current = '';
+
+  return {
+    instance: editor,
+    models,
+    show(name, text) {
+      const model = models.sync(name, text);
+      if (editor.getModel() === model) return;
+      if (current) views.set(current, editor.saveViewState());
+      current = name;
+      editor.setModel(model);
+      editor.updateOptions({ ariaLabel: editorLabel(name) });
+      const view = views.get(name);
+      if (view) editor.restoreViewState(view);
+    },
+    forget(name) {
+      views.delete(name);
+      if (current === name) current = '';
+      models.get(name)?.dispose();
+    },
+    reveal({ line, column }) {
+      editor.revealLineInCenterIfOutsideViewport(line);
+      editor.setPosition({ lineNumber: line, column });
+      editor.focus();
+    },
+    point(place) {
+      pointed.clear();
+      if (!place) return;
+      const range = new monaco.Range(place.line, 1, place.endLine, 1);
+      pointed.set([
+        { range, options: { isWholeLine: true, className: 'pointed', linesDecorationsClassName: 'pointer' } },
+      ]);
+      editor.revealLinesInCenterIfOutsideViewport(place.line, place.endLine);
+    },
+    compile: (name) => models.compile(name),
+    setDark: (dark) => monaco.editor.setTheme(themeName(dark)),
+    setScale(scale) {
+      editor.updateOptions({
+        fontSize: 12.5 * scale,
+        lineHeight: Math.round(19 * scale),
+        padding: { top: 24 * scale, bottom: 10 },
+      });
+    },
+    focus: () => editor.focus(),
+    takeOver(start, end, scrollTop) {
+      // The editor was created hidden. Left to the next frame, it would have no size yet when a pending click arrives.
+      editor.layout();
+      const model = editor.getModel();
+      if (model) editor.setSelection(monaco.Range.fromPositions(model.getPositionAt(start), model.getPositionAt(end)));
+      editor.setScrollTop(scrollTop);
+      editor.render();
+    },
+    close() {
+      editor.dispose();
+      for (const model of monaco.editor.getModels()) model.dispose();
+    },
+  };
+}

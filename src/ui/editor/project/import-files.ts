@@ -1,0 +1,99 @@
+// Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
+
+import { pathOf } from '../../../files/path.ts';
+import { formatMegabytes, sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
+import { decodeText, plainLines } from '../../../lib/encoding/text.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { isFile, type LocalFile, maxImportedFiles, skipped } from '../../common/local-files.ts';
+import { maxEditableBytes, numberedName } from '../../state/files/editor-file.ts';
+import type { EditorFiles } from '../../state/files/files.svelte.ts';
+import { sniffArchive } from './sniff-image.ts';
+
+/** Converts other encodings to UTF-8, and the line endings of scripts to LF. Everything else keeps its bytes. */
+async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<Uint8Array> {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  if (bytes.length > maxEditableBytes) return bytes;
+  const { encoding, binary, text } = decodeText(bytes);
+  const isScript = /\.(sh|bash|env)$/.test(name) || text.startsWith('#!');
+  if (binary || (encoding === 'utf-8' && !isScript)) return bytes;
+  // `binary` covers only the start, and a PDF or a self-extracting script begins with text.
+  if (text.includes('\0') || text.startsWith('%PDF-')) return bytes;
+  if (encoding !== 'windows-1252') return toBytes(text);
+  const { readCodePage } = await import('../../../lib/encoding/code-pages.ts');
+  const read = readCodePage(bytes, navigator.languages ?? []);
+  notices.push(
+    `${name} is not Unicode and was read as ${read.encoding}. If characters look wrong, save it as UTF-8 and open it again.`,
+  );
+  return toBytes(plainLines(read.text));
+}
+
+/** Returns a notice, or ''. */
+export async function importFiles(found: readonly LocalFile[], files: EditorFiles): Promise<string> {
+  const errors: string[] = [];
+  const notices: string[] = [];
+  const wanted = found.filter(({ name }) => !skipped.test(name));
+  if (wanted.length > maxImportedFiles) errors.push(`Only the first ${maxImportedFiles} files were opened.`);
+  const read = new Map<string, { bytes: Uint8Array; handle: LocalFile['handle'] }>();
+  const { capacity } = files.tree.usage();
+  let total = 0;
+  for (const local of wanted.filter(isFile).slice(0, maxImportedFiles)) {
+    try {
+      const archive = await sniffArchive(local.file);
+      if (archive === 'damaged')
+        errors.push(
+          `${local.name} is a truncated or damaged archive, so no image was imported. Save or download it again.`,
+        );
+      if (archive === 'image') {
+        const { loadImage } = await import('../../../cluster/storage/load-image.ts');
+        notices.push(await loadImage(local.file));
+        continue;
+      }
+      if (total + local.file.size > capacity)
+        throw new Error(`No space left on device (files are limited to ${formatMegabytes(capacity)} in total)`);
+      total += local.file.size;
+      // macOS reports decomposed accents, which a typed name would not match.
+      const name = numberedName(local.name.normalize(), (each) => read.has(each));
+      read.set(name, { bytes: await contentOf(local, notices), handle: local.handle });
+    } catch (error) {
+      errors.push(`${local.name}: ${messageOf(error).replace(/\.?$/, '.')}`);
+    }
+  }
+
+  const changed = [...read].filter(([name, { bytes }]) => !sameBytes(files.get(name)?.bytes ?? bytes, bytes));
+  const replaced = changed.length === 1 ? changed[0]?.[0] : `${changed.length} files`;
+  if (changed.length > 0 && !confirm(`Replace ${replaced} in the editor?`)) return '';
+  await files.flush();
+  const fail = (name: string, error: unknown) => {
+    read.delete(name);
+    errors.push(`${name}: ${messageOf(error)}.`);
+  };
+  for (const [name, { bytes }] of read) {
+    try {
+      files.tree.writeFile(pathOf(name), bytes, { parents: true });
+    } catch (error) {
+      fail(name, error);
+    }
+  }
+  for (const { name } of wanted.filter((each) => !isFile(each))) {
+    try {
+      files.tree.mkdir(pathOf(name.normalize()), { recursive: true });
+    } catch (error) {
+      fail(name, error);
+    }
+  }
+  await files.tree.sync().catch((error) => {
+    // Storage undoes the files that do not fit, and keeps the others.
+    for (const [name, { bytes }] of read) {
+      const file = files.get(name);
+      if (!file || !sameBytes(file.bytes, bytes)) fail(name, error);
+    }
+    if (errors.length === 0) errors.push(`The files could not be saved: ${messageOf(error)}.`);
+  });
+  for (const [name, { handle }] of read) files.handles.set(name, handle);
+  const names = [...read.keys()];
+  files.show(names.find((name) => /\.(ya?ml|json)$/.test(name)) ?? names[0] ?? '');
+  if (names.length > 1)
+    notices.unshift(`Opened ${names.length} files. To apply a folder, run kubectl apply -f FOLDER.`);
+  if (errors.length > 3) return `${errors.slice(0, 2).join(' ')} ${errors.length - 2} more files could not be opened.`;
+  return [...errors, ...notices].slice(0, 3).join(' ');
+}

@@ -1,0 +1,106 @@
+<!-- Owns the program and tests of the open assignment, and shows its replay and the submission form. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { messageOf } from '../../../lib/errors.ts';
+  import { counted } from '../../common/counted.ts';
+  import { download } from '../../common/download.ts';
+  import { chosenFiles } from '../../common/local-files.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import { readStored, writeStored } from '../../state/local-storage.ts';
+  import { debounced, pageNow } from '../../state/page-time.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import { studentId } from '../session/student-id.ts';
+  import ReplayDialog from './ReplayDialog.svelte';
+  import { readSubmission, writeSubmission } from './submission-file.ts';
+  import { AssignmentTests } from './tests.svelte.ts';
+  import VersionsDialog from './VersionsDialog.svelte';
+
+  let { session, assignment }: { session: LessonSession; assignment: string } = $props();
+  const features = useFeatures();
+  const { editorState } = features;
+  const tests = untrack(() => new AssignmentTests(assignment, session, features));
+  const { program } = tests;
+  const source = $derived(program.source);
+  const syncSoon = debounced(300, () => void program.sync());
+  let name = $state(readStored('student-name', ''));
+  let problem = $state('');
+  let opened = $state.raw<{ file: string; source: string }>();
+
+  $effect(() => untrack(() => program.connect()));
+
+  $effect(() => {
+    void source;
+    syncSoon();
+  });
+
+  $effect(() => {
+    editorState.tests = tests;
+    untrack(() => void tests.load());
+    return () => {
+      tests.cancel();
+      editorState.tests = undefined;
+    };
+  });
+
+  async function open() {
+    problem = '';
+    for (const { name: origin, file } of await chosenFiles(false)) {
+      try {
+        const { sources } = await readSubmission(file);
+        const source = sources[assignment];
+        if (source === undefined) throw new Error(`It is for another assignment: ${Object.keys(sources).join(', ').slice(0, 80)}.`);
+        await program.use({ source, saved: file.lastModified, origin });
+        opened = { file: origin, source };
+      } catch (error) {
+        problem += `${origin} was not opened. ${messageOf(error)} `;
+      }
+    }
+  }
+
+  async function save(event: SubmitEvent) {
+    event.preventDefault();
+    writeStored('student-name', name);
+    problem = '';
+    try {
+      const text = writeSubmission({ name: name.trim(), studentId: studentId(), sources: { [assignment]: await program.read() } }, new Date(pageNow()));
+      download(`${assignment}-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
+    } catch (error) {
+      problem = messageOf(error);
+    }
+  }
+</script>
+
+<form class="wrap-row" aria-label="Submission" onsubmit={save}>
+  <p class="text-secondary">To hand in <code>{tests.file}</code>, save it as a submission file.</p>
+  <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" />
+  <button type="submit" class="btn">Save submission</button>
+  <button type="button" class="btn" onclick={open}>Open a submission</button>
+  {#if opened && opened.source === source}<p role="status">Your program is now the one from {opened.file}.</p>{/if}
+  {#if program.others.length > 0}
+    <p class="text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(program.others.length, 'other version')}</button>. {#if program.hasNewer}<b>You are not using the newest.</b>{/if}</p>
+  {/if}
+  {#if program.problem}<p class="text-error" role="alert">Your program could not be stored: {program.problem}. Save a submission to keep a copy.</p>{/if}
+  {#if problem}<p class="text-error" role="alert">{problem}</p>{/if}
+</form>
+{#if program.showsVersions}<VersionsDialog {program} />{/if}
+{#if tests.replay}<ReplayDialog {...tests.replay} onclose={() => (tests.replay = undefined)} />{/if}
+
+<style>
+  form {
+    align-items: center;
+    gap: 6px 8px;
+    margin-top: 18px;
+    padding-top: 12px;
+    border-top: 1px solid var(--line);
+  }
+
+  p {
+    flex-basis: 100%;
+    overflow-wrap: anywhere;
+  }
+
+  input {
+    flex: 0 1 20ch;
+    min-width: 0;
+  }
+</style>

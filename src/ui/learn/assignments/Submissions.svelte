@@ -1,0 +1,150 @@
+<!-- For teachers: reruns a class's submission files and lists the results. Nothing is uploaded. -->
+<script lang="ts">
+  import { counted } from '../../common/counted.ts';
+  import { download } from '../../common/download.ts';
+  import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';
+  import type { LessonSummary } from '../session/catalog.ts';
+  import { classRun as run } from './class-run.svelte.ts';
+  import { gradesCsv, stagesPassed } from './grading.ts';
+  import { maxSeed, roundScore } from './outcome.ts';
+
+  let { lessons }: { lessons: readonly LessonSummary[] } = $props();
+  const assignments = $derived(lessons.flatMap(({ assignment }) => assignment ?? []));
+  const total = $derived(run.entries.length);
+
+  async function drop(event: DragEvent) {
+    if (!event.dataTransfer?.types.includes('Files')) return;
+    event.preventDefault();
+    event.stopPropagation();
+    await run.add((await droppedFiles(event.dataTransfer.items)).filter(isFile), assignments);
+  }
+
+  function changeSeed(field: HTMLInputElement) {
+    const isConfirmed = () => !run.entries.some(({ grades }) => grades) || confirm('Discard the results and test all submissions with this seed?');
+    if (field.reportValidity() && isConfirmed()) run.restart(field.valueAsNumber);
+    else field.value = String(run.firstSeed);
+  }
+</script>
+
+<section aria-label="Assignment submissions" data-drops ondragover={(event) => event.preventDefault()} ondrop={drop}>
+  <h3>Assignment submissions</h3>
+  <p>Teachers: open or drop your students' submission files here. Every stage is tested again, with the same new seeds for all. To repeat a run, enter its first seed.</p>
+  <div class="wrap-row">
+    <button type="button" class="btn" onclick={async () => run.add(await chosenFiles(false), assignments)}>Open submissions</button>
+    <label class="hstack">First seed <input class="field" type="number" required min="0" max={maxSeed} value={run.firstSeed} onchange={(event) => changeSeed(event.currentTarget)} /></label>
+    {#if run.current}
+      <button type="button" class="btn" onclick={() => run.cancel()}>Cancel</button>
+    {:else if run.waiting > 0}
+      <button type="button" class="btn" onclick={() => run.resume()}>Continue</button>
+    {/if}
+    {#if total > 0}
+      <button type="button" class="btn" onclick={() => download(`grades-${run.firstSeed}.csv`, gradesCsv(run.entries, run.firstSeed), 'text/csv;charset=utf-8')}>Download grades</button>
+      <button type="button" class="btn" onclick={() => run.clear()}>Clear</button>
+    {/if}
+  </div>
+  {#if run.problem}<p class="text-error" role="alert">{run.problem}</p>{/if}
+  {#if total > 0}
+    <p class="wrap-row" role="status">
+      {#if run.current}<progress aria-label="Submissions tested" value={total - run.waiting} max={total}></progress>{/if}
+      {total - run.waiting} of {counted(total, 'submission')} done.
+    </p>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
+    <div class="scroll" tabindex="0">
+      <table>
+        <thead><tr><th scope="col">Student</th><th scope="col">Assignment</th><th scope="col">Stages</th><th scope="col">Details</th></tr></thead>
+        <tbody>
+          {#each run.entries as entry (entry)}
+            {@const { name, file, assignment, problem, grades } = entry}
+            <tr>
+              <th scope="row">{name}<small>{file}</small></th>
+              <td>{assignment}</td>
+              <td class="count" class:done={grades && stagesPassed(grades) === grades.length}>{grades ? `${stagesPassed(grades)} of ${grades.length}` : ''}</td>
+              <td class="details">
+                {#each grades ?? [] as { stage, failure, scores } (stage)}
+                  {#if failure}<p><code>{stage}</code> {failure}</p>{/if}
+                  {#if scores.length > 0}<p><code>{stage}</code> {scores.map(({ name, value, unit }) => `${name}: ${roundScore(value)} ${unit}`).join(', ')}</p>{/if}
+                {:else}
+                  <p class:text-error={problem}>{problem || (run.current?.entry === entry ? run.current.progress : 'Not tested yet.')}</p>
+                {/each}
+              </td>
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    </div>
+  {/if}
+</section>
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 10px;
+    margin-top: 28px;
+    padding-top: 18px;
+    border-top: 1px solid var(--line);
+  }
+
+  h3 {
+    color: var(--ink);
+    font-size: var(--t-l);
+    font-weight: 650;
+  }
+
+  .wrap-row,
+  label {
+    align-items: center;
+    gap: 8px;
+  }
+
+  input {
+    width: 15ch;
+  }
+
+  progress {
+    accent-color: var(--accent);
+  }
+
+  table {
+    width: 100%;
+    border-collapse: collapse;
+    font-size: var(--t-s);
+  }
+
+  th,
+  td {
+    padding: 6px 10px;
+    border-bottom: 1px solid var(--line);
+    text-align: left;
+    vertical-align: top;
+  }
+
+  tbody th {
+    width: 24ch;
+    min-width: 14ch;
+    color: var(--ink);
+    overflow-wrap: anywhere;
+  }
+
+  small {
+    display: block;
+    color: var(--ink-3);
+    font-weight: 400;
+  }
+
+  .count {
+    white-space: nowrap;
+  }
+
+  .details {
+    width: 60%;
+    min-width: 36ch;
+    overflow-wrap: anywhere;
+  }
+
+  .done {
+    color: var(--ready);
+    font-weight: 600;
+  }
+</style>

@@ -1,0 +1,87 @@
+// The teacher's run over a class's submissions. It continues while the course overview is closed.
+
+import { randomInt } from '../../../env/random.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import type { LocalFile } from '../../common/local-files.ts';
+import { type Entry, grade, readEntries } from './grading.ts';
+import { maxSeed } from './outcome.ts';
+import { WorkerRunner } from './worker-runner.ts';
+
+/** Far above the seeds of the default runs. */
+const minSeed = 1_000_000;
+const newSeed = () => minSeed + randomInt(systemRandom, maxSeed - 2 * minSeed);
+const isWaiting = ({ problem, grades }: Entry) => !problem && !grades;
+
+class ClassRun {
+  entries = $state.raw<readonly Entry[]>([]);
+  /** Invariant: all grades in `entries` come from this seed. */
+  firstSeed = $state(newSeed());
+  current = $state.raw<{ entry: Entry; progress: string }>();
+  problem = $state('');
+  readonly waiting = $derived(this.entries.filter(isWaiting).length);
+  readonly #runner = new WorkerRunner();
+  #abort: AbortController | undefined;
+
+  /** Adds files, except those that are already listed, and tests them. */
+  async add(files: readonly LocalFile[], assignments: readonly string[]): Promise<void> {
+    const keyOf = ({ grades: _, ...entry }: Entry) => JSON.stringify(entry);
+    const added: Entry[] = [];
+    for (const { name, file } of files) added.push(...(await readEntries(name, file, assignments)));
+    const known = new Set(this.entries.map(keyOf));
+    this.entries = [...this.entries, ...added.filter((entry) => !known.has(keyOf(entry)))].sort((a, b) =>
+      a.name.localeCompare(b.name),
+    );
+    await this.resume();
+  }
+
+  async resume(): Promise<void> {
+    if (this.#abort) return;
+    this.#abort = new AbortController();
+    const { signal } = this.#abort;
+    this.problem = '';
+    try {
+      for (let next = this.entries.find(isWaiting); next; next = this.entries.find(isWaiting)) {
+        const entry = next;
+        this.current = { entry, progress: 'Starting…' };
+        // A new worker, so that nothing of one student's program can affect the next.
+        this.#runner.cancel();
+        const grades = await grade(entry, {
+          runner: this.#runner,
+          firstSeed: this.firstSeed,
+          signal,
+          onProgress: ({ id, seeds }, done) => {
+            if (!signal.aborted) this.current = { entry, progress: `Testing ${id}: ${done} of ${seeds} seeds` };
+          },
+        });
+        signal.throwIfAborted();
+        this.entries = this.entries.map((each) => (each === entry ? { ...entry, grades } : each));
+      }
+    } catch (error) {
+      if (!signal.aborted) this.problem = messageOf(error);
+    }
+    if (!signal.aborted) this.cancel();
+  }
+
+  cancel(): void {
+    this.#abort?.abort();
+    this.#abort = undefined;
+    this.#runner.cancel();
+    this.current = undefined;
+  }
+
+  /** Discards the results and tests all files again. */
+  restart(firstSeed: number): void {
+    this.cancel();
+    this.firstSeed = firstSeed;
+    this.entries = this.entries.map(({ grades: _, ...entry }) => entry);
+    void this.resume();
+  }
+
+  clear(): void {
+    this.entries = [];
+    this.restart(newSeed());
+  }
+}
+
+export const classRun = new ClassRun();

@@ -1,0 +1,185 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { deleteSandbox } from '../../../cluster/storage/delete.ts';
+import { withSandboxFiles } from '../../../cluster/storage/files.ts';
+import { readRecords } from '../../../cluster/storage/learner/program-record.ts';
+import { programsData } from '../../../cluster/storage/learner/programs.ts';
+import { currentSandbox, findSandbox, scopedKey, writeEntry } from '../../../cluster/storage/list.ts';
+import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { FileTree } from '../../../files/file-tree.ts';
+import { lessonStash, pathOf } from '../../../files/path.ts';
+import { EditorFiles } from '../../state/files/files.svelte.ts';
+import { giveLessonFiles } from '../../state/files/lesson-files.ts';
+import { Program } from './program.svelte.ts';
+
+const file = 'replicaset.ts';
+const bundled = 'assignment-replicaset';
+const stashed = `${lessonStash}/${bundled}/${file}`;
+const closers: (() => Promise<void>)[] = [];
+const closeTabs = () => Promise.all(closers.splice(0).map((close) => close()));
+let faults: ReturnType<typeof stubBrowser>;
+
+beforeEach(() => {
+  faults = stubBrowser();
+});
+afterEach(async () => {
+  await closeTabs();
+  vi.unstubAllGlobals();
+});
+
+/** Writes files as a release without the program store does. */
+async function writeSandbox(id: string, texts: Record<string, string>) {
+  writeEntry({ id, title: id, created: 0, opened: 0 });
+  if (file in texts) localStorage.setItem(scopedKey('drydock/lesson-files', id), JSON.stringify({ [file]: bundled }));
+  await withSandboxFiles({ id }, (tree) => {
+    for (const [name, text] of Object.entries(texts)) tree.writeFile(pathOf(name), text, { parents: true });
+  });
+}
+
+async function open(id: string, { tree = new FileTree(), overwrite = false, lesson = bundled } = {}) {
+  currentSandbox.id = id;
+  const files = new EditorFiles({ tree, isNew: false });
+  const startFiles = [{ name: file, text: 'starter' }];
+  giveLessonFiles(files, {
+    owner: lesson,
+    startFiles,
+    hasProgress: false,
+    overwrite,
+    keepsCopy: true,
+    readOnly: false,
+    onStash() {},
+  });
+  const program = new Program({ assignment: 'replicaset', lesson, starter: 'starter' }, files);
+  const close = program.connect();
+  closers.push(() => {
+    close();
+    return program.sync();
+  });
+  await program.sync();
+  const type = (text: string) => {
+    files.typed(file, text);
+    return program.sync();
+  };
+  /** The program, then its other versions. */
+  const texts = async () => [await program.read(), ...program.others.map(({ source }) => source).sort()];
+  return { tree, files, program, type, texts };
+}
+
+test('edits reach other sandboxes, and only concurrent ones become versions', async () => {
+  const [a, b] = [await open('a'), await open('b')];
+  await a.type('one');
+  await a.type('two');
+  await vi.waitUntil(() => b.program.source === 'two');
+  await b.type('three');
+  expect(await a.texts()).toEqual(['three']);
+  await Promise.all([a.type('left'), b.type('right')]);
+  expect((await a.texts()).sort()).toEqual(['left', 'right']);
+  expect(await b.texts()).toEqual(await a.texts());
+});
+
+test('versions in idle and deleted sandboxes, stashes and numbered copies are kept', async () => {
+  await writeSandbox('x', { [file]: 'open', 'replicaset-2.ts': 'before a reset' });
+  await writeSandbox('y', { [stashed]: 'stashed', 'app/replicaset.ts': 'unrelated' });
+  await writeSandbox('z', { [file]: 'starter' });
+  await deleteSandbox('x');
+  expect((await (await open('a')).texts()).sort()).toEqual(['before a reset', 'open', 'stashed']);
+});
+
+test('the program of every bundled assignment is collected', async () => {
+  const paths = Object.keys(import.meta.glob('../../../../lessons/assignment-*/files/*.ts', { query: '?raw' }));
+  const inStash = (path: string) => path.replace('../../../lessons', lessonStash).replace('/files/', '/');
+  await writeSandbox('x', Object.fromEntries(paths.map((path) => [inStash(path), path])));
+  expect(
+    readRecords(await programsData.export())
+      .map(({ versions }) => versions[0]?.source)
+      .sort(),
+  ).toEqual(paths.sort());
+});
+
+test("an old tab's edit continues the program, another sandbox's copy does not, and a deleted version stays deleted", async () => {
+  await writeSandbox('x', { [file]: 'first' });
+  await open('a');
+  await writeSandbox('x', { [file]: 'second' });
+  await writeSandbox('y', { [file]: 'foreign' });
+  const { program, texts } = await open('b');
+  expect(await texts()).toEqual(['second', 'first', 'foreign']);
+  for (const version of program.others) await program.delete(version);
+  expect(await (await open('c')).texts()).toEqual(['second']);
+});
+
+test('a deleted file returns, and Reset and Use keep the program as a version', async () => {
+  const { tree, files, type } = await open('a');
+  await type('mine');
+  files.remove(file);
+  await closeTabs();
+  expect(await (await open('a', { tree })).texts()).toEqual(['mine']);
+  await closeTabs();
+  await open('a', { tree, overwrite: true });
+  const b = await open('b');
+  expect(await b.texts()).toEqual(['starter', 'mine']);
+  await b.program.use({ source: 'submitted', saved: 0, origin: 'a.json' });
+  await b.type('improved');
+  expect(await b.texts()).toEqual(['improved', 'mine', 'submitted']);
+});
+
+test("a teacher's lesson for the same assignment has its own program", async () => {
+  const { tree, type } = await open('a');
+  await type('mine');
+  const other = await open('a', { tree, lesson: '~week-1' });
+  expect(await other.texts()).toEqual(['starter', 'mine']);
+  await other.type('theirs');
+  await closeTabs();
+  expect(await (await open('b')).texts()).toEqual(['mine', 'theirs']);
+});
+
+test('full storage loses no text, and the program can still be read and exported', async () => {
+  await (await open('a')).type('mine');
+  await writeSandbox('x', { [file]: 'only here' });
+  faults.inject({ fault: 'full', at: 0 });
+  const { program, type } = await open('b');
+  expect(await program.read()).toBe('mine');
+  await type('unsaved');
+  await program.use({ source: 'other', saved: 0, origin: '' });
+  expect([program.source, program.problem]).toEqual(['unsaved', "the browser's storage is full"]);
+  await expect(deleteSandbox('x')).rejects.toThrow('assignment program');
+  expect(findSandbox('x')).toBeDefined();
+  expect(JSON.stringify(await programsData.export())).toContain('only here');
+});
+
+test('a backup restores the program once, never replaces one, and is validated', async () => {
+  await (await open('a')).type('backed up');
+  await closeTabs();
+  const backup = JSON.parse(JSON.stringify(await programsData.export()));
+  const restore = (data = backup) => programsData.merge(data, (id) => id);
+  stubBrowser();
+  const { type, texts } = await open('b');
+  expect([await restore(), await restore()]).toEqual([1, 0]);
+  expect(await texts()).toEqual(['backed up']);
+  await type('later');
+  await expect(restore([...backup, { ...backup[0], versions: [{}] }])).rejects.toThrow('damaged');
+  await expect(restore([{ format: 2 }])).rejects.toThrow('update Drydock');
+  expect(await texts()).toEqual(['later']);
+  await restore();
+  expect(await texts()).toEqual(['later', 'backed up']);
+});
+
+test('later work from a backup is pointed out until it is used', async () => {
+  const { program, type } = await open('a');
+  await type('mine');
+  const restore = async (source: string, saved: number) => {
+    const versions = [{ lesson: bundled, source, saved, origin: 'laptop', current: 'edited' }];
+    await programsData.merge([{ format: 1, assignment: 'replicaset', versions, copies: {} }], (id) => id);
+    return [await program.read(), program.hasNewer];
+  };
+  expect(await restore('earlier', 0)).toEqual(['mine', false]);
+  expect(await restore('later', Date.UTC(2200, 0))).toEqual(['mine', true]);
+  await program.use(program.others[0]!);
+  expect([program.source, program.hasNewer]).toEqual(['later', false]);
+});
+
+test('a duplicate of a stored program can be deleted when storage is full', async () => {
+  await (await open('a')).type('mine');
+  await writeSandbox('copy', { [file]: 'mine' });
+  faults.inject({ fault: 'full', at: 0 });
+  await deleteSandbox('copy');
+  expect(findSandbox('copy')).toBeUndefined();
+});

@@ -1,0 +1,48 @@
+// Submission files, as described in docs/assignments.md. They hold no results, and are read as untrusted input.
+
+import { decodeText } from '../../../lib/encoding/text.ts';
+import { isObject } from '../../../lib/is-object.ts';
+
+export interface SubmissionFile {
+  name: string;
+  studentId: string;
+  /** TypeScript, by assignment. */
+  sources: Record<string, string>;
+}
+
+const format = 1;
+const maxBytes = 500_000;
+const maxSources = 20;
+const tooLarge = `larger than ${maxBytes / 1000} kB`;
+
+/** Throws if a teacher could not open the result. */
+export function writeSubmission({ name, studentId, sources }: SubmissionFile, saved: Date): string {
+  const content = { drydock: 'submission', format, name, student: studentId, saved: saved.toISOString(), sources };
+  const text = `${JSON.stringify(content, null, 1)}\n`;
+  if (new Blob([text]).size > maxBytes) throw new Error(`The submission would be ${tooLarge}. Shorten the program.`);
+  return text;
+}
+
+/** Rejects with the reason if it is not a submission. */
+export async function readSubmission(file: Blob): Promise<SubmissionFile> {
+  if (file.size > maxBytes) throw new Error(`The file is ${tooLarge}.`);
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  let content: unknown;
+  try {
+    content = JSON.parse(decodeText(bytes).text);
+  } catch {
+    throw new Error('The file is not valid JSON.');
+  }
+  if (!isObject(content) || content['drydock'] !== 'submission') throw new Error('The file is not a submission.');
+  if (content['format'] !== format) throw new Error(`The file does not have format ${format}. Update Drydock.`);
+  const sources = isObject(content['sources']) ? Object.entries(content['sources']) : [];
+  if (sources.length === 0 || sources.length > maxSources || sources.some(([, text]) => typeof text !== 'string'))
+    throw new Error(`The file is damaged: "sources" must hold 1 to ${maxSources} programs.`);
+  const text = (value: unknown, length: number) =>
+    typeof value === 'string' ? value.trim().normalize().slice(0, length) : '';
+  return {
+    name: text(content['name'], 80) || 'Unnamed',
+    studentId: text(content['student'], 16),
+    sources: Object.fromEntries(sources) as Record<string, string>,
+  };
+}

@@ -1,0 +1,126 @@
+<!-- Class progress: one row per student, one column per lesson. -->
+<script lang="ts">
+  import { isCorrect } from '../../../lessons/progress/answers.ts';
+  import type { Student } from '../../../lessons/progress/progress-file.ts';
+  import Icon from '../../common/Icon.svelte';
+  import type { LessonSummary } from '../session/catalog.ts';
+  import ClassAnswers from './ClassAnswers.svelte';
+
+  interface Props {
+    students: readonly (Student & { id?: string; quiet?: boolean })[];
+    /** Lessons that at least one student has started. */
+    lessons: readonly LessonSummary[];
+    onremove?: (id: string) => void;
+  }
+  let { students, lessons, onremove }: Props = $props();
+  const hasExams = $derived(students.some(({ exams }) => exams));
+
+  function score({ id, questions = [] }: LessonSummary, { results }: Student): string {
+    const graded = questions.flatMap((question) => {
+      const answer = results[id]?.answers?.[question.id];
+      return answer === undefined ? [] : [isCorrect(question.choices, answer)];
+    });
+    return graded.length > 0 ? `Answers: ${graded.filter(Boolean).length} of ${graded.length} correct` : '';
+  }
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
+<section class="scroll" tabindex="0" aria-label="Class progress">
+  <table>
+    <thead>
+      <tr>
+        <th scope="col">Student</th>
+        {#if hasExams}<th scope="col">Practice exams</th>{/if}
+        {#each lessons as lesson (lesson.id)}<th scope="col"><span>{lesson.title}</span></th>{/each}
+      </tr>
+    </thead>
+    <tbody>
+      {#each students as student, i (student.id ?? i)}
+        <tr>
+          <th scope="row" class:quiet={student.quiet} title={student.quiet ? 'No update from this student for several minutes' : undefined}>
+            {student.name}
+            {#if onremove && student.id}
+              <button type="button" class="icon-btn" aria-label="Remove {student.name} from the board" title="Remove from the board" onclick={() => confirm(`Remove ${student.name} from the board and block their updates?`) && onremove(student.id ?? '')}><Icon name="close" size={12} /></button>
+            {/if}
+            {#if student.quiet}<small>No recent update</small>{/if}
+          </th>
+          {#if hasExams}<td>{#each student.exams ?? [] as exam, at (at)}<div>{exam}</div>{/each}</td>{/if}
+          {#each lessons as lesson (lesson.id)}
+            {@const result = student.results[lesson.id]}
+            {#if result}
+              <td class:done={result.passed === result.tasks}>
+                {result.passed}/{result.tasks}
+                <small>{[result.minutes > 0 && `${result.minutes} min`, result.helped > 0 && `${result.helped} with Show me`].filter(Boolean).join(' · ')}</small>
+                <small>{score(lesson, student)}</small>
+              </td>
+            {:else}<td></td>{/if}
+          {/each}
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</section>
+<ClassAnswers {students} {lessons} />
+
+<style>
+  .scroll {
+    overflow-x: auto;
+  }
+
+  table {
+    border-collapse: collapse;
+    font-size: var(--t-s);
+  }
+
+  th,
+  td {
+    padding: 6px 10px;
+    border-bottom: 1px solid var(--line);
+    text-align: left;
+    vertical-align: top;
+    white-space: nowrap;
+  }
+
+  thead th {
+    vertical-align: bottom;
+  }
+
+  thead th span {
+    display: block;
+    max-width: 14ch;
+    white-space: normal;
+  }
+
+  tbody th {
+    position: sticky;
+    left: 0;
+    max-width: min(32ch, 45vw);
+    white-space: normal;
+    overflow-wrap: anywhere;
+    background: var(--raised);
+    color: var(--ink);
+  }
+
+  .done {
+    color: var(--ready);
+    font-weight: 600;
+  }
+
+  small {
+    display: block;
+    color: var(--ink-3);
+    font-weight: 400;
+  }
+
+  .quiet {
+    color: var(--ink-3);
+    font-weight: 400;
+  }
+
+  .icon-btn {
+    width: 20px;
+    height: 20px;
+    vertical-align: middle;
+  }
+</style>

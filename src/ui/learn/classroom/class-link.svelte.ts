@@ -1,0 +1,122 @@
+// Reports a student's progress file to the teacher's board (src/bridge/classroom/)
+// whenever it changes.
+//
+// Nothing is sent until the student joins. Only that file is sent, and only to the page's own origin.
+
+import { writeProgress } from '../../../lessons/progress/progress-file.ts';
+import { progressKey } from '../../../lessons/render/view.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
+import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../../state/local-storage.ts';
+import { pageNow, repeat } from '../../state/page-time.ts';
+import type { LessonSummary } from '../session/catalog.ts';
+import { progressOf } from '../session/progress.ts';
+import type { LessonSession } from '../session/session.svelte.ts';
+import { studentId } from '../session/student-id.ts';
+
+interface Membership {
+  code: string;
+  /** Identifies this browser's row on the board. */
+  key: string;
+  name: string;
+}
+
+const storageKey = 'class';
+/** The membership that ended last, so that joining again does not add a second row. */
+const formerKey = 'class/former';
+/** How often to check for changes. */
+const pollIntervalMs = 2000;
+/** How often to report when nothing has changed. */
+const heartbeatMs = 60_000;
+/** The delay after a failed report. */
+const retryDelayMs = 10_000;
+const finalStatuses = new Set([403, 410]);
+
+// biome-ignore lint/plugin: a secret must not come from the seeded generator
+const newKey = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
+
+export class ClassLink {
+  member = $state.raw(readStored<Membership | undefined>(storageKey, undefined));
+  /** Why the last report failed. */
+  errorMessage = $state('');
+  readonly #lessons: () => Promise<readonly LessonSummary[]>;
+  #sent = { state: '', at: 0 };
+  #retryAt = 0;
+  #stop = () => {};
+
+  constructor(lessons: () => Promise<readonly LessonSummary[]>) {
+    this.#lessons = lessons;
+    onOtherTab((key) => {
+      if (key !== storageKey) return;
+      this.member = readStored<Membership | undefined>(storageKey, undefined);
+      this.start();
+    });
+  }
+
+  join(code: string, name: string): void {
+    const former = readStored<Membership | undefined>(formerKey, undefined);
+    this.member = former?.code === code && former.name === name ? former : { code, name, key: newKey() };
+    writeStored(storageKey, this.member);
+    this.#retryAt = 0;
+    this.start();
+  }
+
+  leave(): void {
+    this.#stop();
+    if (this.member) writeStored(formerKey, this.member);
+    this.member = undefined;
+    this.errorMessage = '';
+    removeStored(storageKey);
+  }
+
+  start(): void {
+    this.#stop();
+    if (!this.member) return;
+    let busy = false;
+    const poll = async () => {
+      if (busy || pageNow() < this.#retryAt) return;
+      busy = true;
+      await this.#report().catch(() => {
+        this.errorMessage = 'Your teacher’s computer is not responding. Retrying.';
+      });
+      if (this.errorMessage) this.#retryAt = pageNow() + retryDelayMs;
+      busy = false;
+    };
+    this.#stop = repeat(pollIntervalMs, () => void poll());
+    void poll();
+  }
+
+  async #report(): Promise<void> {
+    const { member } = this;
+    if (!member) return;
+    const now = pageNow();
+    const state = JSON.stringify([member, ...storedKeys(progressKey('')).map((key) => readStored(key, null))]);
+    if (state === this.#sent.state && now - this.#sent.at < heartbeatMs) return;
+    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), progressOf, studentId());
+    const { code, key } = member;
+    const response = await fetch('./class', {
+      method: 'POST',
+      body: JSON.stringify({ code, key, progress }),
+    });
+    if (response.ok) this.#sent = { state, at: now };
+    // 429: another tab of this browser was faster
+    const errorMessage =
+      response.ok || response.status === 429
+        ? ''
+        : `The class server returned an error: ${(await response.text()).trim().slice(0, 200)}.`;
+    if (finalStatuses.has(response.status)) this.leave();
+    // the key of a removed row is blocked
+    if (response.status === 410) removeStored(formerKey);
+    this.errorMessage = errorMessage;
+  }
+}
+
+const links = new WeakMap<LessonSession, ClassLink>();
+
+/** The session's single ClassLink. */
+export function classLinkOf(session: LessonSession): ClassLink {
+  return getOrInsert(
+    links,
+    session,
+    () => new ClassLink(async () => [...(await session.catalog.list()), ...(await session.imports.list()).lessons]),
+  );
+}

@@ -1,0 +1,175 @@
+<!-- A multiple-choice question. A quiz is graded at once and can be retried; a prediction is graded when the step's tasks pass. -->
+<script lang="ts">
+  import { choiceOrder, isCorrect } from '../../../lessons/progress/answers.ts';
+  import type { Answer } from '../../../lessons/render/view.ts';
+  import Icon from '../../common/Icon.svelte';
+  import type { QuestionView } from '../session/catalog.ts';
+  import { studentId } from '../session/student-id.ts';
+
+  interface Props {
+    question: QuestionView;
+    /** The step's tasks have passed, so the outcome is known. */
+    happened: boolean;
+    /** The presenter has revealed the answer. */
+    revealed?: boolean;
+    onanswer: (answer: Answer) => void;
+  }
+  let { question, happened, revealed = false, onanswer }: Props = $props();
+
+  const group = $props.id();
+  const { choices, chosen, kind } = $derived(question);
+  const order = $derived(choiceOrder(choices.map(({ html }) => html), studentId() + question.ask));
+  const isMultiple = $derived(choices.filter(({ right }) => right).length > 1);
+  const submitted = $derived([chosen ?? []].flat());
+  const correct = $derived(chosen !== undefined && isCorrect(choices, chosen));
+  const locked = $derived(kind === 'predict' ? chosen !== undefined : correct);
+
+  /** Checkboxes that have not been submitted. The component is reused for other steps' questions. */
+  let draft = $state.raw<{ of: string; checked: number[] }>();
+  const identity = $derived(question.id + question.ask);
+  const pending = $derived(draft?.of === identity ? draft.checked : undefined);
+  const checked = $derived(pending ?? submitted);
+  const settled = $derived(chosen !== undefined && !pending && (kind === 'quiz' || happened));
+  /** A wrong prediction is explained; a wrong quiz answer is not, so that it can be retried. */
+  const explained = $derived(revealed || (settled && locked));
+
+  function choose(index: number) {
+    if (!isMultiple) return onanswer(index);
+    draft = { of: identity, checked: [...choices.keys()].filter((i) => checked.includes(i) !== (i === index)) };
+  }
+
+  function submit() {
+    onanswer(checked);
+    draft = undefined;
+  }
+</script>
+
+<fieldset class:settled={settled || revealed}>
+  <legend>{kind === 'predict' ? 'Predict' : 'Quiz'}{isMultiple ? ': select all that apply' : ''}</legend>
+  <p class="ask">{@html question.ask}</p>
+  {#each order as i (identity + i)}
+    <!-- biome-ignore lint/a11y/noLabelWithoutControl: the label text is in the sanitised HTML -->
+    <label class:right={choices[i]?.right && explained} class:wrong={settled && checked.includes(i) && !choices[i]?.right}>
+      <input
+        type={isMultiple ? 'checkbox' : 'radio'}
+        name={group}
+        checked={checked.includes(i)}
+        disabled={locked && (isMultiple || chosen !== i)}
+        onchange={() => choose(i)}
+      />
+      <span>{@html choices[i]?.html}</span>
+    </label>
+  {/each}
+  {#if isMultiple && !locked}<button type="button" class="btn" disabled={checked.length === 0} onclick={submit}>Submit</button>{/if}
+  <div role="status">
+    {#if settled && correct}
+      <p class="verdict yes hstack"><Icon name="check" size={13} />{question.kind === 'predict' ? 'Your prediction was correct.' : 'Correct.'}</p>
+    {:else if settled && question.kind === 'predict'}
+      <p class="verdict hstack">The result differs from your prediction.</p>
+    {:else if settled}
+      <p class="verdict hstack">{submitted.every((i) => choices[i]?.right) ? 'Incomplete' : 'Incorrect'}. Try again.</p>
+    {:else if locked}
+      <p class="verdict hstack">Complete the tasks to test your prediction.</p>
+    {/if}
+    {#if explained}<div class="answer">{@html question.answer}</div>{/if}
+  </div>
+</fieldset>
+
+<style>
+  fieldset {
+    min-width: 0;
+    margin: 4px 0 16px;
+    padding: 10px 14px 12px;
+    border: 1px solid var(--line-2);
+    border-left: 3px solid var(--accent);
+    border-radius: var(--r-s);
+    background: var(--raised);
+  }
+
+  legend {
+    float: left;
+    width: 100%;
+    color: var(--accent);
+    font-size: var(--t-s);
+    font-weight: 600;
+  }
+
+  .ask {
+    clear: both;
+    margin-bottom: 6px;
+    font-weight: 600;
+  }
+
+  label {
+    display: flex;
+    gap: 9px;
+    padding: 4px 6px;
+    margin: 0 -6px;
+    border-radius: var(--r-s);
+    cursor: pointer;
+  }
+
+  label:hover:not(:has(:disabled)) {
+    background: var(--sunken);
+  }
+
+  label:has(:disabled:not(:checked)) {
+    color: var(--ink-3);
+    cursor: default;
+  }
+
+  .right {
+    background: var(--ready-soft);
+  }
+
+  .wrong {
+    background: var(--waiting-soft);
+  }
+
+  input {
+    flex: none;
+    height: 1em;
+    margin: 0.3em 0 0;
+    accent-color: var(--accent);
+  }
+
+  button {
+    margin: 8px 0 4px;
+  }
+
+  @media print {
+    button {
+      display: none;
+    }
+  }
+
+  .verdict {
+    gap: 6px;
+    margin-top: 8px;
+    color: var(--ink-2);
+    font-weight: 600;
+  }
+
+  .yes {
+    color: var(--ready);
+  }
+
+  .answer {
+    margin-top: 4px;
+  }
+
+  .answer :global(p + p) {
+    margin-top: 8px;
+  }
+
+  @media (max-width: 820px) {
+    label {
+      min-height: 40px;
+      align-items: center;
+    }
+
+    input {
+      margin: 0;
+    }
+  }
+</style>

@@ -1,0 +1,73 @@
+<!-- The layout of the exam column: a header, a scrolling body and a footer. -->
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import Icon from '../../common/Icon.svelte';
+
+  interface Props {
+    title: string;
+    onclose?: (() => void) | undefined;
+    /** Beside the title. */
+    status?: Snippet;
+    children: Snippet;
+    footer?: Snippet;
+  }
+  let { title, onclose, status, children, footer }: Props = $props();
+</script>
+
+<div class="frame sized vstack">
+  <header class="hstack">
+    <h2 class="fill-width">{title}</h2>
+    {@render status?.()}
+    {#if onclose}<button type="button" class="icon-btn" aria-label="Close" title="Close" onclick={onclose}><Icon name="close" size={14} /></button>{/if}
+  </header>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
+  <section class="body scroll fill-height" tabindex="0" aria-label="Exam">{@render children()}</section>
+  {#if footer}<footer class="wrap-row">{@render footer()}</footer>{/if}
+</div>
+
+<style>
+  .frame {
+    --margin: max(18px, 50% - 340px);
+    height: 100%;
+    background: var(--surface);
+  }
+
+  header {
+    flex: none;
+    gap: 10px;
+    min-height: 40px;
+    /* leaves room for the pane's Maximise button */
+    padding: 4px max(36px, var(--margin)) 4px var(--margin);
+    border-bottom: 1px solid var(--line);
+  }
+
+  h2 {
+    font-size: var(--t-m);
+    font-weight: 650;
+    overflow-wrap: anywhere;
+  }
+
+  .body {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: start;
+    gap: 10px;
+    padding: 14px var(--margin) 18px;
+    overflow-wrap: break-word;
+    outline-offset: -2px;
+  }
+
+  footer {
+    flex: none;
+    gap: 8px;
+    padding: 8px var(--margin);
+    border-top: 1px solid var(--line);
+  }
+
+  @media (max-width: 820px) {
+    footer :global(.btn) {
+      min-height: 40px;
+    }
+  }
+</style>

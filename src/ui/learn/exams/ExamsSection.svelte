@@ -1,0 +1,172 @@
+<!-- The overview section that starts papers and practice tasks, and lists results. -->
+<script lang="ts">
+  import { removeResult } from '../../../cluster/storage/learner/exam-results.ts';
+  import { curricula, type ExamName, examNames, passMark } from '../../../lessons/exams/curricula.ts';
+  import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
+  import { scoreOf } from '../../../lessons/exams/result.ts';
+  import { taskSets } from '../../../lessons/exams/task-sets.ts';
+  import { messageOf } from '../../../lib/errors.ts';
+  import { counted } from '../../common/counted.ts';
+  import Icon from '../../common/Icon.svelte';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import { loadBank, newPaper, unfinishedPapers } from './papers.ts';
+  import { type ListedResult, listResults } from './results.ts';
+
+  let { session }: { session: LessonSession } = $props();
+  let results = $state.raw(listResults());
+  const papers = $derived(results.filter(({ paper }) => !isPractice(paper)));
+  const practised = $derived(results.filter(({ paper }) => isPractice(paper)));
+  /** The exam whose tasks are listed. */
+  let listed = $state<ExamName>();
+  const unfinished = unfinishedPapers();
+  const audiences = { ckad: 'Building, configuring and exposing applications.', cka: 'Administering and troubleshooting a kubeadm cluster.' };
+
+  function remove(id: string, title: string) {
+    if (!confirm(`Remove your result of ${title}?`)) return;
+    removeResult(id);
+    results = listResults();
+  }
+</script>
+
+{#snippet row({ id, result }: ListedResult, title: string)}
+  {@const score = scoreOf(result.tasks)}
+  <li class="paper wrap-row">
+    <button type="button" class="link-btn" onclick={() => session.openExam(`exam/result/${id}`)}>{title}</button>
+    <b class:passed={score >= passMark}>{score}%, {score >= passMark ? 'passed' : 'not passed'}</b>
+    <span class="text-muted">{new Date(result.ended).toLocaleDateString()}</span>
+    <button type="button" class="icon-btn" aria-label="Remove the result of {title}" title="Remove" onclick={() => remove(id, title)}><Icon name="trash" size={14} /></button>
+  </li>
+{/snippet}
+
+<section aria-label="Practice exams">
+  <h3>Practice exams</h3>
+  <p>Timed papers of hands-on tasks, marked with partial credit. They follow the public curricula; the tasks are our own, not those of the real exams.</p>
+  <div class="cards">
+    {#each examNames as exam (exam)}
+      {@const { title } = curricula[exam]}
+      {@const sets = taskSets(session.imports.all, exam)}
+      <div class="card">
+        <strong>{title}</strong>
+        <p>{audiences[exam]} 16 tasks in two hours.</p>
+        <p class="wrap-row">
+          <button type="button" class="btn primary" onclick={() => session.openExam(newPaper(exam))}>New {title} paper</button>
+          {#each sets as { source, size, selection } (source)}
+            <button type="button" class="btn" title={source} onclick={() => session.openExam(newPaper(exam, selection))}>
+              {title} paper from {sets.length > 1 ? source.replace(/.{2,}(.{20})$/, '…$1') : counted(size, 'imported task')}
+            </button>
+          {/each}
+          <button type="button" class="btn" aria-expanded={listed === exam} onclick={() => (listed = listed === exam ? undefined : exam)}>
+            Practise one {title} task<Icon name={listed === exam ? 'down' : 'chevron'} size={12} />
+          </button>
+        </p>
+      </div>
+    {/each}
+  </div>
+  {#if listed}
+    {@const exam = listed}
+    {#await loadBank(session.imports.all)}
+      <p>Loading…</p>
+    {:then bank}
+      <div class="domains">
+        {#each Object.entries(curricula[exam].domains) as [domain, { title, weight }] (domain)}
+          <div>
+            <h4>{title} ({weight}%)</h4>
+            <ul>
+              {#each bank.filter(({ domains }) => domains[exam] === domain) as { id, title: name, summary } (id)}
+                {@const last = practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result}
+                <li>
+                  <button type="button" class="link-btn" title={summary} onclick={() => session.openExam(newPaper(exam, id))}>{name}</button>
+                  <small class="text-muted">{[id.startsWith(importedTasks) && 'imported', last && `last score ${scoreOf(last.tasks)}%`].filter(Boolean).join(', ')}</small>
+                </li>
+              {/each}
+            </ul>
+          </div>
+        {/each}
+      </div>
+    {:catch error}
+      <p class="text-error" role="alert">The tasks could not be loaded: {messageOf(error)}</p>
+    {/await}
+  {/if}
+  {#if unfinished.length + papers.length > 0}
+    <h4>Your papers</h4>
+    <ul>
+      {#each unfinished as { sandbox, paper } (sandbox.id)}
+        <li class="paper wrap-row"><button type="button" class="link-btn" onclick={() => session.openExam(formatPaperId(paper))}>{paperTitle(paper)}</button>Not marked yet</li>
+      {/each}
+      {#each papers as each (each.id)}{@render row(each, paperTitle(each.paper))}{/each}
+    </ul>
+  {/if}
+  {#if practised.length > 0}
+    <details>
+      <summary class="text-link">{counted(practised.length, 'practice result')}</summary>
+      <ul>{#each practised as each (each.id)}{@render row(each, `${curricula[each.paper.exam].title}: ${each.result.tasks[0]?.title}`)}{/each}</ul>
+    </details>
+  {/if}
+</section>
+
+<style>
+  section,
+  .card {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 8px;
+  }
+
+  section {
+    margin-top: 24px;
+  }
+
+  h3,
+  h4,
+  strong {
+    color: var(--ink);
+    font-weight: 650;
+  }
+
+  h3 {
+    font-size: var(--t-l);
+  }
+
+  .cards,
+  .domains {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 280px), 1fr));
+    gap: 12px;
+  }
+
+  .domains {
+    margin-top: 8px;
+  }
+
+  .card {
+    padding: 14px 16px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-m);
+    background: var(--surface);
+  }
+
+  .wrap-row {
+    gap: 8px;
+  }
+
+  .link-btn {
+    min-height: 24px;
+    text-align: left;
+  }
+
+  .paper {
+    align-items: center;
+    gap: 0 14px;
+  }
+
+  .passed {
+    color: var(--ready);
+  }
+
+  @media (max-width: 820px) {
+    .btn,
+    .link-btn {
+      min-height: 40px;
+    }
+  }
+</style>

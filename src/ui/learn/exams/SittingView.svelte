@@ -1,0 +1,187 @@
+<!-- This sandbox's paper: the progress of its set-up, its tasks and timer, and then its result. -->
+<script lang="ts">
+  import { isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
+  import { roundedWeights } from '../../../lessons/exams/result.ts';
+  import { counted } from '../../common/counted.ts';
+  import Dialog from '../../common/Dialog.svelte';
+  import Icon from '../../common/Icon.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import ExamFrame from './ExamFrame.svelte';
+  import Results from './Results.svelte';
+  import type { Sitting } from './sitting.svelte.ts';
+  import TaskText from './TaskText.svelte';
+
+  let { session, sitting }: { session: LessonSession; sitting: Sitting } = $props();
+  const { connection, stepping } = useFeatures();
+  const practice = $derived(isPractice(sitting.paper));
+  const title = $derived(paperTitle(sitting.paper));
+  const { began, ended, isMarked, current, flagged } = $derived(sitting.state);
+  const task = $derived(sitting.tasks[current]);
+  const timeLeft = $derived(practice ? '' : new Date(Math.ceil(sitting.remaining / 1000) * 1000).toISOString().slice(12, 19));
+  let dismissals = $state(0);
+  const weights = $derived(roundedWeights(sitting.tasks));
+
+  function end() {
+    const flags = flagged.length > 0 ? ` You have flagged ${counted(flagged.length, 'task')}.` : '';
+    if (confirm(`End the exam with ${timeLeft} left?${flags} You cannot continue it afterwards.`)) void sitting.mark();
+  }
+</script>
+
+{#snippet problem()}
+  {#if sitting.problem}<p class="text-error" role="alert">{sitting.problem}</p>{/if}
+{/snippet}
+
+{#snippet markButton()}
+  <button type="button" class="btn primary" disabled={sitting.isMarking || connection.readOnly} onclick={() => sitting.mark()}>
+    {sitting.isMarking ? 'Marking…' : isMarked ? 'Mark again' : 'Mark my work'}
+  </button>
+{/snippet}
+
+{#if isMarked && sitting.result}
+  <Results {session} result={sitting.result} notice={problem} action={practice ? markButton : undefined} />
+{:else if isMarked && !practice}
+  <ExamFrame {title}><p>This paper has been marked, but its result is not in this browser.</p></ExamFrame>
+{:else if !began || !task}
+  <ExamFrame {title}>
+    {@render problem()}
+    {#if sitting.problem}
+      {#if !began}<p><button type="button" class="btn" onclick={() => sitting.startOver()}>Try again in a new cluster</button></p>{/if}
+    {:else if began}
+      <p>Loading…</p>
+    {:else if connection.readOnly}
+      <p role="status">Another tab runs this cluster and is setting it up.</p>
+    {:else}
+      <p role="status">
+        {#if stepping.conductor.paused}The cluster is paused. Resume it to continue the set-up.
+        {:else if sitting.prepared === undefined}Starting the nodes and add-ons…
+        {:else}Setting up: {sitting.prepared} of {counted(sitting.tasks.length, 'task')} ready…{/if}
+      </p>
+      <progress aria-label="Set-up" max={sitting.tasks.length + 1} value={(sitting.prepared ?? -1) + 1}></progress>
+      {#if !practice}<p class="text-secondary">The timer starts when all tasks are ready.</p>{/if}
+    {/if}
+  </ExamFrame>
+{:else}
+  <ExamFrame {title}>
+    {#snippet status()}
+      {#if !practice}<span class="timer mono" class:text-error={sitting.remaining < 600_000} role="timer" aria-label="Time left">{ended ? 'Ended' : timeLeft}</span>{/if}
+    {/snippet}
+    {#if connection.readOnly}<p class="text-secondary">Another tab runs this cluster. End the exam there.</p>{/if}
+    {#if practice}
+      {@render problem()}
+      <h3>{task.template.title}</h3>
+    {:else}
+      <nav aria-label="Tasks">
+        {#each weights as weight, i (i)}
+          {@const isFlagged = flagged.includes(i)}
+          <button type="button" class:flagged={isFlagged} aria-current={i === current ? 'step' : undefined} onclick={() => sitting.select(i)}>
+            <b class="hstack"><span class="visually-hidden">Task</span> {i + 1}{#if isFlagged}<Icon name="flag" size={11} />{/if}</b>
+            <small><span class="visually-hidden">weight</span> {weight}%</small>
+            {#if isFlagged}<span class="visually-hidden">flagged</span>{/if}
+          </button>
+        {/each}
+      </nav>
+      <div class="heading hstack">
+        <h3>Task {current + 1}</h3>
+        <span class="text-secondary fill-width">Weight {weights[sitting.tasks.indexOf(task)]}%</span>
+        <button type="button" class="btn" class:flagged={flagged.includes(current)} aria-pressed={flagged.includes(current)} onclick={() => sitting.toggleFlag(current)}><Icon name="flag" size={14} />Flag</button>
+      </div>
+    {/if}
+    <TaskText {session} markdown={task.text} runnable />
+    {#snippet footer()}
+      {#if practice}
+        {@render markButton()}
+      {:else}
+        <button type="button" class="btn" disabled={current === 0} onclick={() => sitting.select(current - 1)}>Back</button>
+        <button type="button" class="btn" disabled={current === sitting.tasks.length - 1} onclick={() => sitting.select(current + 1)}>Next</button>
+        <button type="button" class="btn end" disabled={connection.readOnly} onclick={end}>End exam</button>
+      {/if}
+    {/snippet}
+  </ExamFrame>
+{/if}
+
+{#if ended && !isMarked && !connection.readOnly}
+  <!-- a browser lets a second Escape close any dialog -->
+  {#key dismissals}
+    <Dialog title="The exam has ended" variant="prompt" width={440} oncancel={(event) => event.preventDefault()} onclose={() => dismissals++}>
+      {@render problem()}
+      {#if sitting.problem}
+        <p class="retry wrap-row">
+          <button type="button" class="btn primary" onclick={() => sitting.repairAndMark()}>Restore the control plane and mark</button>
+          <button type="button" class="btn" onclick={() => sitting.mark()}>Try again</button>
+          <button type="button" class="btn" onclick={() => sitting.leave()}>Back to my sandbox</button>
+        </p>
+      {:else}
+        <p role="status">Waiting for the cluster to settle, then marking your work…</p>
+      {/if}
+    </Dialog>
+  {/key}
+{/if}
+
+<style>
+  .timer {
+    font-size: 15px;
+    font-weight: 600;
+  }
+
+  progress {
+    width: 100%;
+    accent-color: var(--accent);
+  }
+
+  nav {
+    display: grid;
+    grid-template-columns: repeat(8, 1fr);
+    gap: 4px;
+  }
+
+  nav button {
+    position: relative;
+    display: grid;
+    place-content: center;
+    justify-items: center;
+    min-height: 40px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-s);
+    line-height: 1.2;
+  }
+
+  nav small {
+    color: var(--ink-2);
+    font-size: var(--t-xs);
+  }
+
+  nav button[aria-current] {
+    border-color: var(--accent);
+    box-shadow: inset 0 0 0 1px var(--accent);
+  }
+
+  .flagged {
+    background: var(--waiting-soft);
+  }
+
+  .heading {
+    gap: 10px;
+    margin-top: 4px;
+  }
+
+  h3 {
+    font-size: 17px;
+    font-weight: 650;
+  }
+
+  .end {
+    margin-left: auto;
+  }
+
+  .retry {
+    gap: 8px;
+    margin-top: 12px;
+  }
+
+  @media (max-width: 820px) {
+    .btn {
+      min-height: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,62 @@
+// Finds the tasks of a paper, and the sandboxes in which papers are taken.
+
+import {
+  currentSandbox,
+  findSandbox,
+  lessonSlot,
+  listSandboxes,
+  type Sandbox,
+  scopedKey,
+} from '../../../cluster/storage/list.ts';
+import { randomNameSuffix } from '../../../env/random.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { curricula, type ExamName } from '../../../lessons/exams/curricula.ts';
+import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../../lessons/exams/paper-id.ts';
+import type { TaskTemplate } from '../../../lessons/exams/template.ts';
+import { type Imports, readImported } from '../../../lessons/format/imported.ts';
+import { lessonClusters } from '../../../lessons/runner/own-cluster.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { sittingKey } from '../../state/exam-mode.svelte.ts';
+
+/** The bundled tasks, then the imported ones. */
+export async function loadBank(imports: Imports = []): Promise<TaskTemplate[]> {
+  const { bank } = await import('../../../lessons/exams/bank.ts');
+  return [...bank, ...readImported(imports).examTasks];
+}
+
+/** The ID of a paper with a random seed. */
+export const newPaper = (exam: ExamName, selection = ''): string =>
+  formatPaperId({ exam, seed: randomNameSuffix(systemRandom), selection });
+
+/** It is disposable: a whole paper's until its set-up ends, and a practice task's until the learner keeps it. */
+export async function createExamSandbox(paper: PaperId): Promise<string> {
+  const { createSandbox } = await import('../../../cluster/storage/index.ts');
+  const config = lessonClusters[curricula[paper.exam].cluster]();
+  const owner = formatPaperId(paper);
+  return (await createSandbox({ title: paperTitle(paper), config, owner, slot: lessonSlot, disposable: true })).id;
+}
+
+function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
+  return listSandboxes().flatMap((sandbox) => {
+    const paper = parsePaperId(sandbox.owner ?? '');
+    return paper ? [{ sandbox, paper }] : [];
+  });
+}
+
+const isMarked = ({ id }: Sandbox) =>
+  attempt(() => JSON.parse(localStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '').isMarked);
+
+/** Papers that were started and have not been marked. */
+export const unfinishedPapers = () =>
+  examSandboxes().filter(({ sandbox, paper }) => !isPractice(paper) && !isMarked(sandbox));
+
+/** Deletes a sandbox if it is disposable and no other tab has it open. */
+export async function disposeOf(id: string): Promise<void> {
+  const { deleteSandbox } = await import('../../../cluster/storage/index.ts');
+  if (findSandbox(id)?.disposable) await deleteSandbox(id).catch(() => {});
+}
+
+export async function disposeOfOtherPracticeSandboxes(): Promise<void> {
+  for (const { sandbox, paper } of examSandboxes())
+    if (isPractice(paper) && sandbox.id !== currentSandbox.id) await disposeOf(sandbox.id);
+}

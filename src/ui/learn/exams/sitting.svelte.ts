@@ -1,0 +1,260 @@
+// The paper of this sandbox, from its set-up to its result.
+//
+// Invariants: the deadline is a stored wall-clock time, and only the tab that runs the cluster sets up and marks.
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { storeResult, unusedResultId } from '../../../cluster/storage/learner/exam-results.ts';
+import type { TaskOrigin } from '../../../cluster/storage/learner/sitting.ts';
+import {
+  currentSandbox,
+  findSandbox,
+  keepSandbox,
+  requireSandbox,
+  switchSandbox,
+  writeEntry,
+} from '../../../cluster/storage/list.ts';
+import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
+import { markPaper } from '../../../lessons/exams/marking.ts';
+import { createPaper, minutesFor, type PaperTask } from '../../../lessons/exams/paper.ts';
+import { isPractice, type PaperId } from '../../../lessons/exams/paper-id.ts';
+import type { ExamResult } from '../../../lessons/exams/result.ts';
+import { setUpPaper } from '../../../lessons/exams/set-up.ts';
+import { solutionOf } from '../../../lessons/exams/solution.ts';
+import { drawPaper, tasksOfSitting } from '../../../lessons/exams/task-sets.ts';
+import { waitForNodes } from '../../../lessons/runner/lifecycle.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
+import { counted } from '../../common/counted.ts';
+import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
+import { examMode, ownPaper, sittingKey } from '../../state/exam-mode.svelte.ts';
+import type { Features } from '../../state/features.ts';
+import { onOtherTab, readStored, writeStored } from '../../state/local-storage.ts';
+import { pageNow, repeat } from '../../state/page-time.ts';
+import type { LessonSession } from '../session/session.svelte.ts';
+import { createExamHost } from './exam-host.ts';
+import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadBank } from './papers.ts';
+import { resultsOfSitting } from './results.ts';
+
+const initial = {
+  format: 1,
+  /** Task IDs. Stored when the set-up begins to create objects. */
+  tasks: [] as string[],
+  /** Of the imported tasks, by ID. */
+  origins: undefined as Record<string, TaskOrigin> | undefined,
+  /** How many tasks were left out because they need Linux nodes. */
+  omitted: 0,
+  /** When the set-up finished. */
+  began: 0,
+  ended: 0,
+  isMarked: false,
+  current: 0,
+  flagged: [] as number[],
+};
+
+const readState = (): typeof initial => ({ ...initial, ...readStored(sittingKey, {}) });
+
+/** In ms: how long the marks must be stable. After a reload, the nodes boot and their pods restart. */
+const settleTime = { practice: 3000, paper: 8000, afterReload: 25_000 };
+const bootTime = 120_000;
+
+type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'files' | 'layout'>;
+
+export class Sitting {
+  readonly paper: PaperId;
+  state = $state.raw(readState());
+  tasks = $state.raw<readonly PaperTask[]>([]);
+  result = $state.raw<ExamResult | undefined>();
+  /** How many tasks are set up. Undefined while the nodes and add-ons start. */
+  prepared = $state<number | undefined>();
+  problem = $state('');
+  isMarking = $state(false);
+  now = $state(pageNow());
+  readonly #page: Dependencies;
+  readonly #session: LessonSession;
+  #isPreparing = false;
+  /** The result that was marked in this sandbox, which marking again updates. */
+  #resultId: string | undefined;
+  /** When this tab began to run a cluster that was set up earlier. */
+  #resumed: number | undefined;
+
+  /** It lives as long as the page, so that the exam ends on time whatever the pane shows. */
+  constructor(paper: PaperId, session: LessonSession, page: Dependencies) {
+    this.paper = paper;
+    this.#page = page;
+    this.#session = session;
+    this.#reload();
+    onOtherTab((key) => key === sittingKey && this.#reload());
+    repeat(500, () => this.#tick());
+  }
+
+  /** In ms. */
+  get remaining(): number {
+    return Math.max(0, this.#deadline - this.now);
+  }
+
+  get #deadline(): number {
+    const { began, tasks } = this.state;
+    return isPractice(this.paper) ? Number.POSITIVE_INFINITY : began + minutesFor(tasks.length) * 60_000;
+  }
+
+  #reload(): void {
+    this.state = readState();
+    examMode.on = !this.state.isMarked;
+    const results = this.state.isMarked ? resultsOfSitting(ownPaper, this.state) : [];
+    const own = results.find(({ id }) => id.startsWith(currentSandbox.id));
+    this.#resultId = own?.id;
+    this.result = (own ?? results[0])?.result;
+    if (this.state.began) this.#loadTasks().catch((error) => (this.problem = messageOf(error)));
+  }
+
+  #update(change: Partial<typeof initial>): boolean {
+    this.state = { ...this.state, ...change };
+    return this.#page.connection.readOnly || writeStored(sittingKey, this.state);
+  }
+
+  async #loadTasks(): Promise<void> {
+    if (this.tasks.length > 0) return;
+    const templates = tasksOfSitting(await loadBank(), await this.#session.imports.load(), this.state);
+    this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
+  }
+
+  #tick(): void {
+    const { cluster } = this.#page.connection;
+    const { began, ended, isMarked } = this.state;
+    if (!isMarked) this.now = pageNow();
+    if (!cluster || cluster.readOnly || this.problem || this.#isPreparing) return;
+    if (!began) void this.#prepare(cluster);
+    else {
+      this.#resumed ??= pageNow();
+      if (!isMarked && (ended || this.remaining === 0)) void this.mark();
+    }
+  }
+
+  async #prepare(cluster: Cluster): Promise<void> {
+    this.#isPreparing = true;
+    try {
+      if (this.state.tasks.length > 0) {
+        if (findSandbox(currentSandbox.id)?.disposable) return await this.startOver();
+        throw new Error('It was interrupted.');
+      }
+      if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
+      const host = createExamHost(this.#page, cluster);
+      const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load(), waitForNodes(host)]);
+      const { tasks: drawn, origins } = drawPaper(bank, imports, this.paper);
+      const templates = drawn.filter(({ linux }) => !linux || !hasOnlyHollowNodes(cluster));
+      if (templates.length === 0) throw new Error('It needs Linux nodes, and this cluster has only hollow nodes.');
+      this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
+      await setUpPaper(this.tasks, host, (done) => {
+        const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
+        if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');
+        this.prepared = done;
+      });
+      await (await import('../../../cluster/storage/index.ts')).flushRunning();
+      this.#page.faults.read();
+      this.#resumed = 0;
+      this.now = pageNow();
+      if (!isPractice(this.paper)) keepSandbox(currentSandbox.id);
+      this.#update({ began: this.now });
+      this.#page.layout.arrange(['terminal']);
+    } catch (error) {
+      this.problem = `The set-up failed. ${messageOf(error)}`;
+    } finally {
+      this.#isPreparing = false;
+    }
+  }
+
+  /** Moves to a new sandbox, because repeating a half-finished set-up would run some of its commands twice. */
+  async startOver(): Promise<never> {
+    await this.#page.files.flush();
+    const sandbox = await createExamSandbox(this.paper);
+    await disposeOf(currentSandbox.id);
+    if (!findSandbox(currentSandbox.id))
+      attempt(() => writeEntry({ ...requireSandbox(sandbox), title: currentSandbox.title }));
+    switchSandbox(sandbox, `#${ownPaper}`);
+    return new Promise(() => {});
+  }
+
+  leave(): void {
+    leaveFor(this.#page, undefined).catch(() => {});
+  }
+
+  select(current: number): void {
+    this.#update({ current });
+  }
+
+  toggleFlag(index: number): void {
+    const { flagged } = this.state;
+    this.#update({ flagged: flagged.includes(index) ? flagged.filter((each) => each !== index) : [...flagged, index] });
+  }
+
+  /** Ends the exam and marks it. A practice task can be marked again. */
+  async mark(): Promise<void> {
+    const { cluster } = this.#page.connection;
+    if (!cluster || cluster.readOnly || this.isMarking) return;
+    const practice = isPractice(this.paper);
+    this.isMarking = true;
+    this.problem = '';
+    if (!practice) this.#update({ ended: this.state.ended || Math.min(pageNow(), this.#deadline) });
+    this.#session.openExam(ownPaper);
+    try {
+      await Promise.all([this.#loadTasks(), this.#page.files.flush()]);
+      const isBooting = pageNow() - (this.#resumed ?? pageNow()) < bootTime && !hasOnlyHollowNodes(cluster);
+      const quiet = settleTime[isBooting ? 'afterReload' : practice ? 'practice' : 'paper'];
+      const marks = await markPaper(this.tasks, createExamHost(this.#page, cluster), quiet);
+      const result: ExamResult = {
+        format: 1,
+        paper: ownPaper,
+        began: this.state.began,
+        ended: this.state.ended || pageNow(),
+        notes: this.#notes(cluster),
+        tasks: this.tasks.map((task, index) => {
+          const { template, domain, weight, text } = task;
+          const { title, revisit } = template;
+          return { title, domain, weight, revisit, text, solution: solutionOf(task), marks: marks[index] ?? [] };
+        }),
+      };
+      this.#resultId ??= unusedResultId(currentSandbox.id);
+      const isStored = storeResult(this.#resultId, result);
+      if (!isStored) result.notes.push('Browser storage is full, so this result is not stored.');
+      this.result = result;
+      this.state = { ...this.state, isMarked: true };
+      // otherwise it is marked again after a reload
+      if (isStored) this.#update({});
+      examMode.on = false;
+    } catch (error) {
+      this.problem = messageOf(error);
+    } finally {
+      this.isMarking = false;
+    }
+  }
+
+  /** Starts the control plane's stopped processes, or restores its static pods, and marks again. */
+  async repairAndMark(): Promise<void> {
+    const { cluster } = this.#page.connection;
+    if (!cluster) return;
+    const { faults } = cluster;
+    for (const { a, b } of [...faults.cuts]) faults.heal(a, b);
+    if (cluster.config.kubeadm) void this.#page.faults.restoreControlPlane();
+    else
+      for (const { name, role, state } of cluster.processes())
+        if (role !== 'node' && state !== 'running') faults.start(name);
+    this.#page.faults.read();
+    this.#resumed = pageNow();
+    await this.mark();
+  }
+
+  #notes(cluster: Cluster): string[] {
+    const { omitted } = this.state;
+    const stopped = cluster.processes().flatMap(({ name, state }) => (state === 'running' ? [] : [name]));
+    return [
+      omitted > 0 && `The nodes were hollow, so the paper left out ${counted(omitted, 'task')} for Linux nodes.`,
+      stopped.length > 0 && `Not running during marking, which may have cost points: ${stopped.join(', ')}.`,
+    ].filter((note) => note !== false);
+  }
+}
+
+let sitting: Sitting | undefined;
+
+export function sittingOf(paper: PaperId, session: LessonSession, page: Dependencies): Sitting {
+  sitting ??= new Sitting(paper, session, page);
+  return sitting;
+}

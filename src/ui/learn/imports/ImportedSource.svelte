@@ -1,0 +1,111 @@
+<!-- The imported lessons and exam tasks of one source, with their errors. -->
+<script lang="ts">
+  import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
+  import { counted } from '../../common/counted.ts';
+  import Icon from '../../common/Icon.svelte';
+  import LessonCard from '../content/LessonCard.svelte';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import { labelOf } from './importer.svelte.ts';
+
+  interface Props {
+    session: LessonSession;
+    source: string;
+    onremove: (lessons: readonly ImportedLesson[]) => void;
+  }
+  let { session, source, onremove }: Props = $props();
+  const records = $derived(session.imports.from(source));
+  /** Stays on screen while the list is read again, so that the page does not scroll. */
+  let parsed = $state.raw<Awaited<ReturnType<LessonSession['catalog']['read']>>>();
+  $effect(() => {
+    void session.catalog.read(records).then((result) => (parsed = result));
+  });
+</script>
+
+{#if parsed}
+  {@const { lessons, errors, examTasks = 0 } = parsed}
+  <p class="from wrap-row">
+    <span>From <strong>{source}</strong></span>
+    {#if records.length > 1}<button type="button" class="btn" aria-label="Remove all from {source}" onclick={() => onremove(records)}>Remove all</button>{/if}
+  </p>
+  {#if examTasks > 0}<p>{examTasks === 1 ? '1 exam task is' : `${examTasks} exam tasks are`} listed under <em>Practice exams</em>.</p>{/if}
+  {#if errors.length > 0}
+    <div class="errors" role="alert">
+      <p>{counted(errors.length, 'problem')} for the author to fix:</p>
+      <ul>{#each errors as error (error)}<li><code>{error}</code></li>{/each}</ul>
+    </div>
+  {/if}
+  <ul class="cards" aria-label="From {source}">
+    {#each records as record (record.id)}
+      {@const lesson = lessons.find(({ id }) => id === record.id)}
+      <li>
+        <div id="imported-{record.id}">
+          {#if lesson}<LessonCard {lesson} onopen={() => session.open(lesson.id)} />{:else}<p class="other"><strong>{labelOf(record)}</strong></p>{/if}
+        </div>
+        <button type="button" class="icon-btn" title="Remove" aria-label="Remove" aria-describedby="imported-{record.id}" onclick={() => onremove([record])}><Icon name="trash" size={14} /></button>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  .from,
+  li {
+    overflow-wrap: anywhere;
+  }
+
+  .from {
+    align-items: center;
+    gap: 8px;
+    margin-top: 8px;
+  }
+
+  .cards {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(min(100%, 280px), 1fr));
+    gap: 12px;
+  }
+
+  .cards li,
+  .cards div {
+    position: relative;
+    display: grid;
+  }
+
+  .cards :global(strong) {
+    display: block;
+    padding-right: 28px;
+  }
+
+  .icon-btn {
+    position: absolute;
+    top: 8px;
+    right: 8px;
+  }
+
+  .other {
+    padding: 12px 14px;
+    border: 1px dashed var(--line-2);
+    border-radius: var(--r-s);
+  }
+
+  .errors {
+    padding: 10px 14px;
+    border-radius: var(--r-s);
+    background: var(--failed-soft);
+    color: var(--ink);
+  }
+
+  .errors li {
+    margin-top: 4px;
+  }
+
+  @media (max-width: 820px) {
+    .btn,
+    .icon-btn {
+      top: 2px;
+      right: 2px;
+      min-width: 40px;
+      min-height: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,139 @@
+// Reads lessons from local files, a zip archive or a URL. Only files that belong to a lesson are read.
+
+import type { Texts } from '../../../cluster/storage/learner/imported-record.ts';
+import { aliasesOf } from '../../../lessons/format/file-names.ts';
+import { diagramFiles, lessonFiles } from '../../../lessons/format/imported.ts';
+import { indexFiles, rootOf, scenarioFiles } from '../../../lessons/killercoda/index-file.ts';
+import { isRaster, picturesIn } from '../../../lessons/killercoda/pictures.ts';
+import { binaryMark } from '../../../lessons/killercoda/scenario.ts';
+import { base64OfBytes } from '../../../lib/encoding/base64.ts';
+import { decodeText } from '../../../lib/encoding/text.ts';
+import { gitHubRefusal, listGitHub } from './github.ts';
+
+/** The limit for one import. Every sandbox file carries all imported lessons. */
+const maxBytes = 1_500_000;
+const maxIndexBytes = 100_000;
+const maxScenarios = 500;
+const concurrentReads = 32;
+
+/** `entries` have the size 0 if it is unknown. `readFile` resolves to undefined if a file does not exist. */
+async function readLessons(
+  entries: readonly { path: string; size: number }[],
+  readFile: (path: string) => Promise<Uint8Array | undefined>,
+): Promise<Texts> {
+  const sizes = new Map(entries.map(({ path, size }) => [path, size]));
+  const aliases = aliasesOf([...sizes.keys()]);
+  for (const [alias, path] of aliases) sizes.set(alias, sizes.get(path) ?? 0);
+  const read = (path: string) => readFile(aliases.get(path) ?? path);
+  const paths = [...sizes.keys()];
+  const tooLarge = `The lessons are larger than ${maxBytes / 1e6} MB. Remove large files from their folders, or open a single folder.`;
+
+  const texts: Record<string, string> = {};
+  let remaining = maxBytes;
+  const readAll = async (wanted: string[]) => {
+    const found: { path: string; bytes: Uint8Array | undefined }[] = [];
+    for (let at = 0; at < wanted.length; at += concurrentReads) {
+      const batch = wanted.slice(at, at + concurrentReads);
+      found.push(...(await Promise.all(batch.map(async (path) => ({ path, bytes: await read(path) })))));
+    }
+    return found;
+  };
+  const add = (path: string, bytes: Uint8Array) => {
+    const { text, binary } = decodeText(bytes);
+    texts[path] = binary && (isRaster(path) || /(^|\/)assets\//.test(path)) ? binaryMark + base64OfBytes(bytes) : text;
+    remaining -= bytes.length;
+  };
+  const addAll = async (wanted: string[]) => {
+    if (wanted.reduce((sum, path) => sum + (sizes.get(path) ?? 0), 0) > remaining) throw new Error(tooLarge);
+    for (const { path, bytes } of await readAll(wanted)) {
+      if (!bytes) throw new Error(`${path} is listed but was not found. If there is a lessons.txt, it is out of date.`);
+      add(path, bytes);
+    }
+    if (remaining < 0) throw new Error(tooLarge);
+  };
+  await addAll([...lessonFiles(paths).values()].flat());
+  // beside lessons, a large index.json is something else, such as a site's search index
+  const limit = remaining < maxBytes ? maxIndexBytes : Number.POSITIVE_INFINITY;
+  const indexes = indexFiles(paths).filter((path) => !(path in texts) && (sizes.get(path) ?? 0) < limit);
+  if (indexes.length > maxScenarios)
+    throw new Error(`There are more than ${maxScenarios} scenarios. Open a single folder.`);
+  await addAll(indexes);
+  const scenarios = indexes.map((path) => ({
+    root: rootOf(path),
+    files: scenarioFiles(path, texts[path] ?? '', paths),
+  }));
+  const used = new Set(scenarios.flatMap(({ files }) => files));
+  for (const path of indexes) if (!used.has(path)) delete texts[path];
+  await addAll([...used].filter((path) => !(path in texts)));
+  // a diagram that is missing or does not fit only causes a warning
+  const diagrams = diagramFiles(texts).filter((path) => !(path in texts) && (sizes.get(path) ?? 0) <= remaining);
+  for (const { path, bytes } of await readAll(diagrams)) if (bytes && bytes.length <= remaining) add(path, bytes);
+  const pictures = scenarios.flatMap(({ root, files }) =>
+    files.flatMap((file) => picturesIn(texts[file] ?? '', file, root, (path) => sizes.has(path))),
+  );
+  // one at a time, so that those that do not fit are not downloaded
+  for (const path of new Set(pictures.flatMap(({ path }) => path ?? []))) {
+    if (path in texts || (sizes.get(path) ?? 0) > remaining) continue;
+    const bytes = await read(path).catch(() => undefined);
+    if (bytes && bytes.length <= remaining) add(path, bytes);
+  }
+  return texts;
+}
+
+const bytesOf = async (from: Blob | Response) => new Uint8Array(await from.arrayBuffer());
+
+async function unzip(bytes: Uint8Array): Promise<Texts> {
+  const { listZip } = await import('./zip.ts');
+  const entries = new Map(listZip(bytes).map((entry) => [entry.path, entry]));
+  return readLessons([...entries.values()], async (path) => entries.get(path)?.read());
+}
+
+/** Reads the files of a folder, or a single zip archive. */
+export async function fromFiles(files: readonly { name: string; file: File }[]): Promise<Texts> {
+  const [only] = files;
+  if (files.length === 1 && only && /\.zip$/i.test(only.name)) return unzip(await bytesOf(only.file));
+  return readLessons(
+    files.map(({ name, file }) => ({ path: name, size: file.size })),
+    async (path) => {
+      const found = files.find(({ name }) => name === path);
+      return found && bytesOf(found.file);
+    },
+  );
+}
+
+const encodePath = (path: string) => path.split('/').map(encodeURIComponent).join('/');
+
+/** Reads a GitHub repository, a zip archive, or a Markdown file with its diagrams. */
+export async function fromUrl(href: string, get: (url: string) => Promise<Response>): Promise<Texts> {
+  const url = URL.canParse(href) ? new URL(href) : undefined;
+  if (!url || !/^https?:$/.test(url.protocol)) throw new Error('The URL must start with https://');
+  const download = async (from: string) => {
+    const response = await get(from);
+    if (response.ok) return bytesOf(response);
+    if (response.status === 404) return undefined;
+    throw new Error(gitHubRefusal(from, response) ?? `The server returned ${response.status} for ${from}`);
+  };
+
+  if (/^(www\.)?github\.com$/.test(url.hostname) && !/\.zip$/i.test(url.pathname)) {
+    const { files, base, folder } = await listGitHub(url, download);
+    return readLessons(
+      files.map(({ path, size }) => ({ path: folder + path, size })),
+      (path) => download(base + encodePath(path.slice(folder.length))),
+    );
+  }
+  const bytes = await download(url.href);
+  if (!bytes) throw new Error(`${url.href} was not found, or is not public.`);
+  if (/\.md$/i.test(url.pathname)) {
+    const folder = `${decodeURIComponent(url.pathname.split('/').at(-2) || 'lesson')}/`;
+    const lesson = `${folder}lesson.md`;
+    return readLessons([{ path: lesson, size: bytes.length }], async (path) =>
+      // object stores return 403 for a missing file
+      path === lesson
+        ? bytes
+        : download(new URL(encodePath(path.slice(folder.length)), url).href).catch(() => undefined),
+    );
+  }
+  if (bytes[0] !== 0x50 || bytes[1] !== 0x4b)
+    throw new Error('The URL is not a GitHub repository, a zip archive or a lesson.md file.');
+  return unzip(bytes);
+}

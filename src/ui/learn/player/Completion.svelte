@@ -1,0 +1,87 @@
+<!-- Ends the last step of a completed lesson, and links to the next lesson. -->
+<script lang="ts">
+  import { arrange } from '../../../lessons/course.ts';
+  import { counted } from '../../common/counted.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { readStored } from '../../state/local-storage.ts';
+  import type { LessonView } from '../session/catalog.ts';
+  import { isDone } from '../session/progress.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+
+  let { session, view }: { session: LessonSession; view: LessonView } = $props();
+
+  /** Empty for a lesson that was left open for hours. */
+  function duration(milliseconds: number): string {
+    const seconds = Math.round(milliseconds / 1000);
+    if (seconds <= 0 || seconds > 3 * 3600) return '';
+    const minutes = Math.floor(seconds / 60);
+    if (minutes === 0) return ` in ${counted(seconds, 'second')}`;
+    return minutes < 10 ? ` in ${minutes} min ${seconds % 60} s` : ` in ${minutes} minutes`;
+  }
+
+  /** The next unfinished lesson in teaching order, preferably on the chosen learning path. */
+  async function findNext() {
+    const { id } = view;
+    const lessons = id.startsWith('~')
+      ? (await session.imports.list()).lessons
+      : arrange(await session.catalog.list()).flatMap((part) => part.lessons);
+    const remaining = lessons.slice(lessons.findIndex((lesson) => lesson.id === id) + 1).filter((lesson) => !isDone(lesson));
+    const path = readStored<string>('lesson-path', '');
+    return remaining.find(({ paths }) => paths.some((name) => name === path)) ?? remaining[0];
+  }
+  const nextLesson = findNext();
+</script>
+
+<div class="completion">
+  <p class="title hstack"><Icon name="check" />Lesson completed{duration(view.took)}.</p>
+  {#if view.goals.length > 0}
+    <p>You can now:</p>
+    <ul>{#each view.goals as goal, i (i)}<li>{@html goal}</li>{/each}</ul>
+  {/if}
+  {#if !view.cleared && !session.plan}
+    <label>
+      <input type="checkbox" checked={view.keeps} onchange={(event) => session.keepObjects(event.currentTarget.checked)} />
+      Keep this lesson's objects. Otherwise they are deleted when you start another lesson.
+    </label>
+  {/if}
+  {#await nextLesson then next}
+    {#if next}<button type="button" class="btn primary" onclick={() => session.open(next.id)}>Next lesson: {next.title}</button>{/if}
+  {/await}
+  <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
+</div>
+
+<style>
+  .completion {
+    display: grid;
+    gap: 8px;
+    margin-top: 16px;
+    padding: 12px 14px;
+    border: 1px solid var(--ready);
+    border-radius: var(--r-m);
+    zoom: var(--lesson-size, 1);
+  }
+
+  .title {
+    gap: 8px;
+    font-weight: 600;
+    color: var(--ready);
+  }
+
+  label {
+    display: flex;
+    align-items: baseline;
+    gap: 8px;
+    color: var(--ink-2);
+  }
+
+  ul {
+    padding-left: 20px;
+    list-style: disc;
+  }
+
+  .primary {
+    height: auto;
+    padding-block: 10px;
+    white-space: normal;
+  }
+</style>

@@ -1,0 +1,385 @@
+<!-- The lesson column. Text and tasks scroll together, and the footer shows the progress of the tasks. -->
+<script lang="ts">
+  import { flushSync, onDestroy } from 'svelte';
+  import { on } from 'svelte/events';
+  import Icon from '../../common/Icon.svelte';
+  import SandboxError from '../../sandboxes/SandboxError.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import { later } from '../../state/page-time.ts';
+  import StepText from '../content/StepText.svelte';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import { isSpoiler, isStepDone, tasksPassed } from '../session/steps.ts';
+  import ClusterOffer from './ClusterOffer.svelte';
+  import Completion from './Completion.svelte';
+  import PresenterNotes from './PresenterNotes.svelte';
+  import PrintableLesson from './PrintableLesson.svelte';
+  import { Presenter } from './presenter.svelte.ts';
+  import ResumeOffer from './ResumeOffer.svelte';
+  import ScriptText from './ScriptText.svelte';
+  import Tasks from './Tasks.svelte';
+
+  let { session }: { session: LessonSession } = $props();
+  const { connection, layout, stepping } = useFeatures();
+  let body: HTMLElement | undefined = $state();
+  let tasks: HTMLElement | undefined = $state();
+  let printing = $state(false);
+  const presenter = new Presenter();
+  onDestroy(() => presenter.stop());
+
+  $effect(() => {
+    layout.presenting = presenter.on;
+    return () => (layout.presenting = false);
+  });
+
+  const nodes = $derived(connection.processesNow.filter(({ role }) => role === 'node').length);
+  const view = $derived(session.view);
+  const step = $derived(view?.steps[view.step]);
+  const complete = $derived(step ? tasksPassed(step) : false);
+  // a reset cancels its test and discards its results
+  const assignment = $derived(session.busy === 'reset' ? undefined : view?.assignment);
+  // a primitive, so that a new view of the same step does not reset the scroll position
+  const position = $derived(`${view?.id}/${view?.step}`);
+
+  $effect(() => {
+    void [position, session.sandboxError, session.unknownStep];
+    if (body) body.scrollTop = 0;
+  });
+
+  function goToTasks() {
+    tasks?.focus({ preventScroll: true });
+    tasks?.scrollIntoView({ block: 'nearest' });
+  }
+
+  async function showMe() {
+    const solving = position;
+    goToTasks();
+    await session.show();
+    if (position === solving) tasks?.scrollIntoView({ block: 'nearest' });
+  }
+
+  /** Handles the buttons that markdown.ts puts into text, tasks and hints. */
+  function onClick(event: MouseEvent) {
+    const button = (event.target as HTMLElement).closest<HTMLElement>('[data-run], [data-go], [data-keys], [data-copy]');
+    const { run, on: target, go, keys, copy } = button?.dataset ?? {};
+    if (run !== undefined) session.panes.runCommand(run, target === 'node');
+    else if (go !== undefined) session.panes.go(go);
+    else if (keys !== undefined) session.panes.type(JSON.parse(keys), target !== 'idle');
+    else if (button && copy !== undefined) void copyCode(button, copy);
+  }
+
+  async function copyCode(button: HTMLElement, text: string) {
+    button.textContent = await navigator.clipboard.writeText(text).then(() => 'Copied', () => 'Copying is blocked');
+    later(2000, () => (button.textContent = 'Copy'));
+  }
+
+  function replace() {
+    // the focused button is about to be removed
+    body?.focus();
+    session.replace();
+  }
+
+  function reset() {
+    const effect = session.plan ? 'starts it in a new sandbox, keeps this one' : view?.assignment ? 'restores the starter code, keeps a copy of your program' : 'deletes its objects from the cluster, restores its files';
+    if (confirm(`Reset this lesson? This ${effect} and clears your progress.`)) void session.reset();
+  }
+</script>
+
+<!-- the browser lays out the printed page as soon as beforeprint returns -->
+<svelte:window onbeforeprint={() => flushSync(() => (printing = true))} onafterprint={() => (printing = false)} />
+
+{#if session.resumption}
+  <ResumeOffer {session} resumption={session.resumption} />
+{:else if !view && session.plan && !session.waiting && !session.problem}
+  <ClusterOffer {session} plan={session.plan} />
+{:else if !view}
+  <div class="placeholder">
+    {#if session.problem}
+      <p class="problem" role="alert">The lesson could not be opened. {session.problem}</p>
+      <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
+    {:else if session.waiting}
+      <p>The lesson opens as soon as the API server is ready.</p>
+    {:else}
+      {#await import('../overview/Overview.svelte') then { default: Overview }}<Overview {session} />{/await}
+    {/if}
+  </div>
+{:else}
+  <div class="lesson sized" class:large={presenter.on}>
+    <header>
+      <h2 class="fill-width">{view.title}</h2>
+      <button
+        type="button"
+        class="icon-btn"
+        aria-label="Presenter mode: large text, with notes in a separate window"
+        title="Presenter mode: large text, with notes in a separate window"
+        aria-pressed={presenter.on}
+        onclick={() => (presenter.on ? presenter.stop() : presenter.start(session))}
+      ><Icon name="external" size={14} /></button>
+      <button type="button" class="icon-btn" aria-label="Close the lesson" title="Close the lesson" onclick={() => session.close()}><Icon name="close" size={14} /></button>
+    </header>
+    <nav aria-label="Lesson steps">
+      {#each view.steps as each, i (i)}
+        <button type="button"
+          class:done={isStepDone(view, i)}
+          aria-current={view.step === i ? 'step' : undefined}
+          aria-label="Step {i + 1}: {each.title}{isStepDone(view, i) ? ' (done)' : ''}"
+          title={each.title}
+          onclick={() => session.goTo(i)}
+        ></button>
+      {/each}
+    </nav>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
+    <section class="body scroll fill-height" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
+      {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+      {#if session.unknownStep}
+        <p class="notice" role="alert">This lesson has no step “{session.unknownStep.slice(0, 80)}”, so step {view.step + 1} is shown. The link may be mistyped or out of date.</p>
+      {/if}
+      {#if view.error}
+        <p class="problem" role="alert">{view.error}</p>
+        {#if view.hasConflict}<button type="button" class="btn again" onclick={replace}>Replace my objects</button>{/if}
+        <button type="button" class="btn again" onclick={() => session.open(view.id, undefined, 'continue')}>Try again</button>
+      {/if}
+      {#each view.scripts?.failures ?? [] as { problem, output }, i (i)}
+        <div class="problem">
+          <p role="alert">Set-up did not complete. {problem}</p>
+          {#if output}<ScriptText label="Set-up output" text={output} />{/if}
+        </div>
+      {/each}
+      {#if nodes !== 2 && !session.plan && connection.cluster?.nodePool}
+        <p class="notice">The lessons assume two nodes, but this cluster has {nodes}. Use <em>Nodes</em> in the cluster view to add or remove nodes.</p>
+      {/if}
+      {#if view.cleared}
+        <p class="notice">You have completed this lesson, and its objects are not in this cluster. Press <em>Reset</em> to take it again.</p>
+      {/if}
+      {#if step}
+        <h3>{view.step + 1}. {step.title}</h3>
+        {#if isSpoiler(view, view.step) && !session.revealed}
+          <p class="notice">The recap explains the cause of the problem. It appears when you have completed all tasks.</p>
+          <button type="button" class="btn" onclick={() => (session.revealed = true)}>Show the recap anyway</button>
+        {:else}
+          <StepText {session} {step} />
+        {/if}
+        {#if step.tasks.length > 0}
+          <div class="task-list" tabindex="-1" bind:this={tasks}>
+            <h4>Tasks</h4>
+            {#key session.busy === 'reset'}<Tasks {session} {view} {step} />{/key}
+          </div>
+        {/if}
+        {#if view.step === view.steps.length - 1}
+          {@const unfinished = view.steps.findIndex((each) => !tasksPassed(each))}
+          {#if view.state === 'done'}
+            <Completion {session} {view} />
+          {:else if unfinished >= 0 && unfinished < view.step}
+            <p class="onward">Some tasks are still open. <button type="button" class="link-btn" onclick={() => session.goTo(unfinished)}>Go to step {unfinished + 1}</button></p>
+          {/if}
+        {:else if view.state === 'done' && view.step === view.steps.findLastIndex((each) => each.tasks.length > 0)}
+          <p class="onward">All tasks are complete. <button type="button" class="link-btn" onclick={() => session.goTo(view.step + 1)}>Continue: {view.steps[view.step + 1]?.title}</button></p>
+        {/if}
+      {/if}
+      {#if assignment}
+        {#key view.id}{#await import('../assignments/index.ts') then { Assignment }}<Assignment {session} {assignment} />{/await}{/key}
+      {/if}
+    </section>
+    {#if presenter.notesHere}<section class="pinned scroll" aria-label="Notes"><PresenterNotes {session} /></section>{/if}
+    {#if view.state === 'loading'}
+      <p class="preparing text-secondary" role="status">{stepping.conductor.paused ? 'The cluster is paused. Resume it to set up this lesson.' : 'The cluster is being prepared for this lesson.'}</p>
+    {:else if view.scripts?.running}
+      <p class="preparing text-secondary" role="status">Setting up: {view.scripts.running}. <button type="button" class="link-btn" onclick={() => session.stopScript()}>Stop set-up</button></p>
+    {/if}
+    <footer class="hstack">
+      <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
+      <button type="button" class="btn" class:primary={complete} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
+      {#if step && step.tasks.length > 0}
+        <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
+          <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {step.tasks.filter(({ state }) => state === 'passed').length}/{step.tasks.length}
+        </button>
+      {/if}
+      <span class="more">
+        {#if view.solvable && step?.tasks.length}<button type="button" class="link-btn" disabled={session.isBusy || complete} title="Solve this step and list the commands used" onclick={showMe}>{session.busy === 'show' ? 'Working…' : 'Show me'}</button>{/if}
+        <button type="button" class="link-btn" disabled={session.isBusy && !session.plan} onclick={reset}>{session.busy === 'reset' ? 'Resetting…' : 'Reset'}</button>
+      </span>
+    </footer>
+  </div>
+  {#if printing}<PrintableLesson {session} {view} />{/if}
+{/if}
+
+<style>
+  .lesson,
+  .placeholder {
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    min-height: 0;
+    background: var(--surface);
+  }
+
+  .lesson {
+    /* centres a readable column when the pane is wide */
+    --margin: max(18px, 50% - 340px * var(--lesson-size, 1));
+  }
+
+  .large {
+    --lesson-size: 1.5;
+  }
+
+  .placeholder {
+    align-items: flex-start;
+    gap: 10px;
+    color: var(--ink-2);
+    overflow: auto;
+  }
+
+  .placeholder > p {
+    margin: 20px 16px 0;
+  }
+
+  .placeholder > .btn {
+    margin: 0 16px;
+  }
+
+  header {
+    flex: none;
+    display: flex;
+    align-items: flex-start;
+    gap: 2px;
+    padding: 6px 8px 0 var(--margin);
+  }
+
+  h2 {
+    align-self: center;
+    font-size: var(--t-m);
+    font-weight: 650;
+    line-height: 1.3;
+  }
+
+  nav {
+    flex: none;
+    display: flex;
+    padding: 0 calc(var(--margin) - 3px);
+    border-bottom: 1px solid var(--line);
+  }
+
+  nav button {
+    position: relative;
+    flex: 1;
+    height: 24px;
+  }
+
+  nav button::after {
+    content: "";
+    position: absolute;
+    inset: 9px 3px;
+    border-radius: 3px;
+    background: var(--line-2);
+  }
+
+  nav button.done::after {
+    background: var(--ready);
+  }
+
+  nav button[aria-current]::after {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+
+  .body {
+    position: relative;
+    padding: 14px var(--margin) 18px;
+    scroll-padding: 14px;
+    overflow-wrap: break-word;
+    outline-offset: -2px;
+  }
+
+  .task-list {
+    outline: none;
+  }
+
+  h4 {
+    margin: 16px 0 6px;
+    font-size: calc(var(--t-m) * var(--lesson-size, 1));
+    font-weight: 650;
+  }
+
+  h3 {
+    margin-bottom: 8px;
+    font-size: calc(17px * var(--lesson-size, 1));
+    font-weight: 650;
+    letter-spacing: -0.01em;
+    line-height: 1.3;
+  }
+
+  .pinned {
+    flex: none;
+    max-height: 35%;
+    padding: 10px 18px;
+    border-top: 1px solid var(--line);
+    background: var(--raised);
+  }
+
+  .link-btn {
+    font-weight: 500;
+  }
+
+  .preparing {
+    padding: 6px var(--margin);
+    background: var(--waiting-soft);
+  }
+
+  .problem {
+    margin-bottom: 10px;
+    color: var(--failed);
+  }
+
+  .again {
+    margin-bottom: 14px;
+  }
+
+  .onward {
+    margin-top: 14px;
+  }
+
+  .count {
+    gap: 3px;
+  }
+
+  .count.complete {
+    color: var(--ready);
+  }
+
+  .notice {
+    margin-bottom: 10px;
+    color: var(--ink-2);
+  }
+
+  footer {
+    flex: none;
+    gap: 8px;
+    flex-wrap: wrap;
+    padding: 8px var(--margin);
+    border-top: 1px solid var(--line);
+  }
+
+  .more {
+    display: flex;
+    gap: 14px;
+    margin-left: auto;
+  }
+
+  @media (max-width: 820px) {
+    nav button {
+      height: 40px;
+    }
+
+    nav button::after {
+      inset: 17px 3px;
+    }
+
+    footer .btn {
+      min-height: 40px;
+    }
+
+    .link-btn {
+      min-width: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,157 @@
+<!-- The tasks of a step. Hints are shown one at a time on request; the first also appears after two failed attempts. -->
+<script lang="ts">
+  import type { TaskView } from '../../../lessons/render/view.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import type { LessonView, StepView } from '../session/catalog.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+  import AnswerField from './AnswerField.svelte';
+  import Verification from './Verification.svelte';
+
+  let { session, view, step }: { session: LessonSession; view: LessonView; step: StepView } = $props();
+  const { editorState } = useFeatures();
+
+  /** How many hints are shown, by task. */
+  let opened = $state<Record<string, number>>({});
+  const attemptsBeforeHint = 2;
+  // an answer field shows the check's message itself
+  const messageOf = (task: TaskView) => (task.field ? '' : task.hint);
+  const hintsOf = (task: TaskView) => [messageOf(task), ...task.tips].filter((hint) => hint !== '');
+  const shownOf = (task: TaskView) => opened[task.id] ?? (!task.field && task.tries >= attemptsBeforeHint ? 1 : 0);
+
+  /** Keeps a task in view when a verdict or hint makes it grow, if the learner is working in it. */
+  function keepInView(item: HTMLElement) {
+    const observer = new ResizeObserver(() => item.matches(':focus-within, :hover') && item.scrollIntoView({ block: 'nearest' }));
+    observer.observe(item);
+    return () => observer.disconnect();
+  }
+</script>
+
+<ul class="tasks" aria-label="Tasks">
+  {#each step.tasks as task (task.id)}
+    {@const hints = hintsOf(task)}
+    {@const shown = Math.min(shownOf(task), hints.length)}
+    <li class="outlined" class:passed={task.state === 'passed'} {@attach keepInView}>
+      <i>{#if task.state === 'passed'}<Icon name="check" size={12} />{/if}</i>
+      <div class="fill-width">
+        <p>{@html task.title}<span class="visually-hidden">{task.state === 'passed' ? ' (passed)' : ' (open)'}</span></p>
+        {#if task.field && (task.state === 'open' || task.field.value)}
+          <AnswerField {...task.field} passed={task.state === 'passed'} verdict={task.hint} onsubmit={(answer) => session.submit(task.id, answer)} />
+        {/if}
+        {#if editorState.tests}
+          {#await import('../assignments/index.ts') then { AssignmentTests, StageTest }}
+            {#if editorState.tests instanceof AssignmentTests}<StageTest tests={editorState.tests} stage={task.id} />{/if}
+          {/await}
+        {/if}
+        {#if task.hasScript}<Verification {session} task={task.id} passed={task.state === 'passed'} />{/if}
+        {#if task.state === 'open'}
+          <div role="status">
+            {#each hints.slice(0, shown) as hint, i (i)}
+              <!-- the check's message is plain text; the author's hints are sanitised HTML -->
+              <p class="hint">{#if i === 0 && messageOf(task)}{hint}{:else}{@html hint}{/if}</p>
+            {/each}
+          </div>
+          {#if shown < hints.length}
+            <button type="button" class="link-btn" onclick={() => (opened[task.id] = shown + 1)}>{shown === 0 ? 'Hint' : 'Another hint'}</button>
+          {/if}
+        {/if}
+      </div>
+    </li>
+  {/each}
+</ul>
+
+{#if view.shown.length > 0 || view.showError}
+  <div class="shown text-secondary" role="status">
+    <p>{session.busy === 'show' ? 'Running the solution:' : 'Solution:'}</p>
+    <ol>
+      {#each view.shown as { why, what }, i (i)}
+        <li>{#if why}<span>{why}</span>{/if}<code>{what}</code></li>
+      {/each}
+    </ol>
+    {#if view.showError}<p class="error">The solution stopped: {view.showError}</p>{/if}
+  </div>
+{/if}
+
+<style>
+  .tasks {
+    display: grid;
+    gap: 6px;
+    font-size: calc(var(--t-m) * var(--lesson-size, 1));
+  }
+
+  .tasks li {
+    display: flex;
+    gap: 10px;
+    padding: 8px 12px;
+    transition:
+      background 0.3s,
+      border-color 0.3s;
+  }
+
+  .tasks li.passed {
+    border-color: var(--ready);
+    background: var(--ready-soft);
+  }
+
+  .tasks li > div {
+    overflow-wrap: anywhere;
+  }
+
+  .tasks :global([data-go]) {
+    color: var(--accent);
+    text-decoration: underline dotted;
+  }
+
+  i {
+    flex: none;
+    display: grid;
+    place-items: center;
+    width: 18px;
+    height: 18px;
+    margin-top: 1px;
+    border: 1.5px solid var(--ink-3);
+    border-radius: 50%;
+  }
+
+  .passed i {
+    border-color: var(--ready);
+    background: var(--ready);
+    color: var(--surface);
+  }
+
+  .hint {
+    margin-top: 4px;
+    color: var(--waiting);
+  }
+
+  .link-btn {
+    font-weight: 500;
+  }
+
+  .shown {
+    margin-top: 8px;
+  }
+
+  .shown li {
+    margin-top: 4px;
+  }
+
+  .shown span {
+    display: block;
+  }
+
+  .shown code {
+    overflow-wrap: anywhere;
+  }
+
+  .error {
+    margin-top: 4px;
+    color: var(--failed);
+  }
+
+  @media (max-width: 820px) {
+    .link-btn {
+      min-width: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,43 @@
+// The UI's interface to src/lessons, which page.ts loads on demand.
+
+import type { Imports } from '../../../lessons/format/imported.ts';
+import type { Answer, LessonSummary, LessonView } from '../../../lessons/render/view.ts';
+import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
+import type { RunHost } from '../../../lessons/runner/run.ts';
+
+export type { LessonSummary, LessonView, QuestionView, StepView } from '../../../lessons/render/view.ts';
+export type { RunHost };
+
+/** A lesson being taken. */
+export interface LessonRun {
+  readonly view: LessonView;
+  subscribe(callback: (view: LessonView) => void): () => void;
+  goTo(step: number): void;
+  answer(question: string, choice: Answer): void;
+  /** Submits the text of an answer field. */
+  submit(task: string, answer: string): void;
+  /** Restores the lesson's start state and clears its progress. */
+  reset(): Promise<void>;
+  /** Starts despite a name conflict, replacing the learner's objects. */
+  replace(): Promise<void>;
+  /** Whether the lesson's objects stay in the cluster when another lesson begins. */
+  keepObjects(keeps: boolean): void;
+  /** Solves the step that is shown, and open ones before it. */
+  show(): Promise<void>;
+  /** Runs the verify script of a scenario's current step. */
+  verify?(): Promise<void>;
+  /** Passes a stage of an assignment. */
+  pass?(task: string): void;
+  /** Stops a task's verify script, or the set-up script. */
+  stopScript?(task?: string): void;
+  close(): void;
+}
+
+export interface LessonCatalog {
+  list(): Promise<readonly LessonSummary[]>;
+  /** Imported lessons and their errors, as "folder/file:line: problem". */
+  read(imports: Imports): Promise<{ lessons: readonly LessonSummary[]; errors: readonly string[]; examTasks?: number }>;
+  /** The lesson's own cluster, if it needs one. */
+  plan?(id: string, imports: Imports): Promise<ClusterPlan | undefined>;
+  open(id: string, host: RunHost, imports: Imports): Promise<LessonRun>;
+}

@@ -1,0 +1,149 @@
+// What a lesson does to the other panes: it provides files, arranges views, follows links and types commands.
+
+import { untrack } from 'svelte';
+import { storageId } from '../../../lessons/progress/former-ids.ts';
+import type { Features } from '../../state/features.ts';
+import { giveLessonFiles } from '../../state/files/lesson-files.ts';
+import type { LessonView } from './catalog.ts';
+import { keysFor } from './commands.ts';
+import { isSpoiler, needsOf, showLinks, viewOf } from './steps.ts';
+
+export type PaneDependencies = Pick<
+  Features,
+  | 'connection'
+  | 'diagnostics'
+  | 'editorState'
+  | 'files'
+  | 'layout'
+  | 'lists'
+  | 'selection'
+  | 'terminalRequests'
+  | 'timeline'
+>;
+
+interface OpenLesson {
+  readonly view: LessonView | undefined;
+  readonly plan: { scenario?: unknown } | undefined;
+  readonly waiting: boolean;
+}
+
+export class LessonPanes {
+  readonly #page: PaneDependencies;
+  readonly #lesson: OpenLesson;
+
+  constructor(page: PaneDependencies, lesson: OpenLesson) {
+    this.#page = page;
+    this.#lesson = lesson;
+  }
+
+  /** Turns off whatever would give away an unfinished exercise, and turns it back on afterwards. */
+  updateAssistance(): void {
+    const { diagnostics, editorState } = this.#page;
+    const [view, waiting] = untrack(() => [this.#lesson.view, this.#lesson.waiting] as const);
+    const unfinished = view?.state === 'done' ? undefined : view;
+    diagnostics.onlyAsked = unfinished?.isPractice ?? false;
+    editorState.assistance = unfinished?.editorAssistance ?? true;
+    editorState.awaitsLesson = waiting;
+  }
+
+  /**
+   * Puts the lesson's files into the editor; `overwrite` discards the learner's edits. Other lessons' files are stashed
+   * until their lesson is reopened. A learner's own file with a conflicting name is renamed, unless the lesson
+   * `hasProgress` in this sandbox.
+   */
+  giveFiles(overwrite: boolean, hasProgress = false): void {
+    const { view } = this.#lesson;
+    if (!view) return;
+    const { files } = this.#page;
+    const { cluster } = this.#page.connection;
+    giveLessonFiles(files, {
+      owner: storageId(view.id),
+      startFiles: view.startFiles,
+      hasProgress,
+      overwrite,
+      keepsCopy: view.assignment !== undefined,
+      readOnly: cluster?.readOnly ?? false,
+      onStash: (name) => cluster?.programs?.stop(name),
+    });
+  }
+
+  /** Brings forward the panes that the current step needs, and opens the file it refers to. */
+  prepareStep(view: LessonView): void {
+    this.#page.editorState.highlightedField = undefined;
+    const step = view.steps[view.step];
+    if (!step || isSpoiler(view, view.step)) return;
+    const { panes, file } = needsOf(
+      step,
+      view.startFiles.map(({ name }) => name),
+    );
+    if (file) this.#openFile(file);
+    this.#setView(showLinks(step)[0]);
+    this.#page.layout.arrange(this.#lesson.plan?.scenario ? ['terminal'] : view.assignment ? ['editor'] : panes);
+  }
+
+  /** Switches to the view that a link names, or else to the cluster diagram. */
+  #setView(link: string | undefined): void {
+    const { layout } = this.#page;
+    const view = viewOf(link);
+    layout.view = view?.id ?? 'cluster';
+    layout.viewDetails = view?.detail ? { [view.id]: view.detail } : {};
+  }
+
+  #openFile(link: string): void {
+    const [file = '', path = ''] = link.split('#');
+    this.#page.files.show(file);
+    this.#page.editorState.highlightedField = path ? { file, path } : undefined;
+  }
+
+  /** Follows a link to a file, an object, a process, a view or the timeline. */
+  go(to: string): void {
+    const page = this.#page;
+    const [, scheme, rest = ''] = /^(show|timeline):(.+)$/.exec(to) ?? [];
+    if (scheme === 'timeline') {
+      page.timeline.answered();
+      page.timeline.text = rest;
+      page.layout.showBottomPanel('timeline');
+    } else if (viewOf(to)) {
+      page.selection.select(undefined);
+      this.#setView(to);
+      page.layout.show('picture');
+    } else if (scheme === 'show') {
+      const [kind = '', name] = rest.split('/');
+      // An object is selected in the view that the step's text last linked to.
+      const step = this.#lesson.view?.steps[this.#lesson.view.step];
+      const links = step ? showLinks(step) : [];
+      this.#setView(links.slice(0, links.indexOf(to) + 1).findLast((link) => viewOf(link)));
+      page.layout.show('picture');
+      if (name) page.selection.selectObject(kind, kind === 'Node' ? undefined : 'default', name);
+      else page.selection.select({ type: 'process', name: kind });
+    } else {
+      this.#openFile(to);
+      page.layout.show('editor');
+    }
+  }
+
+  /** Runs a command in the terminal, or only types it if it contains a placeholder. */
+  runCommand(command: string, onNode: boolean): void {
+    const keys = keysFor(command);
+    const { inLesson, scale } = this.#page.layout;
+    // on a laptop, kubectl's tables do not fit beside the inspector
+    if (inLesson && innerWidth / scale < 1600) this.#page.selection.select(undefined);
+    this.#page.terminalRequests.open(
+      onNode ? { kind: 'node', node: this.#defaultNode(), keys } : { kind: 'keys', keys },
+    );
+  }
+
+  /** Types in the visible terminal even if it is busy, or else in an idle one. */
+  type(keys: string, visible: boolean): void {
+    this.#page.terminalRequests.open({ kind: 'keys', keys, visible });
+  }
+
+  /** The node of the lesson's first running pod. */
+  #defaultNode(): string {
+    const names = this.#page.lists.pods.allNow
+      .filter(({ metadata, status }) => metadata.namespace === 'default' && status?.phase === 'Running')
+      .sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
+      .map(({ spec }) => spec.nodeName ?? '');
+    return names[0] ?? this.#page.connection.processesNow.find(({ role }) => role === 'node')?.name ?? '';
+  }
+}

@@ -1,0 +1,84 @@
+// Decides in which sandbox a lesson opens.
+
+import { upgradeProgress } from '../../../cluster/storage/learner/progress.ts';
+import { lessonStateKey } from '../../../cluster/storage/learner/progress-record.ts';
+import {
+  currentSandbox,
+  keysUnder,
+  lessonSlot,
+  listSandboxes,
+  type Sandbox,
+  scopedKey,
+} from '../../../cluster/storage/list.ts';
+import { currentId } from '../../../lessons/progress/former-ids.ts';
+import { LessonRecord, type RecordHost } from '../../../lessons/progress/record.ts';
+import { requiredTasks } from '../../../lessons/progress/revisions.ts';
+import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
+import type { LessonSummary } from './catalog.ts';
+
+/** A half-finished lesson whose results are not in this sandbox. */
+export interface Resumption {
+  title: string;
+  passed: number;
+  tasks: number;
+  /** Where they are, if that sandbox exists. */
+  sandbox: Sandbox | undefined;
+}
+
+type Placement =
+  /** `isCurrent`: it was the last lesson here, so opening it changes nothing in the cluster. */
+  | { kind: 'here'; isCurrent: boolean; hasPassedHere: boolean }
+  /** Without an ID, to the home sandbox. */
+  | { kind: 'switch'; id: string | undefined }
+  | { kind: 'create' }
+  | { kind: 'ask'; resumption: Resumption };
+
+/** An owner does not name a source, but the lesson's state in the sandbox does. */
+function belongsToOtherSource(sandbox: Sandbox, id: string, source: string | undefined): boolean {
+  if (!source) return false;
+  const prefix = scopedKey(`drydock/${lessonStateKey(id)}`, sandbox.id);
+  const keys = keysUnder(prefix).filter((key) => key !== prefix);
+  return keys.length > 0 && !keys.includes(prefix + source);
+}
+
+export function placeLesson(
+  lesson: Pick<LessonSummary, 'id' | 'title' | 'tasks' | 'added'>,
+  plan: Pick<ClusterPlan, 'owner'> | undefined,
+  host: RecordHost,
+): Placement {
+  const { id, title } = lesson;
+  upgradeProgress();
+  const record = new LessonRecord(id, host);
+  const isOwn = (each: Sandbox) => each.id === record.progress.sandbox || !belongsToOtherSource(each, id, host.source);
+  const fits = (each: Sandbox) => (plan ? each.owner === plan.owner && isOwn(each) : !each.isolated);
+  const others = listSandboxes().filter((each) => each.id !== currentSandbox.id && fits(each));
+  const sandbox = others.find((each) => each.id === record.progress.sandbox);
+  const all = requiredTasks(lesson, record.progress);
+  const passed = all.filter((task) => record.progress.passed.includes(task)).length;
+  const isHalfFinished = passed > 0 && passed < all.length;
+  if (!fits(currentSandbox)) {
+    if (!plan) return { kind: 'switch', id: isHalfFinished ? sandbox?.id : undefined };
+    const own = sandbox ?? others[0];
+    return own ? { kind: 'switch', id: own.id } : { kind: 'create' };
+  }
+  // the learner has just agreed to continue in a new sandbox
+  const isNew = plan !== undefined && !record.state.started;
+  if (isHalfFinished && record.missing.length > 0 && !isNew)
+    return { kind: 'ask', resumption: { title, passed, tasks: all.length, sandbox } };
+  return {
+    kind: 'here',
+    isCurrent: record.isSetUp && currentId(String(host.recall('lesson-last'))) === id,
+    hasPassedHere: record.state.passed.length > 0,
+  };
+}
+
+/** Creates a sandbox for a lesson with its own cluster, and returns its ID. */
+export async function createLessonSandbox({
+  title,
+  config,
+  owner,
+  scenario,
+}: Omit<ClusterPlan, 'summary' | 'nodes'>): Promise<string> {
+  const { createSandbox } = await import('../../../cluster/storage/index.ts');
+  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode: scenario?.loginNode })).id;
+}

@@ -1,0 +1,18 @@
+// Reads a lesson's stored progress.
+
+import { requiredTasks } from '../../../lessons/progress/revisions.ts';
+import { progressKey, readProgress } from '../../../lessons/render/view.ts';
+import { readStored } from '../../state/local-storage.ts';
+import type { LessonSummary } from './catalog.ts';
+
+export const progressOf = (id: string, source?: string) => readProgress(readStored(progressKey(id, source), undefined));
+
+export const tasksOf = (lesson: LessonSummary): string[] => requiredTasks(lesson, progressOf(lesson.id, lesson.source));
+
+export function passedOf(lesson: LessonSummary): number {
+  const { passed } = progressOf(lesson.id, lesson.source);
+  return tasksOf(lesson).filter((task) => passed.includes(task)).length;
+}
+
+export const isDone = (lesson: LessonSummary): boolean =>
+  lesson.tasks.flat().length > 0 && passedOf(lesson) === tasksOf(lesson).length;

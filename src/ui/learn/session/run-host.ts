@@ -1,0 +1,56 @@
+// What the lesson runner gets from the page: commands, storage, files and time.
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { currentSandbox } from '../../../cluster/storage/list.ts';
+import { memoryFiles } from '../../../files/memory-files.ts';
+import type { LessonFile } from '../../../lessons/format/format.ts';
+import type { ShellIo } from '../../../shell/command.ts';
+import type { Features } from '../../state/features.ts';
+import { collect, type KubectlModule } from '../../state/kubectl.ts';
+import { readStored, writeStored } from '../../state/local-storage.ts';
+import { later, pageNow } from '../../state/page-time.ts';
+import type { RunHost } from './catalog.ts';
+
+/** Runs the commands of action scripts, in the directory that `directoryFor` returns. */
+export function scriptCommands(
+  page: Pick<Features, 'commands'>,
+  directoryFor: (files: readonly LessonFile[]) => ShellIo['files'],
+): RunHost['commands'] {
+  async function command(
+    run: (kubectlModule: KubectlModule, io: ShellIo) => Promise<number>,
+    files: readonly LessonFile[],
+  ) {
+    const kubectlModule = await page.commands.loadKubectl();
+    // lessons are untrusted: their scripts get no internet access
+    const { web: _, ...io } = page.commands.kubectlIo();
+    return collect((printing) => run(kubectlModule, printing), { ...io, files: directoryFor(files) });
+  }
+  return {
+    kubectl: (args, files) => command((kubectlModule, io) => kubectlModule.runKubectl(args, io), files),
+    shell: (line, files) => command((kubectlModule, io) => kubectlModule.runShell(line, io), files),
+  };
+}
+
+export function createRunHost(
+  page: Pick<Features, 'commands' | 'files' | 'terminalRequests'>,
+  cluster: Cluster,
+  { hasOwnCluster, source }: { hasOwnCluster: boolean; source: string | undefined },
+): RunHost {
+  const type = (line: string, hangup: AbortSignal) =>
+    new Promise<void>((onEnd) => page.terminalRequests.open({ kind: 'script', line, hangup, onEnd }));
+  return {
+    cluster,
+    scripts: hasOwnCluster && !cluster.readOnly ? { io: () => page.commands.terminalIo(), type } : undefined,
+    commands: scriptCommands(page, (files) =>
+      memoryFiles(Object.fromEntries(files.map(({ name, text }) => [name, text]))),
+    ),
+    sandbox: currentSandbox.id,
+    source,
+    recall: (key) => readStored<unknown>(key, undefined),
+    // only the tab that runs the cluster stores progress
+    keep: cluster.readOnly ? () => {} : writeStored,
+    put: ({ name, text }) => page.files.put(name, text),
+    now: pageNow,
+    later,
+  };
+}

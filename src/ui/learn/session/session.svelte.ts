@@ -1,0 +1,361 @@
+// The open lesson: opens it in the right sandbox, runs it on the page's cluster and closes it.
+// Invariant: the URL names the step that is shown.
+
+import { currentSandbox, findSandbox } from '../../../cluster/storage/list.ts';
+import { currentId } from '../../../lessons/progress/former-ids.ts';
+import { type Answer, progressKey, readProgress } from '../../../lessons/render/view.ts';
+import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
+import { ownPaper } from '../../state/exam-mode.svelte.ts';
+import type { Features } from '../../state/features.ts';
+import { onOtherTab, readStored, removeStored, writeStored } from '../../state/local-storage.ts';
+import { pageNow, repeat } from '../../state/page-time.ts';
+import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
+import { LessonImports } from './lesson-imports.svelte.ts';
+import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
+import { findStep, isFromOtherSandbox, lessonHash, parseHash, setHash } from './lesson-url.ts';
+import type { Resumption } from './placement.ts';
+
+type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
+
+/** Why a lesson opens: it was chosen, it was open at the last visit, or the learner agreed to continue it here. */
+type Intent = 'open' | 'restore' | 'continue';
+
+export class LessonSession {
+  readonly catalog: LessonCatalog;
+  readonly imports: LessonImports;
+  readonly panes: LessonPanes;
+  view = $state.raw<LessonView | undefined>();
+  /** The lesson's own cluster, if it needs one. */
+  plan = $state.raw<ClusterPlan | undefined>();
+  resumption = $state.raw<Resumption | undefined>();
+  /** Why the lesson's sandbox could not be created. */
+  sandboxError = $state.raw<unknown>();
+  /** Why no lesson could be opened. */
+  problem = $state('');
+  /** A step that the URL named and the lesson does not have. */
+  unknownStep = $state('');
+  busy = $state<'' | 'reset' | 'show' | 'create'>('');
+  waiting = $state(false);
+  /** The current step's answers are shown regardless of progress. */
+  revealed = $state(false);
+  /** The overview dialog is open. */
+  overview = $state(false);
+  /** The exam or result that the column shows in place of a lesson, as in the URL fragment. */
+  exam = $state('');
+  readonly #page: Dependencies;
+  #run: LessonRun | undefined;
+  #dispose: (() => void) | undefined;
+  #id = '';
+  #requestedStep: string | undefined;
+  /** Incremented to cancel a lesson that is still loading. */
+  #generation = 0;
+
+  constructor(catalog: LessonCatalog, page: Dependencies) {
+    this.catalog = catalog;
+    this.imports = new LessonImports(catalog, (removed) => {
+      if (this.#id === removed) this.close();
+    });
+    this.#page = page;
+    this.panes = new LessonPanes(page, this);
+  }
+
+  /** The lesson is changing the cluster or waiting for confirmation, so no other operation may start. */
+  get isBusy(): boolean {
+    return this.busy !== '' || this.view?.state === 'loading' || this.view?.hasConflict === true;
+  }
+
+  /** Opens a lesson, once the API server responds. */
+  open(name: string, step?: string, intent: Intent = 'open'): void {
+    const id = currentId(name);
+    if (intent !== 'restore') this.overview = false;
+    this.close(false);
+    this.#id = id;
+    this.#requestedStep = step;
+    this.problem = '';
+    this.waiting = true;
+    this.#page.editorState.awaitsLesson = true;
+    this.#showColumn();
+    const stop = repeat(100, () => {
+      // in a lesson's own sandbox, the learner may have to repair the API server
+      if (!(currentSandbox.isolated ? this.#page.connection.cluster : this.#page.lists.serving)) return;
+      stop();
+      void this.#begin(id, intent).then(() => this.panes.updateAssistance());
+    });
+    this.#dispose = stop;
+  }
+
+  openExam(exam: string): void {
+    this.overview = false;
+    this.close(false);
+    this.exam = exam;
+    this.#showColumn();
+    setHash(this.#stepHash());
+  }
+
+  #showColumn(): void {
+    this.#page.layout.lessonOpen = true;
+    this.#page.layout.show('lesson');
+    this.#page.layout.save();
+  }
+
+  /** Opens the lesson in the URL, or else the one that was last open. Returns a function that stops tracking the URL. */
+  connect(): () => void {
+    const follow = () => {
+      if (parseHash(location.hash) && isFromOtherSandbox()) setHash(this.#stepHash());
+      const at = parseHash(location.hash);
+      const [, address] = /^#lessons(?:\/(.+))?$/.exec(location.hash) ?? [];
+      this.overview = location.hash.startsWith('#lessons');
+      if (address) this.imports.address = address;
+      if (location.hash.startsWith('#exam/')) this.openExam(location.hash.slice(1));
+      if (!at) return;
+      if (at.id !== this.#id || !this.#page.layout.lessonOpen) this.open(at.id, at.step);
+      else if (at.step !== undefined) this.#followStep(at.step);
+    };
+    follow();
+    const last = readStored('lesson-open', '');
+    if (!parseHash(location.hash) && !this.exam) {
+      if (ownPaper) {
+        this.exam = ownPaper;
+        this.#showColumn();
+      }
+      // earlier releases stored this only in the layout, which all sandboxes share
+      else if (last && readStored('lesson-shown', this.#page.layout.lessonOpen)) this.open(last, undefined, 'restore');
+      else this.#page.layout.lessonOpen = false;
+    }
+    addEventListener('hashchange', follow);
+    const unwatch = onOtherTab((key) => key.startsWith('lessons-') && void this.imports.refresh());
+    return () => {
+      removeEventListener('hashchange', follow);
+      unwatch();
+      this.imports.disconnect();
+    };
+  }
+
+  showOverview(open = true): void {
+    this.overview = open;
+    const from = this.imports.all.at(-1)?.address;
+    setHash(open ? `#lessons${from ? `/${from}` : ''}` : this.#stepHash());
+  }
+
+  #stepHash(): string {
+    if (this.exam) return `#${this.exam}`;
+    return this.view ? lessonHash(this.view.id, this.#stepName) : '';
+  }
+
+  get #stepName(): string | undefined {
+    return this.view?.links[this.view.step]?.name;
+  }
+
+  /** Shows the step that a URL names, once the lesson has loaded. */
+  #followStep(step: string): void {
+    this.#requestedStep = step;
+    if (!this.#run) return;
+    const { id, links, step: current } = this.#run.view;
+    const index = findStep(links, step);
+    // replaces the history entry, or the Back button would return to it and be redirected
+    setHash(lessonHash(id, (links[index] ?? links[current])?.name));
+    this.#run.goTo(index);
+    this.unknownStep = index < 0 ? step : '';
+  }
+
+  async #begin(id: string, intent: Intent): Promise<void> {
+    const cluster = this.#page.connection.cluster;
+    if (!cluster) return;
+    const generation = this.#generation;
+    try {
+      const imported = await this.imports.load();
+      if (generation !== this.#generation) return;
+      const record = this.imports.find(id);
+      if (record && record.id !== id) return this.open(record.id, this.#requestedStep, intent);
+      const [plan, lessons, { placeLesson }, { createRunHost }] = await Promise.all([
+        this.catalog.plan?.(id, imported),
+        record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
+        import('./placement.ts'),
+        import('./run-host.ts'),
+      ]);
+      if (generation !== this.#generation) return;
+      this.plan = plan;
+      const host = createRunHost(this.#page, cluster, {
+        hasOwnCluster: plan !== undefined,
+        source: this.source,
+      });
+      const place = placeLesson(lessons.find((each) => each.id === id) ?? { id, title: id, tasks: [] }, plan, host);
+      // switching to a sandbox must not set up or clean up a lesson in it
+      if (intent === 'restore' && place.kind !== 'ask' && !(place.kind === 'here' && place.isCurrent))
+        return this.close();
+      if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
+      if (place.kind === 'create' || (place.kind === 'ask' && intent !== 'continue')) {
+        if (place.kind === 'ask') this.resumption = place.resumption;
+        this.waiting = false;
+        return;
+      }
+      writeStored('lesson-open', id);
+      writeStored('lesson-shown', true);
+      const run = await this.catalog.open(id, host, imported);
+      if (generation !== this.#generation) {
+        run.close();
+        return;
+      }
+      this.#run = run;
+      this.waiting = false;
+      if (this.#requestedStep) this.#followStep(this.#requestedStep);
+      let shown = -1;
+      const unsubscribe = run.subscribe((view) => {
+        // a script, or the previous lesson's cleanup, may have changed the faults
+        if (!this.view || view.shown !== this.view.shown || view.state !== this.view.state) this.#page.faults.read();
+        this.view = view;
+        this.panes.updateAssistance();
+        if (view.step === shown) return;
+        this.revealed = false;
+        if (shown >= 0) this.unknownStep = '';
+        setHash(this.#stepHash(), shown >= 0);
+        shown = view.step;
+        this.panes.prepareStep(view);
+      });
+      // reopen the lesson when the cluster moves between tabs
+      const stop = repeat(1000, () => {
+        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster) this.open(id, this.#stepName);
+      });
+      this.#dispose = () => {
+        unsubscribe();
+        stop();
+      };
+      this.panes.giveFiles(false, place.kind === 'here' && place.hasPassedHere);
+      this.panes.prepareStep(run.view);
+    } catch (error) {
+      if (generation !== this.#generation) return;
+      this.waiting = false;
+      this.problem = messageOf(error);
+    }
+  }
+
+  get id(): string {
+    return this.#id;
+  }
+
+  /** Where the lesson was imported from. */
+  get source(): string | undefined {
+    return this.imports.find(this.#id)?.source;
+  }
+
+  /** Continues a half-finished lesson in the sandbox that has its objects, or else here. */
+  resume(sandbox?: string): void {
+    if (sandbox && findSandbox(sandbox)) this.#switchTo(sandbox, this.#requestedStep);
+    // if another tab has deleted that sandbox, ask again
+    else this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
+  }
+
+  /** Creates a sandbox for the lesson and switches to it. Earlier ones are kept. */
+  async createSandbox({ resetProgress = false } = {}): Promise<void> {
+    const { plan } = this;
+    if (!plan || this.busy) return;
+    const generation = this.#generation;
+    this.busy = 'create';
+    this.sandboxError = undefined;
+    try {
+      const sandbox = await (await import('./placement.ts')).createLessonSandbox(plan);
+      if (generation !== this.#generation) return;
+      this.#run?.close();
+      if (resetProgress)
+        writeStored(progressKey(this.#id, this.source), readProgress({ started: true, began: pageNow(), sandbox }));
+      this.#switchTo(sandbox);
+    } catch (error) {
+      if (generation !== this.#generation) return;
+      this.busy = '';
+      this.sandboxError = error;
+    }
+  }
+
+  #switchTo(sandbox: string | undefined, step?: string): void {
+    // the Back button must not switch again
+    setHash('');
+    leaveFor(this.#page, sandbox, lessonHash(this.#id, step)).catch((error) => {
+      this.close(false);
+      this.problem = `Switching to its sandbox failed: ${messageOf(error)}.`;
+    });
+  }
+
+  verify(): void {
+    void this.#run?.verify?.();
+  }
+
+  pass(task: string): void {
+    this.#run?.pass?.(task);
+  }
+
+  stopScript(task?: string): void {
+    this.#run?.stopScript?.(task);
+  }
+
+  goTo(step: number): void {
+    this.#run?.goTo(step);
+  }
+
+  answer(question: string, choice: Answer): void {
+    this.#run?.answer(question, choice);
+  }
+
+  submit(task: string, answer: string): void {
+    this.#run?.submit(task, answer);
+  }
+
+  replace(): void {
+    void this.#run?.replace();
+  }
+
+  keepObjects(keeps: boolean): void {
+    this.#run?.keepObjects(keeps);
+  }
+
+  async reset(): Promise<void> {
+    if (this.plan) return this.createSandbox({ resetProgress: true });
+    const run = this.#run;
+    this.busy = 'reset';
+    await run?.reset();
+    this.#page.faults.read();
+    // another lesson may have been opened in the meantime
+    if (this.#run !== run) return;
+    this.panes.giveFiles(true);
+    if (this.view) this.panes.prepareStep(this.view);
+    this.busy = '';
+  }
+
+  async show(): Promise<void> {
+    const run = this.#run;
+    this.busy = 'show';
+    await run?.show();
+    this.#page.faults.read();
+    if (this.#run === run) this.busy = '';
+  }
+
+  close(exit = true): void {
+    this.#dispose?.();
+    this.#run?.close();
+    this.#dispose = undefined;
+    this.#run = undefined;
+    this.#generation++;
+    this.busy = '';
+    this.#id = '';
+    this.exam = '';
+    this.unknownStep = '';
+    this.view = undefined;
+    this.plan = undefined;
+    this.resumption = undefined;
+    this.sandboxError = undefined;
+    this.waiting = false;
+    this.panes.updateAssistance();
+    this.#page.editorState.highlightedField = undefined;
+    if (!exit) return;
+    if (ownPaper) {
+      this.openExam(ownPaper);
+      return;
+    }
+    removeStored('lesson-open');
+    setHash('');
+    this.#page.layout.closed('lesson');
+    this.#page.layout.lessonOpen = false;
+    this.#page.layout.save();
+  }
+}

@@ -1,0 +1,295 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Features } from '../../state/features.ts';
+import { EditorFiles } from '../../state/files/files.svelte.ts';
+import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
+// preloaded, because fake timers do not wait for a dynamic import
+import '../../../cluster/storage/learner/imported-lessons.ts';
+import './placement.ts';
+import './run-host.ts';
+import { LessonSession } from './session.svelte.ts';
+
+const kept = new Map<string, string>();
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  kept.clear();
+  const move = (_state: unknown, _title: string, url: string) => {
+    location.hash = url.startsWith('#') ? url : '';
+  };
+  vi.stubGlobal('location', { hash: '', pathname: '/', search: '' });
+  vi.stubGlobal('history', { pushState: move, replaceState: move });
+  vi.stubGlobal('addEventListener', () => {});
+  vi.stubGlobal('removeEventListener', () => {});
+  vi.stubGlobal('localStorage', {
+    getItem: (key: string) => kept.get(key) ?? null,
+    setItem: (key: string, value: string) => void kept.set(key, value),
+    removeItem: (key: string) => void kept.delete(key),
+  });
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+function open(files = new EditorFiles()) {
+  const page = {
+    lists: { serving: true },
+    connection: { cluster: {} },
+    editorState: {},
+    layout: { lessonOpen: false, narrow: false, save() {}, show() {}, arrange() {}, closed() {} },
+    diagnostics: { onlyAsked: false },
+    faults: { seen: 0, read: () => void page.faults.seen++ },
+    files,
+  };
+  const runs: { id: string; host: RunHost; closed: boolean; ready: () => void; reset: () => void }[] = [];
+  const catalog: LessonCatalog = {
+    list: async () => [],
+    read: async () => ({ lessons: [], errors: [] }),
+    open: (id, host) =>
+      new Promise((resolve) => {
+        const view = {
+          id,
+          step: 0,
+          steps: [],
+          links: [
+            { name: 'intro', number: 2 },
+            { name: 'übung', number: 1 },
+          ],
+          startFiles: [{ name: `${id}.yaml`, text: id }],
+          isPractice: id === 'exam',
+          editorAssistance: id !== 'exam',
+        };
+        const run = { id, host, closed: false, ready: () => resolve(lesson), reset: () => {} };
+        const lesson: LessonRun = {
+          view: view as unknown as LessonView,
+          subscribe(callback) {
+            callback(this.view);
+            return () => {};
+          },
+          goTo(step) {
+            if (step >= 0) view.step = step;
+          },
+          answer() {},
+          submit() {},
+          reset: () =>
+            new Promise((done) => {
+              run.reset = done;
+            }),
+          show: async () => {},
+          replace: async () => {},
+          keepObjects() {},
+          close() {
+            run.closed = true;
+          },
+        };
+        runs.push(run);
+      }),
+  };
+  return { session: new LessonSession(catalog, page as unknown as Features), page, runs, files };
+}
+
+test('a lesson that was left while it was being opened does not come back', async () => {
+  const { session, runs } = open();
+  session.open('one');
+  await vi.advanceTimersByTimeAsync(100);
+  session.open('two');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[1]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(session.view?.id).toBe('two');
+  expect(runs.map(({ closed }) => closed)).toEqual([true, false]);
+  session.close();
+});
+
+test('a reset that ends after its lesson was left leaves the files of the next one alone', async () => {
+  const { session, runs, files } = open();
+  for (const [i, id] of ['one', 'two'].entries()) {
+    session.open(id);
+    await vi.advanceTimersByTimeAsync(100);
+    runs[i]?.ready();
+    await vi.advanceTimersByTimeAsync(0);
+    if (i === 0) void session.reset();
+  }
+  expect(session.busy).toBe('');
+  for (const name of files.names) files.remove(name);
+  runs[0]?.reset();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(files.names).toEqual([]);
+  session.close();
+});
+
+test.each([
+  ['exam', false],
+  ['one', true],
+])('editor assistance waits for lesson %s, follows its setting and returns when it closes', async (id, assistance) => {
+  const { session, page, runs } = open();
+  session.open(id);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(page.editorState).toMatchObject({ awaitsLesson: true });
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(page.editorState).toMatchObject({ assistance, awaitsLesson: false });
+  session.close();
+  expect(page.editorState).toMatchObject({ assistance: true, awaitsLesson: false });
+});
+
+test('faults are reread when a lesson opens, and after Show me and Reset', async () => {
+  const { session, page, runs } = open();
+  session.open('one');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(page.faults.seen).toBeGreaterThan(0);
+  page.faults.seen = 0;
+  await session.show();
+  expect(page.faults.seen).toBe(1);
+  const reset = session.reset();
+  runs[0]?.reset();
+  await reset;
+  expect(page.faults.seen).toBe(2);
+  session.close();
+});
+
+test('a lesson moves to a replaced cluster, and a read-only tab stores no progress', async () => {
+  const { session, page, runs } = open();
+  page.connection.cluster = { readOnly: true };
+  session.open('one');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  runs[0]?.host.keep('lesson/one', { step: 3 });
+  expect(kept.has('drydock/lesson/one')).toBe(false);
+
+  const own = {};
+  page.connection.cluster = own;
+  await vi.advanceTimersByTimeAsync(1200);
+  expect(runs[0]?.closed).toBe(true);
+  expect(runs[1]?.host.cluster).toBe(own);
+  runs[1]?.host.keep('lesson/one', { step: 3 });
+  expect(kept.has('drydock/lesson/one')).toBe(true);
+  session.close();
+});
+
+test.each([
+  ['1', '%C3%BCbung', ''],
+  ['%C3%9Cbung/', '%C3%BCbung', ''],
+  ['gone', 'intro', 'gone'],
+  ['3', 'intro', '3'],
+])('a URL with the step %s becomes one with %s', async (step, name, unknown) => {
+  const { session, runs } = open();
+  location.hash = `#lesson/one/${step}`;
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([location.hash, session.unknownStep]).toEqual([`#lesson/one/${name}`, unknown]);
+  session.close();
+});
+
+test('a URL keeps its step if the imported lesson has another ID in this browser', async () => {
+  const { session, runs } = open();
+  session.imports.all = [{ format: 1, id: '~lab~tag', source: 'a', address: '', root: '', texts: {}, position: 0 }];
+  vi.spyOn(session.imports, 'load').mockResolvedValue(session.imports.all);
+  session.open('~lab', 'übung');
+  await vi.advanceTimersByTimeAsync(300);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([location.hash, session.unknownStep]).toEqual(['#lesson/~lab~tag/%C3%BCbung', '']);
+  session.close();
+});
+
+test('a URL with invalid percent-encoding does not break the page', async () => {
+  const { session, runs } = open();
+  location.hash = '#lesson/100%';
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  expect(runs[0]?.id).toBe('100%');
+  session.close();
+});
+
+test('a conflicting file is renamed, and a lesson’s files are stashed and restored with their edits', async () => {
+  const editor = new EditorFiles();
+  const textOf = (name: string) => editor.list.find((file) => file.name === name)?.text;
+  editor.put('one.yaml', 'from before');
+  const { session, page, runs } = open(editor);
+  const take = async (id: string) => {
+    session.open(id);
+    await vi.advanceTimersByTimeAsync(100);
+    runs.at(-1)?.ready();
+    await vi.advanceTimersByTimeAsync(0);
+  };
+  await take('one');
+  expect(textOf('one.yaml')).toBe('one');
+  expect(textOf('one-2.yaml')).toBe('from before');
+  editor.typed('one.yaml', 'mended');
+  await take('two');
+  expect(textOf('one.yaml')).toBeUndefined();
+  expect(textOf('one-2.yaml')).toBe('from before');
+  await take('one');
+  expect(textOf('one.yaml')).toBe('mended');
+  expect(textOf('two.yaml')).toBeUndefined();
+  expect(textOf('one-3.yaml')).toBeUndefined();
+
+  // the name of a deleted lesson file can be reused
+  editor.remove('one.yaml');
+  await take('two');
+  editor.put('one.yaml', 'my own');
+  await take('three');
+  expect(textOf('one.yaml')).toBe('my own');
+
+  page.connection.cluster = { readOnly: true };
+  await take('four');
+  expect(textOf('three.yaml')).toBe('three');
+  session.close();
+});
+
+test('a reset opens the file that the step refers to', async () => {
+  const editor = new EditorFiles();
+  const { session, runs } = open(editor);
+  session.open('one');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  Object.assign(session.view ?? {}, {
+    startFiles: ['first.yaml', 'second.yaml'].map((name) => ({ name, text: name })),
+    steps: [{ tasks: [], blocks: [{ html: 'Apply <code>first.yaml</code>.' }] }],
+  });
+  const reset = session.reset();
+  runs[0]?.reset();
+  await reset;
+  expect(editor.openName).toBe('first.yaml');
+  session.close();
+});
+
+test('a troubleshooting lesson disables automatic diagnoses until it is closed', async () => {
+  const { session, page, runs } = open();
+  session.open('exam');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(page.diagnostics.onlyAsked).toBe(true);
+  session.close();
+  expect(page.diagnostics.onlyAsked).toBe(false);
+});
+
+test('opening a sandbox without a lesson closes the lesson pane', () => {
+  const { session, page } = open();
+  page.layout.lessonOpen = true;
+  session.connect();
+  expect(page.layout.lessonOpen).toBe(false);
+});
+
+test.each([
+  ['was last open but is not set up', () => kept.set('drydock/lesson-open', '"one"')],
+  ['another sandbox left in the URL', () => Object.assign(location, { hash: '#lesson/one/2' })],
+])('loading a sandbox does not start a lesson that %s', async (_, arrange) => {
+  const { session, page, runs } = open();
+  page.layout.lessonOpen = true;
+  Object.assign(history, { state: { sandbox: 'other' } });
+  arrange();
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  expect([runs, page.layout.lessonOpen, location.hash]).toEqual([[], false, '']);
+});

@@ -1,0 +1,52 @@
+// What the page derives from a lesson's steps: which are done, and which panes each one needs.
+
+import { isViewId, type ViewId } from '../../state/view-ids.ts';
+import type { LessonView, StepView } from './catalog.ts';
+
+export const tasksPassed = (step: StepView): boolean => step.tasks.every(({ state }) => state === 'passed');
+
+/** A step without tasks is done once it has been reached and all earlier tasks have passed. */
+export function isStepDone({ steps, step: current }: LessonView, index: number): boolean {
+  const step = steps[index];
+  if (step?.tasks.length) return tasksPassed(step);
+  return index <= current && steps.slice(0, index).every(tasksPassed);
+}
+
+/** The recap of a troubleshooting lesson gives away the cause. */
+export const isSpoiler = ({ isPractice, steps }: LessonView, index: number): boolean =>
+  isPractice && index === steps.length - 1 && steps[index]?.tasks.length === 0 && !steps.every(tasksPassed);
+
+type NeededPane = 'editor' | 'picture' | 'terminal' | 'timeline';
+
+function paneFor(link: string | undefined): NeededPane {
+  if (link === undefined) return 'terminal';
+  if (link.startsWith('show:')) return 'picture';
+  return link.startsWith('timeline:') ? 'timeline' : 'editor';
+}
+
+/** The view that a link opens: `show:objects`, `show:mesh/traces`. */
+export function viewOf(link = ''): { id: ViewId; detail: string | undefined } | undefined {
+  const [, id = '', detail] = /^show:(\w+)(?:\/(\w+))?$/.exec(link) ?? [];
+  return isViewId(id) ? { id, detail } : undefined;
+}
+
+const htmlOf = ({ blocks, tasks }: StepView): string =>
+  [...blocks.map((block) => ('html' in block ? block.html : '')), ...tasks.map(({ title }) => title)].join('');
+
+/** The step's links into the cluster pane. */
+export const showLinks = (step: StepView): string[] => htmlOf(step).match(/(?<=data-go=")show:[^"]+/g) ?? [];
+
+/** The panes that a step uses, in order of first use, and the file (or "file#field") to open for it. */
+export function needsOf(step: StepView, files: readonly string[]): { panes: NeededPane[]; file: string | undefined } {
+  const html = htmlOf(step);
+  const links = [...html.matchAll(/data-go="([^"]+)"|data-run="/g)].map(([, link]) => link?.replaceAll('&quot;', '"'));
+  const panes = new Set(links.map(paneFor));
+  const named = files.filter((name) => html.includes(name)).sort((a, b) => html.indexOf(a) - html.indexOf(b));
+  // a file that only a command names does not have to be read
+  const prose = html.replace(/<pre>.*?<\/pre>/gs, '');
+  if (named.some((name) => prose.includes(name))) panes.add('editor');
+  if (panes.size === 0 && step.tasks.length > 0) panes.add('terminal');
+  const linked = links.filter((link) => paneFor(link) === 'editor');
+  const field = linked.find((link) => link?.startsWith(`${linked[0]?.split('#')[0]}#`));
+  return { panes: [...panes], file: field ?? linked[0] ?? named[0] };
+}

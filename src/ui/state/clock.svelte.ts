@@ -1,0 +1,42 @@
+// The cluster's clock as the page shows it. Ticker decides when it is read.
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Connection } from './connection.svelte.ts';
+
+export class ClusterClock {
+  /** Cluster milliseconds since the epoch, in whole seconds. */
+  timeNow = $state(0);
+  rate = $state(1);
+  forwarding = $state(false);
+  /** The cluster's clock is paused. */
+  stopped = $state(false);
+  /** How far cluster time lags wall-clock time, in ms. */
+  behind = $state(0);
+  readonly #connection: Connection;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  get time(): number {
+    return this.#connection.past?.time ?? this.timeNow;
+  }
+
+  async fastForward(milliseconds: number): Promise<void> {
+    const cluster = this.#connection.cluster;
+    if (!cluster || this.forwarding) return;
+    this.forwarding = true;
+    try {
+      await cluster.clock.fastForward(milliseconds);
+    } finally {
+      this.forwarding = false;
+    }
+  }
+
+  read({ clock }: Cluster): void {
+    this.rate = clock.rate;
+    this.stopped = clock.paused;
+    this.behind = Math.floor(clock.behind / 1000) * 1000;
+    this.timeNow = Math.floor(clock.now() / 1000) * 1000;
+  }
+}

@@ -1,0 +1,132 @@
+// Runs kubectl and shell scripts against the page's cluster. All terminals share its kubeconfig and local ports.
+
+import { createSubscriber } from 'svelte/reactivity';
+import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
+import { currentSandbox } from '../../cluster/storage/list.ts';
+import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
+import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
+import type { ShellIo } from '../../shell/command.ts';
+import { examMode } from './exam-mode.svelte.ts';
+import type { Features } from './features.ts';
+import { downloadOnly, fetchExternal } from './fetch-external.ts';
+import { collect, type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
+import { readStored, writeStored } from './local-storage.ts';
+import { isViewId } from './view-ids.ts';
+
+type Dependencies = Pick<Features, 'connection' | 'dialogs' | 'files' | 'latestPath' | 'layout' | 'lists' | 'stepping'>;
+
+export class Commands {
+  readonly loadKubectl: () => Promise<KubectlModule>;
+  readonly #kubeconfig: KubeconfigStore;
+  #console: Promise<ShellModule> | undefined;
+  /** What port-forward and proxy hold open, for curl in every terminal. */
+  readonly #ports = new Map<number, LocalPort>();
+  readonly #recentWrites: KubectlIo['recentWrites'] = [];
+  readonly #page: Dependencies;
+  #notifyKubeconfig: (() => void) | undefined;
+  readonly #trackKubeconfig = createSubscriber((update) => {
+    this.#notifyKubeconfig = update;
+  });
+
+  constructor(page: Dependencies, loadKubectl: () => Promise<KubectlModule>) {
+    this.#page = page;
+    this.loadKubectl = loadKubectl;
+    const fresh = createKubeconfig();
+    this.#kubeconfig = {
+      ...(page.layout.window ? fresh : { value: readStored('kubeconfig', fresh.value) }),
+      changed: (value) => {
+        if (!page.layout.window) writeStored('kubeconfig', value);
+        this.#notifyKubeconfig?.();
+      },
+    };
+  }
+
+  /** Reactive: the namespace of the current context. */
+  get namespace(): string {
+    this.#trackKubeconfig();
+    return contextOf(this.#kubeconfig)?.namespace || 'default';
+  }
+
+  /** kubectl's I/O without the output streams. Throws if there is no cluster. */
+  kubectlIo(fetch?: KubectlIo['fetch']): Omit<ShellIo, 'stdout' | 'stderr'> {
+    const { connection, files, layout, stepping } = this.#page;
+    const { cluster } = connection;
+    if (!cluster) throw new Error('the cluster is still starting');
+    return {
+      fetch: fetch ?? ((path, init) => cluster.fetch(path, init)),
+      cluster,
+      files: files.forKubectl(),
+      clock: kubectlClock(() =>
+        fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now(),
+      ),
+      config: this.#kubeconfig,
+      // No controller reacts in a paused cluster or in the past.
+      recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,
+      web: currentSandbox.loginNode ? downloadOnly : fetchExternal,
+      realCluster: Boolean(layout.window),
+      preview: async ({ namespace, pod, port, quietly }) => {
+        layout.previewTarget = { kind: 'pods', namespace, name: pod, port: String(port) };
+        if (!quietly) layout.showBottomPanel('preview');
+        return undefined;
+      },
+      previewService: (target) => {
+        layout.previewTarget = { kind: 'services', ...target };
+        layout.showBottomPanel('preview');
+        if (!layout.narrow && layout.shows('preview')) layout.maximised = 'panel';
+      },
+      showView: layout.window ? undefined : (id, detail) => isViewId(id) && layout.showView(id, detail),
+      previewApi: (port) => {
+        layout.previewTarget = { kind: 'api', namespace: '', name: 'kubectl proxy', port: String(port) };
+      },
+    };
+  }
+
+  /** Adds the terminal's local ports. */
+  terminalIo(): Omit<ShellIo, 'stdout' | 'stderr'> {
+    const { connection, dialogs, latestPath, layout, lists } = this.#page;
+    return {
+      ...this.kubectlIo(),
+      loginNode: currentSandbox.loginNode,
+      inScenario: Boolean(currentSandbox.loginNode),
+      inExam: examMode.on,
+      offerPreset: () => {
+        dialogs.kubeadmOpen = !layout.window && !connection.cluster?.config.kubeadm;
+      },
+      showPacketPath: (path) => {
+        latestPath.set(path);
+        // Where the terminal fills the page, it stays in front.
+        if (layout.narrow || layout.maximised) layout.view = 'network';
+        else layout.showView('network');
+      },
+      ports: this.#ports,
+      watchedList: (path) =>
+        [lists.services, lists.nodes, lists.pods, lists.secondary['Ingress']].find((list) => list?.path === path)
+          ?.allNow,
+    };
+  }
+
+  /** Runs a kubectl command line ("get pods -o wide") and returns what it printed. */
+  async kubectl(
+    line: string | string[],
+    fetch?: KubectlIo['fetch'],
+    signal?: AbortSignal,
+    input?: string,
+  ): Promise<KubectlResult> {
+    const kubectlModule = await this.loadKubectl();
+    const stdin = input === undefined ? undefined : new Blob([input]).stream();
+    return collect((io) => kubectlModule.runKubectl(line, io), { ...this.kubectlIo(fetch), signal, stdin });
+  }
+
+  /** Runs a script in the console's persistent shell and returns its output. */
+  async script(text: string): Promise<KubectlResult> {
+    this.#console ??= (await this.loadKubectl()).openShell();
+    const { shell } = await this.#console;
+    return collect((io) => shell.run(text, io), this.terminalIo());
+  }
+
+  /** Points the kubeconfig at the cluster, if that is a remote one. */
+  configure({ real }: Cluster): void {
+    if (real) Object.assign(this.#kubeconfig, createKubeconfig(real));
+    this.#notifyKubeconfig?.();
+  }
+}

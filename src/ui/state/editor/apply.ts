@@ -1,0 +1,92 @@
+// Runs kubectl for the editor's Apply and Delete. Captures Status responses to show errors at the offending field.
+
+import type { KubectlResult } from '../../../cluster/cluster.ts';
+import { shellQuote } from '../../../explain/explanation.ts';
+import type { Refusal } from '../../../kubectl/advice/answers.ts';
+import type { Mistake } from '../../../kubectl/advice/index.ts';
+import { kustomizationFolder, toolHint } from '../../../manifests/tool-hint.ts';
+
+export interface Outcome {
+  ok: boolean;
+  /** Lines kubectl printed. */
+  done: string[];
+  failed: string[];
+  /** Problems by line, with a fix where it is unambiguous. */
+  problems: Mistake[];
+  /** The text that the problems refer to. */
+  text?: string;
+  /** The command, if it acted on the file's folder instead of the file. */
+  command?: string;
+  /** Only one of the file's objects was applied. */
+  isPartial?: boolean;
+}
+
+/** Typographic quotes, which YAML treats as part of the value. */
+const doubtful = /[“”„‟‘’«»]/;
+
+type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
+type Kubectl = (args: string[], fetch: Fetch) => Promise<KubectlResult>;
+
+/** Applies or deletes what a file describes. */
+export async function applyOrDelete(
+  verb: 'apply' | 'delete',
+  file: { name: string; text: string },
+  kubectl: Kubectl,
+  fetch: Fetch,
+  realCluster = false,
+): Promise<Outcome> {
+  if (file.text.replace(/^\s*(#.*|---.*)?$/gm, '').trim() === '')
+    return {
+      ok: false,
+      done: [],
+      failed: ['This file contains no objects. A manifest needs apiVersion, kind and metadata.'],
+      problems: [],
+    };
+  const refusals: { refusal: Refusal; body: string }[] = [];
+  const watched: Fetch = async (path, init) => {
+    const response = await fetch(path, init);
+    if (response.status >= 400 && init?.method && init.method !== 'GET') {
+      const refusal = (await response
+        .clone()
+        .json()
+        .catch(() => undefined)) as Refusal | undefined;
+      if (refusal) refusals.push({ refusal, body: typeof init.body === 'string' ? init.body : '' });
+    }
+    return response;
+  };
+  const folder = kustomizationFolder(file);
+  const command = folder ? [verb, '-k', folder] : [verb, '-f', file.name];
+  const args = verb === 'apply' ? command : [...command, '--ignore-not-found', '--wait=false'];
+  const result = await kubectl(args, watched);
+  const ok = result.exitCode === 0;
+  const hint = !ok && !result.stdout && toolHint(file);
+  if (hint) return { ok, done: [], failed: [hint], problems: [] };
+  const hints = ok
+    ? []
+    : await (await import('../../../kubectl/advice/addon-hints.ts')).addonHints(
+        { fetch, realCluster },
+        args,
+        result.stderr,
+      );
+  return {
+    ok,
+    done: linesOf(result.stdout),
+    failed: [...linesOf(result.stderr), ...hints],
+    problems: folder ? [] : await problemsOf(file.text, ok, refusals),
+    ...(folder && { command: `kubectl ${command.map(shellQuote).join(' ')}` }),
+  };
+}
+
+function linesOf(text: string): string[] {
+  return text.split('\n').filter((line) => line.trim() !== '');
+}
+
+/** Loads the advice module on demand, because it includes every schema. */
+async function problemsOf(
+  text: string,
+  taken: boolean,
+  refusals: { refusal: Refusal; body: string }[],
+): Promise<Mistake[]> {
+  if (!taken) return (await import('../../../kubectl/advice/advise.ts')).advise(text, refusals);
+  return doubtful.test(text) ? (await import('../../../kubectl/advice/index.ts')).findDoubts(text) : [];
+}

@@ -1,0 +1,96 @@
+// Puts a lesson's files into the editor, and stashes those of other lessons until they are reopened.
+//
+// Invariant: files are moved, never replaced, except for the lesson's own files when the learner resets it.
+
+import type { FileTree } from '../../../files/file-tree.ts';
+import { dirname, home, lessonStash, pathOf } from '../../../files/path.ts';
+import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
+import { readStored, removeStored, writeStored } from '../local-storage.ts';
+import { numberedName } from './editor-file.ts';
+import type { EditorFiles } from './files.svelte.ts';
+import { samples } from './samples.ts';
+
+interface Options {
+  /** The lesson's storage ID. */
+  owner: string;
+  startFiles: readonly { name: string; text: string }[];
+  hasProgress: boolean;
+  /** Discards the learner's edits to the lesson's files. */
+  overwrite: boolean;
+  /** For an assignment: with `overwrite`, keeps each edited file under another name. */
+  keepsCopy?: boolean;
+  /** Files are shared between tabs, so a read-only tab stashes none. */
+  readOnly: boolean;
+  onStash(name: string): void;
+}
+
+/** The lesson that each file belongs to, for files that are not stored. */
+const ownersInMemory = new WeakMap<EditorFiles, Record<string, string>>();
+
+/** The lesson that each file belongs to. */
+export const fileOwners = (files: EditorFiles): Record<string, string> =>
+  files.stored ? readStored('lesson-files', {}) : (ownersInMemory.get(files) ?? {});
+
+/** The assignments that were just reset. In any other, the stored program replaces the starter code. */
+export const resetPrograms = new Set<string>();
+
+export function giveLessonFiles(files: EditorFiles, options: Options): void {
+  const { owner, startFiles, hasProgress, overwrite, readOnly, onStash } = options;
+  const owners = fileOwners(files);
+  if (overwrite && options.keepsCopy) resetPrograms.add(owner);
+  for (const [name, id] of Object.entries(owners)) {
+    if (id === owner || readOnly) continue;
+    if (files.get(name)) {
+      onStash(name);
+      files.move(name, files.freeName(`${lessonStash}/${id}/${name}`));
+      removeEmptyParents(files.tree, name);
+    }
+    delete owners[name];
+  }
+  const stash = `${lessonStash}/${owner}`;
+  for (const { name, text } of startFiles) {
+    const stashed = files.get(`${stash}/${name}`);
+    // The first release recorded no owners, so this may be the learner's half-finished solution. It stays theirs.
+    const unowned = !stashed && owners[name] === undefined ? files.get(name) : undefined;
+    if (hasProgress && !overwrite && unowned && !samples.some((sample) => sample.text === unowned.text)) {
+      files.show(name);
+      continue;
+    }
+    const parents = [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index));
+    for (const parent of parents) if (files.get(parent)) files.move(parent, files.freeName(parent));
+    if (owners[name] !== owner && files.exists(name) && (stashed || files.get(name)?.text !== text))
+      files.move(name, files.freeName(name));
+    if (stashed && !files.exists(name)) files.move(stashed.name, name);
+    const edited = overwrite && options.keepsCopy ? files.get(name)?.text : undefined;
+    if (edited !== undefined && edited !== text) files.put(files.freeName(name), edited);
+    if (overwrite || !files.exists(name)) files.put(name, text);
+    files.show(name);
+    owners[name] = owner;
+  }
+  // Files that an earlier version of the lesson had may contain the learner's edits.
+  for (const [path, { type }] of files.exists(stash) ? [...files.tree.walk(stash)] : []) {
+    if (type === 'directory') continue;
+    const name = files.freeName(path.slice(stash.length + 1));
+    files.move(path, name);
+    owners[name] = owner;
+  }
+  if (files.stored) writeStored('lesson-files', owners);
+  else ownersInMemory.set(files, owners);
+}
+
+function removeEmptyParents(tree: FileTree, name: string): void {
+  for (let path = dirname(pathOf(name)); path.startsWith(`${home}/`); path = dirname(path))
+    if (tree.lstat(path)?.type === 'directory' && tree.readdir(path).length === 0) tree.remove(path);
+}
+
+/** Moves the stash of earlier releases out of localStorage. If this rejects, it is still there. */
+export async function migrateLessonStash(tree: FileTree): Promise<void> {
+  const texts = Object.entries(readStored<Record<string, string>>('lesson-files-away', {}));
+  if (texts.length === 0) return;
+  for (const [key, text] of texts) {
+    const isTaken = (path: string) => tree.stat(path) !== undefined && !sameBytes(tree.readFile(path), toBytes(text));
+    tree.writeFile(numberedName(`${lessonStash}/${key}`, isTaken), text, { parents: true });
+  }
+  await tree.sync();
+  removeStored('lesson-files-away');
+}

@@ -1,0 +1,18 @@
+import { enterSandbox } from '../../../cluster/storage/enter.ts';
+import { openSandboxFiles } from '../../../cluster/storage/files.ts';
+import { FileTree } from '../../../files/file-tree.ts';
+import { EditorFiles } from './files.svelte.ts';
+import { migrateLessonStash } from './lesson-files.ts';
+
+/** Loads the sandbox's files. If storage fails or is `skipped`, the editor works in memory and leaves stored files alone. */
+export async function loadEditorFiles(skipped: Promise<unknown>): Promise<EditorFiles> {
+  try {
+    const source = await Promise.race([enterSandbox().then(openSandboxFiles), skipped.then(() => undefined)]);
+    if (!source) throw new Error('it did not respond');
+    // The next load tries again.
+    await migrateLessonStash(source.tree).catch(() => {});
+    return new EditorFiles(source);
+  } catch (error) {
+    return new EditorFiles({ tree: new FileTree(), isNew: false, error });
+  }
+}

@@ -1,0 +1,127 @@
+// Breakpoints and one-time "run until" targets.
+// Invariant: any pause, including a breakpoint, cancels the target.
+
+import { messageOf } from '../../../lib/errors.ts';
+import type { UnplacedEvent } from '../../../trace/event.ts';
+import { type Stop, stopsAt } from '../../../trace/stops.ts';
+import type { Features } from '../features.ts';
+import { readStored, writeStored } from '../local-storage.ts';
+
+type Dependencies = Pick<Features, 'commands' | 'connection'>;
+
+export class Breakpoints {
+  all = $state.raw<readonly Stop[]>(readStored('breakpoints', []));
+  /** What the user last filled in. */
+  readonly form = $state({
+    open: false,
+    to: 'write',
+    condition: '--for=condition=Available deployment/web',
+    who: '',
+    what: '',
+    when: '',
+  });
+  /** What the cluster runs to, in words; '' while it runs to nothing. */
+  until = $state('');
+  /** Why it cannot run to what was asked for. */
+  errorMessage = $state('');
+  /** What is wrong with the expression of a breakpoint. */
+  expressionError = $state('');
+  #conditions = new Map<string, (event: UnplacedEvent) => boolean>();
+  #once: Stop | undefined;
+  #waiting: AbortController | undefined;
+  readonly #page: Dependencies;
+
+  constructor(page: Dependencies) {
+    this.#page = page;
+  }
+
+  /** Tells the cluster where to stop. */
+  apply(): void {
+    const stops = [...this.all, ...(this.#once ? [this.#once] : [])];
+    const fits = (stop: Stop, event: UnplacedEvent) =>
+      stopsAt(stop, event) && (stop.when === undefined || this.#conditions.get(stop.when)?.(event) === true);
+    this.#page.connection.cluster?.conductor.stopAt(
+      stops.length > 0 ? (event) => stops.some((stop) => fits(stop, event)) : undefined,
+    );
+    // those of the last visit
+    for (const { when } of stops) if (when !== undefined) void this.#understand(when);
+  }
+
+  /** Resolves with whether it was added: an expression may be wrong. */
+  async add(stop: Stop): Promise<boolean> {
+    if (stop.when !== undefined && !(await this.#understand(stop.when))) return false;
+    this.#keep([...this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);
+    return true;
+  }
+
+  async #understand(when: string): Promise<boolean> {
+    this.expressionError = '';
+    try {
+      const { compileCondition } = await import('./expression.ts');
+      if (!this.#conditions.has(when)) this.#conditions.set(when, compileCondition(when));
+      return true;
+    } catch (error) {
+      this.expressionError = `${when}: ${messageOf(error)}`;
+      return false;
+    }
+  }
+
+  remove(stop: Stop): void {
+    this.#keep(this.all.filter((each) => each !== stop));
+  }
+
+  /** Lets the cluster run until a component is about to do something that matches. */
+  runTo(stop: Stop, words: string): void {
+    this.#begin(words);
+    this.#once = stop;
+    this.apply();
+    this.#page.connection.cluster?.conductor.resume();
+  }
+
+  /** Lets the cluster run until `kubectl wait` with these arguments succeeds: "--for=condition=Ready pod/web". */
+  async runToCondition(args: string): Promise<void> {
+    const stepper = this.#begin(args);
+    const { cluster } = this.#page.connection;
+    cluster?.conductor.resume();
+    const { exitCode, stderr } = await this.#page.commands.kubectl(
+      `wait --timeout=24h ${args}`,
+      undefined,
+      stepper.signal,
+    );
+    if (stepper.signal.aborted) return;
+    if (exitCode !== 0) this.errorMessage = stderr.trim();
+    cluster?.conductor.pause();
+  }
+
+  /** Clears the "run until" target when the cluster pauses. */
+  paused(): void {
+    this.#waiting?.abort();
+    this.#waiting = undefined;
+    this.until = '';
+    if (!this.#once) return;
+    this.#once = undefined;
+    this.apply();
+  }
+
+  #begin(words: string): AbortController {
+    this.#waiting?.abort();
+    this.#waiting = new AbortController();
+    this.#once = undefined;
+    this.errorMessage = '';
+    this.until = words;
+    return this.#waiting;
+  }
+
+  #keep(breakpoints: readonly Stop[]): void {
+    this.all = breakpoints;
+    writeStored('breakpoints', breakpoints);
+    this.apply();
+  }
+}
+
+/** "scheduler: Pod web when saw.replicas > 2". */
+export function describeBreakpoint({ component, kind, name, when }: Stop): string {
+  const who = component?.replace('kube-controller-manager', 'controllers').replace('kube-', '');
+  const what = [kind, name].filter(Boolean).join(' ');
+  return [[who, what].filter(Boolean).join(': '), when && `when ${when}`].filter(Boolean).join(' ');
+}

@@ -1,0 +1,158 @@
+// Turns trace events into traffic animations in the cluster view.
+//
+// At most `most` signals are in flight; the rest appear only in the timeline. Heartbeats (Leases, Events, Raft) and
+// startup traffic only highlight their link until the next pulse. On an idle cluster, animating them cost half a core,
+// and a frame per change 3% of one. While the page is throttled, all traffic is drawn that way.
+
+import type { TraceEvent } from '../../trace/event.ts';
+import { displayIntent } from '../../trace/intent.ts';
+import type { TraceLog } from '../../trace/log.ts';
+import { batchUpdate, countTraceEvents, isThrottled, later } from './page-time.ts';
+
+export interface Signal {
+  id: number;
+  from: string;
+  to: string;
+  tone: 'write' | 'store' | 'watch' | 'raft';
+}
+
+interface Found extends Omit<Signal, 'id'> {
+  heartbeat: boolean;
+}
+
+const most = 24;
+/** Travel time in ms. A signal lives slightly longer, because it starts on the next frame. */
+export const travelTime = 650;
+const flashTime = 900;
+/** Gates too frequent to highlight. */
+const quiet: ReadonlySet<string> = new Set(['request', 'write', 'dequeue']);
+
+export class Traffic {
+  signals = $state.raw<readonly Signal[]>([]);
+  /** Links (`linkKey`) that carried a heartbeat between the last two pulses. */
+  beats = $state.raw<ReadonlySet<string>>(new Set());
+  /** Recently active processes and their last action. */
+  active = $state.raw<ReadonlyMap<string, string>>(new Map());
+  /** Suppresses live traffic while rewound. */
+  still = false;
+  #heard = new Set<string>();
+  readonly #doing = new Map<string, { what: string; cancel: () => void }>();
+  readonly #waiting = new Map<string, Found>();
+  #nextId = 1;
+
+  /** Draws new trace events until the returned function is called. */
+  follow(
+    log: TraceLog,
+    store: () => { leader: string | undefined; members: readonly string[] },
+    hasStarted: () => boolean,
+  ): () => void {
+    return log.subscribe((events) => {
+      if (hasStarted()) countTraceEvents(events.length);
+      if (!this.still && document.visibilityState !== 'hidden')
+        this.draw(events.slice(-most), log, store(), !hasStarted() || isThrottled());
+    });
+  }
+
+  /** Draws live or replayed events. */
+  draw(
+    events: readonly TraceEvent[],
+    log: TraceLog,
+    store: { leader: string | undefined; members: readonly string[] },
+    asBeats = false,
+  ): void {
+    const found: Found[] = [];
+    for (const event of events) this.#read(event, log, store, found);
+    if (!asBeats) this.#send(found.filter(({ heartbeat }) => !heartbeat));
+    for (const { heartbeat, from, to } of found) if (heartbeat || asBeats) this.#heard.add(linkKey(from, to));
+  }
+
+  #read(
+    event: TraceEvent,
+    log: TraceLog,
+    store: { leader: string | undefined; members: readonly string[] },
+    found: Found[],
+  ): void {
+    const heartbeat = isHeartbeat(event);
+    if (event.gate === 'committed') {
+      const writer = event.parentSpanId ? log.span(event.parentSpanId)[0]?.component : undefined;
+      if (writer && writer !== event.component)
+        found.push({ from: writer, to: event.component, tone: 'write', heartbeat });
+      if (store.leader) found.push({ from: event.component, to: store.leader, tone: 'store', heartbeat });
+    } else if (event.gate === 'watch event') {
+      const server = this.#server(event);
+      if (server) found.push({ from: server, to: event.component, tone: 'watch', heartbeat });
+    } else if (event.gate === 'raft send') {
+      const to = detailOf(event, 'to');
+      const alive = detailOf(event, 'type') === 'MsgHeartbeat';
+      if (to) found.push({ from: event.component, to, tone: 'raft', heartbeat: alive });
+    } else if (!heartbeat && !quiet.has(event.gate) && !(event.gate === 'raft' && !event.will?.startsWith('be '))) {
+      this.#flash(event.component, displayIntent(event.will ?? event.gate));
+    }
+  }
+
+  #server(event: TraceEvent): string | undefined {
+    return detailOf(event, 'server') ?? 'kube-apiserver-1';
+  }
+
+  #flash(process: string, what: string): void {
+    this.#doing.get(process)?.cancel();
+    const cancel = later(flashTime, () => {
+      this.#doing.delete(process);
+      batchUpdate(this.#showActive);
+    });
+    this.#doing.set(process, { what, cancel });
+    batchUpdate(this.#showActive);
+  }
+
+  readonly #showActive = () => {
+    this.active = new Map([...this.#doing].map(([process, { what }]) => [process, what]));
+  };
+
+  #send(found: readonly Found[]): void {
+    // Simultaneous signals on one link would overlap.
+    for (const each of found) this.#waiting.set(`${each.from} ${each.to}`, each);
+    if (found.length > 0) batchUpdate(this.#setOut);
+  }
+
+  readonly #setOut = () => {
+    const chosen = [...this.#waiting.values()].slice(0, most - this.signals.length);
+    this.#waiting.clear();
+    if (chosen.length === 0) return;
+    const sent = chosen.map(({ from, to, tone }) => ({ from, to, tone, id: this.#nextId++ }));
+    this.signals = [...this.signals, ...sent];
+    const arrive = () => {
+      this.signals = this.signals.filter((signal) => !sent.includes(signal));
+    };
+    later(travelTime + 20, () => batchUpdate(arrive));
+  };
+
+  /** Whether there is nothing to see but heartbeats. */
+  get isCalm(): boolean {
+    return this.signals.length === 0 && this.active.size === 0;
+  }
+
+  /** Shows the heartbeats since the last pulse. */
+  pulse(): void {
+    if (this.#heard.size === 0 && this.beats.size === 0) return;
+    this.beats = this.#heard;
+    this.#heard = new Set();
+  }
+}
+
+/** The same for both directions. */
+export function linkKey(a: string, b: string): string {
+  return a < b ? `${a} ${b}` : `${b} ${a}`;
+}
+
+/** Leases and Events are constant background traffic. */
+function isHeartbeat(event: TraceEvent): boolean {
+  const kind = event.subject?.kind;
+  return kind === 'Lease' || kind === 'Event' || event.gate === 'raft send';
+}
+
+function detailOf(event: TraceEvent, name: string): string | undefined {
+  const detail = event.detail;
+  if (!detail || typeof detail !== 'object' || Array.isArray(detail)) return undefined;
+  const value = detail[name];
+  return typeof value === 'string' ? value : undefined;
+}

@@ -1,0 +1,272 @@
+<!-- The live diagram of the cluster. -->
+<script lang="ts">
+  import { addonNamespaces } from '../../../addons/system-namespaces.ts';
+  import { isolatedPairs } from '../../../explain/diagnose/network/isolation.ts';
+  import type { Chip } from '../../common/chip.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import type { AddonObjects } from './addon-objects.svelte.ts';
+  import { createPodAnimation } from './animation.ts';
+  import ControlPlane from './ControlPlane.svelte';
+  import type { DiagramControls } from './diagram-controls.svelte.ts';
+  import { Geometry } from './geometry.svelte.ts';
+  import Links from './Links.svelte';
+  import { requestsByNode } from './model.ts';
+  import NodeCard from './NodeCard.svelte';
+  import type { ViewObjects } from './objects.ts';
+  import PodField from './PodField.svelte';
+  import { Places } from './pod-groups.ts';
+  import ResourceGroups from './ResourceGroups.svelte';
+  import { groupResources } from './resource-groups.ts';
+  import { searchFor } from './search.ts';
+
+  let { asText, controls }: { asText: boolean; controls: DiagramControls } = $props();
+  const { connection, faults, layout, lists, namespaceFilter, selection } = useFeatures();
+  const geometry = new Geometry();
+  const animation = createPodAnimation();
+
+  const allPods = $derived([...lists.pods.items.values()]);
+  const pods = $derived(allPods.filter((pod) => namespaceFilter.includes(pod.metadata.namespace)));
+  const places = $derived(new Places(pods));
+  const waiting = $derived(places.at(''));
+  const asked = $derived(requestsByNode(allPods));
+  const nodeNames = $derived(
+    [
+      ...new Set([
+        ...connection.processes.filter((process) => process.role === 'node').map((process) => process.name),
+        ...lists.nodes.all.map((node) => node.metadata.name),
+      ]),
+    ].sort(),
+  );
+  const objects = $derived({
+    ...Object.fromEntries(Object.entries(lists.secondary).map(([kind, list]) => [kind, list.all])),
+    Pod: pods,
+    Service: lists.services.all,
+    EndpointSlice: lists.endpointSlices.all,
+    Deployment: lists.deployments.all,
+    ReplicaSet: lists.replicaSets.all,
+    Namespace: lists.namespaces.all,
+  } as ViewObjects);
+  const { services, resourceGroups: builtInGroups } = $derived(groupResources(objects, (namespace) => namespaceFilter.includes(namespace)));
+
+  const hasAddons = $derived(addonNamespaces.some((name) => lists.namespaces.now.has(name)));
+  let addonObjects = $state.raw<AddonObjects | undefined>();
+  $effect(() => {
+    if (!hasAddons) return;
+    const watching = import('./addon-objects.svelte.ts').then(async ({ watchAddonObjects }) => (addonObjects = await watchAddonObjects({ connection, lists, namespaceFilter })));
+    return () =>
+      void watching.then(({ stop }) => {
+        addonObjects = undefined;
+        stop();
+      });
+  });
+  const resourceGroups = $derived(builtInGroups.map((group) => ({ ...group, chips: [...(addonObjects?.chips(group.title, pods) ?? []), ...group.chips] })));
+
+  const search = $derived(searchFor(controls.text));
+  const foundPods = $derived(search && pods.filter(search.pod));
+  const foundChips = $derived(search && resourceGroups.flatMap(({ chips }) => chips.filter(search.chip)));
+
+  let pointed = $state.raw<Chip | undefined>();
+  const chosen = $derived.by(() => {
+    const at = selection.current;
+    if (pointed || at?.type !== 'object') return pointed;
+    return resourceGroups.flatMap(({ chips }) => chips).find((chip) => selection.isSelected(chip.kind, chip.namespace, chip.name));
+  });
+  const focus = $derived(
+    foundPods
+      ? new Set(foundPods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`))
+      : pointed && pointed.pods.length > 0
+        ? new Set(pointed.pods)
+        : selection.highlightedPods,
+  );
+
+  const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
+
+  /** With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected one's. */
+  const threaded = $derived.by(() => {
+    if (chosen?.kind === 'NetworkPolicy') return [];
+    const own = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);
+    const busy = services.filter(({ endpoints }) => endpoints.length > 0);
+    return own.length === 0 && busy.length <= 3 && geometry.width >= 520 && !hasRacks ? busy : own;
+  });
+  const apart = $derived.by(() => {
+    if (chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
+    const policies = objects.NetworkPolicy ?? [];
+    const policy = policies.find(({ metadata }) => metadata.name === chosen.name && metadata.namespace === chosen.namespace);
+    const running = pods.filter(({ status }) => status?.phase === 'Running');
+    return policy ? isolatedPairs(policy, policies, running, objects.Namespace ?? []) : [];
+  });
+
+  function wheel(event: WheelEvent) {
+    if (!event.ctrlKey) return;
+    event.preventDefault();
+    controls.setZoom(controls.zoom + (event.deltaY < 0 ? 0.1 : -0.1));
+  }
+
+  function selectFirst() {
+    const pod = foundPods?.[0];
+    const chip = foundChips?.[0];
+    if (pod) selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name);
+    else if (chip) selection.selectObject(chip.kind, chip.namespace, chip.name);
+  }
+
+  $effect(() => {
+    controls.matches = search && { count: (foundPods?.length ?? 0) + (foundChips?.length ?? 0), selectFirst };
+  });
+
+  const leader = $derived(connection.etcdLeader);
+  $effect(() => {
+    void [places, resourceGroups, selection.current, faults.faulty, leader, controls.zoom, asText];
+    geometry.settle();
+  });
+
+  const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
+  /** A row holds all racks, or up to four nodes. */
+  const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / 4) || 1);
+</script>
+
+{#snippet card(name: string)}
+  <NodeCard
+    {name}
+    node={lists.nodes.get(undefined, name)}
+    process={connection.processes.find((process) => process.name === name)}
+    {places}
+    asked={asked.get(name)}
+    {geometry}
+    {animation}
+    {focus}
+  />
+{/snippet}
+
+{#if asText}
+  {#await import('./TextView.svelte') then { default: TextView }}<TextView {places} {resourceGroups} />{/await}
+{/if}
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<div class="canvas scroll fill-height" hidden={asText} tabindex="-1" onwheel={wheel}>
+  <div class="drawing vstack" style:--zoom={controls.zoom} {@attach geometry.root}>
+    <Links {geometry} services={threaded} {apart} {focus} />
+    {#if connection.processes.length === 0 && !(layout.window && lists.serving)}
+      <div class="loading">
+        <p>{connection.failure || (layout.window && lists.nodes.error) ? 'There is no cluster to show.' : layout.window ? 'Loading the cluster…' : 'Starting the control plane…'}</p>
+      </div>
+    {:else}
+      {#if !layout.window}<ControlPlane {geometry} />{/if}
+      <div class="docks" style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
+        <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
+          <h3 class="text-caption">Unscheduled</h3>
+          <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
+            <PodField place={waiting} most={6} detail={places.detail} namespaces={places.manyNamespaces} {geometry} {animation} {focus} />
+            {#if waiting.blocks.length === 0}<p class="text-muted">Pods wait here until the scheduler assigns them to a node.</p>{/if}
+          </div>
+        </div>
+        {#if hasRacks}
+          {#await import('./Racks.svelte') then { default: Racks }}<Racks {card} {geometry} />{/await}
+        {/if}
+        {#each unracked as name (name)}{@render card(name)}{/each}
+      </div>
+      <ResourceGroups {resourceGroups} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
+    {/if}
+  </div>
+</div>
+
+<style>
+  .canvas {
+    outline: none;
+  }
+
+  .drawing {
+    container-type: inline-size;
+    position: relative;
+    gap: 26px;
+    min-height: 100%;
+    padding: 4px 18px 14px;
+    zoom: calc(var(--size) * var(--zoom));
+  }
+
+  h3 {
+    font-weight: 600;
+    white-space: nowrap;
+  }
+
+  .docks {
+    flex: 1;
+    display: grid;
+    grid-template-columns: minmax(132px, 168px) repeat(var(--nodes), minmax(0, 1fr));
+    gap: 20px;
+    min-height: 130px;
+  }
+
+  .queue {
+    grid-row: span var(--rows);
+    min-width: 0;
+  }
+
+  .queue h3 {
+    line-height: 30px;
+  }
+
+  .berths {
+    flex: 1;
+    align-content: flex-end;
+    gap: 6px;
+    padding: 9px;
+    border: 1px dashed var(--line-2);
+    border-radius: var(--r-s);
+  }
+
+  .dense {
+    align-content: flex-start;
+  }
+
+  .busy .berths {
+    border-color: var(--waiting);
+    background: color-mix(in srgb, var(--waiting-soft) 50%, transparent);
+  }
+
+  .berths :global(.pod) {
+    width: 128px;
+  }
+
+  .berths p {
+    align-self: center;
+  }
+
+  .loading {
+    flex: 1;
+    display: grid;
+    place-items: center;
+    color: var(--ink-3);
+  }
+
+  @container (max-width: 800px) {
+    .docks {
+      grid-template-columns: 116px repeat(var(--nodes), minmax(0, 1fr));
+      gap: 10px;
+    }
+
+    .berths :global(.pod) {
+      width: 96px;
+    }
+  }
+
+  @container (max-width: 520px) {
+    .docks {
+      grid-template-columns: 1fr;
+    }
+
+    .queue {
+      grid-row: auto;
+    }
+
+    .berths {
+      min-height: 52px;
+      align-content: center;
+    }
+  }
+
+  @media (max-width: 820px) {
+    .drawing {
+      gap: 18px;
+      padding: 4px 12px 20px;
+    }
+  }
+</style>

@@ -1,0 +1,239 @@
+<!-- The links between components and the traffic on them. A heartbeat highlights its link. -->
+<script lang="ts">
+  import type { IsolatedPair } from '../../../explain/diagnose/network/isolation.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import { linkKey } from '../../state/traffic.svelte.ts';
+  import { arcPath, type Box, type Geometry, serverTrack, sideTrack, trackPath } from './geometry.svelte.ts';
+  import { routeUpward } from './link-routing.ts';
+  import type { ServiceView } from './model.ts';
+  import Signals from './Signals.svelte';
+  import { describeLinkFaults } from './text-view.ts';
+
+  interface Props {
+    geometry: Geometry;
+    /** Services whose endpoint links are drawn. */
+    services: readonly ServiceView[];
+    /** Pairs of pods that a NetworkPolicy isolates. */
+    apart: readonly IsolatedPair[];
+    /** Keys of the highlighted pods. The others are dimmed. */
+    focus: ReadonlySet<string> | undefined;
+  }
+  let { geometry, services, apart, focus }: Props = $props();
+  const { connection, faults, traffic } = useFeatures();
+
+  const role = $derived(new Map(connection.processes.map((process) => [process.name, process])));
+  const members = $derived(connection.processes.filter((process) => process.role === 'etcd'));
+  const servers = $derived(connection.processes.filter((process) => process.role === 'kube-apiserver'));
+
+  // The horizontal track runs below the last API server's row.
+  const track = $derived.by(() => {
+    const server = geometry.boxes.get(servers.at(-1)?.name ?? '');
+    if (!server) return 0;
+    const row = connection.processes
+      .filter((process) => process.role !== 'node')
+      .flatMap((process) => geometry.boxes.get(process.name) ?? [])
+      .filter((box) => box.y < server.y + server.height);
+    return Math.max(...row.map((box) => box.y + box.height)) + 12;
+  });
+
+  const firstRow = $derived(Math.min(...connection.processes.flatMap((each) => (each.role === 'node' ? (geometry.boxes.get(each.name)?.y ?? []) : []))));
+
+  /** The API servers of a kubeadm-style cluster are load-balanced, so their links start from the stack as a whole. */
+  function boxOf(name: string): Box | undefined {
+    if (!connection.cluster?.config.kubeadm || role.get(name)?.role !== 'kube-apiserver') return geometry.boxes.get(name);
+    const [first, last] = [servers[0], servers.at(-1)].map((server) => geometry.boxes.get(server?.name ?? ''));
+    return first && last && { ...first, height: last.y + last.height - first.y };
+  }
+
+  function path(from: string, to: string): string | undefined {
+    const [a, b] = [boxOf(from), geometry.boxes.get(to)];
+    const [fromRole, toRole] = [role.get(from)?.role, role.get(to)?.role];
+    // The stacked layout has no room for links to nodes.
+    if (!a || !b || (geometry.width < 520 && (fromRole === 'node' || toRole === 'node'))) return undefined;
+    if (fromRole === 'etcd' && toRole === 'etcd') return arcPath(a, b);
+    if (fromRole === 'kube-apiserver' && toRole === 'node' && b.y > firstRow + b.height) return sideTrack(a, b, track);
+    if (fromRole === 'kube-apiserver') return serverTrack(a, b, track, isNeighbour(to), toRole === 'node' ? 0.5 : 0.85);
+    // Links are drawn from the API server. Inbound traffic uses the same path in reverse.
+    return undefined;
+  }
+
+  function isNeighbour(name: string): boolean {
+    return name === members[members.length - 1]?.name || role.get(name)?.role === 'kube-controller-manager';
+  }
+
+  function way(from: string, to: string): { d: string; back: boolean } | undefined {
+    const ahead = path(from, to);
+    if (ahead) return { d: ahead, back: false };
+    const d = path(to, from);
+    return d ? { d, back: true } : undefined;
+  }
+
+  const wires = $derived.by(() => {
+    const found: { key: string; ends: [string, string]; d: string; down: boolean; cut: boolean; strong: boolean }[] = [];
+    const add = (a: string, b: string, strong = false) => {
+      const d = path(a, b);
+      const down = [a, b].some((name) => role.get(name)?.state !== 'running');
+      const cut = !connection.past && faults.isCut(a, b);
+      if (d) found.push({ key: linkKey(a, b), ends: [a, b], d, down, cut, strong });
+    };
+    for (const [i, a] of members.entries()) for (const b of members.slice(i + 1)) add(a.name, b.name);
+    for (const server of servers) {
+      const leader = connection.etcdLeader;
+      if (leader) add(server.name, leader, true);
+      for (const process of connection.processes)
+        if (process.role !== 'etcd' && process.role !== 'kube-apiserver') add(server.name, process.name);
+    }
+    return found;
+  });
+
+  /** The labelled boxes that a link from a Service to a pod must avoid. */
+  const labels = $derived([...geometry.boxes].filter(([key]) => /^(pod|chip|label) /.test(key) || role.get(key)?.role === 'node'));
+  const around = (...ends: (Box | undefined)[]) => labels.flatMap(([, box]) => (ends.includes(box) ? [] : [box]));
+
+  const reachesPods = $derived(apart.length > 0 || services.some(({ endpoints }) => endpoints.length > 0));
+  $effect(() => geometry.follow(reachesPods));
+
+  const threads = $derived(
+    services.flatMap((service) =>
+      service.endpoints.flatMap((endpoint) => {
+        const from = geometry.boxes.get(`chip Service ${service.key}`);
+        const to = geometry.boxes.get(`pod ${endpoint.pod}`);
+        if (!from || !to) return [];
+        const way = routeUpward([from.x + from.width / 2, from.y], [to.x + to.width / 2, to.y + to.height], around(from, to));
+        return [{ key: `${service.key} ${endpoint.pod}`, d: trackPath(way, 5), ready: endpoint.ready, pod: endpoint.pod }];
+      }),
+    ),
+  );
+
+  /** A crossed-out link from each blocked pod to the nearest pod it cannot reach. */
+  const cuts = $derived.by(() => {
+    const nearest = new Map<string, { a: Box; b: Box; far: number }>();
+    for (const { from, to } of apart) {
+      const [a, b] = [geometry.boxes.get(`pod ${from}`), geometry.boxes.get(`pod ${to}`)];
+      if (!a || !b) continue;
+      const far = Math.hypot(a.x - b.x, a.y - b.y);
+      if (far < (nearest.get(from)?.far ?? Number.POSITIVE_INFINITY)) nearest.set(from, { a, b, far });
+    }
+    return [...nearest].map(([key, { a, b }]) => {
+      const lower = a.y > b.y + 4 ? a : b;
+      const upper = lower === a ? b : a;
+      const [x1, x2] = [lower.x + lower.width / 2, upper.x + upper.width / 2];
+      const side = Math.abs(a.y - b.y) <= 4;
+      const way = side
+        ? ([[x1, lower.y], [x1, lower.y - 4], [x2, lower.y - 4], [x2, upper.y]] as const)
+        : routeUpward([x1, lower.y], [x2, upper.y + upper.height], around(a, b));
+      const x = a.x + a.width / 2;
+      const y = side || lower === a ? a.y - 3 : a.y + a.height + 3;
+      return { key, d: trackPath(way, 4), cross: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` };
+    });
+  });
+</script>
+
+<svg width={geometry.width} height={geometry.height} aria-hidden="true">
+  {#each wires as wire (wire.key)}
+    <path class="wire" class:down={wire.down} class:strong={wire.strong} class:cut={wire.cut} class:beat={traffic.beats.has(wire.key)} d={wire.d} />
+    {#if wire.cut}<path class="cross" d="M-4 -4l8 8m0-8l-8 8" style:offset-path="path('{wire.d}')" />{/if}
+    {#if !connection.past && !connection.readOnly}
+      <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
+      <!-- biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the same action in the inspector -->
+      <path class="handle" d={wire.d} onclick={() => faults.setWire(...wire.ends, !wire.cut)}>
+        <title>{wire.cut ? 'Restore' : 'Cut'} the link between {wire.ends[0]} and {wire.ends[1]}. {describeLinkFaults(wire.ends.map((end) => role.get(end)?.role))}</title>
+      </path>
+    {/if}
+  {/each}
+  {#each threads as thread (thread.key)}
+    <path class="thread" class:unready={!thread.ready} class:lit={focus?.has(thread.pod)} class:dim={focus && !focus.has(thread.pod)} d={thread.d} />
+  {/each}
+  {#each cuts as cut (cut.key)}
+    <path class="apart" d={cut.d} />
+    <path class="cross" d={cut.cross} />
+  {/each}
+</svg>
+<Signals signals={traffic.signals} {way} />
+
+<style>
+  svg {
+    position: absolute;
+    inset: 0;
+    z-index: 1;
+    pointer-events: none;
+    overflow: visible;
+  }
+
+  path {
+    fill: none;
+    stroke-linecap: round;
+  }
+
+  .wire {
+    stroke: var(--line-2);
+    stroke-width: 1.25;
+  }
+
+  .wire.strong {
+    stroke: var(--ink-3);
+  }
+
+  .wire.beat {
+    stroke: var(--flag);
+  }
+
+  .wire.down {
+    stroke-dasharray: 2 5;
+    opacity: 0.6;
+  }
+
+  .wire.cut {
+    stroke: var(--failed);
+    stroke-dasharray: 2 5;
+  }
+
+  .handle {
+    stroke: transparent;
+    stroke-width: 9;
+    pointer-events: stroke;
+    cursor: pointer;
+  }
+
+  .handle:hover {
+    stroke: color-mix(in srgb, var(--failed) 30%, transparent);
+  }
+
+  .thread {
+    stroke: var(--ready);
+    stroke-width: 1.25;
+    opacity: 0.5;
+    transition: opacity 0.15s;
+  }
+
+  .thread.unready {
+    stroke: var(--waiting);
+    stroke-dasharray: 3 4;
+  }
+
+  .thread.lit {
+    opacity: 1;
+    stroke-width: 2;
+  }
+
+  .thread.dim {
+    opacity: 0.14;
+  }
+
+  .apart,
+  .cross {
+    stroke: var(--failed);
+    stroke-width: 1.5;
+  }
+
+  .apart {
+    stroke-dasharray: 4 4;
+    opacity: 0.7;
+  }
+
+  .cross {
+    offset-distance: 50%;
+    offset-rotate: 0deg;
+    stroke-width: 2.5;
+  }
+</style>

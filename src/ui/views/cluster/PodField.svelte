@@ -1,0 +1,153 @@
+<!-- The pods of one node, as named blocks, squares grouped by owner, or a heat map, depending on their number. -->
+<script lang="ts">
+  import { flip } from 'svelte/animate';
+  import { pullsOf } from '../../../explain/fields/image-pulls.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import type { PodAnimation } from './animation.ts';
+  import type { Geometry } from './geometry.svelte.ts';
+  import HeatMap from './HeatMap.svelte';
+  import PodBlock from './PodBlock.svelte';
+  import type { Detail, Place } from './pod-groups.ts';
+
+  interface Props {
+    place: Place;
+    detail: Detail;
+    /** Maximum number of pods shown with their names. */
+    most?: number;
+    /** Whether groups show their namespace. */
+    namespaces: boolean;
+    geometry: Geometry;
+    animation: PodAnimation;
+    /** Keys of the highlighted pods. The others are dimmed. */
+    focus: ReadonlySet<string> | undefined;
+    unreachable?: boolean;
+  }
+  let { place, detail, most = 24, namespaces, geometry, animation, focus, unreachable = false }: Props = $props();
+  const { lists, selection } = useFeatures();
+  const { send, receive, duration } = $derived(animation);
+  const selected = $derived(
+    selection.current?.type === 'object' && selection.current.kind === 'Pod' ? `${selection.current.namespace}/${selection.current.name}` : '',
+  );
+  const pulls = $derived(pullsOf(lists.events.items.values()));
+  const dense = $derived(detail === 'blocks' && place.blocks.length > most ? 'squares' : detail);
+</script>
+
+{#if dense === 'blocks'}
+  {#each place.blocks as block, i (block.uid)}
+    {@const namespace = block.pod.metadata.namespace ?? ''}
+    <div
+      class="slot vstack"
+      animate:flip={{ duration }}
+      in:receive={{ key: block.uid }}
+      out:send={{ key: block.uid }}
+      onintroend={() => geometry.settle()}
+      onoutroend={() => geometry.settle()}
+    >
+      {#if namespaces && place.blocks[i - 1]?.pod.metadata.namespace !== namespace}<span class="namespace">{namespace}</span>{/if}
+      <PodBlock
+        {block}
+        {geometry}
+        {unreachable}
+        pull={block.view.tone === 'working' ? pulls.get(block.uid) : undefined}
+        lit={focus?.has(block.key) ?? false}
+        dim={focus !== undefined && !focus.has(block.key)}
+      />
+    </div>
+  {/each}
+{:else if dense === 'heat'}
+  <HeatMap blocks={place.blocks} {focus} {selected} onpick={(pod) => selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name)} />
+{:else}
+  {#each place.groups as group (group.key)}
+    <div class="group">
+      <p class="truncate text-caption"><strong>{namespaces ? `${group.namespace}/` : ''}{group.owner}</strong> {group.ready}/{group.blocks.length}</p>
+      <div class="squares" class:unreachable>
+        {#each group.blocks as block (block.uid)}
+          {@const { name, namespace } = block.pod.metadata}
+          <button type="button"
+            class="square {block.view.tone}"
+            class:dim={focus !== undefined && !focus.has(block.key)}
+            class:selected={selected === block.key}
+            aria-label="Pod {name} {block.view.word}"
+            title="{name}
+{block.view.word}"
+            onclick={() => selection.selectObject('Pod', namespace, name)}
+          ></button>
+        {/each}
+      </div>
+    </div>
+  {/each}
+{/if}
+
+<style>
+  .slot {
+    justify-content: flex-end;
+    max-width: 100%;
+  }
+
+  .namespace {
+    font-size: var(--t-xs);
+    color: var(--ink-3);
+    white-space: nowrap;
+  }
+
+  .group {
+    min-width: 0;
+    max-width: 100%;
+  }
+
+  p {
+    font-variant-numeric: tabular-nums;
+  }
+
+  .squares {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 3px;
+    contain: content;
+  }
+
+  .square {
+    --tone: var(--ended);
+    width: 14px;
+    height: 14px;
+    border-radius: 2px;
+    background: var(--tone);
+  }
+
+  .square:hover {
+    outline: 2px solid var(--ink-3);
+  }
+
+  .ready {
+    --tone: var(--ready);
+  }
+
+  .working {
+    --tone: var(--working);
+  }
+
+  .waiting {
+    --tone: var(--waiting);
+  }
+
+  .failed {
+    --tone: var(--failed);
+  }
+
+  .leaving {
+    opacity: 0.5;
+  }
+
+  .unreachable {
+    filter: grayscale(0.8);
+  }
+
+  .dim {
+    opacity: 0.2;
+  }
+
+  .selected {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+</style>

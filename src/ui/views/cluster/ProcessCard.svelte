@@ -1,0 +1,170 @@
+<!-- A control plane process. A flag marks the leader. -->
+<script lang="ts">
+  import type { ProcessStatus } from '../../../cluster/cluster.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import type { Geometry } from './geometry.svelte.ts';
+
+  interface Props {
+    process: ProcessStatus;
+    geometry: Geometry;
+    leads?: boolean;
+    /** Small print: "term 3 · index 142". */
+    note?: string;
+    label?: string;
+    thin?: boolean;
+  }
+  let { process, geometry, leads = false, note = '', label = process.name, thin = false }: Props = $props();
+  const { faults, selection, stepping, traffic } = useFeatures();
+  const up = $derived(process.state === 'running');
+  const selected = $derived(selection.current?.type === 'process' && selection.current.name === process.name);
+  const doing = $derived(traffic.active.get(process.name));
+  const held = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
+  const next = $derived(stepping.steps[0]?.event.component === process.name);
+  const state = $derived(up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : process.state === 'killed' ? 'down' : process.state);
+</script>
+
+<button type="button"
+  class="card"
+  class:thin
+  class:cut={up && faults.cutOff.has(process.name)}
+  class:down={process.state === 'killed' || process.state === 'failed'}
+  class:starting={process.state === 'starting'}
+  class:leads={leads && up}
+  class:busy={doing !== undefined}
+  class:selected
+  class:next
+  title={doing ?? process.message ?? process.name}
+  onclick={() => selection.select({ type: 'process', name: process.name })}
+  {@attach geometry.anchor(process.name)}
+>
+  <span class="name">{label}</span>
+  {#if leads && up}<span class="flag" title="Leader" aria-hidden="true"><Icon name="flag" size={13} /></span>{#if state}<span class="visually-hidden">leader</span>{/if}{/if}
+  {#if held > 0}<span class="held">{held}<span class="visually-hidden"> {held === 1 ? 'pending step' : 'pending steps'}</span></span>{/if}
+  {#if state}<span class="note">{state}</span>{:else if note}<span class="note">{note}</span>{/if}
+</button>
+
+<style>
+  .card {
+    position: relative;
+    z-index: 2;
+    display: grid;
+    grid-template-columns: 1fr auto;
+    align-items: center;
+    align-content: center;
+    column-gap: 6px;
+    min-height: 46px;
+    padding: 5px 9px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-m);
+    background: var(--surface);
+    box-shadow: var(--shadow-1);
+    text-align: left;
+    line-height: 1.3;
+  }
+
+  .card:hover {
+    border-color: var(--ink-3);
+  }
+
+  .name {
+    font-weight: 600;
+    font-size: var(--t-s);
+    white-space: nowrap;
+  }
+
+  .flag {
+    color: var(--flag);
+  }
+
+  .note {
+    grid-column: 1 / -1;
+    font-size: var(--t-xs);
+    color: var(--ink-3);
+    white-space: nowrap;
+    font-variant-numeric: tabular-nums;
+  }
+
+  .thin {
+    min-height: 28px;
+    padding: 3px 7px;
+    column-gap: 3px;
+    grid-template-columns: auto auto 1fr;
+  }
+
+  .thin .note {
+    grid-column: 3;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    text-align: right;
+  }
+
+  .leads {
+    border-color: var(--ink-2);
+  }
+
+  .busy {
+    border-color: var(--accent);
+    box-shadow: 0 0 0 3px var(--accent-soft);
+  }
+
+  /* While paused: the number of pending steps, and which process is next. */
+  .held {
+    position: absolute;
+    top: -8px;
+    right: -8px;
+    min-width: 18px;
+    padding: 0 5px;
+    border-radius: 9px;
+    background: var(--waiting);
+    color: var(--surface);
+    font-size: 10.5px;
+    font-weight: 600;
+    line-height: 18px;
+    text-align: center;
+  }
+
+  .next {
+    border-color: var(--waiting);
+    box-shadow: 0 0 0 3px var(--waiting-soft);
+  }
+
+  .starting {
+    border-style: dashed;
+    color: var(--ink-2);
+  }
+
+  .cut {
+    border: 1px dashed var(--failed);
+  }
+
+  .cut .note {
+    color: var(--failed);
+  }
+
+  .down {
+    border: 1px dashed var(--failed);
+    background: var(--failed-soft);
+    box-shadow: none;
+  }
+
+  .down .name {
+    color: var(--failed);
+    text-decoration: line-through;
+  }
+
+  .down .note {
+    color: var(--failed);
+  }
+
+  .selected {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+
+  @media (max-width: 820px) {
+    .thin {
+      min-height: 40px;
+    }
+  }
+</style>

@@ -1,0 +1,160 @@
+<!-- Objects other than pods, grouped below the nodes. -->
+<script lang="ts">
+  import type { Chip } from '../../common/chip.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import type { Geometry } from './geometry.svelte.ts';
+  import type { ResourceGroup } from './resource-groups.ts';
+
+  interface Props {
+    resourceGroups: readonly ResourceGroup[];
+    geometry: Geometry;
+    /** Whether a chip matches the search; undefined without a search. */
+    found: ((chip: Chip) => boolean) | undefined;
+    onpoint: (chip: Chip | undefined) => void;
+  }
+  let { resourceGroups, geometry, found, onpoint }: Props = $props();
+  const { lists, selection } = useFeatures();
+  const most = 14;
+  let whole = $state.raw<ReadonlySet<string>>(new Set());
+
+  const shown = (resourceGroup: ResourceGroup) => {
+    const chips = found ? resourceGroup.chips.filter(found) : resourceGroup.chips;
+    return whole.has(resourceGroup.title) ? chips : chips.slice(0, most);
+  };
+</script>
+
+<div class="quay">
+  {#each resourceGroups as resourceGroup (resourceGroup.title)}
+    {#if resourceGroup.chips.length > 0 || resourceGroup.empty}
+      {@const chips = shown(resourceGroup)}
+      <section class="hstack" aria-label={resourceGroup.title}>
+        <h3 class="text-caption" {@attach geometry.anchor(`label ${resourceGroup.title}`)}>{resourceGroup.title}</h3>
+        {#each chips as chip (chip.key)}
+          <button type="button"
+            class="chip {chip.tone}"
+            class:selected={selection.isSelected(chip.kind, chip.namespace, chip.name)}
+            title="{chip.kind} {chip.name}"
+            onclick={() => selection.selectObject(chip.kind, chip.namespace, chip.name)}
+            onpointerenter={() => onpoint(chip)}
+            onpointerleave={() => onpoint(undefined)}
+            onfocus={() => onpoint(chip)}
+            onblur={() => onpoint(undefined)}
+            {@attach geometry.anchor(`chip ${chip.key}`)}
+          >
+            <small>{chip.short}</small>
+            <span class="name">{chip.name}</span>
+            <span class="note">{chip.note}</span>
+          </button>
+        {:else}
+          <p class="text-muted">{found && resourceGroup.chips.length > 0 ? 'No matches.' : lists.serving && lists.nodes.state === 'loading' ? 'Unknown without an API server.' : resourceGroup.empty}</p>
+        {/each}
+        {#if !found && resourceGroup.chips.length > most}
+          <button type="button"
+            class="btn quiet"
+            aria-expanded={whole.has(resourceGroup.title)}
+            onclick={() => {
+              const next = new Set(whole);
+              if (!next.delete(resourceGroup.title)) next.add(resourceGroup.title);
+              whole = next;
+            }}
+          >
+            {whole.has(resourceGroup.title) ? 'Show less' : `${resourceGroup.chips.length - most} more`}
+          </button>
+        {/if}
+      </section>
+    {/if}
+  {/each}
+</div>
+
+<style>
+  .quay {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
+    gap: 12px 20px;
+  }
+
+  section {
+    flex-wrap: wrap;
+    align-content: flex-start;
+    gap: 8px;
+    min-width: 0;
+  }
+
+  h3 {
+    margin-right: 2px;
+    font-weight: 600;
+    white-space: nowrap;
+  }
+
+  .chip {
+    position: relative;
+    z-index: 2;
+    display: inline-flex;
+    align-items: center;
+    gap: 7px;
+    height: 28px;
+    max-width: 100%;
+    padding: 0 10px;
+    border: 1px solid var(--line-2);
+    border-radius: 14px;
+    background: var(--surface);
+    font-size: var(--t-s);
+    white-space: nowrap;
+  }
+
+  .chip:hover {
+    border-color: var(--ink-3);
+  }
+
+  small {
+    font-family: var(--mono);
+    font-size: 10.5px;
+    color: var(--ink-3);
+  }
+
+  .name {
+    min-width: 0;
+    font-weight: 600;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+
+  .note {
+    flex: 0 2 auto;
+    min-width: 0;
+    color: var(--ink-3);
+    font-variant-numeric: tabular-nums;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+
+  .good .note {
+    color: var(--ready);
+  }
+
+  .short .note {
+    color: var(--waiting);
+  }
+
+  .failed .note {
+    color: var(--failed);
+  }
+
+  .selected {
+    outline: 2px solid var(--accent);
+    outline-offset: 1px;
+  }
+
+  @container (max-width: 620px) {
+    .quay {
+      grid-template-columns: minmax(0, 1fr);
+    }
+  }
+
+  @media (max-width: 820px) {
+    .chip {
+      height: 40px;
+      border-radius: 20px;
+    }
+  }
+</style>

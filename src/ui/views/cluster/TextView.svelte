@@ -1,0 +1,121 @@
+<!-- The cluster view as text, with a live region that announces changes to screen readers. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import { viewNode } from '../../state/kube.ts';
+  import { repeat } from '../../state/page-time.ts';
+  import type { Places } from './pod-groups.ts';
+  import { rackLines } from './rack-lines.ts';
+  import type { ResourceGroup } from './resource-groups.ts';
+  import { changesBetween, type Line, toneCounts } from './text-view.ts';
+
+  let { places, resourceGroups }: { places: Places; resourceGroups: readonly ResourceGroup[] } = $props();
+  const features = useFeatures();
+  const { connection, faults, lists, selection } = features;
+  let news = $state.raw<{ text: string }[]>([]);
+
+  const object = (kind: string, namespace: string | undefined, name: string, state: string): Line => ({
+    name: `${kind} ${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`,
+    state,
+    open: () => selection.selectObject(kind, namespace, name),
+  });
+
+  function faultKindOf(name: string): string | undefined {
+    const state = connection.processes.find((each) => each.name === name)?.state ?? 'running';
+    return state !== 'running' ? state : faults.cutOff.has(name) ? 'partitioned' : undefined;
+  }
+
+  function partOf(name: string, role: string): string {
+    if (role === 'kube-apiserver') return 'serving';
+    if (role === 'etcd') return connection.etcdLeader === name ? 'leader' : 'not the leader';
+    return lists.holderOf(role) === name ? 'leader' : 'standby';
+  }
+
+  /** Large numbers of pods are summarized by owner. */
+  function podsAt(node: string): Line[] {
+    const { blocks, groups } = places.at(node);
+    const where = node ? `on ${node}` : 'not scheduled';
+    if (places.detail !== 'blocks') return groups.map((group) => ({ name: `Pods ${group.owner ? `of ${group.owner}` : 'without an owner'} in ${group.namespace}, ${where}`, state: toneCounts(group.blocks) }));
+    return blocks.map(({ pod: { metadata }, view }) => object('Pod', metadata.namespace, metadata.name, `${view.tone === 'ready' ? 'ready' : view.word}, ${where}`));
+  }
+
+  const parts = $derived<[string, Line[]][]>([
+    [
+      'Control plane',
+      connection.processes
+        .filter(({ role }) => role !== 'node')
+        .map(({ name, role }) => ({ name, state: [faultKindOf(name) ?? partOf(name, role), connection.nodeOf(name)].filter(Boolean).join(', static pod on '), open: () => selection.select({ type: 'process', name }) })),
+    ],
+    [
+      'Nodes',
+      lists.nodes.all.map((node) => {
+        const facts = [faultKindOf(node.metadata.name), `status ${viewNode(node).word}`, node.spec?.unschedulable && 'cordoned'];
+        return object('Node', undefined, node.metadata.name, facts.filter(Boolean).join(', '));
+      }),
+    ],
+    ['Racks', rackLines(features)],
+    ['Pods', ['', ...places.nodes].flatMap(podsAt)],
+    ...resourceGroups.map(({ title, chips }): [string, Line[]] => [title, chips.map(({ kind, namespace, name, note }) => object(kind, namespace, name, note))]),
+  ]);
+
+  onMount(() => {
+    const lines = () => parts.flatMap(([, each]) => each);
+    let before = lines();
+    // Throttled so that speech can keep up.
+    return repeat(3000, () => {
+      const now = lines();
+      const text = changesBetween(before, now);
+      before = now;
+      if (text) news = [{ text }, ...news.slice(0, 4)];
+    });
+  });
+</script>
+
+<section class="scroll sized fill-height" aria-label="Cluster view as text">
+  {#each parts.filter(([, lines]) => lines.length > 0) as [title, lines] (title)}
+    <div>
+      <h3>{title}</h3>
+      <ul>
+        {#each lines as { name, state, open } (name)}
+          <li>{#if open}<button type="button" onclick={open}>{name}</button>{:else}{name}{/if}{state && `: ${state}`}</li>
+        {/each}
+      </ul>
+    </div>
+  {/each}
+  <div>
+    <h3>Recent changes</h3>
+    <div role="log" aria-label="Recent changes">
+      {#each news as each (each)}<p>{each.text}</p>{:else}<p>No changes yet.</p>{/each}
+    </div>
+  </div>
+</section>
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(min(300px, 100%), 1fr));
+    align-content: start;
+    gap: 12px 24px;
+    padding: 8px 16px 16px;
+    overflow-wrap: anywhere;
+  }
+
+  h3 {
+    font-size: var(--t-s);
+    font-weight: 650;
+  }
+
+  p {
+    margin-top: 4px;
+  }
+
+  button {
+    min-height: 24px;
+    color: var(--accent);
+    text-align: left;
+  }
+
+  button:hover {
+    text-decoration: underline;
+  }
+</style>

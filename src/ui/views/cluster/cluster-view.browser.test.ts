@@ -1,0 +1,66 @@
+import { beforeEach, expect, test } from 'vitest';
+import { page } from 'vitest/browser';
+import { choose, openReady } from '../../testing/open-page.ts';
+import { fillKinds, fillPods } from '../../testing/populate.ts';
+
+beforeEach(() => page.viewport(1440, 900));
+
+test('every kind that people apply stands on a shelf, can be found and opened', async () => {
+  const { screen, cluster } = await openReady();
+  fillKinds(cluster);
+  for (const name of [/^sts db 1\/1/, /^cj backup/, /^ing shop shop.example to web/, /^pvc data-db-0 1Gi Bound/])
+    await expect.element(screen.getByRole('button', { name })).toBeInTheDocument();
+  await choose('Options', 'Show all controls');
+  await screen.getByRole('searchbox', { name: 'Search the cluster view' }).fill('ingress');
+  await expect.element(screen.getByRole('button', { name: /^sts db/ })).not.toBeInTheDocument();
+  await screen.getByRole('button', { name: /^ing shop/ }).click();
+  await expect.element(screen.getByRole('heading', { name: 'shop' })).toBeVisible();
+});
+
+test('opening the inspector moves nothing in the picture', async () => {
+  const { screen, cluster } = await openReady();
+  fillKinds(cluster);
+  const pod = screen.getByRole('button', { name: /^Pod db 0/ });
+  await expect.element(pod).toBeVisible();
+  const moving = document.getAnimations().filter(({ effect }) => effect?.getTiming().iterations === 1);
+  await Promise.all(moving.map(({ finished }) => finished));
+  const before = pod.element().getBoundingClientRect();
+  await pod.click();
+  await expect.element(screen.getByRole('heading', { name: 'db-0' })).toBeVisible();
+  expect(pod.element().getBoundingClientRect()).toEqual(before);
+});
+
+test('a pod that waits for its image shows how much of it is there', async () => {
+  const { screen, cluster } = await openReady();
+  const metadata = { name: 'slow', namespace: 'default', uid: 'uid-slow' };
+  const spec = { nodeName: 'node-1', containers: [{ name: 'main', image: 'node' }] };
+  cluster.put('pods', { metadata, spec, status: { phase: 'Pending' } });
+  const tell = (name: string, reason: string, message: string) =>
+    cluster.put('events', { metadata: { name, namespace: 'default' }, involvedObject: metadata, reason, message });
+  tell('slow.1', 'Pulling', 'Pulling image "node": 10 MB of 40 MB');
+  await expect.element(screen.getByRole('button', { name: 'Pod slow Pulling 25%' })).toBeVisible();
+  tell('slow.2', 'Pulled', 'Successfully pulled image "node"');
+  await expect.element(screen.getByRole('button', { name: 'Pod slow ContainerCreating' })).toBeVisible();
+});
+
+test('many pods are squares under their owners, thousands a heat map', async () => {
+  const { screen, cluster } = await openReady();
+  fillPods(cluster, 80);
+  await expect.element(screen.getByRole('button', { name: /^Pod app-0-.* Running/ }).first()).toBeVisible();
+  expect(document.querySelectorAll('canvas').length).toBe(0);
+  fillPods(cluster, 1200);
+  await expect.poll(() => document.querySelectorAll('canvas').length).toBeGreaterThan(0);
+});
+
+test('as text it tells what changes, and opens what it names', async () => {
+  const { screen, cluster } = await openReady();
+  await choose('Options', 'Show as text');
+  const news = screen.getByRole('log', { name: 'Recent changes' });
+  await expect.element(news).toBeVisible();
+  fillKinds(cluster);
+  await expect.element(news).toHaveTextContent(/Pod \S+ was added/);
+  await screen.getByRole('button', { name: 'StatefulSet db' }).click();
+  await expect.element(screen.getByRole('heading', { name: 'db' })).toBeVisible();
+  await choose('Options', 'Show as text');
+  await expect.element(screen.getByRole('button', { name: /^Pod db 0/ })).toBeVisible();
+});

@@ -1,0 +1,15 @@
+// The search and zoom of the cluster diagram, shared between the diagram and the toolbar.
+
+import { readStored, writeStored } from '../../state/local-storage.ts';
+
+export class DiagramControls {
+  text = $state('');
+  /** Set by the diagram while there is a search. */
+  matches = $state.raw<{ count: number; selectFirst: () => void } | undefined>();
+  zoom = $state(readStored('zoom', 1));
+
+  setZoom(zoom: number): void {
+    this.zoom = Math.min(2.5, Math.max(0.5, Math.round(zoom * 10) / 10));
+    writeStored('zoom', this.zoom);
+  }
+}

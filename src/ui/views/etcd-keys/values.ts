@@ -1,0 +1,81 @@
+// Formats and compares etcd's keys and values, which are arbitrary bytes.
+
+import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { bytesToUtf8 } from '../../../cluster/etcd-api.ts';
+import { bytesOfBinary, hexOf } from '../../../lib/encoding/bytes.ts';
+import { isObject } from '../../../lib/is-object.ts';
+import { type FieldChange, fieldChanges } from '../../rewind/field-changes.ts';
+import type { ObjectKey } from '../../state/kube.ts';
+
+/** Larger values are shown only in part. */
+export const maxShownBytes = 32 * 1024;
+
+const unprintable = /[^ -~]/g;
+const hex = (bytes: string) => hexOf(bytesOfBinary(bytes));
+const isBinary = (text: string) => /[^\P{Cc}\t\n\r]|\ufffd/u.test(text);
+
+/** UTF-8 text as it is, and anything else with \xNN escapes. */
+export function printable(bytes: string): string {
+  const text = bytesToUtf8(bytes);
+  return isBinary(text) ? bytes.replace(unprintable, (byte) => `\\x${hex(byte)}`) : text;
+}
+
+/** The start of a value, as text or as a hex dump. */
+export function rawText(bytes: string): string {
+  const shown = bytes.slice(0, maxShownBytes);
+  if (!isBinary(bytesToUtf8(bytes))) return bytesToUtf8(shown);
+  const lines = (shown.match(/.{1,8}/gs) ?? []).map((line, index) => {
+    const offset = (index * 8).toString(16).padStart(4, '0');
+    return `${offset}  ${hex(line).replace(/../g, '$& ').padEnd(24)} ${line.replace(unprintable, '.')}`;
+  });
+  return lines.join('\n');
+}
+
+export function parseObject(bytes: string): Record<string, unknown> | undefined {
+  try {
+    const value: unknown = JSON.parse(bytesToUtf8(bytes));
+    return isObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The Kubernetes object that a value holds, if any. */
+export function objectKeyOf(bytes: string): ObjectKey | undefined {
+  const { apiVersion, kind, metadata } = parseObject(bytes) ?? {};
+  if (typeof apiVersion !== 'string' || typeof kind !== 'string' || !isObject(metadata)) return undefined;
+  const { name, namespace } = metadata;
+  return {
+    kind: qualifiedKind({ apiVersion, kind }),
+    name: String(name),
+    namespace: namespace ? String(namespace) : undefined,
+  };
+}
+
+/** A Secret's data, decoded from base64. Entries that are not base64 are omitted. */
+export function secretData(bytes: string): [name: string, value: string][] {
+  const { data } = parseObject(bytes) ?? {};
+  return Object.entries(isObject(data) ? data : {}).flatMap(([name, value]): [string, string][] => {
+    try {
+      return [[name, printable(atob(String(value)))]];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** By field for JSON objects. Otherwise one change, from the first to the last byte that differs. */
+export function valueChanges(before: string, after: string): FieldChange[] {
+  if (before === after) return [];
+  const objects = [parseObject(before), parseObject(after)] as const;
+  if (objects.every(Boolean)) return fieldChanges(...objects);
+  const shared = Math.min(before.length, after.length);
+  let [start, end] = [0, 0];
+  while (start < shared && before[start] === after[start]) start++;
+  while (start + end < shared && before.at(-1 - end) === after.at(-1 - end)) end++;
+  const part = (bytes: string) => printable(bytes.slice(start, Math.min(bytes.length - end, start + maxShownBytes)));
+  return [{ path: `from byte ${start}`, before: part(before), after: part(after) }];
+}
+
+/** In hexadecimal, as etcdctl prints it. */
+export const formatLeaseId = (id: string): string => BigInt(id).toString(16).padStart(16, '0');

@@ -1,0 +1,184 @@
+<!-- The Network view: traces one connection from a pod, and shows the latest trace. Closing it cancels a running one. -->
+<script lang="ts">
+  import { onDestroy, untrack } from 'svelte';
+  import type { Pod } from '../../../api/generated/types.ts';
+  import type { Cluster } from '../../../cluster/cluster.ts';
+  import { tracePacketPath } from '../../../explain/packet-path/index.ts';
+  import { messageOf } from '../../../lib/errors.ts';
+  import { download } from '../../common/download.ts';
+  import Icon from '../../common/Icon.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import { keyOf } from '../../state/kube.ts';
+  import { destinationsFor, hasPodNetwork } from './choices.ts';
+  import EmptyState from './EmptyState.svelte';
+  import PathStepper from './PathStepper.svelte';
+  import PathText from './PathText.svelte';
+
+  let { asText }: { asText: boolean } = $props();
+  const { connection, latestPath, lists, namespaceFilter, selection } = useFeatures();
+  const cluster = connection.cluster as Cluster;
+  const id = $props.id();
+  let width = $state(0);
+  let height = $state(0);
+  let running = $state.raw<AbortController>();
+  onDestroy(() => running?.abort());
+
+  const path = $derived(latestPath.path);
+  const selected = untrack(() => selection.current);
+  const selectedPod = selected?.type === 'object' && selected.kind === 'Pod' ? `${selected.namespace}/${selected.name}` : '';
+  // The user's input overrides these until the next result, which may come from the terminal.
+  let podKey = $derived(path ? `${path.request.namespace}/${path.request.pod}` : selectedPod);
+  let destination = $derived(path?.request.destination ?? '');
+  let error = $derived(path && '');
+
+  const isShown = ({ metadata }: Pick<Pod, 'metadata'>) => namespaceFilter.includes(metadata.namespace);
+  const pods = $derived(lists.pods.allNow.filter((pod) => hasPodNetwork(pod) && (isShown(pod) || keyOf(pod) === podKey)));
+  const pod = $derived(pods.find((each) => keyOf(each) === podKey) ?? pods[0]);
+  const destinations = $derived(pod ? destinationsFor(pod, lists.services.allNow.filter(isShown), pods) : []);
+  const zoom = $derived(Math.max(1, Math.min(width / 960, height / 330, 1.5)));
+
+  async function trace() {
+    if (!pod) return;
+    const { namespace = '', name = '' } = pod.metadata;
+    const controller = new AbortController();
+    running = controller;
+    error = '';
+    try {
+      const result = await tracePacketPath(cluster, { namespace, pod: name, destination: destination.trim() }, controller.signal);
+      if (!controller.signal.aborted) latestPath.set(result);
+    } catch (cause) {
+      if (!controller.signal.aborted) error = messageOf(cause);
+    } finally {
+      if (running === controller) running = undefined;
+    }
+  }
+
+  function submit(event: SubmitEvent) {
+    event.preventDefault();
+    if (!running) void trace();
+  }
+
+  function cancel(event: MouseEvent) {
+    // The button becomes the submit button again before the click's default action.
+    event.preventDefault();
+    running?.abort();
+    running = undefined;
+  }
+</script>
+
+<section class="vstack fill-height" aria-label="Network" bind:clientWidth={width} bind:clientHeight={height}>
+  <div class="view vstack fill-height" style:zoom>
+    <header class="hstack">
+      <form class="hstack" onsubmit={submit}>
+        <select class="field" aria-label="Source pod" disabled={!pod} value={pod ? keyOf(pod) : ''} onchange={({ currentTarget }) => (podKey = currentTarget.value)}>
+          {#each pods as each (keyOf(each))}
+            <option value={keyOf(each)}>{each.metadata.namespace === 'default' ? each.metadata.name : keyOf(each)} ({each.spec.nodeName})</option>
+          {:else}
+            <option value="">No running pods</option>
+          {/each}
+        </select>
+        <span aria-hidden="true">→</span>
+        <input class="field" aria-label="Destination" placeholder="Service, IP or URL" list={id} required autocomplete="off" autocapitalize="off" spellcheck="false" bind:value={destination} />
+        <datalist {id}>
+          {#each destinations as { address, label }}<option value={address}>{label}</option>{/each}
+        </datalist>
+        <button type={running ? 'button' : 'submit'} class="btn" class:primary={!running} disabled={!pod && !running} onclick={running && cancel}>{running ? 'Cancel' : 'Trace'}</button>
+      </form>
+      <p class="summary hstack fill-width" class:failed={!running && !path?.succeeded} role="status">
+        {#if running}
+          Tracing the connection…
+        {:else if path && !error}
+          <Icon name={path.succeeded ? 'check' : 'error'} /><span title={path.summary}>{path.summary}</span>
+        {/if}
+      </p>
+      {#if path && !error}
+        <button type="button" class="btn" aria-label="Download pcap" title="Download the captured packets, for Wireshark or tshark" onclick={() => download(`${path.request.pod}.pcap`, path.pcap.slice(), 'application/vnd.tcpdump.pcap')}><Icon name="save" size={14} />pcap</button>
+      {/if}
+    </header>
+    {#if error}
+      <div class="error scroll" role="alert"><h3>The connection could not be traced</h3><p>{error}</p></div>
+    {:else if !path}
+      <EmptyState {pod} example={destinations[0]?.address} busy={!!running} trace={(address) => { destination = address; void trace(); }} />
+    {:else if asText || path.hops.length === 0}
+      <PathText {path} />
+    {:else}
+      <PathStepper {path} />
+    {/if}
+  </div>
+</section>
+
+<style>
+  .view {
+    --tunnel: #8f66d9;
+    container-type: inline-size;
+    font-size: var(--t-s);
+  }
+
+  header {
+    flex: none;
+    gap: 4px 10px;
+    min-height: 32px;
+    padding: 0 12px 3px;
+  }
+
+  form {
+    flex: 0 1 400px;
+    gap: 5px;
+    min-width: 0;
+  }
+
+  .field {
+    flex: 1;
+    width: 0;
+    text-overflow: ellipsis;
+  }
+
+  form .btn {
+    min-width: 60px;
+  }
+
+  .summary {
+    gap: 5px;
+    flex-basis: 200px;
+    font-weight: 600;
+    line-height: 14px;
+    overflow-wrap: anywhere;
+  }
+
+  /* A failure's summary ends with the description of its hop, which is also shown there. */
+  .summary span {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+  }
+
+  .summary :global(svg) {
+    color: var(--ready);
+  }
+
+  .failed,
+  .failed :global(svg),
+  h3 {
+    color: var(--failed);
+  }
+
+  .error {
+    max-width: 560px;
+    margin: auto;
+    padding: 8px 16px;
+    font-size: var(--t-m);
+    overflow-wrap: anywhere;
+  }
+
+  @container (max-width: 640px) {
+    header {
+      flex-wrap: wrap;
+    }
+
+    form {
+      flex-basis: 100%;
+    }
+  }
+</style>

@@ -1,0 +1,140 @@
+// Who acts in a step, what they read and what they write, from the trace.
+
+import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import type { ObjectReference } from '../../../env/trace.ts';
+import { asRecord, controllerName, describeUser } from '../../../explain/narrate/names.ts';
+import type { Access, PlannedWrite } from '../../../trace/access.ts';
+import type { UnplacedEvent } from '../../../trace/event.ts';
+import type { TraceLog } from '../../../trace/log.ts';
+import { counted } from '../../common/counted.ts';
+import type { ObjectKey } from '../../state/kube.ts';
+import type { CurrentStep } from '../../state/trace/current-step.ts';
+import { kindLabel } from './summary.ts';
+
+export interface Write extends PlannedWrite {
+  namespace?: string | undefined;
+  /** The object whose reconcile makes the write. */
+  source?: ObjectKey | undefined;
+  /** The committed revision, which is absent while the write is only planned. */
+  revision?: number;
+  /** Further fields that changed. */
+  others?: string[];
+}
+
+export interface Activity {
+  actor: string;
+  /** The event that says what the actor observed and decided. */
+  decision: UnplacedEvent;
+  /** Objects, each with the kinds of its related objects that were also read. */
+  reads: (ObjectKey & { related: string[] })[];
+  writes: Write[];
+}
+
+type Log = Pick<TraceLog, 'span' | 'cameOf'>;
+
+const keyOf = (subject: ObjectReference): ObjectKey => ({
+  kind: qualifiedKind(subject),
+  namespace: subject.namespace,
+  name: subject.name,
+});
+const isWrite = ({ gate }: UnplacedEvent) => gate === 'write' || gate === 'committed';
+const accessOf = ({ detail }: UnplacedEvent) => asRecord(detail) as Access;
+
+function actorOf({ gate, component, pod, detail }: UnplacedEvent): string {
+  const { controller, user } = asRecord(detail);
+  if (controller) return controllerName(controller);
+  if (user) return describeUser(String(user).replace(/^system:node:/, 'kubelet on ')).replace(/^the /, '');
+  if (gate === 'schedule' || gate === 'bind') return 'scheduler';
+  if (gate === 'sync proxy') return `kube-proxy on ${component}`;
+  return ['sync pod', 'runtime', 'container', 'probe'].includes(gate) ? `kubelet on ${component}` : (pod ?? component);
+}
+
+function writeOf({ gate, subject, will = '' }: UnplacedEvent): Write[] {
+  if (!subject || subject.kind === 'Event') return [];
+  const [, verb = '', subresource] = /^(\w+) \w+(?:\/(\w+))?/.exec(will) ?? [];
+  const deletes = verb.startsWith('delete') || subresource === 'eviction';
+  const write: Write = {
+    ...keyOf(subject),
+    verb: deletes ? 'delete' : verb === 'create' && !subresource ? 'create' : 'update',
+  };
+  if (gate === 'write')
+    return [
+      { ...write, field: { scale: 'spec.replicas', binding: 'spec.nodeName', status: 'status' }[subresource ?? ''] },
+    ];
+  return [{ ...write, revision: Number(subject.resourceVersion) }];
+}
+
+function plannedWrites(event: UnplacedEvent): Write[] {
+  const { subject, gate, will = '' } = event;
+  if (!subject) return [];
+  const node = (gate === 'schedule' || gate === 'bind') && /^(?:bind to|give it) (\S+)$/.exec(will)?.[1];
+  if (node) return [{ ...keyOf(subject), verb: 'update', field: 'spec.nodeName', to: node }];
+  return (accessOf(event).writes ?? []).map((write) => ({ ...write, namespace: subject.namespace }));
+}
+
+/** Replaces a plan by the commits that carried it out. One span can hold several plans. */
+function fulfil(plan: Write, commits: readonly Write[]): Write[] {
+  const matching = commits.filter(
+    ({ verb, kind, name }) => verb === plan.verb && kind === plan.kind && (plan.name ?? name) === name,
+  );
+  return matching.length > 0
+    ? matching.slice(0, plan.count ?? 1).map((commit) => ({ ...plan, ...commit, count: 1 }))
+    : [plan];
+}
+
+function readsOf(event: UnplacedEvent): Activity['reads'] {
+  const { gate, subject, causes = [] } = event;
+  if (isWrite(event) || gate === 'request') return [];
+  if (subject?.name && gate !== 'sync proxy') return [{ ...keyOf(subject), related: accessOf(event).reads ?? [] }];
+  return causes.flatMap((cause) => ('object' in cause && cause.object ? { ...keyOf(cause.object), related: [] } : []));
+}
+
+export function activityOf(
+  { events, source, includes }: Pick<CurrentStep, 'events' | 'source' | 'includes'>,
+  log: Log,
+): Activity | undefined {
+  const parts = events.slice(-100).map((event) => {
+    const origin = isWrite(event)
+      ? log.span(event.parentSpanId ?? '').findLast((each) => each.time <= event.time)
+      : undefined;
+    const decision = origin ?? event;
+    const outcomes = source === 'pending' ? [] : log.cameOf(event.spanId);
+    const commits = outcomes.filter((each) => each.gate === 'committed' && includes(each)).flatMap(writeOf);
+    const planned = plannedWrites(event).flatMap((plan) => fulfil(plan, commits));
+    const writes = isWrite(event) ? writeOf(event) : planned.length > 0 ? planned : commits;
+    const subject = decision.subject && keyOf(decision.subject);
+    return { decision, actor: actorOf(decision), writes: writes.map((write) => ({ ...write, source: subject })) };
+  });
+  const last = parts.at(-1);
+  if (!last) return undefined;
+  // The same program on several nodes counts as one actor.
+  const program = (actor: string) => actor.replace(/ on .*/, '');
+  const own = parts.filter(({ actor }) => program(actor) === program(last.actor));
+  const actors = new Set(own.map(({ actor }) => actor));
+  const writes = own.flatMap((part) => part.writes);
+  return {
+    actor: actors.size > 1 ? `${program(last.actor)} on ${actors.size} nodes` : last.actor,
+    decision: last.decision,
+    reads: own.flatMap(({ decision }) => readsOf(decision)),
+    writes: [...new Map(writes.map((write, index) => [write.revision ?? -index, write])).values()],
+  };
+}
+
+/** "spec.replicas 2 → 3" or "create 2 Pods", for writes to the objects of one node. */
+export function describeWrites(writes: readonly Write[]): string {
+  const last = writes.at(-1)!;
+  const alike = writes.filter(({ verb, field }) => verb === last.verb && field === last.field);
+  const { verb, kind, field, from, to } = last;
+  const values = [...new Set(alike.map((write) => write.to))];
+  const change =
+    field &&
+    (to === undefined || values.length > 2
+      ? field
+      : `${field} ${from === undefined ? '=' : `${from} →`} ${values.join(', ')}`);
+  if (verb === 'update') return change && change !== field ? change : `${verb} ${field ?? kindLabel(kind)}`;
+  if (kind !== 'Pod') return change ? `${verb}, ${change}` : `${verb} ${kindLabel(kind)}`;
+  return `${verb} ${counted(
+    alike.reduce((sum, { count = 1 }) => sum + count, 0),
+    kind,
+  )}`;
+}

@@ -1,0 +1,32 @@
+// Finds the fields that a committed update changed, by comparing the object's two revisions.
+
+import { isObject } from '../../../lib/is-object.ts';
+import { type FieldChange, fieldChanges, formatValue } from '../../rewind/field-changes.ts';
+import type { Write } from './activity.ts';
+
+const byImportance = [
+  /^spec\./,
+  /^status\.conditions\[Ready\]\.status$/,
+  /^status\.(phase|readyReplicas|replicas)$/,
+  /^(?!metadata)/,
+  /./,
+];
+const rank = ({ path }: FieldChange) => byImportance.findIndex((pattern) => pattern.test(path));
+
+/** The values of a Secret are never returned, not even those of its annotations, which can repeat its data. */
+export function writtenFields(
+  kind: string,
+  before: unknown,
+  after: unknown,
+): Pick<Write, 'field' | 'from' | 'to' | 'others'> {
+  const [main, ...others] = fieldChanges(before, after).sort((a, b) => rank(a) - rank(b));
+  if (!main) return {};
+  const show = (value: unknown) =>
+    kind === 'Secret' || isObject(value) || Array.isArray(value) ? undefined : formatValue(value, 28);
+  return {
+    field: main.path,
+    from: main.before === undefined ? undefined : show(main.before),
+    to: show(main.after),
+    others: others.map(({ path }) => path),
+  };
+}

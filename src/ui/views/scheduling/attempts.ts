@@ -1,0 +1,74 @@
+// Reads a pod's scheduling attempts from the trace.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import type { TraceEvent, UnplacedEvent } from '../../../trace/event.ts';
+import type { TraceLog } from '../../../trace/log.ts';
+import type { CycleRecord, FailureRecord } from '../../../trace/scheduling.ts';
+
+/** One attempt, or consecutive attempts with identical records. */
+export interface Attempt {
+  first: number;
+  last: number;
+  spanIds: string[];
+  /** The event of the last one. */
+  event: TraceEvent;
+  /** Undefined if an error interrupted the cycle. */
+  cycle: CycleRecord | undefined;
+  failure: FailureRecord | undefined;
+}
+
+/** A scheduler written in the editor runs as a controller, so its record is part of a `reconcile` event. */
+function cycleOf({ gate, detail }: UnplacedEvent): CycleRecord | undefined {
+  const record =
+    gate === 'schedule' ? detail : gate === 'reconcile' && (detail as { more?: { cycle?: unknown } })?.more?.cycle;
+  return (record as CycleRecord | undefined)?.filters ? (record as CycleRecord) : undefined;
+}
+
+const failureOf = (event: UnplacedEvent | undefined) =>
+  event?.gate === 'schedule failed' ? (event.detail as FailureRecord) : undefined;
+
+export const isSchedulingEvent = (event: UnplacedEvent): boolean =>
+  event.subject?.kind === 'Pod' && (event.gate === 'schedule failed' || cycleOf(event) !== undefined);
+
+/** `events` are the scheduling events of one pod, oldest first. */
+export function attemptsOf(events: readonly TraceEvent[], log: Pick<TraceLog, 'span'>): Attempt[] {
+  const failures = new Map(events.filter(failureOf).map((event) => [event.spanId, event]));
+  const attempts: Attempt[] = [];
+  let previousRecord = '';
+  for (const event of events) {
+    const cycle = cycleOf(event);
+    const failure = failureOf(failures.get(event.spanId));
+    if (!cycle && failure?.stage !== 'cycle') continue;
+    const previous = attempts.at(-1);
+    // The queue's count includes attempts that have left the trace, but restarts with the scheduler.
+    const dequeue = log.span(event.spanId).find(({ gate }) => gate === 'dequeue');
+    const number = previous ? previous.last + 1 : ((dequeue?.saw as { attempts?: number })?.attempts ?? 1);
+    // Preemption starts at a random node, so the order of its lists is not a difference.
+    const record = JSON.stringify([cycle, failure?.message, failure?.preemption?.candidates[0]]);
+    if (previous && record === previousRecord) {
+      previous.spanIds.push(event.spanId);
+      Object.assign(previous, { last: number, event, failure });
+    } else attempts.push({ first: number, last: number, spanIds: [event.spanId], event, cycle, failure });
+    previousRecord = record;
+  }
+  return attempts;
+}
+
+/** The user who bound a pod, through its `binding` subresource or the `bindings` resource. */
+export function binderOf({ metadata: { name, uid } }: Pod, log: TraceLog): string | undefined {
+  const commit = log
+    .events({ gates: ['committed'], subject: { name } })
+    .find(
+      ({ subject, spanId }) =>
+        subject?.uid === uid && log.span(spanId).some(({ will = '' }) => /^POST .*\/bindings?$/.test(will)),
+    );
+  return (commit?.detail as { user?: string } | undefined)?.user;
+}
+
+/** "2–4: unschedulable" */
+export function attemptLabel({ first, last, cycle, failure }: Attempt): string {
+  const numbers = first === last ? first : `${first}–${last}`;
+  if (failure?.preemption?.candidateCount) return `${numbers}: preemption`;
+  if (failure?.stage === 'binding') return `${numbers}: binding failed`;
+  return `${numbers}: ${cycle ? (cycle.chosen ?? 'unschedulable') : 'error'}`;
+}

@@ -1,0 +1,156 @@
+// Expands the record of a scheduling cycle into a table of nodes by plugins.
+
+import { formatList } from '../../../explain/explanation.ts';
+import type { CycleRecord, NodeScore, Rejection } from '../../../trace/scheduling.ts';
+import { counted } from '../../common/counted.ts';
+
+export type Verdict = 'passed' | 'rejected' | 'skipped' | 'not run';
+
+/** One plugin's share of a total: `score` × `weight` = `points`. */
+export interface Term {
+  plugin: string;
+  score: number;
+  weight: number;
+  points: number;
+}
+
+/** A node, or a group of nodes with the same result. */
+export interface Row {
+  /** The names that were recorded, of `count` nodes. */
+  nodes: string[];
+  count: number;
+  result: 'chosen' | 'tied' | 'feasible' | 'rejected' | 'not evaluated';
+  /** In the order of the table's `filters`. */
+  verdicts: Verdict[];
+  score?: { total: number; terms: Term[] };
+  /** Why there is no score. */
+  reason?: string;
+  observed?: string | undefined;
+}
+
+export interface Table {
+  filters: { name: string; skipped: boolean }[];
+  /** The chosen node, the other feasible ones by score, then the rest. */
+  rows: Row[];
+}
+
+/** In larger clusters, nodes with the same result share a row. */
+const maxUngrouped = 8;
+/** Lower scores share one row, which keeps the rejected nodes within reach. */
+const maxScoreRows = 8;
+
+const byName = new Intl.Collator('en', { numeric: true }).compare;
+const countOf = (rows: readonly Row[]) => rows.reduce((sum, { count }) => sum + count, 0);
+
+export const feasibleCount = ({ scores = [], moreScores }: CycleRecord): number =>
+  scores.length + (moreScores?.count ?? 0);
+
+export function buildTable(cycle: CycleRecord): Table {
+  const rejections = [
+    ...cycle.rejected
+      .toSorted((a, b) => byName(a.node, b.node))
+      .map((each) => ({ ...each, nodes: [each.node], count: 1 })),
+    ...(cycle.moreRejected ?? []).map((each) => ({ ...each, nodes: [] })),
+  ];
+  // A profile can enable a plugin at PreFilter only.
+  const names = [...new Set([...cycle.filters, ...rejections.map(({ plugin }) => plugin)])];
+  const filters = names.map((name) => ({ name, skipped: cycle.skipped.includes(name) }));
+  const verdicts = (rejection?: Pick<Rejection, 'plugin' | 'preFilter'>) => {
+    const end = rejection ? names.indexOf(rejection.plugin) : names.length;
+    return filters.map(({ skipped }, i): Verdict => {
+      if (i === end) return 'rejected';
+      if (skipped) return 'skipped';
+      return i < end && i < cycle.filters.length && !rejection?.preFilter ? 'passed' : 'not run';
+    });
+  };
+  const rejected = rejections.map(
+    ({ nodes, count, ...rejection }): Row => ({
+      nodes,
+      count,
+      result: 'rejected',
+      verdicts: verdicts(rejection),
+      reason: `${rejection.preFilter ? 'PreFilter: ' : ''}${rejection.reasons.join(', ') || 'No reason given'}`,
+      observed: rejection.observed,
+    }),
+  );
+  const rows = [...feasibleRows(cycle, verdicts()), ...grouped(cycle, rejected)];
+  const remaining = cycle.nodes - countOf(rows);
+  if (remaining > 0)
+    rows.push({
+      nodes: [],
+      count: remaining,
+      result: 'not evaluated',
+      verdicts: filters.map(({ skipped }) => (skipped ? 'skipped' : 'not run')),
+      reason: cycle.nominated
+        ? 'Not evaluated: the nominated node is tried first'
+        : 'Not evaluated: enough feasible nodes were found (percentageOfNodesToScore)',
+    });
+  return { filters, rows };
+}
+
+function feasibleRows(cycle: CycleRecord, verdicts: Verdict[]): Row[] {
+  const { scores = [], chosen, moreScores, weights } = cycle;
+  const best = scores[0]?.total;
+  const toRow = ({ node, total, parts }: NodeScore): Row => {
+    const result = node === chosen ? 'chosen' : total === best ? 'tied' : 'feasible';
+    const terms = Object.entries(parts).map(([plugin, points]) => {
+      const weight = weights[plugin] ?? 1;
+      return { plugin, weight, points, score: weight === 0 ? 0 : points / weight };
+    });
+    const reason = `Not scored: ${scores.length === 1 ? 'no other node to compare with' : 'no score plugin applies'}`;
+    return {
+      nodes: [node],
+      count: 1,
+      result,
+      verdicts,
+      ...(terms.length > 0 ? { score: { total, terms } } : { reason }),
+    };
+  };
+  const ranked = scores.toSorted(
+    (a, b) => Number(b.node === chosen) - Number(a.node === chosen) || b.total - a.total || byName(a.node, b.node),
+  );
+  const rows = grouped(cycle, ranked.map(toRow));
+  const rest = rows.splice(maxScoreRows);
+  if (rest.length === 0 && !moreScores) return rows;
+  const totals = [
+    ...rest.map(({ score }) => score?.total ?? 0),
+    ...(moreScores ? [moreScores.lowest, moreScores.highest] : []),
+  ];
+  const [lowest, highest] = [Math.min(...totals), Math.max(...totals)];
+  return rows.concat({
+    nodes: rest.flatMap(({ nodes }) => nodes),
+    count: countOf(rest) + (moreScores?.count ?? 0),
+    result: lowest === best ? 'tied' : 'feasible',
+    verdicts,
+    reason: lowest === highest ? `Total score ${lowest}` : `Total scores from ${lowest} to ${highest}`,
+  });
+}
+
+function grouped(cycle: CycleRecord, rows: Row[]): Row[] {
+  if (cycle.nodes <= maxUngrouped) return rows;
+  const groups = new Map<string, Row>();
+  for (const { nodes, count, ...result } of rows) {
+    const key = JSON.stringify(result);
+    const group = groups.get(key) ?? { ...result, nodes: [], count: 0 };
+    group.nodes.push(...nodes);
+    group.count += count;
+    groups.set(key, group);
+  }
+  return [...groups.values()];
+}
+
+type Nodes = Pick<Row, 'nodes' | 'count'>;
+
+/** "node-1", "40 nodes" or, if no name was recorded, "40 other nodes". */
+export const nodesLabel = ({ nodes, count }: Nodes): string =>
+  nodes[0] && count === 1 ? nodes[0] : counted(count, nodes[0] ? 'node' : 'other node');
+
+/** "node-1, node-2, node-3 and 37 more" */
+export function nodeNames({ nodes, count }: Nodes, limit = 3): string {
+  const names = nodes.toSorted(byName).slice(0, limit);
+  if (names.length === 0) return nodesLabel({ nodes, count });
+  return formatList(count > names.length ? [...names, `${count - names.length} more`] : names, limit + 1);
+}
+
+/** A user's scheduler may return fractions. */
+export const formatScore = (value: number): string => String(Number(value.toFixed(3)));
