@@ -1,4 +1,4 @@
-// A mock of persistence/recover-etcd.ts that runs the worker's code in this thread.
+// A mock of etcd/recover-etcd.ts that runs the worker's code in this thread.
 
 import { readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { offlineBackup } from '../../../etcd/server/recovery.ts';
