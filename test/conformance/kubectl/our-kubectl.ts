@@ -95,6 +95,7 @@ export async function startWorld(): Promise<World> {
     serve: () => serveHttp(fetch),
     async stop() {
       await server.stop();
+      clock.close();
     },
   };
 }
