@@ -52,7 +52,7 @@ export async function runAgent(args: string[]): Promise<void> {
 A paired machine has the equivalent of root access to this one. Every command is written to ${file}.`);
 }
 
-/** The names and addresses are those of the cluster's third node: which one it will be, the page says. */
+/** Uses the third node's name and addresses as examples, because the page assigns the real ones. */
 function dryRun(socketPath: string): Promise<string[]> {
   const nodeName = 'node-3';
   const network = {

@@ -6,8 +6,8 @@ import { fingerprintOf, type PageCertificate } from '../bridge/site/certificate.
 import { isLoopback } from '../bridge/site/hosts.ts';
 import { type Site, urlOf } from '../bridge/site/site.ts';
 
-/** Addresses that a person would type, out of those at which the server is reached. */
-function typed({ names, addresses }: ReturnType<typeof hostNamesFor>): string[] {
+/** The server's addresses that are easiest to type. */
+function displayHosts({ names, addresses }: ReturnType<typeof hostNamesFor>): string[] {
   const outside = addresses.filter((address) => !isLoopback(address));
   const short = outside.filter((address) => isIPv4(address));
   const found = short.length > 0 ? short : outside;
@@ -16,7 +16,7 @@ function typed({ names, addresses }: ReturnType<typeof hostNamesFor>): string[] 
 
 /** The page's URLs for other machines. */
 export const addressesOf = (host: string, site: Site, reached = hostNamesFor(host)): string[] =>
-  typed(reached).map((name) => urlOf(name, site.port, true));
+  displayHosts(reached).map((name) => urlOf(name, site.port, true));
 
 /** `link` is appended to each URL. */
 export function banner(

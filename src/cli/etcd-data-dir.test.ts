@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { lockDirectory } from '../bridge/files/directory-lock.ts';
 import { takeDataDir } from './etcd-data-dir.ts';
 
-test('a directory that drydock serve holds is not taken, and the other way round', async () => {
+test('drydock serve and drydock etcd cannot share a data directory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'drydock-data-'));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   const inUse = `the data directory ${directory} is in use by another process`;

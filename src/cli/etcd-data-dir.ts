@@ -22,13 +22,13 @@ export function fileError(what: string, error: unknown): StartError {
   return new StartError(`${what}: ${reasons[code] ?? (error instanceof Error ? error.message : String(error))}`);
 }
 
-/** Whether that process lives, and is one of these as far as can be seen: numbers are given again. */
-async function holds(pid: number): Promise<boolean> {
+/** Whether the process is alive and appears to be etcd, since PIDs are reused. */
+async function isEtcdProcess(pid: number): Promise<boolean> {
   if (!(pid > 0) || pid === process.pid) return false;
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // alive, and not ours
+    // EPERM means that it is alive and belongs to another user.
     if (!(error instanceof Error && 'code' in error && error.code === 'EPERM')) return false;
   }
   const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => undefined);
@@ -40,11 +40,11 @@ async function holds(pid: number): Promise<boolean> {
  * Throws StartError. A stale PID file is replaced.
  */
 export async function takeDataDir(directory: string, names: readonly string[]): Promise<() => Promise<void>> {
-  const mark = join(directory, 'pid');
+  const pidFile = join(directory, 'pid');
   try {
     await mkdir(directory, { recursive: true });
     for (let attempt = 1; ; attempt++) {
-      const file = await open(mark, 'wx').catch((error: unknown) => error);
+      const file = await open(pidFile, 'wx').catch((error: unknown) => error);
       if (!(file instanceof Error)) {
         const handle = file as Awaited<ReturnType<typeof open>>;
         await handle.writeFile(`${process.pid}\n`);
@@ -52,26 +52,26 @@ export async function takeDataDir(directory: string, names: readonly string[]): 
         break;
       }
       if (!('code' in file) || file.code !== 'EEXIST' || attempt > 2) throw file;
-      const pid = Number(await readFile(mark, 'utf8').catch(() => ''));
-      if (await holds(pid)) throw new StartError(`--data-dir=${directory} is in use by process ${pid}`);
-      await rm(mark, { force: true });
+      const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''));
+      if (await isEtcdProcess(pid)) throw new StartError(`--data-dir=${directory} is in use by process ${pid}`);
+      await rm(pidFile, { force: true });
     }
   } catch (error) {
     throw error instanceof StartError ? error : fileError(`--data-dir=${directory}`, error);
   }
-  // `drydock serve` keeps its store in the same folders and knows this lock only
+  // `drydock serve` uses the same directories and checks only this lock.
   const lock: DirectoryLock = await lockDirectory(directory).catch(async (error: unknown) => {
-    await rm(mark, { force: true });
+    await rm(pidFile, { force: true });
     throw new StartError(messageOf(error));
   });
   const release = async () => {
-    await rm(mark, { force: true });
+    await rm(pidFile, { force: true });
     await lock.release();
   };
-  const strangers = (await readdir(directory)).filter((name) => /^etcd-\d+$/.test(name) && !names.includes(name));
-  if (strangers.length > 0) {
+  const extraMembers = (await readdir(directory)).filter((name) => /^etcd-\d+$/.test(name) && !names.includes(name));
+  if (extraMembers.length > 0) {
     await release();
-    const most = Math.max(...[...strangers, ...names].map((name) => Number(name.slice('etcd-'.length))));
+    const most = Math.max(...[...extraMembers, ...names].map((name) => Number(name.slice('etcd-'.length))));
     throw new StartError(`--data-dir=${directory} holds a cluster of ${most}: start it with --members=${most}`);
   }
   return release;

@@ -22,7 +22,7 @@ export class UsageError extends StartError {}
 
 const maxMembers = 9;
 
-function whole(name: string, text: string, from: number, to: number): number {
+function parseInteger(name: string, text: string, from: number, to: number): number {
   const value = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;
   if (!(value >= from && value <= to))
     throw new UsageError(`--${name} must be a whole number from ${from} to ${to}, not "${text}"`);
@@ -44,8 +44,8 @@ export function readFlags(args: string[]): EtcdFlags {
   } catch (error) {
     throw new UsageError(error instanceof Error ? error.message.split('. ')[0] : String(error));
   }
-  const members = whole('members', values.members, 1, maxMembers);
-  const clientPort = whole('client-port', values['client-port'], 0, 65_535);
+  const members = parseInteger('members', values.members, 1, maxMembers);
+  const clientPort = parseInteger('client-port', values['client-port'], 0, 65_535);
   if (clientPort + members - 1 > 65_535)
     throw new UsageError(`--client-port=${clientPort} leaves no ports for ${members} members`);
   for (const name of ['data-dir', 'restore'] as const)

@@ -44,12 +44,12 @@ export async function startHeadlessEtcd(
       server.closeAllConnections();
       server.close();
     }
-    // all go together: a leader that waited to hand over would wait in vain
+    // Kill all members together: a leadership transfer would have no target.
     for (const member of running) member.faults.kill();
     await release();
   };
   try {
-    // ports first: what cannot be reached need not begin
+    // Bind the ports first, so that no member starts if one is unavailable.
     let ready: (members: RunningEtcdMember[]) => void = () => {};
     const up = new Promise<RunningEtcdMember[]>((resolve) => {
       ready = resolve;
@@ -148,7 +148,7 @@ async function main(args: string[]): Promise<void> {
   const etcd = await startHeadlessEtcd(members, clientPort, dataDir, backup, { recover });
   let stopping = false;
   const stop = () => {
-    // asked twice: at once
+    // A second signal exits immediately.
     if (stopping) process.exit(1);
     stopping = true;
     void etcd.stop().then(() => process.exit(0));

@@ -41,12 +41,12 @@ test.each([
   expect(() => parseServeOptions(args)).toThrow(message);
 });
 
-test('stores are named by URLs, with a slash at the end or without', () => {
+test('etcd URLs may have a trailing slash', () => {
   const { etcdServers } = parseServeOptions(['--etcd-servers=http://a:2379/,https://b']);
   expect(etcdServers).toEqual(['http://a:2379', 'https://b']);
 });
 
-test("the scheduler's configuration: what is wrong is named with its file and field", () => {
+test('scheduler configuration errors name the file and field', () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-scheduler-'));
   const file = join(directory, 'config.yaml');
   writeFileSync(

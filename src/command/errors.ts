@@ -9,7 +9,7 @@ export class CliError extends Error {
   }
 }
 
-/** A wrong call of a command: the message, then where to read how to call it. */
+/** An invalid invocation, printed with a pointer to the command's help. */
 export class UsageError extends CliError {
   readonly commandPath: string;
   constructor(commandPath: string, message: string) {
@@ -18,5 +18,5 @@ export class UsageError extends CliError {
   }
 }
 
-/** Printed to stderr as it stands, nothing put before it. An empty message prints nothing. */
+/** Printed to stderr without a prefix. An empty message prints nothing. */
 export class PlainError extends CliError {}

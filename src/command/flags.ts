@@ -20,7 +20,7 @@ export interface FlagSpec {
   choices?: string[];
   /** Left out of help and completion. */
   hidden?: boolean;
-  /** Said whenever it is used; the flag is not in the help. */
+  /** A warning printed on each use. Also hides the flag from the help. */
   deprecated?: string;
 }
 
@@ -60,7 +60,7 @@ export function valueProblem(kind: FlagSpec['kind'], value: string): string | un
 export class Flags {
   readonly #specs = new Map<string, FlagSpec>();
   readonly #values = new Map<string, string[]>();
-  /** What was given, in order. */
+  /** The flags on the command line, in order. */
   readonly given: [name: string, value: string][] = [];
 
   constructor(specs: FlagSpec[]) {

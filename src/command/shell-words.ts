@@ -1,4 +1,5 @@
-// The words of a command line, as a POSIX shell splits it: quotes, escapes, and the operators | || && ; > >> < between commands.
+// The words of a command line, as a POSIX shell splits it: quotes, escapes, and the operators | || && ; > >> < between
+// commands.
 
 import { CliError } from './errors.ts';
 
@@ -6,10 +7,13 @@ export type Token =
   | { word: string; quoted: boolean }
   | { operator: '|' | '||' | '&&' | ';' | '>' | '>>' | '<' | '2>' | '2>&1' };
 
-/** Where reading stopped inside quotes, for a terminal that may ask for the rest. */
+/** An unclosed quote, after which a terminal may prompt for more input. */
 class UnterminatedError extends CliError {}
 
-/** Tokens of a line. `$?` and `$NAME` outside single quotes become what `variable` says. Throws UnterminatedError on an open quote. */
+/**
+ * Tokenizes a line, expanding `$?` and `$NAME` outside single quotes with `variable`. Throws UnterminatedError on an
+ * unclosed quote.
+ */
 export function tokenize(line: string, variable: (name: string) => string | undefined = () => undefined): Token[] {
   const tokens: Token[] = [];
   let word = '';

@@ -9,7 +9,7 @@ test('a line without the column ends the block', () => {
   expect(alignTabs('A:\tx\nno tab\nLonger:\ty\n', describeTabs)).toBe('A:  x\nno tab\nLonger:  y\n');
 });
 
-test('remembered widths keep later rows in line', () => {
+test('shared widths keep later rows aligned', () => {
   const widths: number[] = [];
   alignTabs('NAME\tREADY\nlong-name\t1/1\n', tableTabs, widths);
   expect(alignTabs('b\t0/1\n', tableTabs, widths)).toBe('b           0/1\n');

@@ -1,6 +1,7 @@
-// Elastic tabstops: text with tab-terminated cells, lined up in columns. A column is a run of neighbouring lines that have a cell there;
-// its width is its widest cell plus padding. The last, unterminated cell of a line belongs to no column and is never padded.
-// Behaviour of Go's text/tabwriter with spaces as padding, which all of kubectl's output goes through.
+// Elastic tabstops: text with tab-terminated cells, lined up in columns. A column is a run of neighbouring lines that
+// have a cell there; its width is its widest cell plus padding. The last, unterminated cell of a line belongs to no
+// column and is never padded. Behaviour of Go's text/tabwriter with spaces as padding, which all of kubectl's output
+// goes through.
 
 export interface TabOptions {
   minWidth: number;
@@ -20,8 +21,8 @@ const widthOf = (cell: string): number => {
   return width;
 };
 
-/** Lines `text` up. `remembered` keeps the widths of an earlier table, so that the rows of a watch line up with it. */
-export function alignTabs(text: string, options: TabOptions, remembered?: number[]): string {
+/** Aligns columns. `sharedWidths` carries widths between calls, so that the rows of a watch stay aligned. */
+export function alignTabs(text: string, options: TabOptions, sharedWidths?: number[]): string {
   const lines = text.split('\n').map((line) => line.split('\t'));
   const widths: number[][] = lines.map(() => []);
 
@@ -34,9 +35,9 @@ export function alignTabs(text: string, options: TabOptions, remembered?: number
         width = Math.max(width, widthOf(lines[end]![column]!) + options.padding);
         end++;
       }
-      if (remembered) {
-        width = Math.max(width, remembered[column] ?? 0);
-        remembered[column] = width;
+      if (sharedWidths) {
+        width = Math.max(width, sharedWidths[column] ?? 0);
+        sharedWidths[column] = width;
       }
       for (let each = line; each < end; each++) widths[each]![column] = width;
       format(line, end, column + 1);

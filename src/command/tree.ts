@@ -21,7 +21,7 @@ export interface CommandNode extends Syntax {
 
 export const nameOfCommand = (command: CommandNode): string => command.use.split(' ')[0]!;
 
-/** Finds the sub-command a list of words leads to; flags may stand between. */
+/** Finds the subcommand that `args` name, skipping flags. */
 export function descend<Command extends Omit<CommandNode, 'commands'> & { commands?: Command[] }>(
   root: Command,
   args: string[],
@@ -43,7 +43,7 @@ export function descend<Command extends Omit<CommandNode, 'commands'> & { comman
   return { command, path, args: rest };
 }
 
-/** The index of the first argument that is no flag and no flag's value; -1 for none. */
+/** The index of the first operand, or -1. */
 export function firstWord(args: string[], specs: FlagSpec[]): number {
   for (const { type, at } of scan(args, specs)) {
     if (type === 'operand') return at;
@@ -52,7 +52,7 @@ export function firstWord(args: string[], specs: FlagSpec[]): number {
   return -1;
 }
 
-/** Up to distance 2, or a shared beginning: what the user may have meant. */
+/** The names that are within edit distance 2 of `word`, or start with it. */
 export function suggestions(word: string, names: string[]): string[] {
   return names.filter((name) => editDistance(word.toLowerCase(), name) <= 2 || name.startsWith(word.toLowerCase()));
 }

@@ -1,7 +1,6 @@
-// What kubectl may ask of the place it runs in: the page's terminal, `drydock.kubectl()`, or a test. It speaks to the cluster through one
-// `fetch` that already knows server and credentials; everything else (files, terminal, clock, kubeconfig) is handed in.
-//
-// Invariant: a command keeps no state between runs but what it writes to `config`, `files` and `recentWrites`.
+// kubectl's environment: the page's terminal, `drydock.kubectl()`, or a test. It supplies an authenticated `fetch`,
+// files, a terminal, a clock and a kubeconfig.
+// Invariant: the only state between commands is in `config`, `files` and `recentWrites`.
 
 import type { Clock } from '../env/clock.ts';
 import type { Duplex } from '../lib/socket.ts';
@@ -27,15 +26,18 @@ export interface KubectlFiles {
 export interface KubectlTty {
   columns: number;
   rows: number;
-  /** Calls back with each new size; returns the function that stops it. */
+  /** Reports each new size. Returns a function that unsubscribes. */
   onResize(callback: (columns: number, rows: number) => void): () => void;
   /** Raw: every key goes to `stdin` as it is typed, Ctrl-C included. */
   setRaw?(raw: boolean): void;
-  /** False: keys come from the terminal, and what is printed goes elsewhere. */
+  /** False if stdin is the terminal but stdout is redirected. */
   prints?: boolean;
 }
 
-/** Where a port of this terminal's localhost leads: to the API server, with these request headers, or to a port of a pod or of `docker run`. */
+/**
+ * The target of a port on this terminal's localhost: the API server, with these request headers, a pod, or a container
+ * of `docker run`.
+ */
 export type LocalPort =
   | { kind: 'api'; credentials?: Record<string, string> }
   | { kind: 'container'; connect(signal: AbortSignal | undefined): Promise<Duplex> }
@@ -49,7 +51,7 @@ export type LocalPort =
       accept?(): Promise<boolean>;
     };
 
-/** A container whose output kubectl passes on. `command`: what it was asked to run, if not its own. */
+/** A container whose output kubectl relays. `command` is the exec command, if any. */
 export interface Speaker {
   namespace: string;
   pod: string;
@@ -86,14 +88,16 @@ export interface KubectlIo {
   stderr(data: string | Uint8Array): void;
   stdin?: ReadableStream<Uint8Array> | undefined;
   tty?: KubectlTty | undefined;
-  /** Takes what can be said about a refused manifest beyond kubectl's own words: one sentence, no newline. */
+  /** Prints advice after kubectl's own output: one sentence, without a newline. */
   hint?(sentence: string): void;
-  /** Told that what is printed from now on is a container's; undefined: no longer. */
+  /** Marks subsequent output as a container's, until called with undefined. */
   quoting?(speaker: Speaker | undefined): void;
   /** Aborted by Ctrl-C. */
   signal?: AbortSignal | undefined;
   files: KubectlFiles;
-  /** Shows `text` in an editor and resolves with what was saved, or undefined when the editor was closed without saving. */
+  /**
+   * Shows `text` in an editor and resolves with what was saved, or undefined when the editor was closed without saving.
+   */
   edit?(text: string, name: string, options?: EditOptions): Promise<string | undefined>;
   /** Shows where a forwarded port can be seen; the page opens its preview, or with `quietly` only sets it up. */
   preview?(target: { namespace: string; pod: string; port: number; quietly?: boolean }): Promise<string | undefined>;
@@ -103,11 +107,16 @@ export interface KubectlIo {
   previewApi?(port: number): void;
   /** Opens a view of the page's cluster pane, at the tab or item `detail`. */
   showView?(id: string, detail?: string): void;
-  /** Sends a request to the world outside the cluster; rejects with a sentence where that cannot be. */
+  /** Sends a request to the internet. Rejects with an explanation if that is not possible. */
   web?(url: string, init?: RequestInit): Promise<Response>;
-  /** In a scenario: runs the installers among a command's manifests, and returns the other objects. It may add errors. */
+  /**
+   * In a scenario: runs the installers among a command's manifests, and returns the other objects. It may add errors.
+   */
   substituteObjects?<T extends { object: KubeObject }>(objects: T[], errors: unknown[]): Promise<T[]>;
-  /** In a scenario: runs the installer of a well-known chart at REPOSITORY/NAME, and resolves to the files that replace it. */
+  /**
+   * In a scenario: runs the installer of a well-known chart at REPOSITORY/NAME, and resolves to the files that replace
+   * it.
+   */
   substituteChart?(url: string): Promise<Readonly<Record<string, string>> | undefined>;
   /** The ports that `port-forward` and `proxy` hold open on localhost, for `curl` in this terminal. */
   ports?: Map<number, LocalPort>;

@@ -1,4 +1,4 @@
-// What every command gets: the client, discovery, the namespace in force, and the two output streams.
+// The context of every command: the client, discovery, the effective namespace and the output streams.
 
 import { parseDuration } from '../api/time.ts';
 import { CliError, PlainError } from '../command/errors.ts';
@@ -73,7 +73,7 @@ export class Kube {
   readonly namespaceGiven: boolean;
   /** The headers that identify the user of this command; none for the page's own user. */
   readonly credentials: () => Promise<Record<string, string>>;
-  /** What is remembered as the reason of each change; undefined without --record. */
+  /** The change-cause annotation; undefined without --record. */
   changeCause: string | undefined;
 
   constructor(io: KubectlIo, flags: Flags, config = io.config) {

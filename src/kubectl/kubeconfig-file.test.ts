@@ -31,7 +31,7 @@ function terminal(kubeconfig?: string) {
   return { run, files, own, asked };
 }
 
-test('a kubeconfig file is made, used and taken apart; the page keeps its own', async () => {
+test("creating, using and editing a kubeconfig file leaves the page's unchanged", async () => {
   const { run, files, own, asked } = terminal();
   const before = structuredClone(own.config.value);
   await run('config --kubeconfig=demo set-cluster far --server=https://192.0.2.1 --insecure-skip-tls-verify');
@@ -69,7 +69,7 @@ users:
   expect(own.config.value).toEqual(before);
 });
 
-test("of several files each keeps its entries; ~/.kube/config is the page's", async () => {
+test("merged files keep their own entries, and ~/.kube/config is the page's", async () => {
   const { run, files, own } = terminal('one:/home/you/.kube/config');
   files['one'] = 'contexts:\n- {name: a, context: {cluster: c, user: u}}\n';
   expect(await run('config get-contexts -o name')).toBe('a\nkubernetes-admin@drydock\n');
@@ -79,7 +79,7 @@ test("of several files each keeps its entries; ~/.kube/config is the page's", as
   expect(own.config.value.contexts[0]?.namespace).toBe('y');
 });
 
-test('a user with a certificate proves it, and is never the administrator', async () => {
+test('a user with a certificate authenticates with it, and never as the administrator', async () => {
   const { run, files, asked } = terminal();
   const now = Date.UTC(2030, 0, 1);
   const authority = await openAuthority(now);

@@ -1,5 +1,5 @@
-// Kubeconfig files, as --kubeconfig and the variable KUBECONFIG name them. Of several files the first that has an entry counts, and a changed entry goes back to the
-// file it came from. ~/.kube/config is the page's own kubeconfig, unless somebody wrote a file there.
+// The kubeconfig files of --kubeconfig and KUBECONFIG. The first file with an entry wins, and changes are written back
+// to it. ~/.kube/config is the page's kubeconfig, unless that file exists.
 
 import { CliError } from '../command/errors.ts';
 import type { Json } from '../env/env.ts';
@@ -20,7 +20,7 @@ const sorted = (fields: object): Fields =>
       .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 
-/** A kubeconfig as it stands in a file; `show` may change what is seen of an entry. */
+/** Converts a kubeconfig to its file format. `show` may transform each entry. */
 export function kubeconfigAsFile(value: Kubeconfig, show: (list: List, settings: Fields) => Fields = (_, all) => all) {
   const entries = (list: List) =>
     value[list].length === 0

@@ -1,5 +1,5 @@
-// A kubeconfig held in memory: clusters, users, contexts and the current one. kubectl's `config` command edits it; every other command
-// takes its default namespace from it. Beside what is named here entries keep all other settings that a kubeconfig file may have.
+// An in-memory kubeconfig. `kubectl config` edits it, and other commands take their default namespace from it. Entries
+// preserve settings that are not declared here.
 
 import type { Json } from '../env/env.ts';
 
@@ -31,9 +31,9 @@ export interface Kubeconfig {
 
 export interface KubeconfigStore {
   value: Kubeconfig;
-  /** Called after each change, for those who keep it (the page stores it). */
+  /** Called after each change, so that the page can store it. */
   changed?(value: Kubeconfig): void;
-  /** Where it is kept; undefined: in memory. */
+  /** Its file path; undefined if it is in memory. */
   place?: string;
   /** The one user who needs no credentials, because the page supplies them. Default: kubernetes-admin. */
   ownUser?: string;

@@ -1,4 +1,4 @@
-// Kubernetes objects as kubectl handles them: any kind, read field by field.
+// Unstructured Kubernetes objects.
 
 import type { Json } from '../env/env.ts';
 
@@ -58,7 +58,7 @@ export function at(value: unknown, ...path: (string | number)[]): Json | undefin
   return current as Json | undefined;
 }
 
-/** Sets the value at `path`, making objects on the way. */
+/** Sets the value at `path`, creating missing parents. */
 export function put(target: unknown, path: string[], value: Json | undefined): void {
   let current = target as Record<string, unknown>;
   for (const part of path.slice(0, -1)) {

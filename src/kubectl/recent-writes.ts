@@ -1,5 +1,6 @@
-// A real kubectl takes longer to start than a controller takes to react, and scripts rely on it: they read a certificate
-// right after approving it. Ours starts at once, so it first waits for the first reconcile of what was just written.
+// A real kubectl takes longer to start than a controller takes to react, and scripts rely on it: they read a
+// certificate right after approving it. Ours starts at once, so it first waits for the first reconcile of what was just
+// written.
 //
 // Invariant: no command waits longer than `reactionTimeout` after the write, so a stopped controller blocks nothing.
 

@@ -15,8 +15,9 @@ import { waitForControllers } from './recent-writes.ts';
 import { forgetManifests, manifestsRead, withStdinFile } from './resource/files.ts';
 
 /**
- * Runs one command. `args` are the words after "kubectl" (a string is split as a shell would; a leading "kubectl" or "k" is dropped).
- * Output goes to `io`; the result is the exit code (130 after Ctrl-C). Never throws for a failed command.
+ * Runs one command. `args` are the words after "kubectl" (a string is split as a shell would; a leading "kubectl" or
+ * "k" is dropped). Output goes to `io`; the result is the exit code (130 after Ctrl-C). Never throws for a failed
+ * command.
  */
 export async function runKubectl(args: string | string[], terminal: KubectlIo): Promise<number> {
   let io = terminal;
@@ -117,7 +118,7 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
       const given = flags.string('kubeconfig');
       const list = given || io.kubeconfig;
       if (!list) return new Kube(io, flags);
-      // "config" makes the file; the page's own is not among the files
+      // `config` creates the file, and the page's kubeconfig is not in the file system.
       const isThere = entry.name === 'config' || given.endsWith('/.kube/config');
       if (given && !isThere && (await io.files.read(given)) === undefined)
         throw new CliError(`stat ${given}: no such file or directory`);

@@ -1,6 +1,6 @@
 // Helpers for catching, wrapping and formatting errors.
 
-/** The message of an error; of anything else, itself as text. */
+/** An error's message, or any other value as a string. */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   // Node 26's DecompressionStream wraps zlib's errors in a TypeError without a message

@@ -2,7 +2,7 @@
 
 import { pushTo } from './maps.ts';
 
-/** The items by what `keyOf` gives for each, in their order. */
+/** Groups items by key, preserving their order. */
 export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -11,11 +11,11 @@ const keysOf = (index: KeyIndex<{ key: string }>, from = '', end?: string) => {
   return keys;
 };
 
-test('150,000 keys in any order come out in order, and ranges find their ends', () => {
+test('sorts 150,000 keys and respects range bounds', () => {
   const random = seededRandom(1);
   const names = Array.from({ length: 150_000 }, (_, i) => `/registry/pods/ns-${i % 100}/pod-${i}`);
   const index = new KeyIndex<{ key: string }>();
-  // a stride that meets each once
+  // This stride visits each key once.
   for (let i = 0; i < names.length; i++) index.insert({ key: names[(i * 77_777) % names.length] as string });
   names.sort();
   expect(index.size).toBe(names.length);
@@ -40,7 +40,7 @@ test('random inserts and deletions, against a sorted list', () => {
   const index = new KeyIndex<{ key: string }>();
   const held = new Set<string>();
   for (let i = 0; i < 20_000; i++) {
-    // ascending stretches, and holes torn into them
+    // Ascending runs, with random deletions.
     const key = String(random.next() < 0.5 ? 100_000 + i : 100_000 + randomInt(random, 20_000));
     if (held.has(key)) {
       index.delete(key);

@@ -26,7 +26,7 @@ export class KeyIndex<T extends Keyed> {
     return found?.key === key ? found : undefined;
   }
 
-  /** Adds an entry whose key is not yet there. */
+  /** Adds an entry. Its key must not exist yet. */
   insert(entry: T): void {
     this.length++;
     if (this.chunks.length === 0) {
@@ -35,7 +35,7 @@ export class KeyIndex<T extends Keyed> {
     }
     const end = this.chunks.length - 1;
     const newest = this.chunks[end]?.at(-1);
-    // ascending inserts are the rule when a store is filled
+    // Fast path: bulk loads insert in ascending order.
     const number = newest && newest.key < entry.key ? end : this.chunkFor(entry.key);
     const chunk = this.chunks[number] as T[];
     const last = chunk[chunk.length - 1] as T;
@@ -59,7 +59,10 @@ export class KeyIndex<T extends Keyed> {
     if (chunk.length === 0) this.chunks.splice(number, 1);
   }
 
-  /** Calls `visit` for each entry with from <= key < end (no end: all) in order, until it returns false. The index must not change meanwhile. */
+  /**
+   * Calls `visit` for each entry with from <= key < end (no end: all) in order, until it returns false. The index must
+   * not change meanwhile.
+   */
   scan(from: string, end: string | undefined, visit: (entry: T) => boolean | undefined): void {
     let number = this.chunkFor(from);
     let at = number < this.chunks.length ? lowerBound(this.chunks[number] as T[], from) : 0;
@@ -73,10 +76,10 @@ export class KeyIndex<T extends Keyed> {
     }
   }
 
-  /** Replaces all entries by these, which come in order. */
+  /** Replaces all entries. They must be sorted. */
   fill(entries: readonly T[]): void {
     this.chunks = [];
-    // room for some more in each
+    // Leave spare capacity in each chunk.
     for (let i = 0; i < entries.length; i += chunkSize - 16) this.chunks.push(entries.slice(i, i + chunkSize - 16));
     this.length = entries.length;
   }

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { memoize } from './memoize.ts';
 
-test('an answer is computed once, unless its text is long or very many others came since', () => {
+test('caches a result unless its key is long or has been evicted', () => {
   const compute = vi.fn((text: string) => text.length);
   const lengthOf = memoize(compute);
   const long = 'x'.repeat(1000);

@@ -2,18 +2,18 @@
 // second.
 // Invariant: memory is bounded. Long strings are not cached, and a full cache is cleared.
 
-const mostKept = 1024;
-const longestText = 200;
+const maxEntries = 1024;
+const maxKeyLength = 200;
 
-/** `compute` must not depend on anything but its text, and nobody may change what it returns. What it throws or leaves undefined is computed anew. */
+/** `compute` must be pure, and its results must not be mutated. Errors and undefined are not cached. */
 export function memoize<T>(compute: (text: string) => T): (text: string) => T {
-  const known = new Map<string, T>();
+  const cache = new Map<string, T>();
   return (text) => {
-    const before = known.get(text);
-    if (before !== undefined) return before;
-    const answer = compute(text);
-    if (known.size >= mostKept) known.clear();
-    if (text.length <= longestText) known.set(text, answer);
-    return answer;
+    const cached = cache.get(text);
+    if (cached !== undefined) return cached;
+    const result = compute(text);
+    if (cache.size >= maxEntries) cache.clear();
+    if (text.length <= maxKeyLength) cache.set(text, result);
+    return result;
   };
 }

@@ -1,6 +1,6 @@
 // TCP connections as streams, and their addresses.
 
-/** Bytes in, bytes out. */
+/** A bidirectional byte stream. */
 export interface Duplex {
   readable: ReadableStream<Uint8Array>;
   writable: WritableStream<Uint8Array>;

@@ -24,20 +24,20 @@ export interface BoardStore {
   save(row: StoredRow): void;
 }
 
-interface Kept extends Row {
+interface TrackedRow extends Row {
   /** The sender's IP address, which is not stored. */
   from?: string;
 }
 
-export type SubmitResult = 'taken' | 'too often' | 'full' | 'sent away' | 'no progress';
+export type SubmitResult = 'accepted' | 'rate limited' | 'full' | 'banned' | 'invalid';
 
 /** In characters. Passing every task of 60 lessons takes half of it. */
 export const maxRowLength = 20_000;
-const mostRows = 400;
+const maxRows = 400;
 /** A room full of students may share one address. */
-const mostFromOneAddress = 80;
-/** ms between two changes of a row. */
-const rest = 1000;
+const maxRowsPerAddress = 80;
+/** Minimum ms between updates of a row. */
+const minUpdateInterval = 1000;
 
 const idOf = (key: string): string => createHash('sha256').update(key).digest('base64url').slice(0, 16);
 
@@ -63,15 +63,15 @@ function withEarlierLessons(text: string, earlier: string): string {
 export class Board {
   readonly #clock: Clock;
   readonly #store: BoardStore;
-  readonly #rows = new Map<string, Kept>();
-  readonly #sentAway = new Set<string>();
+  readonly #rows = new Map<string, TrackedRow>();
+  readonly #banned = new Set<string>();
   readonly #watchers = new Set<(id: string) => void>();
 
   constructor(clock: Clock, store: BoardStore) {
     this.#clock = clock;
     this.#store = store;
     for (const row of store.rows)
-      if ('removed' in row) this.#sentAway.add(row.id);
+      if ('removed' in row) this.#banned.add(row.id);
       else this.#rows.set(row.id, row);
   }
 
@@ -79,28 +79,28 @@ export class Board {
   put(key: string, text: string, from: string): SubmitResult {
     const id = idOf(key);
     const updatedAt = this.#clock.now();
-    if (this.#sentAway.has(id)) return 'sent away';
+    if (this.#banned.has(id)) return 'banned';
     const known = this.#rows.get(id);
     // a stored time may be in the future if the clock was set back
-    if (known && Math.abs(updatedAt - known.updatedAt) < rest) return 'too often';
-    if (text.length > maxRowLength || !parseReport(text)) return 'no progress';
+    if (known && Math.abs(updatedAt - known.updatedAt) < minUpdateInterval) return 'rate limited';
+    if (text.length > maxRowLength || !parseReport(text)) return 'invalid';
     if (!known) {
       const neighbours = [...this.#rows.values()].filter((row) => row.from === from).length;
-      if (this.#rows.size >= mostRows || neighbours >= mostFromOneAddress) return 'full';
+      if (this.#rows.size >= maxRows || neighbours >= maxRowsPerAddress) return 'full';
     }
     const row = { id, text: known ? withEarlierLessons(text, known.text) : text, updatedAt };
     this.#rows.set(id, { ...row, from });
     this.#store.save(row);
-    this.#tell(id);
-    return 'taken';
+    this.#notify(id);
+    return 'accepted';
   }
 
   /** Removes a row and blocks its key. */
   ban(id: string): void {
     if (!this.#rows.delete(id)) return;
-    this.#sentAway.add(id);
+    this.#banned.add(id);
     this.#store.save({ id, removed: true });
-    this.#tell(id);
+    this.#notify(id);
   }
 
   row(id: string): Row | undefined {
@@ -118,7 +118,7 @@ export class Board {
     return () => this.#watchers.delete(watcher);
   }
 
-  #tell(id: string): void {
+  #notify(id: string): void {
     for (const watcher of this.#watchers) watcher(id);
   }
 }

@@ -29,7 +29,7 @@ function open() {
     send: async (student: string, text = progress(student), more: object = {}, ip = '192.0.2.1') =>
       (await ask('POST', { code: 'abc', key: student.padEnd(16, '.'), progress: text, ...more }, {}, 'class', ip))
         .status,
-    /** What the board is told from now on, line by line. */
+    /** Streams the board's updates, line by line. */
     async watch() {
       const lines = linesOf((await ask('GET', undefined, teacher)).body as ReadableStream<Uint8Array>);
       return async () => JSON.parse((await lines.next()).value as string);
@@ -37,7 +37,7 @@ function open() {
   };
 }
 
-test('the board shows who is there, and each change', async () => {
+test('the board streams existing rows and each change', async () => {
   const { send, watch, pass } = open();
   expect(await send('ada')).toBe(204);
   pass(2000);
@@ -50,7 +50,7 @@ test('the board shows who is there, and each change', async () => {
   expect(await later).toEqual({ id, text: progress('Ada L'), age: 0 });
 });
 
-test('a row is its own student’s, and the board its teacher’s', async () => {
+test("only a row's student can change it, and only the teacher can read the board", async () => {
   const { ask, send, teacher, watch } = open();
   await send('ada');
   await send('bo', progress('ada'));
@@ -60,16 +60,16 @@ test('a row is its own student’s, and the board its teacher’s', async () => 
   expect([ada.text, bo.text]).toEqual([progress('ada'), progress('ada')]);
   expect(ada.id).not.toBe(bo.id);
   expect(JSON.stringify([ada, bo])).not.toContain('ada....');
-  // the class's code opens nothing
+  // The class code grants no access to the board.
   for (const headers of [{}, { authorization: 'Bearer abc' }] as HeadersInit[])
     for (const method of ['GET', 'DELETE', 'PUT']) expect((await ask(method, undefined, headers)).status).toBe(403);
-  // who was taken off stays off
+  // A removed student cannot rejoin.
   expect((await ask('DELETE', undefined, teacher, `class?id=${ada.id}`)).status).toBe(204);
   expect(await next()).toEqual({ id: ada.id });
   expect([await send('ada'), await send('cy')]).toEqual([410, 204]);
 });
 
-test('what is sent is limited', async () => {
+test('submissions are validated and limited', async () => {
   const { ask, send, pass } = open();
   expect(await send('ada', progress('ada'), { code: 'abd' })).toBe(403);
   expect(await send('ada', progress('a'.repeat(maxRowLength)))).toBe(400);

@@ -27,20 +27,20 @@ export interface ClassOptions extends ClassSecrets {
   links: () => readonly string[];
 }
 
-const answers: Record<Exclude<SubmitResult, 'taken'>, [status: number, why: string]> = {
-  'no progress': [400, 'the progress file is invalid or too large'],
-  'sent away': [410, 'your teacher removed you from the board'],
-  'too often': [429, 'too many requests: the limit is one per second'],
+const errorResponses: Record<Exclude<SubmitResult, 'accepted'>, [status: number, why: string]> = {
+  invalid: [400, 'the progress file is invalid or too large'],
+  banned: [410, 'your teacher removed you from the board'],
+  'rate limited': [429, 'too many requests: the limit is one per second'],
   full: [503, 'the board is full'],
 };
 const respond = (status: number, text: string) => new Response(`${text}\n`, { status });
-/** ms between signs of life to a board. */
-const pulse = 10_000;
+/** Heartbeat interval in ms. */
+const heartbeatInterval = 10_000;
 
 export function classRoute({ code, board: secret, clock, store, links }: ClassOptions): Route {
   const board = new Board(clock, store);
 
-  async function take(request: Request): Promise<Response> {
+  async function submit(request: Request): Promise<Response> {
     const sent: unknown = await limitRequestBody(request, 4 * maxRowLength)
       .json()
       .catch(() => undefined);
@@ -49,17 +49,17 @@ export function classRoute({ code, board: secret, clock, store, links }: ClassOp
       return respond(400, 'send {code, key, progress}');
     if (!sameSecret(given, code)) return respond(403, 'this class is over, or its link is wrong');
     const answer = board.put(key, progress, (request as { ip?: string }).ip ?? '');
-    return answer === 'taken' ? new Response(null, { status: 204 }) : respond(...answers[answer]);
+    return answer === 'accepted' ? new Response(null, { status: 204 }) : respond(...errorResponses[answer]);
   }
 
   return async (request) => {
     const { pathname, searchParams } = new URL(request.url);
     if (pathname !== '/class') return undefined;
-    if (request.method === 'POST') return take(request);
+    if (request.method === 'POST') return submit(request);
     const given = /^Bearer (.+)$/.exec(request.headers.get('authorization') ?? '')?.[1] ?? '';
     if (!sameSecret(given, secret)) return respond(403, 'open the board URL that drydock class prints in its terminal');
     if (request.method === 'GET')
-      return new Response(follow(board, clock, links()), { headers: { 'cache-control': 'no-store' } });
+      return new Response(streamBoard(board, clock, links()), { headers: { 'cache-control': 'no-store' } });
     if (request.method !== 'DELETE') return respond(405, 'GET, POST or DELETE');
     board.ban(searchParams.get('id') ?? '');
     return new Response(null, { status: 204 });
@@ -70,7 +70,7 @@ export function classRoute({ code, board: secret, clock, store, links }: ClassOp
  * JSON lines: first `{links}`, then `{id, text, age}` for a row updated `age` ms ago and `{id}` for a removed one. An
  * empty line is a heartbeat.
  */
-function follow(board: Board, clock: Clock, links: readonly string[]): ReadableStream<Uint8Array> {
+function streamBoard(board: Board, clock: Clock, links: readonly string[]): ReadableStream<Uint8Array> {
   const changed = new Set(board.ids());
   const encoder = new TextEncoder();
   let wake = () => {};
@@ -82,7 +82,7 @@ function follow(board: Board, clock: Clock, links: readonly string[]): ReadableS
         changed.add(id);
         wake();
       });
-      const cancel = every(clock, pulse, () => wake());
+      const cancel = every(clock, heartbeatInterval, () => wake());
       stop = () => {
         unwatch();
         cancel();

@@ -43,9 +43,9 @@ test('links of an earlier release, rows and removals survive a restart, in priva
   for (const name of ['Ada', 'Bo']) first.send(name);
   first.board.ban(first.board.ids()[0] ?? '');
   const second = start();
-  expect([second.secrets, second.names(), second.send('Ada')]).toEqual([secrets, ['Bo'], 'sent away']);
+  expect([second.secrets, second.names(), second.send('Ada')]).toEqual([secrets, ['Bo'], 'banned']);
   // the clock was set back
-  expect(second.send('Bo', {}, -3_600_000)).toBe('taken');
+  expect(second.send('Bo', {}, -3_600_000)).toBe('accepted');
   expectPrivateFile(second.firstFile());
 });
 

@@ -17,7 +17,7 @@ import type { ClassSecrets } from './routes.ts';
 const format = 1;
 const secretsFile = 'class.json';
 
-/** Read out and typed by people: nothing that looks like something else. */
+/** No ambiguous characters, because people read the code aloud and type it. */
 const letters = 'abcdefghjkmnpqrstuvwxyz23456789';
 const newCode = () => Array.from({ length: 8 }, () => letters[randomInt(letters.length)]).join('');
 

@@ -30,27 +30,27 @@ export interface DockerHostsOptions {
   apiServer: Handler;
 }
 
-/** What the page says first, as JSON to POST /open. */
+/** The JSON body of the page's first request, POST /open. */
 interface OpenDockerHost {
-  /** Empty: the only one. */
+  /** May be empty if there is only one engine. */
   engine: string;
   nodeName: string;
-  /** Tells the page's cluster from those of other browsers. */
+  /** Distinguishes the page's cluster from those of other browsers. */
   cluster: string;
-  /** Where pods find the API server, and what it shows them. */
+  /** The API server's address and serving certificate, for pods. */
   address: string;
   port: number;
   certificate: string;
   key: string;
 }
 
-/** Bytes for the page beyond which frames are lost. */
-const queue = 4 * 1024 * 1024;
+/** Frames for the page are dropped beyond this many queued bytes. */
+const maxQueuedBytes = 4 * 1024 * 1024;
 /** Time allowed, in ms, to end a disconnected page's attached processes, which the engine would leave running. */
-const farewell = 1000;
+const disconnectGracePeriod = 1000;
 
-/** Bytes that a WebSocket's last word may have. */
-const longestReason = 123;
+/** The limit on a WebSocket close reason. */
+const maxCloseReasonBytes = 123;
 
 /** Serves one node until its page disconnects. */
 export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOptions): void {
@@ -77,7 +77,9 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
         throw new Error('the page disconnected');
       }
       agent = line;
-      void line.closed.then(() => webSocket.close(1001, `the agent at ${engine} disconnected`.slice(0, longestReason)));
+      void line.closed.then(() =>
+        webSocket.close(1001, `the agent at ${engine} disconnected`.slice(0, maxCloseReasonBytes)),
+      );
       return agent.link.fetch('http://docker/open', {
         method: 'POST',
         body: JSON.stringify({ ...wanted, engine: '', cluster }),
@@ -103,8 +105,8 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
   };
 
   const ethernet = (request: Request): Response => {
-    void takeFrames(request.body as ReadableStream<Uint8Array>, (frames) => node?.receiveFrames(frames));
-    const strategy = new ByteLengthQueuingStrategy({ highWaterMark: queue });
+    void readFrames(request.body as ReadableStream<Uint8Array>, (frames) => node?.receiveFrames(frames));
+    const strategy = new ByteLengthQueuingStrategy({ highWaterMark: maxQueuedBytes });
     const start = (controller: ReadableStreamDefaultController<Uint8Array>) => {
       page = controller;
     };
@@ -116,7 +118,7 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
     const { pathname } = new URL(request.url);
     try {
       if (pathname === '/open') return await open(await request.json());
-      if (agent) return await passOn(request, agent);
+      if (agent) return await forward(request, agent);
       if (pathname === '/ethernet') return ethernet(request);
       if (pathname === '/clear') await node?.clear();
       return await (pathname === '/clear' ? textResponse(200, 'cleared') : calls(request));
@@ -127,21 +129,21 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
   webSocket.on('close', () => {
     page = undefined;
     agent?.close();
-    options.clock.after(farewell, () => node?.close());
+    options.clock.after(disconnectGracePeriod, () => node?.close());
     // it may still be opening
     gateway?.then((opened) => opened.close()).catch(() => {});
   });
 }
 
-/** Streams go both ways as they are. */
-const passOn = ({ url, method, headers, body, signal }: Request, { link }: AgentConnection): Promise<Response> =>
+/** Forwards a request, streaming both bodies. */
+const forward = ({ url, method, headers, body, signal }: Request, { link }: AgentConnection): Promise<Response> =>
   link.fetch(url, { method, headers, body, signal });
 
 /** Each chunk is a batch. */
-async function takeFrames(body: ReadableStream<Uint8Array>, take: (frames: Uint8Array[]) => void): Promise<void> {
+async function readFrames(body: ReadableStream<Uint8Array>, take: (frames: Uint8Array[]) => void): Promise<void> {
   try {
     for await (const batch of body) take(unpackFrames(batch));
   } catch {
-    // the page went away
+    // The page disconnected.
   }
 }

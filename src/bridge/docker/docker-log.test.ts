@@ -6,7 +6,7 @@ import { Simulation } from '../../env/simulated/simulation.ts';
 import { expectPrivateFile } from '../../lib/testing/posix.ts';
 import { openDockerLog } from './docker-log.ts';
 
-test('one line for each command, readable for its user alone; a large log is set aside', () => {
+test('logs one line per command to a private file, and rotates a large log', () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-log-'));
   try {
     const { clock } = new Simulation().env('host');

@@ -6,7 +6,7 @@ import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Clock } from '../../env/clock.ts';
 
-const largest = 10 * 1024 * 1024;
+const maxLogBytes = 10 * 1024 * 1024;
 
 /** Opens the log, which is rotated to FILE.1 when it grows large. Throws if the file cannot be written. */
 export function openDockerLog(file: string, clock: Clock): (nodeName: string) => (command: string) => void {
@@ -16,7 +16,7 @@ export function openDockerLog(file: string, clock: Clock): (nodeName: string) =>
   let { size } = statSync(file);
   return (nodeName) => (command) => {
     const line = `${new Date(clock.now()).toISOString()} ${nodeName} ${command.replaceAll('\n', '\\n')}\n`;
-    if (size > largest) {
+    if (size > maxLogBytes) {
       renameSync(file, `${file}.1`);
       size = 0;
     }

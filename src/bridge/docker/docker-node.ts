@@ -30,7 +30,7 @@ export interface DockerNodeOptions {
   cluster: string | undefined;
 }
 
-/** The second server is the engine's own, which asks those of the host. */
+/** 127.0.0.11 is Docker's embedded DNS server, which forwards to the host's resolvers. */
 const corefile = `.:53 {
     kubernetes cluster.local in-addr.arpa {
        pods insecure
@@ -92,7 +92,7 @@ export async function openLocalDockerMachine(
     async stop() {
       ethernet?.close();
       if (cluster || !node.held()) node.close();
-      else await node.clear().catch(() => {}); // an engine that is gone has nothing to clear
+      else await node.clear().catch(() => {}); // An unreachable engine cannot be cleaned up.
     },
   };
 }

@@ -10,7 +10,7 @@ import { lockDirectory } from './directory-lock.ts';
 const directory = mkdtempSync(join(tmpdir(), 'drydock-lock-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-needsPosix('symlinks').test('a directory is held once, by whatever name, until it is released', async () => {
+needsPosix('symlinks').test('the lock is exclusive, through any path, until it is released', async () => {
   const other = join(directory, 'other');
   symlinkSync(directory, other);
   const lock = await lockDirectory(directory);
@@ -21,7 +21,7 @@ needsPosix('symlinks').test('a directory is held once, by whatever name, until i
   await (await lockDirectory(directory)).release();
 });
 
-test('who was killed holds nothing', async () => {
+test('the lock is released when its holder is killed', async () => {
   const program = new URL('./directory-lock.ts', import.meta.url).href;
   const script = `const { lockDirectory } = await import(${JSON.stringify(program)});
     await lockDirectory(${JSON.stringify(directory)}); console.log('held'); setInterval(() => {}, 1000);`;

@@ -17,13 +17,13 @@ export interface DirectoryLock {
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const name = createHash('sha256').update(realpathSync(directory)).digest('hex').slice(0, 32);
   const path = process.platform === 'win32' ? `\\\\.\\pipe\\drydock-${name}` : join(tmpdir(), `drydock-${name}.lock`);
-  const server = (await listen(path)) ?? (await listenInstead(path));
+  const server = (await listen(path)) ?? (await replaceStaleSocket(path));
   if (!server) throw new Error(`the data directory ${directory} is in use by another process`);
   server.unref();
   return { release: () => new Promise((resolve) => server.close(() => resolve())) };
 }
 
-/** Undefined: the name is taken. */
+/** Undefined if the address is in use. */
 function listen(path: string): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy());
@@ -34,18 +34,18 @@ function listen(path: string): Promise<Server | undefined> {
   });
 }
 
-/** Takes the place of a holder that has died and left its socket. */
-async function listenInstead(path: string): Promise<Server | undefined> {
-  if (await answers(path)) return undefined;
+/** Replaces the stale socket of a dead holder. */
+async function replaceStaleSocket(path: string): Promise<Server | undefined> {
+  if (await isListening(path)) return undefined;
   try {
     unlinkSync(path);
   } catch {
-    // Somebody else was quicker.
+    // Another process removed it first.
   }
   return listen(path);
 }
 
-function answers(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createConnection(path);
     socket.once('connect', () => {

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('is the owner’s alone, in folders made for it, and leaves nothing beside it', () => {
+it('creates a private file and its directories, and leaves no temporary file', () => {
   const path = join(folder, 'a', 'b', 'key');
   writePrivateFile(path, 'one');
   writePrivateFile(path, 'two');
@@ -20,7 +20,7 @@ it('is the owner’s alone, in folders made for it, and leaves nothing beside it
   expect(readdirSync(join(folder, 'a', 'b'))).toEqual(['key']);
 });
 
-needsPosix('POSIX error codes').test('what was there stays when the new one cannot be written', () => {
+needsPosix('POSIX error codes').test('keeps the old file if the new one cannot be written', () => {
   const path = join(folder, 'key');
   writePrivateFile(path, 'one');
   mkdirSync(`${path}.new`);

@@ -34,7 +34,7 @@ export interface ClusterStream {
   frames: AsyncGenerator<Frame>;
   /** Resolves when more may be sent. After the stream has ended it does nothing. */
   send(channel: number, payload: Uint8Array | string): Promise<void>;
-  /** Nothing more will be sent. */
+  /** Half-closes the stream. */
   end(): void;
 }
 

@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => gateway.close());
 
-/** What a client reads, and whether it was told that this is all. */
+/** The response body, and whether it ended normally. */
 function read(): Promise<{ text: string; complete: boolean }> {
   return new Promise((resolve, reject) => {
     get({ host: '127.0.0.1', port: gateway.port, rejectUnauthorized: false }, (message) => {
@@ -31,7 +31,7 @@ function read(): Promise<{ text: string; complete: boolean }> {
   });
 }
 
-test.each([true, false])('an answer without a length ends as its source does; whole: %s', async (whole) => {
+test.each([true, false])('a chunked response ends as its source does; complete: %s', async (whole) => {
   answer = () => {
     let pieces = 0;
     const body = new ReadableStream<Uint8Array>({

@@ -39,7 +39,7 @@ export interface Gateway {
 }
 
 const certificateHeader = 'x-drydock-client-certificate';
-// As kube-apiserver: smaller answers are not worth compressing.
+// As in kube-apiserver, smaller responses are not compressed.
 const compressFrom = 128 * 1024;
 
 /** Resolves when listening. */
@@ -120,7 +120,7 @@ function encodedSubject(socket: TLSSocket): string {
   return user ? Buffer.from(JSON.stringify(identity)).toString('base64') : '';
 }
 
-/** The same as fetch has them. What HTTP lets through and fetch does not is left out: nobody reads it. */
+/** Converts to Fetch Headers, dropping fields that are valid in HTTP but not in Fetch. No handler reads those. */
 function toHeaders(message: IncomingMessage, frontKey: string): Headers {
   const headers = new Headers();
   for (const [name, value] of headersFrom(message, frontKey)) {
@@ -162,11 +162,11 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
     return;
   }
   const source = pushSourceOf(response);
-  if (content) sendWhole(content, response.status, headers, message, out);
+  if (content) sendBuffered(content, response.status, headers, message, out);
   else if (source) {
     out.writeHead(response.status, headers);
     out.flushHeaders();
-    // a piece that many watchers get is framed once, not by each answer: a third of what a write costs
+    // Frame data shared by many watchers once instead of per response: framing is a third of a write's cost.
     const framed = out.chunkedEncoding;
     out.chunkedEncoding = false;
     sendPushed(source, out, framed);
@@ -175,10 +175,10 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
 
 const nothing = new Uint8Array();
 
-/** The address of a request target, with the host that the handler knows itself by. Throws when it is none. */
+/** Resolves a request target against the handler's own origin. Throws if it is invalid. */
 function absolute(target: string): string {
   const origin = 'http://kube-apiserver:6443';
-  // A path is one whatever is in it; anything else may be no address at all.
+  // Any path is valid, but other forms must parse as a URL.
   return target.startsWith('/') ? origin + target : new URL(target, origin).href;
 }
 
@@ -188,7 +188,7 @@ function hasBody(method: string, headers: ReadonlyMap<string, string>, message: 
   return length === undefined ? message.headers['transfer-encoding'] !== undefined : length !== '0';
 }
 
-/** The whole body, up to a little more than the handler accepts: it words the refusal. */
+/** Reads the body, truncated just above the handler's limit so that the handler reports the error. */
 async function readAll(message: IncomingMessage): Promise<Uint8Array<ArrayBuffer>> {
   const chunks: Buffer[] = [];
   let size = 0;
@@ -203,8 +203,8 @@ async function readAll(message: IncomingMessage): Promise<Uint8Array<ArrayBuffer
   return (chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)) as Uint8Array<ArrayBuffer>;
 }
 
-/** Sends a complete body with its length, compressed if it is long and the client can read that. */
-function sendWhole(
+/** Sends a buffered body with its length, compressed if it is large and the client accepts gzip. */
+function sendBuffered(
   content: Uint8Array,
   status: number,
   headers: Record<string, string | string[]>,
@@ -221,7 +221,7 @@ function sendWhole(
   out.writeHead(status, headers).end(body);
 }
 
-/** Sends a body as it comes. */
+/** Streams a body. */
 async function send(
   response: Response,
   headers: Record<string, string | string[]>,
@@ -229,7 +229,7 @@ async function send(
   out: ServerResponse,
 ): Promise<void> {
   if (response.headers.has('content-length')) {
-    sendWhole(new Uint8Array(await response.arrayBuffer()), response.status, headers, message, out);
+    sendBuffered(new Uint8Array(await response.arrayBuffer()), response.status, headers, message, out);
     return;
   }
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();

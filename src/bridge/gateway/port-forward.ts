@@ -23,28 +23,32 @@ interface Forwarded {
 const pairTimeout = 30_000;
 
 /** Forwards one connection to its end. Never rejects. */
-async function forward(upgrade: Upgrade, { port, input, output, fail }: Forwarded, gone: AbortSignal): Promise<void> {
+async function forward(
+  upgrade: Upgrade,
+  { port, input, output, fail }: Forwarded,
+  disconnected: AbortSignal,
+): Promise<void> {
   const path = pathOf(upgrade.target);
   const pod = decodeURIComponent(path.split('/').at(-2) ?? '');
   const refused = (why: string) => fail(`error forwarding port ${port} to pod ${pod}, uid : ${why}`);
-  const over = new AbortController();
-  const onGone = () => over.abort();
-  gone.addEventListener('abort', onGone, { once: true });
+  const finished = new AbortController();
+  const onDisconnect = () => finished.abort();
+  disconnected.addEventListener('abort', onDisconnect, { once: true });
   try {
-    const stream = await openClusterStream(upgrade, `${path}?ports=${port}`, over.signal);
+    const stream = await openClusterStream(upgrade, `${path}?ports=${port}`, finished.signal);
     if (stream instanceof Response) refused(statusMessage(await stream.text()));
     else {
       void drain(input, (chunk) => stream.send(channels.stdin, chunk)).then((ended) =>
-        ended ? closeChannel(stream, channels.stdin) : over.abort(),
+        ended ? closeChannel(stream, channels.stdin) : finished.abort(),
       );
       await receive(stream, output, refused);
     }
   } catch (error) {
-    // a client that broke off is told nothing
-    if (!over.signal.aborted) refused((error as Error).message);
+    // Nothing is reported to a client that aborted.
+    if (!finished.signal.aborted) refused((error as Error).message);
   } finally {
-    gone.removeEventListener('abort', onGone);
-    over.abort();
+    disconnected.removeEventListener('abort', onDisconnect);
+    finished.abort();
     input.cancel().catch(() => {});
   }
 }
@@ -71,7 +75,7 @@ export async function servePortForward(upgrade: Upgrade, socket: Duplex): Promis
     const port = portOf(headers.get('port'));
     const type = headers.get('streamtype');
     if (port === undefined || (type !== 'data' && type !== 'error')) return false;
-    // clients of old number the error stream first and the data stream next, and give no request ID
+    // Old clients send no request ID. They open the error stream and then the data stream.
     const requestId = headers.get('requestid') ?? String(type === 'error' ? stream.id : stream.id - 2);
     let pair = pairs.get(requestId);
     if (!pair) {
@@ -104,11 +108,11 @@ async function forwardPair(
   port: number,
   data: SpdyStream,
   error: SpdyStream,
-  gone: AbortSignal,
+  disconnected: AbortSignal,
 ): Promise<void> {
   error.input.cancel().catch(() => {});
   const fail = (message: string) => void error.write(Buffer.from(message));
-  await forward(upgrade, { port, input: data.input, output: (bytes) => data.write(bytes), fail }, gone);
+  await forward(upgrade, { port, input: data.input, output: (bytes) => data.write(bytes), fail }, disconnected);
   data.end();
   error.end();
 }
@@ -131,14 +135,14 @@ export function requestedPorts(target: string): number[] | undefined {
  * port as a little-endian uint16 (portforward/websocket.go). Closes when all connections have ended.
  */
 export async function serveChannelPorts(upgrade: Upgrade, webSocket: WebSocket, ports: number[]): Promise<void> {
-  const gone = new AbortController();
+  const disconnected = new AbortController();
   const inputs: ByteQueue[] = [];
   webSocket.on('message', (message) => {
     const bytes = message as Buffer;
     const channel = bytes[0] ?? 1;
     if (channel % 2 === 0) void inputs[channel / 2]?.write(bytes.subarray(1));
   });
-  webSocket.on('close', () => gone.abort());
+  webSocket.on('close', () => disconnected.abort());
   webSocket.on('error', () => webSocket.terminate());
   const send = (channel: number, bytes: Uint8Array) =>
     new Promise<void>((resolve) => webSocket.send(Buffer.concat([Uint8Array.of(channel), bytes]), () => resolve()));
@@ -149,7 +153,7 @@ export async function serveChannelPorts(upgrade: Upgrade, webSocket: WebSocket, 
     for (const channel of [2 * i, 2 * i + 1]) void send(channel, begin);
     const output = (bytes: Uint8Array) => send(2 * i, bytes);
     const fail = (message: string) => void send(2 * i + 1, Buffer.from(message));
-    return forward(upgrade, { port, input: queue.readable, output, fail }, gone.signal);
+    return forward(upgrade, { port, input: queue.readable, output, fail }, disconnected.signal);
   });
   await Promise.all(connections);
   webSocket.close(1000);

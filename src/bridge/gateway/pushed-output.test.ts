@@ -32,7 +32,7 @@ function open(chunked = false) {
   return { sink, noted, out, release: () => release() };
 }
 
-test('pieces are written at once; a socket that is behind says so, and when it no longer is', async () => {
+test('writes chunks immediately, and signals backpressure and drain', async () => {
   const { sink, noted, release } = open();
   expect(sink.write(bytes('one'))).toBe(true);
   expect(noted).toEqual(['one']);
@@ -46,14 +46,14 @@ test('pieces are written at once; a socket that is behind says so, and when it n
   expect(noted.slice(3)).toEqual(['(end)', '(cancelled)']);
 });
 
-test('the source is told when the socket is gone', async () => {
+test('cancels the source when the socket closes', async () => {
   const { noted, out } = open();
   out.destroy();
   await turn();
   expect(noted).toEqual(['(cancelled)']);
 });
 
-test('in chunks: each piece with its length in hexadecimal, at the end the empty one', async () => {
+test('chunked encoding prefixes each chunk with its length and ends with an empty one', async () => {
   const { sink, noted, release } = open(true);
   sink.write(bytes('seventeen bytes..'));
   expect(noted).toEqual(['11\r\nseventeen bytes..\r\n']);

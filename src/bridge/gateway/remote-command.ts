@@ -13,15 +13,15 @@ const streamsTimeout = 30_000;
 /** Supported protocol versions, in order of preference. */
 export const commandProtocols = ['v4.channel.k8s.io', 'v3.channel.k8s.io', 'v2.channel.k8s.io', 'channel.k8s.io'];
 
-/** The streams that a client opens for what its request asks. */
+/** The streams that the client must open for this request. */
 function wantedStreams(target: string, protocol: string): Set<string> {
   const query = new URL(target, 'http://kube-apiserver').searchParams;
-  const asked = (name: string) => ['1', 'true'].includes(query.get(name) ?? '');
+  const isRequested = (name: string) => ['1', 'true'].includes(query.get(name) ?? '');
   const wanted = new Set(['error']);
-  for (const name of ['stdin', 'stdout']) if (asked(name)) wanted.add(name);
-  // a terminal has one output; its size came with version 3
-  if (!asked('tty')) {
-    if (asked('stderr')) wanted.add('stderr');
+  for (const name of ['stdin', 'stdout']) if (isRequested(name)) wanted.add(name);
+  // A TTY has no separate stderr. Version 3 added resize.
+  if (!isRequested('tty')) {
+    if (isRequested('stderr')) wanted.add('stderr');
   } else if (/^v[34]\./.test(protocol)) wanted.add('resize');
   return wanted;
 }
@@ -61,7 +61,7 @@ export async function serveCommand(
   connection.close();
 }
 
-/** What the client sends: its input, and sizes of its terminal as JSON objects one after another. */
+/** Forwards the client's stdin and terminal sizes, which are concatenated JSON objects. */
 function receive(streams: Map<string, SpdyStream>, command: ClusterStream): void {
   const stdin = streams.get('stdin');
   if (stdin) {
@@ -79,7 +79,7 @@ function receive(streams: Map<string, SpdyStream>, command: ClusterStream): void
   void drain(resize.input, sizes);
 }
 
-/** What the command says, to its end. */
+/** Forwards the command's output until it ends. */
 async function deliver(streams: Map<string, SpdyStream>, command: ClusterStream, protocol: string): Promise<void> {
   const outputs = new Map([
     [channels.stdout as number, streams.get('stdout')],

@@ -6,7 +6,7 @@ const at = (address: string) => ({ address }) as NetworkInterfaceInfo;
 const interfaces = { lo: [at('127.0.0.1'), at('::1')], eth0: [at('192.0.2.7'), at('fe80::1'), at('2001:db8::7')] };
 const of = (bindAddress: string) => servingNames(bindAddress, interfaces, 'lab');
 
-test('the certificate covers where the server listens, and the kubeconfig names a place that it covers', () => {
+test("the certificate covers the bind address and the kubeconfig's host", () => {
   expect(of('127.0.0.1')).toMatchObject({ host: '127.0.0.1', addresses: ['127.0.0.1', '10.96.0.1'] });
   expect(of('192.0.2.7')).toMatchObject({ host: '192.0.2.7', addresses: ['127.0.0.1', '10.96.0.1', '192.0.2.7'] });
   expect(of('::1')).toMatchObject({ host: '[::1]', addresses: ['127.0.0.1', '10.96.0.1', '::1'] });

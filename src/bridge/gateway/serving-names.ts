@@ -17,7 +17,7 @@ const ownNames = [
   'kubernetes.default.svc.cluster.local',
   'localhost',
 ];
-/** What a machine is called and where it is on networks; this one's by default. */
+/** A machine's network interfaces and host name. Default: this machine's. */
 type Machine = [interfaces?: Record<string, NetworkInterfaceInfo[] | undefined>, name?: string];
 
 const anywhere = new Set(['0.0.0.0', '::']);
@@ -29,7 +29,7 @@ export function hostNamesFor(
 ): Pick<ServingNames, 'names' | 'addresses'> {
   if (anywhere.has(bindAddress)) {
     const all = Object.values(interfaces).flatMap((each) => each ?? []);
-    // fe80::1%eth0 holds on one link only
+    // Skips link-local addresses.
     const addresses = all.map(({ address }) => address).filter((address) => !/^fe80:/i.test(address));
     return { names: [name], addresses };
   }

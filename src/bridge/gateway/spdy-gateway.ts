@@ -23,28 +23,28 @@ export async function serveSpdy(upgrade: Upgrade): Promise<void> {
     switchProtocols(upgrade, protocol);
     return servePortForward(upgrade, socket);
   }
-  const gone = new AbortController();
-  const abort = () => gone.abort();
+  const disconnected = new AbortController();
+  const abort = () => disconnected.abort();
   socket.once('close', abort);
-  const command = await openClusterStream(upgrade, target, gone.signal);
+  const command = await openClusterStream(upgrade, target, disconnected.signal);
   if (command instanceof Response) return refuse(socket, command);
   switchProtocols(upgrade, protocol);
   return serveCommand(upgrade, protocol, command, abort);
 }
 
-/** The best version that both sides speak, or the refusal. */
-function negotiate(headers: Headers, spoken: string[]): string | Response {
+/** The negotiated protocol version, or an error response. */
+function negotiate(headers: Headers, supported: string[]): string | Response {
   const offered = (headers.get(versionHeader) ?? '')
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
   if (offered.length === 0) return plain(400, 'unable to upgrade: X-Stream-Protocol-Version is required');
-  // as upstream, the client's order counts
-  const chosen = offered.find((name) => spoken.includes(name));
+  // As upstream, the client's preference wins.
+  const chosen = offered.find((name) => supported.includes(name));
   if (chosen) return chosen;
-  const why = `client supports [${offered.join(' ')}], server accepts [${spoken.join(' ')}]`;
+  const why = `client supports [${offered.join(' ')}], server accepts [${supported.join(' ')}]`;
   const refusal = plain(403, `unable to upgrade: unable to negotiate protocol: ${why}`);
-  for (const name of spoken) refusal.headers.append('x-accepted-stream-protocol-versions', name);
+  for (const name of supported) refusal.headers.append('x-accepted-stream-protocol-versions', name);
   return refusal;
 }
 

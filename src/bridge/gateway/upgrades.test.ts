@@ -1,4 +1,4 @@
-// What kubectl's upgrades become in the cluster: SPDY exec, attach and port-forward against a handler that speaks channel streams.
+// SPDY exec, attach and port-forward against a channel stream handler.
 
 import { type Duplex, duplexPair } from 'node:stream';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
@@ -13,21 +13,21 @@ import { serveSpdy } from './spdy-gateway.ts';
 const simulation = new Simulation({ seed: 1 });
 const { clock } = simulation.env('kube-apiserver-1');
 
-/** Requests as they reach the handler, with what came up their streams. */
-let asked: { url: URL; request: Request; frames: Frame[]; over: boolean }[] = [];
-let answer: (request: Request, frames: AsyncGenerator<Frame>) => Response | Promise<Response>;
+/** The requests that reached the handler, with their frames. */
+let requests: { url: URL; request: Request; frames: Frame[]; over: boolean }[] = [];
+let respond: (request: Request, frames: AsyncGenerator<Frame>) => Response | Promise<Response>;
 
 beforeEach(() => {
-  asked = [];
+  requests = [];
 });
 
 async function handler(request: Request): Promise<Response> {
   const entry = { url: new URL(request.url), request, frames: [] as Frame[], over: false };
-  asked.push(entry);
+  requests.push(entry);
   request.signal.addEventListener('abort', () => {
     entry.over = true;
   });
-  return answer(
+  return respond(
     request,
     request.body ? noted(decodeFrames(request.body), entry.frames) : decodeFrames(new Blob([]).stream()),
   );
@@ -63,7 +63,7 @@ const exit7 = JSON.stringify({
   details: { causes: [{ reason: 'ExitCode', message: '7' }] },
 });
 
-/** Sends the upgrade; resolves with the client's end and the head of the answer. */
+/** Sends an upgrade request. Resolves with the client's socket and the response head. */
 async function upgrade(
   target: string,
   protocols?: string,
@@ -95,8 +95,8 @@ describe('exec', () => {
     return { client, ids, of, served };
   };
 
-  test('version 4: output, errors and the outcome in JSON, each on its stream', async () => {
-    answer = () => stream([1, 'out'], [2, 'err'], [1, 'more'], [3, exit7]);
+  test('version 4 sends stdout, stderr and a JSON status on separate streams', async () => {
+    respond = () => stream([1, 'out'], [2, 'err'], [1, 'more'], [3, exit7]);
     const { client, of, served } = await run('command=ls&stdout=true&stderr=true', 'v4.channel.k8s.io', [
       'error',
       'stdout',
@@ -108,7 +108,7 @@ describe('exec', () => {
     expect(of('stderr')).toMatchObject({ text: 'err', ended: true });
     expect(of('error')).toMatchObject({ text: exit7, ended: true });
     expect(client.goAway).toMatchObject({ status: 0 });
-    const { url, request } = asked[0] as (typeof asked)[0];
+    const { url, request } = requests[0] as (typeof requests)[0];
     expect(url.pathname + url.search).toBe(`${pod}/exec?command=ls&stdout=true&stderr=true`);
     expect(request.method).toBe('POST');
     expect(Object.fromEntries(request.headers)).toMatchObject({
@@ -118,12 +118,12 @@ describe('exec', () => {
     expect(request.headers.has('upgrade')).toBe(false);
   });
 
-  test('before version 4 the outcome is text, and silence if it is good', async () => {
+  test('before version 4 the status is text, and empty on success', async () => {
     for (const [status, text] of [
       [exit7, 'command terminated with non-zero exit code: exit 7'],
       [success, ''],
     ] as const) {
-      answer = () => stream([3, status]);
+      respond = () => stream([3, status]);
       const { client, of, served } = await run('command=ls&stdout=1', 'v2.channel.k8s.io', ['error', 'stdout']);
       await served;
       await vi.waitFor(() => expect(client.closed).toBe(true), 30_000);
@@ -131,8 +131,8 @@ describe('exec', () => {
     }
   });
 
-  test('input and the size of the terminal go in; a terminal has no stderr', async () => {
-    answer = async (_request, frames) => {
+  test('forwards stdin and the terminal size; a TTY has no stderr', async () => {
+    respond = async (_request, frames) => {
       const echo = async function* () {
         for await (const { channel, payload } of frames) {
           if (channel === channels.stdin) yield encodeFrame(channels.stdout, payload);
@@ -152,12 +152,12 @@ describe('exec', () => {
     client.send(ids['stdin'] as number, 'echo\n');
     await vi.waitFor(() => expect(of('stdout').text).toBe('echo\n'), 30_000);
     await vi.waitFor(
-      () => expect(asked[0]?.frames.filter(({ channel }) => channel === channels.resize)).toHaveLength(2),
+      () => expect(requests[0]?.frames.filter(({ channel }) => channel === channels.resize)).toHaveLength(2),
       30_000,
     );
     client.send(ids['stdin'] as number, '', fin);
     await served;
-    const said = texts(asked[0]?.frames ?? []);
+    const said = texts(requests[0]?.frames ?? []);
     expect(said.filter(([channel]) => channel === channels.resize)).toEqual([
       [4, '{"Width":80,"Height":24}'],
       [4, '{"Width":81,"Height":24}'],
@@ -168,8 +168,8 @@ describe('exec', () => {
     ]);
   });
 
-  test('a stream that breaks off is told as an error', async () => {
-    answer = () => new Response(new Blob([encodeFrame(1, 'out'), Uint8Array.of(0, 0)]).stream());
+  test('reports a truncated stream as an error', async () => {
+    respond = () => new Response(new Blob([encodeFrame(1, 'out'), Uint8Array.of(0, 0)]).stream());
     const { client, of, served } = await run('command=ls&stdout=1', 'v4.channel.k8s.io', ['error', 'stdout']);
     await served;
     await vi.waitFor(() => expect(client.closed).toBe(true), 30_000);
@@ -180,25 +180,25 @@ describe('exec', () => {
     });
   });
 
-  test('the command ends with its client, and when the streams do not come', async () => {
-    answer = () => new Response(new ReadableStream());
+  test('aborts the command if the client disconnects or opens no streams', async () => {
+    respond = () => new Response(new ReadableStream());
     const gone = await run('command=sh&stdin=1', 'v4.channel.k8s.io', ['error', 'stdin']);
     await vi.waitFor(() => expect(gone.of('stdin').replied).toBe(true), 30_000);
     gone.client.socket.end();
-    await vi.waitFor(() => expect(asked[0]?.over).toBe(true), 30_000);
+    await vi.waitFor(() => expect(requests[0]?.over).toBe(true), 30_000);
 
     const late = await run('command=sh&stdin=1', 'v4.channel.k8s.io', ['error']);
     await vi.waitFor(() => expect(late.of('error').replied).toBe(true), 30_000);
     await simulation.run(31_000);
     await late.served;
-    expect(asked[1]?.over).toBe(true);
+    expect(requests[1]?.over).toBe(true);
     await vi.waitFor(() => expect(late.client.closed).toBe(true), 30_000);
   });
 });
 
-describe('refusals come before the upgrade', () => {
-  test('of the API server, as a Status', async () => {
-    answer = () => failure(404, 'NotFound', 'pods "web" not found');
+describe('errors precede the upgrade', () => {
+  test('from the API server, as a Status', async () => {
+    respond = () => failure(404, 'NotFound', 'pods "web" not found');
     for (const [kind, protocol] of [
       ['exec', 'v4.channel.k8s.io'],
       ['portforward', 'portforward.k8s.io'],
@@ -211,13 +211,13 @@ describe('refusals come before the upgrade', () => {
     }
   });
 
-  test('of versions that nobody speaks', async () => {
-    answer = () => stream();
+  test('for unsupported protocol versions', async () => {
+    respond = () => stream();
     expect((await upgrade(`${pod}/exec?command=ls`)).head).toMatch(/^HTTP\/1.1 400 /);
     const { head } = await upgrade(`${pod}/exec?command=ls`, 'v9.channel.k8s.io');
     expect(head).toMatch(/^HTTP\/1.1 403 Forbidden/);
     expect(head).toContain('x-accepted-stream-protocol-versions: v4.channel.k8s.io, v3.channel.k8s.io');
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
     const { head: second } = await upgrade(`${pod}/exec?command=ls`, 'v5.channel.k8s.io, v4.channel.k8s.io');
     expect(second).toContain('X-Stream-Protocol-Version: v4.channel.k8s.io');
   });
@@ -236,8 +236,8 @@ describe('port-forward', () => {
     const data = await client.open({ streamtype: 'data', port, ...more });
     return { error, data };
   };
-  /** A pod that shouts back at port 80 and refuses at others. */
-  const shouting = async (request: Request, frames: AsyncGenerator<Frame>) => {
+  /** A pod that echoes in upper case on port 80 and refuses other ports. */
+  const upperCaseEcho = async (request: Request, frames: AsyncGenerator<Frame>) => {
     const port = new URL(request.url).searchParams.get('ports');
     if (port === null) return new Response(null, { status: 204 });
     if (port === '81') return failure(400, 'BadRequest', 'no such port');
@@ -252,8 +252,8 @@ describe('port-forward', () => {
     return new Response(streamOf(shout()));
   };
 
-  test('connections go on side by side; those that fail say so on their error stream', async () => {
-    answer = shouting;
+  test('runs connections concurrently, and reports failures on their error streams', async () => {
+    respond = upperCaseEcho;
     const client = await forward();
     const one = await pair(client, '80', '0');
     const two = await pair(client, '80', '1');
@@ -270,19 +270,19 @@ describe('port-forward', () => {
     client.send(one.data, 'first', fin);
     await vi.waitFor(() => expect(client.stream(one.data)).toMatchObject({ text: 'FIRST', ended: true }), 30_000);
     expect(client.stream(one.error)).toMatchObject({ text: '', ended: true });
-    expect(asked.map(({ url }) => url.search)).toEqual(['', '?ports=80', '?ports=80', '?ports=9999', '?ports=81']);
+    expect(requests.map(({ url }) => url.search)).toEqual(['', '?ports=80', '?ports=80', '?ports=9999', '?ports=81']);
   });
 
-  test('streams without request ID belong together by their numbers', async () => {
-    answer = shouting;
+  test('pairs streams without a request ID by stream ID', async () => {
+    respond = upperCaseEcho;
     const client = await forward();
     const { data } = await pair(client, '80');
     client.send(data, 'old', fin);
     await vi.waitFor(() => expect(client.stream(data)).toMatchObject({ text: 'OLD', ended: true }), 30_000);
   });
 
-  test('streams of no known type, without a port, or twice, are refused', async () => {
-    answer = shouting;
+  test('refuses duplicate streams, unknown types and missing ports', async () => {
+    respond = upperCaseEcho;
     const client = await forward();
     const headers = { streamtype: 'data', port: '80', requestid: '1' };
     await client.open(headers);
@@ -296,8 +296,8 @@ describe('port-forward', () => {
     await vi.waitFor(() => expect(bad.map((id) => client.stream(id).reset)).toEqual([3, 3, 3, 3, 3]), 30_000);
   });
 
-  test('half a pair is given up after 30 seconds', async () => {
-    answer = shouting;
+  test('an incomplete stream pair times out after 30 seconds', async () => {
+    respond = upperCaseEcho;
     const client = await forward();
     const error = await client.open({ streamtype: 'error', port: '80', requestid: '4' });
     await vi.waitFor(() => expect(client.stream(error).replied).toBe(true), 30_000);
@@ -306,8 +306,8 @@ describe('port-forward', () => {
     expect(client.stream(error).text).toContain('timed out waiting for streams of request 4');
   });
 
-  test('a reset, or the end of the client, ends the connection into the cluster', async () => {
-    answer = (request) =>
+  test('a reset or disconnect closes the connection to the cluster', async () => {
+    respond = (request) =>
       request.url.includes('?') ? new Response(new ReadableStream()) : new Response(null, { status: 204 });
     const [near, far] = duplexPair();
     const upgraded = {
@@ -322,12 +322,12 @@ describe('port-forward', () => {
     const client = new SpdyClient(near);
     const first = await pair(client, '80', '0');
     await pair(client, '80', '1');
-    await vi.waitFor(() => expect(asked).toHaveLength(2), 30_000);
+    await vi.waitFor(() => expect(requests).toHaveLength(2), 30_000);
     client.socket.write(controlFrame(types.rstStream, 0, first.data, 5));
-    await vi.waitFor(() => expect(asked[0]?.over).toBe(true), 30_000);
-    expect(asked[1]?.over).toBe(false);
+    await vi.waitFor(() => expect(requests[0]?.over).toBe(true), 30_000);
+    expect(requests[1]?.over).toBe(false);
     client.socket.end();
     await served;
-    await vi.waitFor(() => expect(asked[1]?.over).toBe(true), 30_000);
+    await vi.waitFor(() => expect(requests[1]?.over).toBe(true), 30_000);
   });
 });

@@ -15,7 +15,7 @@ import { serveReader } from './websocket-reader.ts';
 interface UpgradeOptions {
   handler: Handler;
   clock: Clock;
-  /** The headers of a request as the handler is to see them. */
+  /** The request headers to pass to the handler. */
   headersOf(message: IncomingMessage): Headers;
 }
 

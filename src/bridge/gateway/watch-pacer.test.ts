@@ -3,8 +3,8 @@ import { createPacer, Pacer } from './watch-pacer.ts';
 
 const immediate = () => new Promise((resolve) => setImmediate(resolve));
 
-/** A clock that a test moves by hand. */
-function handClock() {
+/** A manually advanced clock. */
+function manualClock() {
   let now = 1000;
   const timers: { due: number; callback: () => void }[] = [];
   return {
@@ -23,8 +23,8 @@ function handClock() {
   };
 }
 
-test('each work for many watchers has a round of its own, in order, and requests have their turn between them', async () => {
-  const { pace } = new Pacer(handClock());
+test('large tasks run in separate rounds, in order, with requests in between', async () => {
+  const { pace } = new Pacer(manualClock());
   const done: string[] = [];
   pace(() => done.push('a'), 128);
   pace(() => done.push('b'), 128);
@@ -37,8 +37,8 @@ test('each work for many watchers has a round of its own, in order, and requests
   expect(done.at(-1)).toBe('c');
 });
 
-test('after a round that took a while the next one waits for as long', async () => {
-  const clock = handClock();
+test('the pause after a round equals its duration', async () => {
+  const clock = manualClock();
   const { pace } = new Pacer(clock);
   const done: string[] = [];
   pace(() => clock.advance(5), 128);
@@ -53,8 +53,8 @@ test('after a round that took a while the next one waits for as long', async () 
   expect(done).toEqual(['late']);
 });
 
-test('no round waits for more than 8 ms, and none for one that was quick', async () => {
-  const clock = handClock();
+test('pauses are capped at 8 ms, and skipped after a short round', async () => {
+  const clock = manualClock();
   const { pace } = new Pacer(clock);
   const done: string[] = [];
   pace(() => clock.advance(200), 128);
@@ -68,8 +68,8 @@ test('no round waits for more than 8 ms, and none for one that was quick', async
   expect(done.length).toBe(2);
 });
 
-test('works for few watchers share a round, but none that has begun', async () => {
-  const { pace } = new Pacer(handClock());
+test('small tasks share a round unless it has started', async () => {
+  const { pace } = new Pacer(manualClock());
   const done: string[] = [];
   pace(() => pace(() => done.push('asked for within'), 1), 1);
   for (let i = 0; i < 130; i++) pace(() => done.push(`node-${i}`), 1);
@@ -80,7 +80,7 @@ test('works for few watchers share a round, but none that has begun', async () =
 });
 
 test('a controller does not wait behind thousands of kubelets', async () => {
-  const pace = createPacer(handClock());
+  const pace = createPacer(manualClock());
   const done: string[] = [];
   for (let i = 0; i < 5000; i++) pace(() => done.push('kubelet'), 1, true);
   pace(() => done.push('controller'), 1, false);

@@ -25,11 +25,12 @@ const newest = 'v5.channel.k8s.io';
 const channelProtocols = ['v4.channel.k8s.io', 'channel.k8s.io'];
 const tunnel = `SPDY/3.1+${portForwardProtocol}`;
 
-/** The protocol to speak, '' if the client named none, undefined if there is none in common. */
+/** The negotiated protocol: '' if the client offered none, undefined if none is supported. */
 function choose(target: string, offered: ReadonlySet<string>): string | undefined {
   if (offered.size === 0) return '';
-  const spoken = streamKind(target) === 'portforward' ? [tunnel, ...channelProtocols] : [newest, ...channelProtocols];
-  return spoken.find((name) => offered.has(name));
+  const supported =
+    streamKind(target) === 'portforward' ? [tunnel, ...channelProtocols] : [newest, ...channelProtocols];
+  return supported.find((name) => offered.has(name));
 }
 
 const server = new WebSocketServer({
@@ -53,9 +54,9 @@ export async function serveWebSocket(message: IncomingMessage, upgrade: Upgrade)
       failure(400, 'BadRequest', `unable to upgrade: unsupported protocol ${[...offered].join(', ')}`),
     );
   if (streamKind(target) === 'portforward') return forwardPorts(message, upgrade, protocol);
-  const gone = new AbortController();
-  socket.once('close', () => gone.abort());
-  const stream = await openClusterStream(upgrade, target, gone.signal);
+  const disconnected = new AbortController();
+  socket.once('close', () => disconnected.abort());
+  const stream = await openClusterStream(upgrade, target, disconnected.signal);
   if (stream instanceof Response) return refuse(socket, stream);
   const webSocket = await accept(message, upgrade);
   webSocket.on('message', (data) => {
@@ -63,7 +64,7 @@ export async function serveWebSocket(message: IncomingMessage, upgrade: Upgrade)
     if (bytes.length > 0) void stream.send(bytes[0] as number, bytes.subarray(1));
   });
   webSocket.on('close', () => {
-    gone.abort();
+    disconnected.abort();
     stream.end();
   });
   webSocket.on('error', () => webSocket.terminate());

@@ -22,7 +22,7 @@ export async function serveReader(message: IncomingMessage, upgrade: Upgrade): P
   const url = new URL(target, 'http://kube-apiserver:6443');
   for (const name of [...headers.keys()])
     if (name === 'upgrade' || name.startsWith('sec-websocket-')) headers.delete(name);
-  // an event is told from the next by the line it stands on
+  // Events are split at line breaks, so the body must not be compressed.
   headers.delete('accept-encoding');
   const gone = new AbortController();
   socket.once('close', () => gone.abort());
@@ -50,6 +50,6 @@ export async function serveReader(message: IncomingMessage, upgrade: Upgrade): P
   }
 }
 
-/** Sends a message; resolves when it is on its way, or the client is gone. */
+/** Resolves when the message is sent or the client has disconnected. */
 const print = (webSocket: WebSocket, content: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => webSocket.send(content, () => resolve()));

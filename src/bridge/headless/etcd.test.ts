@@ -21,8 +21,8 @@ async function localEtcd(count: number, quotaBytes?: number) {
   return { cluster, client: connect(env, etcd) };
 }
 
-/** Again until it succeeds: a write fails while there is no leader. */
-async function again<T>(work: () => Promise<T>): Promise<T> {
+/** Retries until it succeeds, because writes fail while there is no leader. */
+async function retry<T>(work: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await work();
@@ -32,7 +32,7 @@ async function again<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-test('of three members any may go: calls and watches turn to those that are left', async () => {
+test('calls and watches fail over when any of three members dies', async () => {
   const { client, cluster } = await localEtcd(3);
   const stop = new AbortController();
   const seen: string[] = [];
@@ -40,10 +40,10 @@ test('of three members any may go: calls and watches turn to those that are left
     const request = { key: 'a', rangeEnd: 'b', startRevision: 1 };
     for await (const { events } of client.watch(request, stop.signal)) for (const { kv } of events) seen.push(kv.value);
   };
-  await again(() => client.put('a', 'before'));
+  await retry(() => client.put('a', 'before'));
   cluster.faults.kill('etcd-1');
-  const watching = again(follow);
-  await again(() => client.put('a', 'after'));
+  const watching = retry(follow);
+  await retry(() => client.put('a', 'after'));
   while (!seen.includes('after')) await new Promise((resolve) => setTimeout(resolve, 10));
   expect(seen[0]).toBe('before');
   expect((await client.range({ key: 'a' })).kvs[0]?.value).toBe('after');
@@ -51,7 +51,7 @@ test('of three members any may go: calls and watches turn to those that are left
   await watching;
 });
 
-test('a directory with more members than are to run is refused: they would wait for the others', () => {
+test('rejects a directory with more members than requested', () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-store-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   expect(() => checkMemberCount(directory, 1)).not.toThrow();
@@ -62,7 +62,7 @@ test('a directory with more members than are to run is refused: they would wait 
   for (const count of [3, 5]) expect(() => checkMemberCount(directory, count)).not.toThrow();
 });
 
-test('a quota that is given holds', async () => {
+test('enforces the configured quota', async () => {
   const { client } = await localEtcd(1, 100_000);
   await expect(client.put('k', 'x'.repeat(200_000))).rejects.toThrow('database space exceeded');
 });

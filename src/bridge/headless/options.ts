@@ -88,10 +88,10 @@ export function parseTokenFile(text: string): { token: string; user: string; uid
   });
 }
 
-/** One line of CSV; a quote within quotes is written twice. */
+/** Parses one CSV line. A quote inside a quoted field is doubled. */
 function cellsOf(line: string): string[] {
   const cells = line.trimEnd().matchAll(/\s*(?:"((?:[^"]|"")*)"|([^,]*))\s*(?:,|$)/gy);
   const out = [...cells].map(([, quoted, plain = '']) => quoted?.replaceAll('""', '"') ?? plain);
-  // The end of the line matches once more, unless a comma stands before it.
+  // Drop the extra match at the end of the line, unless it follows a comma.
   return line.trimEnd().endsWith(',') ? out : out.slice(0, -1);
 }

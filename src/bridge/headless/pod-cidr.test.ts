@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { CidrBlocks } from '../../controllers/nodeipam/nodeipam-controller.ts';
 import { podCidrRange } from './pod-cidr.ts';
 
-test.each([1, 255, 256, 5000])('%i nodes all get pod addresses, none twice', (count) => {
+test.each([1, 255, 256, 5000])('%i nodes get distinct pod CIDRs', (count) => {
   const blocks = new CidrBlocks(podCidrRange(count), 24);
   const taken = new Set<string>();
   for (let i = 1; i <= count; i++) {

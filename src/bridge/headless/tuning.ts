@@ -15,13 +15,13 @@ export function tuningFor(hollowNodes: number): Tuning {
   const kubelet = { configMapAndSecretChangeDetectionStrategy: hollowNodes > 100 ? 'Get' : 'Watch' } as const;
   if (hollowNodes <= 2000) return { leaderElect: true, kubelet };
   return {
-    // the most that etcd advises
+    // etcd's recommended maximum.
     quotaBytes: 8 * 2 ** 30,
     // There is no other candidate, and a renewal missed under load causes a full relist, which adds more load.
     leaderElect: false,
-    // collecting the waste of 10 GiB was seen to stop all heartbeats for 50 s
+    // Garbage collection of a 10 GiB heap was seen to stall all heartbeats for 50 s.
     manager: { nodeMonitorGracePeriodMs: 180_000 },
-    // 150,000 pods that are looked at without a cause once a minute would take more than the thread
+    // Resyncing 150,000 pods every minute would saturate the thread.
     kubelet: { ...kubelet, syncFrequencyMs: 1_800_000 },
   };
 }

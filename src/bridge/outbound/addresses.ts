@@ -4,7 +4,7 @@
 import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { embeddedIpv4, type Nat64Prefix } from './nat64.ts';
 
-const closed = new BlockList();
+const blocked = new BlockList();
 for (const [network, prefix] of [
   ['0.0.0.0', 8],
   ['10.0.0.0', 8],
@@ -22,24 +22,24 @@ for (const [network, prefix] of [
   ['224.0.0.0', 3],
   ['168.63.129.16', 32],
 ] as const)
-  closed.addSubnet(network, prefix, 'ipv4');
+  blocked.addSubnet(network, prefix, 'ipv4');
 
-// Of IPv6 only global unicast is open, without the parts of it that carry other networks' addresses or none.
+// In IPv6 only global unicast is allowed, except for its tunnelling, documentation and reserved ranges.
 const global6 = new BlockList();
 global6.addSubnet('2000::', 3, 'ipv6');
-const closed6 = new BlockList();
+const blocked6 = new BlockList();
 for (const [network, prefix] of [
   ['2001::', 23],
   ['2001:db8::', 32],
   ['2002::', 16],
   ['3fff::', 20],
 ] as const)
-  closed6.addSubnet(network, prefix, 'ipv6');
+  blocked6.addSubnet(network, prefix, 'ipv6');
 
 /** Whether the text is a public IP address. A NAT64 address is as public as the IPv4 address that it embeds. */
 export function isPublicAddress(text: string, nat64: readonly Nat64Prefix[] = []): boolean {
   const address = embeddedIpv4(text, nat64) ?? text;
-  if (isIPv4(address)) return !closed.check(address, 'ipv4');
+  if (isIPv4(address)) return !blocked.check(address, 'ipv4');
   if (!isIPv6(address) || address.includes('%')) return false;
-  return global6.check(address, 'ipv6') && !closed6.check(address, 'ipv6');
+  return global6.check(address, 'ipv6') && !blocked6.check(address, 'ipv6');
 }

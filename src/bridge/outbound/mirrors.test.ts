@@ -1,4 +1,4 @@
-// Resolver and connections are made up: nothing is asked of any network.
+// The resolver and connections are mocks, so these tests use no network.
 
 import { expect, test } from 'vitest';
 import { createMirroredFetch, type Mirror, readMirror } from './mirrors.ts';
@@ -38,7 +38,7 @@ test.each([
   expect(readMirror(text)).toEqual(read);
 });
 
-test('mirrors are asked in their order, then the registry; those of other registries not at all', async () => {
+test("tries only the registry's own mirrors, in order, and then the registry", async () => {
   const flags = ['http://a.lan', 'ghcr.io=http://c.lan', 'http://b.lan'];
   expect(await world(flags, itsName).get(manifest)).toBe('a.lan');
   const { asked, get } = world(flags, (url) => (url.host.endsWith('.lan') ? status(404) : itsName(url)));
@@ -46,7 +46,7 @@ test('mirrors are asked in their order, then the registry; those of other regist
   expect(asked).toEqual([`http://a.lan${mirrored}`, `http://b.lan${mirrored}`, manifest]);
 });
 
-test('a mirror that wants a token gets its own, and never what was meant for the registry', async () => {
+test("a mirror gets its own token, and never the registry's credentials", async () => {
   const { asked, get } = world(['http://a.lan'], (url, headers) => {
     if (url.pathname === '/token') return Response.json({ token: 'its-own' });
     return headers.has('authorization')
@@ -62,7 +62,7 @@ test('a mirror that wants a token gets its own, and never what was meant for the
   ]);
 });
 
-test('a mirror opens nothing else of its network, nor itself to the page', async () => {
+test('a mirror grants no access to its network, and the page cannot fetch from it directly', async () => {
   const { asked, get } = world(['http://a.lan'], (url) =>
     url.host === 'a.lan' ? status(302, { location: 'http://other.lan/' }) : itsName(url),
   );
@@ -71,7 +71,7 @@ test('a mirror opens nothing else of its network, nor itself to the page', async
   expect(asked).toEqual([`http://a.lan${mirrored}`, manifest]);
 });
 
-test('offline, only mirrors are asked, and one that fails is named', async () => {
+test('offline, only mirrors are tried, and errors name the mirror', async () => {
   const offline = (answer: typeof itsName) => world(['http://a.lan'], answer, { offline: true }).get(manifest);
   expect(await offline(itsName)).toBe('a.lan');
   await expect(offline(() => status(404))).rejects.toMatchObject({ how: 'offline' });

@@ -15,7 +15,7 @@ export interface Mirror {
   url: string;
 }
 
-const largestToken = 1 << 20;
+const maxTokenBytes = 1 << 20;
 const pull = /^\/v2\/(.+)\/(?:manifests|blobs)\/[^/]+$/;
 
 /** Reads "URL", a mirror of Docker Hub, or "REGISTRY=URL". Undefined if it is neither. */
@@ -35,8 +35,8 @@ export function createMirroredFetch(options: OutboundOptions, mirrors: readonly 
     allow: [...(options.allow ?? []), ...named],
   });
 
-  /** With a token for nobody in particular, if the mirror asks for one. */
-  async function ask(
+  /** Retries with an anonymous token if the mirror requires one. */
+  async function fetchFromMirror(
     url: string,
     repository: string,
     headers: Headers,
@@ -47,7 +47,7 @@ export function createMirroredFetch(options: OutboundOptions, mirrors: readonly 
     const realm = first.status === 401 && tokenUrl(first.headers.get('www-authenticate') ?? '', repository);
     if (!realm) return first;
     await first.body?.cancel();
-    const granted = await mirrored(realm, new Headers(), largestToken, signal);
+    const granted = await mirrored(realm, new Headers(), maxTokenBytes, signal);
     const authorization = bearerOf(await granted.json().catch(() => undefined)) ?? '';
     return mirrored(url, new Headers([...headers, ['authorization', authorization]]), maxBytes, signal);
   }
@@ -60,10 +60,16 @@ export function createMirroredFetch(options: OutboundOptions, mirrors: readonly 
     const failures: string[] = [];
     for (const { url } of mirrors.filter((mirror) => mirror.registry === registry)) {
       try {
-        const answer = await ask(`${url}${pathname}?ns=${registry}`, repository, headers, maxBytes, signal);
-        if (answer.ok) return answer;
-        await answer.body?.cancel();
-        if (answer.status !== 404) failures.push(`the mirror ${url} returned ${answer.status}`);
+        const response = await fetchFromMirror(
+          `${url}${pathname}?ns=${registry}`,
+          repository,
+          headers,
+          maxBytes,
+          signal,
+        );
+        if (response.ok) return response;
+        await response.body?.cancel();
+        if (response.status !== 404) failures.push(`the mirror ${url} returned ${response.status}`);
       } catch (error) {
         failures.push(`the mirror ${url}: ${messageOf(error)}`);
       }

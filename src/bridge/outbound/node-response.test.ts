@@ -16,7 +16,7 @@ const ask = async (status: number) => {
   return responseOf(message);
 };
 
-test('whatever a server answers becomes a response', async () => {
+test('converts responses of any status', async () => {
   expect(await (await ask(200)).text()).toBe('body');
   expect((await ask(205)).body).toBeNull();
   expect((await ask(304)).status).toBe(304);

@@ -7,10 +7,10 @@ export function responseOf(message: IncomingMessage): Response {
   const headers = new Headers();
   for (const [name, value] of Object.entries(message.headers))
     if (value !== undefined) headers.set(name, Array.isArray(value) ? value.join(', ') : value);
-  const said = message.statusCode ?? 502;
-  const status = said >= 200 && said <= 599 ? said : 502; // a Response takes no others
+  const received = message.statusCode ?? 502;
+  const status = received >= 200 && received <= 599 ? received : 502; // Response rejects other characters.
   const statusText = (message.statusMessage ?? '').replace(/[^ -~]/g, '');
   const empty = [204, 205, 304].includes(status);
-  if (empty) message.resume(); // else its connection is never free again
+  if (empty) message.resume(); // releases the connection
   return new Response(empty ? null : (Readable.toWeb(message) as ReadableStream), { status, statusText, headers });
 }

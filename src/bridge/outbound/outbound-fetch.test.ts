@@ -1,4 +1,4 @@
-// The guards of requests to the outside, with a resolver and connections that are made up: nothing is asked of any network.
+// Tests the restrictions on outbound requests. The resolver and connections are mocks, so no network is used.
 
 import { describe, expect, test } from 'vitest';
 import { isPublicAddress } from './addresses.ts';
@@ -33,7 +33,7 @@ function world(answers: (url: URL) => Response, options: OutboundOptions = {}) {
 const hello = () => new Response('hello');
 
 describe('public addresses', () => {
-  test.each(['198.41.0.4', '8.8.8.8', '172.32.0.1', '2606:4700::1111'])('%s is one', (address) => {
+  test.each(['198.41.0.4', '8.8.8.8', '172.32.0.1', '2606:4700::1111'])('%s is public', (address) => {
     expect(isPublicAddress(address)).toBe(true);
   });
   test.each([
@@ -58,12 +58,12 @@ describe('public addresses', () => {
     'fe80::1%eth0',
     'localhost',
     '',
-  ])('%s is none', (address) => {
+  ])('%s is not public', (address) => {
     expect(isPublicAddress(address)).toBe(false);
   });
 });
 
-describe('outside', () => {
+describe('outbound fetch', () => {
   test('connects to the address that was checked', async () => {
     const { connections, get } = world(hello);
     expect(await (await get('https://registry.test/v2/')).text()).toBe('hello');
@@ -81,20 +81,20 @@ describe('outside', () => {
     'file:///etc/passwd',
     'ftp://registry.test/',
     'nonsense',
-  ])('%s is refused and never asked', async (url) => {
+  ])('%s is refused without connecting', async (url) => {
     const { connections, get } = world(hello);
     await expect(get(url)).rejects.toMatchObject({ how: 'refused' });
     expect(connections).toEqual([]);
   });
 
-  test('a host that the user allowed may be anywhere, others stay closed', async () => {
+  test('only allowed hosts may have private addresses', async () => {
     const { get } = world(hello, { allow: ['registry.lan', '127.0.0.1:5000'] });
     expect((await get('http://registry.lan:8080/')).status).toBe(200);
     expect((await get('http://127.0.0.1:5000/v2/')).status).toBe(200);
     await expect(get('http://127.0.0.1:5001/')).rejects.toThrow('--allow=127.0.0.1:5001');
   });
 
-  test('redirects are checked like first requests, and take no credentials elsewhere', async () => {
+  test('checks redirects, and forwards no credentials to other hosts', async () => {
     const to = (location: string) => new Response(null, { status: 307, headers: { location } });
     const { connections, get } = world((url) =>
       url.pathname === '/blob'
@@ -112,13 +112,13 @@ describe('outside', () => {
     expect(connections.some(({ address }) => address === '10.1.2.3')).toBe(false);
   });
 
-  test('offline, only allowed hosts are asked', async () => {
+  test('offline, only allowed hosts are reachable', async () => {
     const { get } = world(hello, { offline: true, allow: ['registry.lan'] });
     await expect(get('https://registry.test/')).rejects.toMatchObject({ how: 'offline' });
     expect((await get('http://registry.lan/')).status).toBe(200);
   });
 
-  test('what is too large, too slow or not there', async () => {
+  test('fails for oversized responses, timeouts and unknown hosts', async () => {
     const large = world(() => new Response('x'.repeat(101)));
     await expect(large.get('https://registry.test/').then((response) => response.text())).rejects.toThrow('100 bytes');
     const told = world(() => new Response('x', { headers: { 'content-length': '101' } }));
@@ -162,7 +162,7 @@ describe('GET fetch?url=', () => {
   const ask = (settings: OutboundOptions, path: string, headers = {}) =>
     outboundRoute(settings)(new Request(`http://127.0.0.1:4173${path}`, { headers }));
 
-  test('passes on what registries speak with', async () => {
+  test('forwards the headers that registries use', async () => {
     const { settings, connections } = world(
       () =>
         new Response('{}', {
@@ -184,7 +184,7 @@ describe('GET fetch?url=', () => {
     expect(connections[0]?.authorization).toBe('Basic eA==');
   });
 
-  test('says in a sentence why not, and leaves other paths alone', async () => {
+  test('explains a refusal, and ignores other paths', async () => {
     const { settings } = world(hello);
     const refused = await ask(settings, '/fetch?url=http://169.254.169.254/latest/');
     expect([refused?.status, refused?.headers.get('x-drydock-fetch')]).toEqual([403, 'refused']);

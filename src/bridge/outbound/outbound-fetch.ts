@@ -50,7 +50,7 @@ export type OutboundFetch = (
 
 const clock = new ScaledClock();
 const redirects = new Set([301, 302, 303, 307, 308]);
-const longestChain = 5;
+const maxRedirects = 5;
 /** ms to wait for a name that the proxy can resolve instead. */
 const proxiedLookupTimeout = 2000;
 /** ms for which NAT64 prefixes are cached: a laptop changes networks. */
@@ -126,7 +126,7 @@ export function createOutboundFetch({
     if (!URL.canParse(text)) throw new OutboundError(`${text}: not a URL`, 'refused');
     let url = new URL(text);
     const headers = new Headers(given);
-    for (let hops = 0; hops <= longestChain; hops++) {
+    for (let hops = 0; hops <= maxRedirects; hops++) {
       const reason = refusal?.(url, new URL(text));
       if (reason) throw new OutboundError(reason, 'refused');
       const destination = await destinationOf(url);
@@ -158,11 +158,11 @@ export function createOutboundFetch({
       if (next.origin !== url.origin) headers.delete('authorization');
       url = next;
     }
-    throw new OutboundError(`${url.host}: more than ${longestChain} redirects`);
+    throw new OutboundError(`${url.host}: more than ${maxRedirects} redirects`);
   };
 }
 
-/** The response with a body that fails when it becomes longer than allowed. */
+/** Wraps a response so that its body fails beyond `maxBytes`. */
 function limited(response: Response, maxBytes: number, alive: () => void, ended: () => void): Response {
   const tooLarge = () => new OutboundError(`the response exceeds the limit of ${maxBytes} bytes`, 'refused');
   if (Number(response.headers.get('content-length') ?? 0) > maxBytes) {

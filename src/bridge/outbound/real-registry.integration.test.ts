@@ -1,4 +1,4 @@
-// A pull from Debian's docker-registry, filled by skopeo, by way of the local server: both on loopback, and nobody else is asked.
+// Pulls through the local server from Debian's docker-registry, populated by skopeo. Uses only loopback.
 
 import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -12,33 +12,40 @@ import { OutboundError, type OutboundOptions } from './outbound-fetch.ts';
 
 export type OutboundRouteOptions = OutboundOptions & { mirrors?: readonly Mirror[] };
 
-const passedOn = ['accept', 'authorization', 'range'];
-const passedBack = ['content-type', 'content-length', 'content-range', 'docker-content-digest', 'etag', 'retry-after'];
+const requestHeaders = ['accept', 'authorization', 'range'];
+const responseHeaders = [
+  'content-type',
+  'content-length',
+  'content-range',
+  'docker-content-digest',
+  'etag',
+  'retry-after',
+];
 /** Layers of images are large. */
 const maxBytes = 2 ** 31;
 
 export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions = {}): Route {
-  const outside = createMirroredFetch(options, mirrors);
+  const unrestricted = createMirroredFetch(options, mirrors);
   const restricted = createMirroredFetch({ ...options, allow: [], refusal: egressRefusal }, mirrors);
   return async (request) => {
-    const asked = new URL(request.url);
-    if (asked.pathname !== '/fetch') return undefined;
-    const url = asked.searchParams.get('url');
-    if (request.method !== 'GET' || !url) return answer(400, 'refused', 'use GET fetch?url=https://...');
+    const requestUrl = new URL(request.url);
+    if (requestUrl.pathname !== '/fetch') return undefined;
+    const url = requestUrl.searchParams.get('url');
+    if (request.method !== 'GET' || !url) return errorResponse(400, 'refused', 'use GET fetch?url=https://...');
     const headers = new Headers({ 'user-agent': 'drydock', 'accept-encoding': 'identity' });
-    for (const name of passedOn) {
+    for (const name of requestHeaders) {
       const value = request.headers.get(name);
       if (value !== null) headers.set(name, value);
     }
     try {
-      const get = asked.searchParams.has('restricted') ? restricted : outside;
+      const get = requestUrl.searchParams.has('restricted') ? restricted : unrestricted;
       const response = await get(url, headers, maxBytes, request.signal);
       const back = new Headers({ 'x-drydock-fetch': 'answered', 'cache-control': 'no-store' });
-      for (const name of passedBack) {
+      for (const name of responseHeaders) {
         const value = response.headers.get(name);
         if (value !== null) back.set(name, value);
       }
-      // never a page of this server's origin
+      // Must never render as a page of this server's origin.
       back.set('content-security-policy', 'sandbox');
       const challenge = response.headers.get('www-authenticate');
       if (challenge !== null) back.set('x-authenticate', challenge);
@@ -46,12 +53,12 @@ export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions
       return newResponse(response.body, { status, statusText, headers: back });
     } catch (error) {
       if (!(error instanceof OutboundError)) throw error;
-      return answer(error.how === 'failed' ? 502 : 403, error.how, error.message);
+      return errorResponse(error.how === 'failed' ? 502 : 403, error.how, error.message);
     }
   };
 }
 
-const answer = (status: number, how: string, text: string) =>
+const errorResponse = (status: number, how: string, text: string) =>
   new Response(`${text}\n`, {
     status,
     headers: { 'content-type': 'text/plain; charset=utf-8', 'x-drydock-fetch': how },

@@ -49,7 +49,7 @@ async function raw(port: number): Promise<Connection> {
   return Duplex.toWeb(socket) as Connection;
 }
 
-test('a request over a connection that somebody else made', async () => {
+test('sends a request over an existing connection', async () => {
   const connection = await secureConnection(await raw(secure), { serverName, ca: authority.certificate });
   const response = await exchangeHttp(connection, {
     method: 'POST',
@@ -60,7 +60,7 @@ test('a request over a connection that somebody else made', async () => {
   expect(await response.text()).toBe(`POST ${serverName}/x?timeout=1s ${'é'.repeat(50_000)}`);
 });
 
-test('who cannot prove to be the one that is meant is refused', async () => {
+test('rejects a server that fails verification', async () => {
   const attempt = async (port: number, trust: { serverName: string; ca?: string }) =>
     secureConnection(await raw(port), trust).then(
       () => 'trusted',
@@ -77,7 +77,7 @@ test('who cannot prove to be the one that is meant is refused', async () => {
   );
 });
 
-test('a URL whose server has a CA of its own', async () => {
+test('fetches a URL with a private CA', async () => {
   const url = `https://127.0.0.1:${secure}/hook?a=b`;
   const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
   expect(await (await fetchWithCa(url, init, authority.certificate)).text()).toBe(

@@ -41,7 +41,7 @@ export async function fetchWithCa(url: string, init: RequestInit, ca?: string): 
 const isAddress = (name: string) => /^[\d.]+$|:/.test(name);
 
 const optionsOf = ({ serverName, ca }: TlsTrust) => ({
-  // An address is no name to ask for; it is compared with the certificate's all the same.
+  // An IP address is not sent by SNI, but is still verified against the certificate.
   ...(isAddress(serverName) ? { host: serverName } : { servername: serverName }),
   ...(ca !== undefined && { ca }),
   minVersion: 'TLSv1.2' as const,

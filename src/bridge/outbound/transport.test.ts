@@ -1,5 +1,5 @@
-// Outbound requests over real sockets. The resolver is a table, and the dialer and the proxy connect only to this file's loopback servers, whatever address
-// they are given.
+// Outbound requests over real sockets. The resolver is a table, and the dialer and the proxy connect only to this
+// file's loopback servers, whatever address they are given.
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
@@ -109,7 +109,7 @@ test.each([
   ['https://unresolved.test:8443/', 'no such host'],
   ['https://intranet/', 'no such host'],
   ['https://wiki.internal./', 'no such host'],
-])('a proxy does not open the way to %s', async (url, message) => {
+])('a proxy does not allow access to %s', async (url, message) => {
   await expect(get(url, { env })).rejects.toThrow(message);
   expect(dialed).toEqual([]);
 });

@@ -39,7 +39,7 @@ function entriesOf(config: Fields, list: string): Fields[] {
   return Array.isArray(entries) ? entries.filter(isObject) : [];
 }
 
-/** `user "x"`, as the context names it. */
+/** Looks up the cluster or user that a context refers to. */
 function named(config: Fields, list: 'clusters' | 'users', name: string | undefined, context: string): Fields {
   const what = list.slice(0, -1);
   if (name === undefined) throw new Error(`its context "${context}" names no ${what}`);
@@ -65,7 +65,7 @@ function read(file: string): Fields {
   return config;
 }
 
-/** A server without a scheme is one of plain HTTP, unless something of TLS is said (client-go's DefaultServerURL). */
+/** The scheme defaults to HTTP unless TLS is configured (client-go's DefaultServerURL). */
 function serverOf(text: string, secure: boolean): URL {
   const full = /^[a-z]+:\/\//i.test(text) ? text : `${secure ? 'https' : 'http'}://${text}`;
   const url = URL.canParse(full) ? new URL(full) : undefined;
@@ -96,7 +96,7 @@ function impersonationOf(user: Fields): [string, string][] {
 /** Reads the connection settings of `context`, or of the current context. Throws if they are invalid. */
 export function readAccess(file: string, context?: string): ClusterAccess {
   try {
-    // a shell leaves the ~ of --kubeconfig=~/.kube/config as it is
+    // Shells do not expand the ~ in --kubeconfig=~/.kube/config.
     const path = resolve(file.replace(/^~(?=\/)/, homedir()));
     return accessIn(read(path), dirname(path), context);
   } catch (error) {
@@ -104,17 +104,17 @@ export function readAccess(file: string, context?: string): ClusterAccess {
   }
 }
 
-function accessIn(config: Fields, folder: string, asked: string | undefined): ClusterAccess {
+function accessIn(config: Fields, folder: string, requested: string | undefined): ClusterAccess {
   const contexts = entriesOf(config, 'contexts');
   const known = contexts.map((each) => `"${each['name']}"`).join(', ');
-  const name = asked ?? textOf(config, 'current-context');
+  const name = requested ?? textOf(config, 'current-context');
   if (name === undefined)
     throw new Error(`it has no current context: choose one with --context from: ${known || 'none'}`);
   const found = contexts.find((each) => each['name'] === name);
   if (!found) throw new Error(`it has no context "${name}", only ${known || 'none'}`);
   const context = isObject(found['context']) ? found['context'] : {};
   const cluster = named(config, 'clusters', textOf(context, 'cluster'), name);
-  // without a user the server is asked as nobody in particular
+  // Without a user, requests are anonymous.
   const user = context['user'] ? named(config, 'users', textOf(context, 'user'), name) : {};
   for (const [field, what] of [
     ['exec', 'gets its credentials from a command'],
@@ -137,11 +137,11 @@ function accessIn(config: Fields, folder: string, asked: string | undefined): Cl
   const ca = pemOf(cluster, 'certificate-authority');
   const cert = pemOf(user, 'client-certificate');
   const key = pemOf(user, 'client-key');
-  const careless = cluster['insecure-skip-tls-verify'] === true;
+  const insecure = cluster['insecure-skip-tls-verify'] === true;
   const servername = textOf(cluster, 'tls-server-name');
   checked({ ...(ca && { ca }) }, 'its certificate-authority');
   checked({ ...(cert && { cert }), ...(key && { key }) }, `the certificate and key of its user "${context['user']}"`);
-  const server = serverOf(textOf(cluster, 'server') ?? 'localhost:8080', careless || Boolean(ca ?? cert));
+  const server = serverOf(textOf(cluster, 'server') ?? 'localhost:8080', insecure || Boolean(ca ?? cert));
 
   const token = textOf(user, 'token');
   const tokenFile = textOf(user, 'tokenFile');
@@ -159,7 +159,7 @@ function accessIn(config: Fields, folder: string, asked: string | undefined): Cl
     user: String(context['user'] ?? ''),
     namespace: textOf(context, 'namespace'),
     server,
-    trust: { ...(ca && { ca }), ...(servername && { servername }), ...(careless && { rejectUnauthorized: false }) },
+    trust: { ...(ca && { ca }), ...(servername && { servername }), ...(insecure && { rejectUnauthorized: false }) },
     certificate: { ...(cert && { cert }), ...(key && { key }) },
     credentials,
     impersonation: impersonationOf(user),

@@ -4,7 +4,7 @@
 
 import type { ClusterAccess } from './kubeconfig.ts';
 
-/** What is between two ends of one connection, and what only this side is to know. */
+/** Hop-by-hop headers, and those private to the local server. */
 const ownHeaders = [
   'host',
   'connection',

@@ -46,8 +46,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A page that was let in. */
-async function look(file: string, write = false) {
+/** Opens an authorized page. */
+async function openPage(file: string, write = false) {
   let end!: PageEndpoint;
   const site = await openSite({
     directory: folder,
@@ -65,7 +65,7 @@ async function look(file: string, write = false) {
   return { site, invitation, key, ask, welcome: JSON.parse(first) };
 }
 
-/** Resolves with the server's first word, or why it ended the connection. */
+/** Resolves with the server's first message or its close reason. */
 function connect(site: Site, key: string, origin = site.url.slice(0, -1)) {
   const socket = new WebSocket(`${site.url.replace('http', 'ws')}bridge`, { origin });
   return new Promise<{ socket: WebSocket; first: string }>((resolve) => {
@@ -85,8 +85,8 @@ const whoami = async (ask: (path: string, init?: RequestInit) => Promise<Respons
 };
 
 describe('the page', () => {
-  it('reads and watches the cluster, and is told no credentials', async () => {
-    const { ask, welcome } = await look(kubeconfig());
+  it('reads and watches the cluster, and receives no credentials', async () => {
+    const { ask, welcome } = await openPage(kubeconfig());
     expect(welcome).toEqual({
       context: 'drydock',
       cluster: 'drydock',
@@ -103,26 +103,26 @@ describe('the page', () => {
     stop.abort();
   });
 
-  it('changes nothing unless it may', async () => {
+  it('is read-only without --write', async () => {
     const path = '/api/v1/namespaces/default/configmaps';
     const init = {
       method: 'POST',
       body: JSON.stringify({ metadata: { name: 'made' } }),
       headers: { 'content-type': 'application/json' },
     };
-    const reader = await look(kubeconfig());
+    const reader = await openPage(kubeconfig());
     const refusal = await reader.ask(path, init);
     expect([refusal.status, ((await refusal.json()) as Any).message]).toEqual([
       403,
       expect.stringContaining('--write'),
     ]);
     expect((await reader.ask(`${path}/made`)).status).toBe(404);
-    const writer = await look(kubeconfig(), true);
+    const writer = await openPage(kubeconfig(), true);
     expect((await writer.ask(path, init)).status).toBe(201);
   });
 
-  it('is let in once by an address, from this origin only, and sent on to the window', async () => {
-    const { site, invitation, key } = await look(kubeconfig());
+  it('needs a one-time invitation and the same origin, and is redirected to the remote cluster', async () => {
+    const { site, invitation, key } = await openPage(kubeconfig());
     expect((await fetch(`${site.url}bridge`, { method: 'POST', body: invitation })).status).toBe(403);
     expect((await connect(site, 'guess')).first).toBe('4404');
     expect((await connect(site, key, 'http://elsewhere.example')).first).toContain('403');
@@ -141,20 +141,20 @@ describe('a kubeconfig', () => {
       'kubernetes-admin',
     ],
     [
-      'person that it acts as',
+      'impersonated user',
       ({ users: [{ user }] }) => Object.assign(user, { as: 'jane', 'as-groups': ['a', 'b'] }),
       'jane',
     ],
-  ])('proves who asks by its %s', async (_, change, user) => {
-    const { ask } = await look(kubeconfig(change));
+  ])('authenticates with its %s', async (_, change, user) => {
+    const { ask } = await openPage(kubeconfig(change));
     expect(await whoami(ask)).toBe(user);
-    // a token of the request's own is judged, not the kubeconfig's user
+    // The request's own token overrides the kubeconfig's user.
     expect(await whoami(ask, { authorization: 'Bearer none' })).toBeUndefined();
   });
 
   it('decides which server is trusted', async () => {
     const version = async (change: (cluster: Any) => void) => {
-      const { ask } = await look(kubeconfig((config) => change(config.clusters[0].cluster)));
+      const { ask } = await openPage(kubeconfig((config) => change(config.clusters[0].cluster)));
       const answer = (await (await ask('/version')).json()) as Any;
       return answer.gitVersion ?? answer.message;
     };
@@ -190,11 +190,11 @@ describe('a kubeconfig', () => {
       ({ clusters: [{ cluster }] }) => Object.assign(cluster, { server: 'ftp://a' }),
       'is not a valid URL',
     ],
-  ])('that cannot be used says why: %s', (_, change, why) => {
+  ])('is rejected with a reason: %s', (_, change, why) => {
     expect(() => readAccess(kubeconfig(change))).toThrow(why);
   });
 
-  it('may name files beside it, and be saved by PowerShell', () => {
+  it("may use relative paths and PowerShell's encoding", () => {
     writeFileSync(join(folder, 'token'), 'from-a-file\n');
     const file = kubeconfig(({ users: [entry] }) => {
       entry.user = { tokenFile: 'token' };
@@ -208,7 +208,7 @@ describe('a kubeconfig', () => {
     expect(readAccess(file, 'drydock').credentials()).toEqual({ authorization: 'Bearer from-a-file' });
   });
 
-  it('that is missing or none is named', () => {
+  it('is reported if missing or invalid', () => {
     expect(() => readAccess(join(folder, 'none'))).toThrow('there is no such file');
     expect(() => readAccess(folder)).toThrow('it is a directory');
     expect(() => readAccess(join(folder, 'index.html'))).toThrow('it is not a kubeconfig');

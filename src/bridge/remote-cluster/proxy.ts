@@ -23,7 +23,7 @@ export interface RemoteProxyOptions {
   print: (text: string) => void;
 }
 
-/** Reviews are written to be answered; nothing is stored. */
+/** Reviews are POSTed, but store nothing. */
 const reviews = /^\/apis\/(authorization|authentication)\.k8s\.io\/v\w+\/(namespaces\/[a-z0-9-]+\/)?\w+reviews$/;
 
 /** Whether a request is read-only. exec and attach need a stream, whatever their method and path. */
@@ -48,7 +48,7 @@ export function openRemoteProxy({ access, write, site, clock, print }: RemotePro
     invitation,
     async route(request) {
       const url = new URL(request.url);
-      // who types the address without its query means this cluster too
+      // A URL typed without the query also opens the remote cluster.
       if (url.pathname === '/' && !url.searchParams.has('window')) {
         url.searchParams.set('window', '');
         return new Response(null, { status: 302, headers: { location: `/${url.search}` } });

@@ -15,7 +15,7 @@ import type { ClusterAccess } from './kubeconfig.ts';
 import { headersFor, targetOf } from './outgoing.ts';
 import { openRemoteStream } from './streams.ts';
 
-/** ms within which the server takes a connection. */
+/** Connection timeout. */
 const timeoutMs = 10_000;
 
 export interface ClusterRequests {

@@ -30,7 +30,7 @@ export async function openRemoteStream(access: ClusterAccess, request: Request):
   const output = new ByteQueue();
   socket.on('message', (data) => {
     const bytes = data as Buffer;
-    // its first message on each channel is empty: it says that the channel is there
+    // The server announces each channel with an empty message.
     if (bytes.length < 2) return;
     socket.pause();
     void output.write(encodeFrame(bytes[0] as number, bytes.subarray(1))).then(() => socket.resume());
@@ -50,7 +50,7 @@ export async function openRemoteStream(access: ClusterAccess, request: Request):
 
 async function send(socket: WebSocket, body: ReadableStream<Uint8Array>): Promise<void> {
   for await (const { channel, payload } of decodeFrames(body)) {
-    // only the newest protocol can say that one channel ends
+    // Only v5 can close a single channel.
     if (channel === channels.close && socket.protocol !== newest) continue;
     await new Promise<void>((resolve) =>
       socket.send(Buffer.concat([Uint8Array.of(channel), payload]), () => resolve()),

@@ -27,7 +27,7 @@ export interface BridgedSiteOptions extends Omit<SiteOptions, 'routes' | 'upgrad
   etcd?: KubectlBridgeOptions['etcd'];
 }
 
-const usualPort = 4173;
+const defaultPort = 4173;
 
 /** Serves the page; resolves once it listens. Rejects as openSite does. */
 export async function openBridgedSite({
@@ -49,8 +49,8 @@ export async function openBridgedSite({
     const { openRemoteProxy } = await import('../remote-cluster/proxy.ts');
     bridge = openRemoteProxy({ ...remote, site: site.url, clock, print });
   } else {
-    // a browser keeps a cluster for each address of the page: so every port has keys and a context of its own
-    const name = site.port === usualPort ? 'drydock' : `drydock-${site.port}`;
+    // A browser stores one cluster per origin, so each port has its own keys and context.
+    const name = site.port === defaultPort ? 'drydock' : `drydock-${site.port}`;
     bridge = await openKubectlBridge({
       keysFile: join(stateDirectory(), `${name}.json`),
       kubeconfig: userKubeconfig(),
@@ -63,7 +63,7 @@ export async function openBridgedSite({
         get sockets() {
           return [...new Set([...(docker ?? []), ...pairedAgents(agentsFile())])];
         },
-        // what an agent does is in the log of its machine
+        // An agent logs its commands on its own machine.
         log: docker ? openDockerLog(join(stateDirectory(), 'docker.log'), clock) : () => () => {},
         agents: agentsFile(),
       },

@@ -10,11 +10,11 @@ import type { Clock } from '../../env/clock.ts';
 
 export const secret = () => randomBytes(24).toString('base64url');
 const digest = (text: string) => createHash('sha256').update(text).digest('hex');
-/** Browsers that are remembered; the oldest go. */
+/** The oldest browsers are evicted beyond this. */
 const maxBrowsers = 20;
-/** ms within which a page that connects says who it is. */
+/** Time allowed for a page to authenticate. */
 const timeoutMs = 5000;
-/** Why the page's connection was ended: src/cluster/browser/local-server.ts knows it. */
+/** A WebSocket close code. Must match src/cluster/browser/local-server.ts. */
 const unknownKey = 4403;
 /** A separate close code for the remote-cluster proxy, so that a page keeps the key for its own cluster. */
 export const unknownRemoteKey = 4404;
@@ -26,7 +26,7 @@ export function sameSecret(a: string, b: string): boolean {
 
 export interface BrowserAuthOptions {
   clock: Clock;
-  /** Digests of the keys that were given out before. */
+  /** Digests of previously issued keys. */
   browsers?: readonly string[];
   /** Called with the digests whenever they change. */
   remember?: (browsers: readonly string[]) => void;

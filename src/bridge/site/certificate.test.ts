@@ -16,7 +16,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const made = async (host: string, at = now) =>
   fingerprintOf(await pageCertificate(host, at, { XDG_STATE_HOME: folder }));
 
-test('one certificate lasts until it expires or another address is asked for', async () => {
+test('reuses a certificate until it expires or another address is needed', async () => {
   const first = await made('192.0.2.77');
   expectPrivateFile(join(folder, 'drydock', 'page.pem'));
   expect(await made('192.0.2.77')).toBe(first);
@@ -41,7 +41,7 @@ needsPosix('POSIX error codes').test('replaces a damaged file, and warns if it c
   expect(said).toMatch(/will warn again after a restart, because the certificate could not be saved: ENOTDIR/);
 });
 
-test('the terminal names every address that others may type, and the one for this machine', async () => {
+test('the banner lists every external URL and the local one', async () => {
   const certificate = await pageCertificate('0.0.0.0', now, { XDG_STATE_HOME: folder });
   const site = { url: 'http://localhost:4173/', port: 4173, close: async () => {} };
   const at = (...addresses: string[]) =>

@@ -19,7 +19,7 @@ export interface PageCertificate extends KeyPairPem {
 
 const day = 86_400_000;
 
-/** Where it is kept: a file with the key and the certificate, which only this user may read. */
+/** The private file that stores the key and certificate. */
 const fileOf = (env: NodeJS.ProcessEnv) =>
   join(env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'drydock', 'page.pem');
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { etcdServers } from './etcd-servers.ts';
 
-test('flags that name half of what a certificate takes, or no address, are refused by name', () => {
+test('errors name the flag for an incomplete key pair or an invalid URL', () => {
   const here = import.meta.filename;
   expect(etcdServers({ 'etcd-servers': 'http://10.0.0.5:2379/,https://etcd.lan' }).servers).toEqual([
     'http://10.0.0.5:2379',

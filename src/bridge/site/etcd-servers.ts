@@ -22,9 +22,9 @@ export interface EtcdServersOptions {
 }
 
 const calls = /^\/(version|health|v3\/(kv|lease)\/\w+|v3\/watch|v3\/maintenance\/status)$/;
-const oldest = [3, 4] as const;
+const minVersion = [3, 4] as const;
 
-const isHere = ({ protocol, hostname }: URL) =>
+const isLoopback = ({ protocol, hostname }: URL) =>
   /^https?:$/.test(protocol) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
 
 /** Parses the flags, which match kube-apiserver's. Errors name the flag. */
@@ -59,56 +59,56 @@ export function serveEtcds(
   clock: Clock,
 ): void {
   const known = new Map<string, ClusterRequests>();
-  /** Those that were seen to be an etcd that is new enough. */
-  const fit = new Set<string>();
+  /** Origins that passed the version check. */
+  const verified = new Set<string>();
 
   const requestsTo = (server: URL): ClusterRequests => {
     const { origin } = server;
     let requests = known.get(origin);
     if (!requests) {
       const own = servers.includes(origin) ? { trust, certificate } : { trust: {}, certificate: {} };
-      const nobody = { context: '', cluster: 'etcd', user: '', credentials: () => ({}), impersonation: [] };
-      requests = openRequests({ ...nobody, ...own, server: new URL(origin) }, clock);
+      const anonymous = { context: '', cluster: 'etcd', user: '', credentials: () => ({}), impersonation: [] };
+      requests = openRequests({ ...anonymous, ...own, server: new URL(origin) }, clock);
       known.set(origin, requests);
     }
     return requests;
   };
 
-  /** What is wrong with a server, if it is no etcd that can be used. */
-  const unfit = async (
+  /** Returns an error response unless the server is a supported etcd. */
+  const checkVersion = async (
     origin: string,
     { handle }: ClusterRequests,
     signal: AbortSignal,
   ): Promise<Response | undefined> => {
-    if (fit.has(origin)) return undefined;
-    const answer = await handle(new Request(`${origin}/version`, { signal }));
-    const text = await answer.text();
-    if (answer.status === 503) return textResponse(503, statusMessage(text));
+    if (verified.has(origin)) return undefined;
+    const response = await handle(new Request(`${origin}/version`, { signal }));
+    const text = await response.text();
+    if (response.status === 503) return textResponse(503, statusMessage(text));
     const version = /"etcdserver":\s*"((\d+)\.(\d+)[^"]*)"/.exec(text);
-    if (!answer.ok || !version) return textResponse(421, `${origin} is not an etcd server`);
+    if (!response.ok || !version) return textResponse(421, `${origin} is not an etcd server`);
     const [major, minor] = [Number(version[2]), Number(version[3])];
-    if (major < oldest[0] || (major === oldest[0] && minor < oldest[1]))
-      return textResponse(421, `${origin} is etcd ${version[1]}: ${oldest.join('.')} or newer is needed`);
-    fit.add(origin);
+    if (major < minVersion[0] || (major === minVersion[0] && minor < minVersion[1]))
+      return textResponse(421, `${origin} is etcd ${version[1]}: ${minVersion.join('.')} or newer is needed`);
+    verified.add(origin);
     return undefined;
   };
 
   new HttpServerLink(new SocketLink(webSocket as unknown as Socket), async (request) => {
     const url = new URL(request.url);
     const { origin, pathname } = url;
-    if (!servers.includes(origin) && !isHere(url))
+    if (!servers.includes(origin) && !isLoopback(url))
       return textResponse(
         403,
         `the local server is not allowed to connect to ${origin}: start it with --etcd-servers=${origin}`,
       );
     if (!calls.test(pathname)) return textResponse(403, `the local server does not forward ${pathname}`);
     const requests = requestsTo(url);
-    const refusal = await unfit(origin, requests, request.signal);
+    const refusal = await checkVersion(origin, requests, request.signal);
     if (refusal) return refusal;
-    const answer = await requests.handle(request);
-    if (answer.status !== 503) return answer;
-    fit.delete(origin);
-    return textResponse(503, statusMessage(await answer.text()));
+    const response = await requests.handle(request);
+    if (response.status !== 503) return response;
+    verified.delete(origin);
+    return textResponse(503, statusMessage(await response.text()));
   });
   webSocket.on('close', () => {
     for (const requests of known.values()) requests.close();

@@ -5,7 +5,7 @@
 
 import { isIP, isIPv6 } from 'node:net';
 
-/** The name or address in a Host header, without port and brackets; undefined if it is none. */
+/** The name or IP address in a Host header, without port and brackets. Undefined if it is invalid. */
 function nameIn(header: string): string | undefined {
   const match = /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::\d+)?$/i.exec(header);
   return (match?.[1] ?? match?.[2])?.toLowerCase().replace(/\.$/, '');

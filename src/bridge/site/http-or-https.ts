@@ -4,7 +4,7 @@ import type { Server as HttpServer } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import { createServer, type Server } from 'node:net';
 
-/** The first byte of a TLS connection: a record of the handshake. */
+/** The first byte of a TLS connection: the handshake record type. */
 const handshake = 22;
 
 /** Dispatches each connection to `secure` or `plain` by its first byte. */

@@ -9,7 +9,7 @@ interface Saved {
   certificate: string;
   key: string;
   token: string;
-  /** The port at which kubectl was served last. */
+  /** The port last used for kubectl. */
   port: number;
   browsers: readonly string[];
 }
@@ -18,7 +18,7 @@ function read(file: string): Partial<Saved> {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Partial<Saved>;
   } catch {
-    // the first start, or a damaged file: whoever was let in is let in anew
+    // First start, or a damaged file: browsers must be authorized again.
     return {};
   }
 }

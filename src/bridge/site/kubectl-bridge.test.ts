@@ -56,7 +56,7 @@ const keyFor = async () => (await invite(invitationNow())).text();
 const call = (way: string, origin = site.url.slice(0, -1)) =>
   new WebSocket(site.url.replace('http', 'ws') + way, { origin });
 
-/** A page that runs a cluster: answers with who asks, as the API server would see it. Resolves with the reason if it is not let in. */
+/** Connects a mock page that echoes the caller's identity. `ended` is the close reason if it is rejected. */
 function connect(key: string, origin = site.url.slice(0, -1)): Promise<{ socket: WebSocket; ended?: string }> {
   const socket = call('bridge', origin);
   return new Promise((resolve) => {
@@ -75,7 +75,7 @@ function connect(key: string, origin = site.url.slice(0, -1)): Promise<{ socket:
   });
 }
 
-/** As kubectl asks, with what the kubeconfig says. */
+/** Sends a request with the kubeconfig's settings, as kubectl would. */
 function ask(path: string, authorization?: string): Promise<{ status: number; body: Record<string, unknown> }> {
   const { clusters, users } = parse(readFileSync(kubeconfig, 'utf8'));
   const headers = { authorization: authorization ?? `Bearer ${users[0].user.token}` };
@@ -95,7 +95,7 @@ function ask(path: string, authorization?: string): Promise<{ status: number; bo
 
 const written = () => expect.poll(() => said.at(-1)).toContain('kubectl --context=tab get nodes');
 
-it('lets nobody in who was not invited, and an invitation holds once', async () => {
+it('requires an invitation, which is valid once', async () => {
   expect((await invite('guess')).status).toBe(403);
   expect((await connect('guess')).ended).toBe('4403');
   const invitation = invitationNow();
@@ -106,13 +106,13 @@ it('lets nobody in who was not invited, and an invitation holds once', async () 
   expect(() => statSync(kubeconfig)).toThrow('ENOENT');
 });
 
-it('takes no connection from a page of another site, with a key or without', async () => {
+it('rejects cross-origin connections, even with a key', async () => {
   const key = await keyFor();
   for (const origin of ['http://elsewhere.example', 'null', ''])
     expect((await connect(key, origin)).ended).toContain('403');
 });
 
-it("passes kubectl's requests to the page, and says whose they are", async () => {
+it("forwards kubectl's requests to the page with their identity", async () => {
   const { socket } = await connect(await keyFor());
   await written();
   expectPrivateFile(keysFile);
@@ -126,7 +126,7 @@ it("passes kubectl's requests to the page, and says whose they are", async () =>
   );
 });
 
-it('knows its browsers and serves the same kubeconfig after it was started anew', async () => {
+it('keeps its authorized browsers and kubeconfig across restarts', async () => {
   const key = await keyFor();
   await connect(key);
   await written();
@@ -140,7 +140,7 @@ it('knows its browsers and serves the same kubeconfig after it was started anew'
   expect((await ask('/version')).status).toBe(200);
 });
 
-it('belongs to the last tab that came, and forgets one that was cut off', async () => {
+it('uses the tab that connected last, and revokes a key on request', async () => {
   const [first, second] = [await keyFor(), await keyFor()];
   const { socket: before } = await connect(first);
   const replaced = new Promise((resolve) => before.on('close', resolve));

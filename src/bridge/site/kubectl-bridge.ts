@@ -49,12 +49,12 @@ export interface PageEndpoint {
 }
 
 const loopback = '127.0.0.1';
-/** Why the page's connection was ended: src/cluster/browser/page-bridge.ts knows them. */
+/** A WebSocket close code. Must match src/cluster/browser/page-bridge.ts. */
 const replaced = 4409;
-/** Says whose request it is: src/cluster/browser/page-bridge.ts knows it. */
+/** Marks requests from pods. Must match src/cluster/browser/page-bridge.ts. */
 const fromPod = 'x-drydock-from-pod';
-/** The reader cut kubectl off: that browser is to be let in anew. */
-const cutOff = 4410;
+/** The user disconnected kubectl, so that browser must be authorized again. */
+const revoked = 4410;
 
 export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<PageEndpoint> {
   const { clock, print, site } = options;
@@ -69,16 +69,16 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
   let tab: { socket: WebSocket; link: HttpClientLink } | undefined;
   let gateway: Promise<Gateway> | undefined;
   /** Connections to Docker hosts and etcds, each with the browser's key. */
-  const lines = new Map<WebSocket, string>();
+  const connections = new Map<WebSocket, string>();
 
-  const ask = async (request: Request): Promise<Response> => {
+  const forward = async (request: Request): Promise<Response> => {
     const closed = () =>
       failure(503, 'ServiceUnavailable', `the browser tab that runs this cluster is closed: open ${site}`);
     if (!tab) return closed();
     const { url, init } = await toFetchArguments(request);
     const headers = new Headers(init.headers);
     const given = headers.get('authorization') ?? '';
-    // the page takes a request without this header for its user's own, and an empty one for nobody's
+    // The page treats a missing header as its own user, and an empty one as anonymous.
     if (sameSecret(given, `Bearer ${keys.token}`)) headers.delete('authorization');
     else headers.set('authorization', given);
     try {
@@ -110,7 +110,7 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
         clientCa: keys.authority.certificate,
         frontKey: '',
         clock,
-        handler: ask,
+        handler: forward,
       });
     const opened = await open(keys.port).catch(() => open(0));
     keys.port = opened.port;
@@ -152,8 +152,8 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
       admission.upgrade(message, socket, head, (webSocket, key) => {
         const [, way] = /\/bridge\/(docker|etcd)$/.exec(message.url ?? '') ?? [];
         if (way) {
-          lines.set(webSocket, key);
-          webSocket.on('close', () => lines.delete(webSocket));
+          connections.set(webSocket, key);
+          webSocket.on('close', () => connections.delete(webSocket));
           webSocket.send('welcome');
           if (way === 'etcd') serveEtcds(webSocket, options.etcd ?? { servers: [] }, clock);
           else if (docker?.sockets.length)
@@ -162,9 +162,9 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
           return;
         }
         webSocket.on('close', (code) => {
-          if (code !== cutOff) return;
+          if (code !== revoked) return;
           admission.forget(key);
-          for (const [line, its] of lines) if (its === key) line.close(1008, 'the page was disconnected');
+          for (const [line, its] of connections) if (its === key) line.close(1008, 'the page was disconnected');
           print(`The page was disconnected from kubectl. To reconnect, open ${invitation()}`);
         });
         webSocket.send(JSON.stringify({ docker: docker?.sockets ?? [] }));

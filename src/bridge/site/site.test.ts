@@ -50,7 +50,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** As it is written: fetch would put paths and headers right first. */
+/** Sends a request verbatim: fetch would normalize its path and headers. */
 function raw(path: string, headers: Record<string, string> = {}) {
   return new Promise<{ status: number; headers: Record<string, unknown>; body: Buffer }>((resolve, reject) => {
     const request = ask({ host: '127.0.0.1', port: site.port, path, headers }, async (answer) => {
@@ -76,7 +76,7 @@ describe('files', () => {
     expect(headers['content-encoding']).toBeUndefined();
   });
 
-  it('travel packed, and not twice', async () => {
+  it('are compressed and cacheable', async () => {
     const path = '/assets/page-AbCd_12-.js';
     const { headers, body } = await raw(path, { 'accept-encoding': 'gzip' });
     expect(headers['content-encoding']).toBe('gzip');
@@ -85,7 +85,7 @@ describe('files', () => {
     expect([again.status, again.body.length]).toEqual([304, 0]);
   });
 
-  it('are served as soon as they are there', async () => {
+  it('are served as soon as they exist', async () => {
     expect((await raw('/node/manifest.json')).status).toBe(404);
     mkdirSync(join(folder, 'dist', 'node'));
     writeFileSync(join(folder, 'dist', 'node', 'manifest.json'), '{}');
@@ -108,13 +108,13 @@ describe('files', () => {
     expect(body.toString()).not.toContain('secret');
   });
 
-  it('are only read', async () => {
+  it('are read-only', async () => {
     expect((await fetch(site.url, { method: 'PUT', body: 'x' })).status).toBe(405);
   });
 });
 
 describe('routes', () => {
-  it('get and give streams, and learn that the client has gone', async () => {
+  it('stream both ways, and detect a disconnect', async () => {
     const answer = await fetch(`${site.url}echo`, { method: 'POST', body: 'to and fro' });
     expect(await answer.text()).toBe('to and fro');
     const client = new AbortController();
@@ -124,23 +124,23 @@ describe('routes', () => {
     await left;
   });
 
-  it('that fail say why', async () => {
+  it('report their errors', async () => {
     const answer = await fetch(`${site.url}breaks`);
     expect([answer.status, await answer.text()]).toEqual([500, 'the reason\n']);
   });
 
-  it('are not for pages of other sites', async () => {
+  it('reject cross-site requests', async () => {
     const headers = { 'sec-fetch-site': 'cross-site' };
     expect((await raw('/breaks', headers)).status).toBe(404);
   });
 });
 
-it('does not answer to a name that others may own', async () => {
+it('rejects foreign host names', async () => {
   const { status, body } = await raw('/', { host: 'rebound.example' });
   expect([status, body.toString()]).toEqual([403, 'this host name is not allowed\n']);
 });
 
-it('outlives a client that breaks off as its upgrade is refused', async () => {
+it('survives a client that resets while its upgrade is rejected', async () => {
   const broken = connect(site.port, '127.0.0.1');
   await once(broken, 'connect');
   const ask = 'GET / HTTP/1.1\r\nHost: localhost\r\nOrigin: http://elsewhere.example\r\nConnection: Upgrade\r\n';
@@ -150,7 +150,7 @@ it('outlives a client that breaks off as its upgrade is refused', async () => {
   expect((await raw('/')).status).toBe(200);
 });
 
-it('with a certificate serves other machines over HTTPS only, and this one as before, all at one port', async () => {
+it('with a certificate, requires HTTPS only for other machines, on the same port', async () => {
   const certificate = await selfSigned(Date.now(), 'test', ['localhost'], ['127.0.0.1']);
   const both = await openSite({ directory: join(folder, 'dist'), port: 0, host: '0.0.0.0', certificate });
   const get = (from: typeof ask, host: string) =>
@@ -193,11 +193,11 @@ it.each([
   ['127.example', false],
   ['localhost.example', false],
   [undefined, false],
-])('%s leads to this machine from itself only: %s', (header, only) => {
+])('%s is loopback: %s', (header, only) => {
   expect(isLoopback(header)).toBe(only);
 });
 
-it('says that a port is in use, or takes one of the next', async () => {
+it('reports a port in use, or tries the next ones', async () => {
   const { port } = site;
   await expect(openSite({ directory: folder, port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
   const second = await openSite({ directory: folder, port, others: 50 });
@@ -219,7 +219,7 @@ it.each([
   ['', false],
   ['[::1', false],
   [undefined, false],
-])('Host %s: ours is %s', (header, ours) => {
+])('Host %s is allowed: %s', (header, ours) => {
   expect(isAllowedHost(header, ['Lab-3'])).toBe(ours);
 });
 
@@ -231,6 +231,6 @@ it.each([
   [{ host: 'a:1', origin: 'http://a:1' }, false],
   [{ host: 'a:1', origin: 'http://a:2' }, true],
   [{ host: 'a:1', origin: 'null' }, true],
-])('%o comes from elsewhere: %s', (headers, elsewhere) => {
+])('%o is cross-site: %s', (headers, elsewhere) => {
   expect(isCrossSite(new Headers(headers as Record<string, string>))).toBe(elsewhere);
 });

@@ -43,8 +43,8 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/** Names of built files carry a hash of what is in them. */
-const neverChanges = /^\/assets\/.+-[\w-]{8}\.\w+$/;
+/** Built assets have a content hash in their names. */
+const immutableAsset = /^\/assets\/.+-[\w-]{8}\.\w+$/;
 
 const plain = (status: number, text: string): Response =>
   new Response(`${text}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8' } });
@@ -87,7 +87,7 @@ export async function openSite({
         ? plain(404, 'not found')
         : plain(405, 'only GET and HEAD are allowed'),
     );
-    const cached = response.ok && neverChanges.test(pathname);
+    const cached = response.ok && immutableAsset.test(pathname);
     response.headers.set('cache-control', cached ? 'max-age=31536000, immutable' : 'no-cache');
     response.headers.set('x-content-type-options', 'nosniff');
     if (response.ok && pathname.endsWith('.ttf')) response.headers.set('content-type', 'font/ttf');
@@ -107,10 +107,10 @@ export async function openSite({
   const https = certificate && createHttpsServer({ cert: certificate.certificate, key: certificate.key }, ours);
   for (const each of [http, https]) {
     if (!each) continue;
-    // a route's request may last as long as what it watches
+    // Watches can last indefinitely.
     each.requestTimeout = 0;
     each.on('upgrade', (message, socket, head) => {
-      // Node hands the socket over without a listener, and an error that nobody hears ends the process
+      // Node attaches no error listener to this socket, and an unhandled error would end the process.
       socket.on('error', () => socket.destroy());
       const { host: asked, origin = '' } = message.headers;
       const own = URL.canParse(origin) && new URL(origin).host === asked;

@@ -32,7 +32,7 @@ contexts:
 users: []
 `;
 
-it('stands beside what was there, comments and current context included', () => {
+it('preserves existing entries, comments and the current context', () => {
   const text = withContext(theirs, context);
   const { clusters, contexts, users, 'current-context': current } = parse(text);
   expect(current).toBe('work');
@@ -44,7 +44,7 @@ it('stands beside what was there, comments and current context included', () => 
   for (const comment of ['# the cluster at work', '# do not touch']) expect(text).toContain(comment);
 });
 
-it('takes the place of itself, and is the current one where there was none', () => {
+it('replaces its own context, and makes it current if none is', () => {
   const once = withContext('', context);
   const twice = withContext(once, { ...context, server: 'https://127.0.0.1:2' });
   expect(parse(twice)).toMatchObject({
@@ -111,7 +111,7 @@ it.each(['a: [', '- 1', 'kind: Pod', 'just words'])('leaves %j alone', (text) =>
   expect(existsSync(`${file}.lock`)).toBe(false);
 });
 
-it('is looked for where kubectl looks', () => {
+it('is located as kubectl does', () => {
   const there = join(folder, 'there');
   writeFileSync(there, theirs);
   const listed = (...files: string[]) => ({ KUBECONFIG: files.join(delimiter) });

@@ -30,7 +30,7 @@ export interface Context {
   token: string;
 }
 
-/** The files that kubectl reads as one: of two that say the same thing differently the first counts. */
+/** The files that kubectl merges. The first to set a value wins. */
 function filesOf(env: NodeJS.ProcessEnv): string[] {
   const named = (env['KUBECONFIG'] ?? '').split(delimiter).filter((name) => name !== '');
   return named.length > 0 ? named : [join(homedir(), '.kube', 'config')];
@@ -57,7 +57,9 @@ function entryOf(document: Document, kind: string, name: string): YAMLMap {
   return document.getIn(path) as YAMLMap;
 }
 
-/** Adds the context to a kubeconfig's text. With `setCurrent`, it becomes current if none is. Throws for invalid text. */
+/**
+ * Adds the context to a kubeconfig's text. With `setCurrent`, it becomes current if none is. Throws for invalid text.
+ */
 export function withContext(text: string, { name, server, caBundle, token }: Context, setCurrent = true): string {
   const document = parseDocument(text.trim() === '' ? 'apiVersion: v1\nkind: Config\n' : text);
   if (document.errors[0]) throw document.errors[0];

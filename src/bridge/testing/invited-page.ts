@@ -34,7 +34,7 @@ export async function openInvitedPage(
   bridge = await openKubectlBridge({ ...files, context: 'page', site: site.url, clock, print: () => {}, ...options });
   const body = bridge.invitation().split('#bridge=')[1] as string;
   const key = await (await fetch(`${site.url}bridge`, { method: 'POST', body })).text();
-  /** Browsers say which page it is that calls. */
+  /** Sends the Origin header, as browsers do. */
   class PageSocket extends WebSocket {
     constructor(url: string | URL) {
       super(url, { origin: site.url.slice(0, -1) });

@@ -10,7 +10,7 @@ export class ClientStream {
   text = '';
   replied = false;
   ended = false;
-  /** Status of the RST_STREAM that came. */
+  /** The status of the received RST_STREAM. */
   reset: number | undefined;
 }
 
@@ -73,7 +73,7 @@ export class SpdyClient {
     });
   }
 
-  /** Opens a stream; resolves when its frame is on the way. */
+  /** Opens a stream. Resolves when its frame is written. */
   async open(headers: Record<string, string>, id = this.#lastId + 2): Promise<number> {
     this.#lastId = id;
     this.streams.set(id, new ClientStream());

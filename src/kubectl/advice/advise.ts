@@ -1,18 +1,19 @@
-// All there is to say about a refused text: what is seen in it, then what only the server saw.
+// Diagnoses a rejected manifest by combining local findings with the server's errors.
 
-import { type Refusal, refusedAt } from './answers.ts';
 import { findMistakes, type Mistake } from './index.ts';
+import { type Refusal, refusedAt } from './server-errors.ts';
 
 export function advise(text: string, refusals: readonly { refusal: Refusal; body?: string }[]): Mistake[] {
-  const seen = findMistakes(text);
-  const said = refusals
+  const local = findMistakes(text);
+  const fromServer = refusals
     .flatMap(({ refusal, body }) => refusedAt(text, refusal, body))
     .filter(({ line, message }) => {
       const field = /`([^`]+)`/.exec(message)?.[1];
-      return !seen.some((each) => each.line === line || (field && each.message.includes(`\`${field}`)));
+      return !local.some((each) => each.line === line || (field && each.message.includes(`\`${field}`)));
     });
-  // an answer without a place says nothing that the folded answer does not say
-  return [...seen, ...(seen.length > 0 ? said.filter((each) => each.message.startsWith('`')) : said)].sort(
-    (a, b) => a.line - b.line,
-  );
+  // An error without a location only repeats the collapsed server response.
+  return [
+    ...local,
+    ...(local.length > 0 ? fromServer.filter((each) => each.message.startsWith('`')) : fromServer),
+  ].sort((a, b) => a.line - b.line);
 }

@@ -11,7 +11,7 @@ spec:
     image: nginx
 `;
 
-test('a manifest that was copied with the frame around it loses the frame', () => {
+test('removes a Markdown code fence around a manifest', () => {
   const framed = `\`\`\`yaml\n${pod}\`\`\`\n`;
   const [mistake, ...more] = findMistakes(framed);
   expect(more).toEqual([]);
@@ -19,7 +19,7 @@ test('a manifest that was copied with the frame around it loses the frame', () =
   expect(fixAll(framed)).toBe(`\n${pod}\n`);
 });
 
-test('such a frame within a text of many lines belongs to the text', () => {
+test('keeps a code fence inside a block scalar', () => {
   const config =
     'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: notes\ndata:\n  a.md: |\n    ```sh\n    ls\n    ```\n';
   expect(findMistakes(config)).toEqual([]);

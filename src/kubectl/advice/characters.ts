@@ -1,5 +1,5 @@
-// What copying from a page, a chat or a word processor does to YAML: tabs, no-break spaces, typographic quotes, dashes that grew or shrank,
-// blanks that got lost. Read line by line, for such a text is often no YAML any more. Texts in `|` and `>` blocks are left alone.
+// Detects damage from pasting YAML: tabs, no-break spaces, typographic quotes, altered dashes and missing spaces. Works
+// line by line, because such text often does not parse. The content of block scalars is preserved.
 
 import { findType, typeNames } from '../../api/schema/schema.ts';
 import type { Finding } from './finding.ts';
@@ -8,7 +8,7 @@ const blanks = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
 const invisible = /[\u200b-\u200d\u2060\ufeff]/g;
 const quotes = '[“”„‟″‘’‚‛′«»]';
 const quoted = new RegExp(`(^|[:,[{=-]\\s*)${quotes}([^“”„‟″‘’‚‛′«»"]*)${quotes}(?=\\s*($|[,:\\]}]|#))`, 'g');
-/** The frame that Markdown puts around code. */
+/** A Markdown code fence. */
 const fence = /^\s*(?:`{3,}|~{3,})[\w-]*\s*$/;
 const rule = /^(?:-{2}|-{4,}|[–—−‐]+-*|-[–—−‐]+-*)\s*$/;
 
@@ -45,7 +45,7 @@ function* yamlLines(text: string): Generator<Line> {
 const plainValues =
   /^(kind|apiVersion|name|namespace|image|type|protocol|replicas|port|targetPort|containerPort|nodePort)$/;
 
-/** A field's name, or the value of one of those above, in full-width letters (Ｐｏｄ), and what is meant. */
+/** Finds a field name, or the value of one of the fields above, in full-width letters (Ｐｏｄ), and normalizes it. */
 function wideWord(line: string): { start: number; end: number; plain: string } | undefined {
   const [, before = '', name = '', between = '', value = ''] =
     /^(\s*(?:- +)*)([\w\uff01-\uff5e]+)(\s*[:：]\s*)([^#]*)/.exec(line) ?? [];
@@ -66,7 +66,7 @@ function wideWord(line: string): { start: number; end: number; plain: string } |
 
 const lines = (numbers: number[]) => (numbers.length === 1 ? 'This line' : `This line and ${numbers.length - 1} more`);
 
-/** One finding for each kind of damage, at the first line that has it; its mend takes care of all lines. */
+/** One finding per kind of damage, at its first line. Its fix covers all lines. */
 export function characterFindings(text: string): Finding[] {
   const found = new Map<
     string,
@@ -88,21 +88,21 @@ export function characterFindings(text: string): Finding[] {
   for (const line of yamlLines(text)) {
     const content = line.inside ? /^[\t\u00a0]*/.exec(line.text)![0] : line.text;
     if (rule.test(content)) {
-      const say = () => `Documents are separated by exactly three dashes, \`---\`, not \`${content.trim()}\`.`;
-      note(`Write ---`, line, say, 0, content.length, '---');
+      const report = () => `Documents are separated by exactly three dashes, \`---\`, not \`${content.trim()}\`.`;
+      note(`Write ---`, line, report, 0, content.length, '---');
       continue;
     }
     if (fence.test(content)) {
-      const say = (n: number[]) =>
+      const report = (n: number[]) =>
         `${lines(n)} contain${n.length === 1 ? 's' : ''} a Markdown code fence, which is not YAML.`;
-      note('Remove the code fence', line, say, 0, content.length, '');
+      note('Remove the code fence', line, report, 0, content.length, '');
       continue;
     }
     const indent = /^\s*/.exec(content)![0];
     if (indent.includes('\t')) {
-      const say = (n: number[]) =>
+      const report = (n: number[]) =>
         `${lines(n)} begin${n.length === 1 ? 's' : ''} with a tab. YAML is indented with spaces only.`;
-      note('Replace tabs with spaces', line, say, 0, indent.length, indent.replace(/ *\t/g, '  '));
+      note('Replace tabs with spaces', line, report, 0, indent.length, indent.replace(/ *\t/g, '  '));
     }
     for (const match of content.matchAll(/(?<=^\s*-)\t+/g))
       note(
@@ -114,9 +114,9 @@ export function characterFindings(text: string): Finding[] {
         ' ',
       );
     for (const match of content.matchAll(blanks)) {
-      const say = (n: number[]) =>
+      const report = (n: number[]) =>
         `${lines(n)} ha${n.length === 1 ? 's' : 've'} a no-break space where a plain space belongs.`;
-      note('Use plain spaces', line, say, match.index, match.index + 1, ' ');
+      note('Use plain spaces', line, report, match.index, match.index + 1, ' ');
     }
     for (const match of content.matchAll(invisible)) {
       if (line.number === 1 && match.index === 0 && match[0] === '\ufeff') continue;
@@ -131,9 +131,9 @@ export function characterFindings(text: string): Finding[] {
     }
     for (const match of content.matchAll(quoted)) {
       const start = match.index + match[1]!.length;
-      const say = (n: number[]) =>
+      const report = (n: number[]) =>
         `${lines(n)} ha${n.length === 1 ? 's' : 've'} typographic quotes, “ ”, which YAML treats as part of the string. Plain ones are " and '.`;
-      note('Use plain quotes', line, say, start, match.index + match[0].length, `"${match[2]!}"`);
+      note('Use plain quotes', line, report, start, match.index + match[0].length, `"${match[2]!}"`);
     }
     const broad = wideWord(content);
     if (broad)
@@ -161,14 +161,14 @@ export function characterFindings(text: string): Finding[] {
     const glued = /^(\s*(- +)*)([A-Za-z][\w./-]*):(?=[^\s/:])(.*)$/.exec(content);
     if (glued && !/:\s/.test(glued[4]!) && (isField(glued[3]!) || !glued[2])) {
       const at = glued[1]!.length + glued[3]!.length;
-      const say = () => `YAML requires a space after a colon: \`${glued[3]}: ${glued[4]!.trim()}\`.`;
-      note(`Write ${glued[3]}: ${glued[4]!.trim()}`, line, say, at, at + 1, ': ');
+      const report = () => `YAML requires a space after a colon: \`${glued[3]}: ${glued[4]!.trim()}\`.`;
+      note(`Write ${glued[3]}: ${glued[4]!.trim()}`, line, report, at, at + 1, ': ');
     }
     const dash = /^(\s*)-([A-Za-z][\w-]*)(?=:( |$))/.exec(content);
     if (dash) {
       const at = dash[1]!.length + 1;
-      const say = () => `YAML requires a space after the dash of a list item: \`- ${dash[2]}\`.`;
-      note(`Write - ${dash[2]}`, line, say, at, at, ' ');
+      const report = () => `YAML requires a space after the dash of a list item: \`- ${dash[2]}\`.`;
+      note(`Write - ${dash[2]}`, line, report, at, at, ' ');
     }
   }
   return [...found.values()].map(({ at, numbers, edits, message, label }) => {
@@ -177,7 +177,9 @@ export function characterFindings(text: string): Finding[] {
   });
 }
 
-/** Lines to append to a parser's message, which does not reveal what pasting from a web page or a chat did to a text. */
+/**
+ * Lines to append to a parser's message, which does not reveal what pasting from a web page or a chat did to a text.
+ */
 export const pasteHints = (text: string): string =>
   characterFindings(text)
     .map(({ start, message }) => `\nLine ${text.slice(0, start).split('\n').length}: ${message}`)

@@ -1,5 +1,5 @@
-// A document beside the schema of its kind: fields that do not exist, values of the wrong type, fields that are missing. Each comes with the change
-// that would mend it, where there is one; whether it really does is for the caller to try.
+// Checks a document against its kind's schema for unknown fields, wrong types and missing fields. Findings may propose
+// a fix, which the caller must verify.
 
 import { isAlias, isMap, isScalar, isSeq, type Scalar, type YAMLMap, type Node as YamlNode } from 'yaml';
 import { parseQuantity } from '../../api/quantity.ts';
@@ -15,7 +15,7 @@ const nouns: Record<string, string> = {
 };
 const nounOf = (type: TypeSchema): string =>
   nouns[type.name] ?? `${/^[AEIOU]/.test(type.goName) ? 'an' : 'a'} ${type.goName}`;
-/** The words of a button and what it does; nothing where there is no mend. */
+/** A button label and its edits; empty if there is no fix. */
 type Fix = [label?: string, edits?: Edit[]];
 
 const shown = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
@@ -41,7 +41,7 @@ export class FieldCheck {
     });
   }
 
-  /** An object of a named type. `skip`: fields that are judged elsewhere. */
+  /** Checks an object of a named type. `skip` lists fields that are checked elsewhere. */
   object(map: YAMLMap, type: TypeSchema, skip: readonly string[] = []): void {
     if (type.fields.length === 0) return;
     this.#ancestors.push(type);
@@ -54,7 +54,7 @@ export class FieldCheck {
     }
     this.#ancestors.pop();
     const misspelled = pairsOf(map).flatMap((pair) =>
-      type.byName.has(keyOf(pair)) ? [] : [this.#meant(map, keyOf(pair), type)],
+      type.byName.has(keyOf(pair)) ? [] : [this.#suggestField(map, keyOf(pair), type)],
     );
     for (const field of type.fields)
       if (field.required && !skip.includes(field.name) && !misspelled.includes(field.name))
@@ -69,7 +69,7 @@ export class FieldCheck {
       this.#note(at, rewritten.message, rewritten.label, rewritten.edits);
       return;
     }
-    const near = this.#meant(map, name, type);
+    const near = this.#suggestField(map, name, type);
     const message = `There is no field \`${name}\` in ${nounOf(type)}.${this.#placeOf(name, type)}`;
     if (near)
       this.#note(at, `There is no field \`${name}\`. Did you mean \`${near}\`?`, `Write ${near}`, [
@@ -89,8 +89,8 @@ export class FieldCheck {
     return outer ? ` It exists at an outer level, in ${nounOf(outer)}.` : '';
   }
 
-  /** The field that an unknown one is a misspelling of, if that is not there already. */
-  #meant(map: YAMLMap, name: string, type: TypeSchema): string | undefined {
+  /** The unset field that `name` is probably a misspelling of. */
+  #suggestField(map: YAMLMap, name: string, type: TypeSchema): string | undefined {
     const free = type.fields.map((field) => field.name).filter((each) => fieldOf(map, each) === undefined);
     return closest(name, free);
   }
@@ -98,7 +98,7 @@ export class FieldCheck {
   #required(map: YAMLMap, field: FieldSchema, type: TypeSchema): void {
     const value = fieldOf(map, field.name);
     if (value !== undefined && !(isScalar(value) && value.value === null) && value !== null) return;
-    // a selector is judged beside the template's labels; defaults of the server stand in for others
+    // A selector is checked with the template's labels, and fields with server defaults may be omitted.
     if (field.name === 'selector' && type.byName.has('template')) return;
     if (field.default !== undefined || (field.shape.kind === 'object' && field.name === 'metadata')) return;
     const first = pairsOf(map)[0];
@@ -128,7 +128,12 @@ export class FieldCheck {
     if (shape.kind === 'any' || nothing) return;
     if (shape.kind === 'scalar') {
       if (isScalar(given)) this.#scalar(given, shape.scalar, name, at, field);
-      else this.#note(at, `${name} takes one value, not ${isSeq(given) ? 'a list' : 'fields'}.`, ...this.#alone(given));
+      else
+        this.#note(
+          at,
+          `${name} takes one value, not ${isSeq(given) ? 'a list' : 'fields'}.`,
+          ...this.#unwrapList(given),
+        );
     } else if (shape.kind === 'list') {
       if (isSeq(given))
         for (const item of given.items as (YamlNode | null)[]) item && this.value(item, shape.items, undefined);
@@ -146,8 +151,8 @@ export class FieldCheck {
     else for (const each of pairsOf(given)) if (each.value) this.value(each.value, shape.values, each);
   }
 
-  /** The one item of a list that should be a plain value. */
-  #alone(given: YamlNode): Fix {
+  /** Unwraps a single-item list where a scalar is expected. */
+  #unwrapList(given: YamlNode): Fix {
     if (!isSeq(given) || given.items.length !== 1 || !isScalar(given.items[0])) return [];
     const [start, end] = rangeOf(given);
     const [from, to] = rangeOf(given.items[0]);
@@ -182,7 +187,7 @@ export class FieldCheck {
     }
     if (!isMap(given)) return [];
     if (given.flow) return [{ start, end, text: `[${this.#text.slice(start, end)}]` }];
-    // all lines of the map two further in, the first with its dash
+    // Indent the map by two columns, with a dash on its first line.
     const edits: Edit[] = [{ start, end: start, text: '- ' }];
     for (let at = this.#text.indexOf('\n', start); at >= 0 && at + 1 < end; at = this.#text.indexOf('\n', at + 1))
       if (!/^\s*(\n|$)/.test(this.#text.slice(at + 1, at + 200)))
@@ -201,16 +206,16 @@ export class FieldCheck {
     const [start, end] = rangeOf(given);
     const source = this.#text.slice(start, end);
     const put = (text: string): Fix => [`Write ${text}`, [{ start, end, text }]];
-    const say = (message: string, fix: Fix = []) => this.#note(at, `${name} ${message}`, ...fix);
+    const report = (message: string, fix: Fix = []) => this.#note(at, `${name} ${message}`, ...fix);
     switch (scalar) {
       case 'int32':
       case 'int64':
       case 'double':
         if (typeof value === 'number') {
-          if (scalar !== 'double' && !Number.isInteger(value)) say(`takes a whole number, not \`${source}\`.`);
+          if (scalar !== 'double' && !Number.isInteger(value)) report(`takes a whole number, not \`${source}\`.`);
         } else if (typeof value === 'string' && /^-?\d+$/.test(value.trim()))
-          say(`takes a number. \`${source}\` is in quotes, so it is a string.`, put(value.trim()));
-        else say(`takes a number, not \`${shown(value)}\`.`);
+          report(`takes a number. \`${source}\` is in quotes, so it is a string.`, put(value.trim()));
+        else report(`takes a number, not \`${shown(value)}\`.`);
         return;
       case 'bool': {
         if (typeof value === 'boolean') return;
@@ -219,32 +224,32 @@ export class FieldCheck {
           : /^(false|no|off|0)$/i.test(String(value))
             ? 'false'
             : undefined;
-        say(`takes true or false, not \`${source}\`.`, meant && put(meant));
+        report(`takes true or false, not \`${source}\`.`, meant && put(meant));
         return;
       }
       case 'quantity':
-        this.#quantity(String(value), source, say, put);
+        this.#quantity(String(value), source, report, put);
         return;
       case 'intOrString':
         if (typeof value === 'boolean' || (typeof value === 'number' && !Number.isInteger(value)))
-          say(`takes a whole number or a string, not \`${source}\`.`);
+          report(`takes a whole number or a string, not \`${source}\`.`);
         return;
       default:
         if (typeof value !== 'string') {
           const what = typeof value === 'boolean' ? 'is a boolean in YAML' : 'is a number';
-          say(`takes a string. \`${source}\` ${what}: put it in quotes.`, put(JSON.stringify(source)));
+          report(`takes a string. \`${source}\` ${what}: put it in quotes.`, put(JSON.stringify(source)));
         } else if (scalar === 'bytes') {
           // Go's decoder skips line breaks, but not spaces.
           const encoded = value.replace(/[\r\n]/g, '');
           if (encoded.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(encoded))
-            say(
+            report(
               `is not valid base64${encoded.includes(' ') ? ': it contains a space' : ''}. Encode it with \`base64 -w0\`; a Secret also takes plain text under \`stringData\`.`,
             );
         } else if (field?.enum && value !== '' && !field.enum.includes(value)) {
           const near = closest(value, field.enum);
           const choice = field.enum.filter((each) => each !== '').map((each) => `\`${each}\``);
           const all = choice.length > 1 ? `${choice.slice(0, -1).join(', ')} or ${choice.at(-1)}` : choice[0];
-          say(`cannot be \`${value}\`. It must be ${all}.`, near ? put(near) : undefined);
+          report(`cannot be \`${value}\`. It must be ${all}.`, near ? put(near) : undefined);
         }
     }
   }
@@ -252,7 +257,7 @@ export class FieldCheck {
   #quantity(
     value: string,
     source: string,
-    say: (message: string, fix?: Fix) => void,
+    report: (message: string, fix?: Fix) => void,
     put: (text: string) => Fix,
   ): void {
     try {
@@ -266,7 +271,7 @@ export class FieldCheck {
           : match[2][0] === 'k' || match[2][0] === 'K'
             ? 'k'
             : match[2][0]!.toUpperCase());
-      say(
+      report(
         `takes a quantity such as \`500m\`, \`2\` or \`128Mi\`, not \`${source}\`.`,
         unit ? put(`${match![1]}${unit}`) : undefined,
       );

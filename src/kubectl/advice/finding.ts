@@ -1,4 +1,4 @@
-// A mistake as the checks of this folder hand it on, and changes of the text that may mend it.
+// Findings of the manifest checks, with their proposed fixes.
 
 import { editDistance } from '../../lib/edit-distance.ts';
 
@@ -13,15 +13,15 @@ export interface Finding {
   start: number;
   end: number;
   message: string;
-  /** What the mend does, as a button says it: "Write replicas". */
+  /** The fix's button label: "Write replicas". */
   label?: string;
-  /** Whether they help is checked before they are offered. */
+  /** Verified before they are offered. */
   edits?: Edit[];
-  /** It is no YAML: the mistake may stand on a line nearby. */
+  /** A syntax error, whose cause may be on a nearby line. */
   unreadable?: boolean;
-  /** The line stands where it belongs: its indentation is not tried. */
+  /** The line's indentation is correct, so no alternatives are tried. */
   sure?: boolean;
-  /** Mistakes that the mend brings to light belong to it and are mended with it. */
+  /** Errors that this fix reveals are fixed with it. */
   follows?: boolean;
 }
 
@@ -33,7 +33,7 @@ export function edited(text: string, edits: readonly Edit[]): string {
   return result;
 }
 
-/** The one of `names` that `word` was probably meant to be. */
+/** The name that `word` is most likely a misspelling of. */
 export function closest(word: string, names: readonly string[]): string | undefined {
   const plain = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '');
   const same = names.filter((name) => plain(name) === plain(word));

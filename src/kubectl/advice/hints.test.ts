@@ -28,14 +28,14 @@ function terminal(files: Record<string, string>) {
   return { io: { ...io, files: own, hint: (sentence: string) => void hints.push(sentence) }, seen, hints };
 }
 
-test('a refused file: kubectl’s own words first, then the line', async () => {
+test("a rejected file prints kubectl's error, and then a hint with the line", async () => {
   const { io, seen, hints } = terminal({ 'web.yaml': text });
   expect(await runKubectl('create -f web.yaml', io)).toBe(1);
   expect(seen.err).toBe(`Error from server (BadRequest): error when creating "web.yaml": ${message}\n`);
   expect(hints).toEqual(['Line 8 of web.yaml: There is no field "imagee". Did you mean "image"?']);
 });
 
-test('stdin has no name, and what cannot be read is named too', async () => {
+test('hints cover syntax errors, and have no file name for stdin', async () => {
   const { io, hints } = terminal({});
   const stdin = new Blob([text.replace('  name: web', '\tname: web')]).stream() as ReadableStream<Uint8Array>;
   expect(await runKubectl('apply -f -', { ...io, stdin })).toBe(1);

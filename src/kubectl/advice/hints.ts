@@ -1,10 +1,10 @@
-// What the terminal says after kubectl's own words when a manifest was refused.
+// Hints printed after kubectl's error when a manifest is rejected.
 
 import { AggregateCliError, StatusError } from '../cli/errors.ts';
 import type { SourceText } from '../resource/files.ts';
 import { advise } from './advise.ts';
 
-const most = 5;
+const maxHints = 5;
 
 /** One sentence for each mistake in the texts a failed command has read. */
 export function hintsFor(texts: readonly SourceText[], error: unknown): string[] {
@@ -17,6 +17,6 @@ export function hintsFor(texts: readonly SourceText[], error: unknown): string[]
       .filter(({ message }) => message.includes('`') || !refusals.some(({ refusal }) => refusal.message === message))
       .map(({ line, message }) => `Line ${line}${place}: ${message.replaceAll('`', '"')}`);
   });
-  const left = hints.length - most;
-  return left > 0 ? [...hints.slice(0, most), `and ${left} more`] : hints;
+  const left = hints.length - maxHints;
+  return left > 0 ? [...hints.slice(0, maxHints), `and ${left} more`] : hints;
 }

@@ -1,7 +1,6 @@
-// Says what is wrong with a manifest, at the line that is wrong, in the words of somebody who looks over your shoulder; with a mend where trying it shows
-// that it helps.
-//
-// Invariants: a text that the server takes may have findings (a tab in a comment): ask only about a text that was refused. A mend never adds a mistake.
+// Explains the errors in a manifest at their lines, and offers verified fixes.
+// Invariants: valid text may have findings (a tab in a comment), so call this only for rejected text; a fix never adds
+// an error.
 
 import { isMap, isScalar, isSeq, type YAMLMap, type YAMLParseError } from 'yaml';
 import { typeSchema } from '../../api/schema/schema.ts';
@@ -19,17 +18,17 @@ import { meantBy } from './versions.ts';
 
 export interface Mistake extends Place {
   message: string;
-  fix?: { label: string /** The whole text, mended. */; text: string };
+  fix?: { label: string /** The whole text after the fix. */; text: string };
 }
 
 /** kubectl accepts a duplicate key, but in a refused manifest it is a likely cause. */
 const documentsOf = (text: string) => parseAllDocuments(text, { ...goYamlOptions, uniqueKeys: true });
 
-/** Above this many characters nothing is tried: each try reads the whole text. */
-const longest = 60_000;
+/** No fixes are tried above this many characters, because each attempt parses the whole text. */
+const maxFixLength = 60_000;
 const syntaxErrorWeight = 1000;
 
-/** What is wrong with a text that was refused, from its top to its end. Empty when only the server knows. */
+/** The errors in a rejected text, in line order. Empty if only the server can detect them. */
 export function findMistakes(text: string): Mistake[] {
   const characters = characterFindings(text);
   const clean = edited(
@@ -48,14 +47,14 @@ export function findMistakes(text: string): Mistake[] {
   return mistakes.sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** What a text that was taken says and hardly means: values in typographic quotes, which became part of them. */
+/** Likely mistakes in an accepted text: typographic quotes that became part of a value. */
 export function findDoubts(text: string): Mistake[] {
   return characterFindings(text)
     .filter((finding) => finding.label === 'Use plain quotes')
     .map((finding) => mistakeOf(text, finding, edited(text, finding.edits ?? [])));
 }
 
-/** Every mend that there is, one after the other. */
+/** Applies all available fixes in turn. */
 export function fixAll(text: string): string {
   let current = text;
   for (let left = 40; left > 0; left--) {
@@ -74,19 +73,19 @@ function mistakeOf(text: string, finding: Finding, fixed: string | undefined): M
   };
 }
 
-/** How bad a text is: what cannot be read weighs more than any field. */
+/** Scores a text's errors. A syntax error outweighs field errors. */
 function weight(text: string): number {
   const unreadable = documentsOf(text).reduce((sum, document) => sum + document.errors.length, 0);
   return unreadable * syntaxErrorWeight + structureFindings(text).length;
 }
 
-/** Tries the mend of a finding, then the indentation of its line; undefined when neither helps for certain. */
+/** Tries a finding's fix, and then reindenting its line. Undefined if neither clearly helps. */
 function fix(text: string, finding: Finding, before: number): { finding: Finding; text: string } | undefined {
-  if (text.length > longest) return undefined;
+  if (text.length > maxFixLength) return undefined;
   if (finding.edits) {
     const fixed = edited(text, finding.edits);
     if (weight(fixed) < before) return { finding, text: fixed };
-    // a version of today may ask for more than the old one: what follows from it is mended with it
+    // A newer API version may require more fields, so fix those too.
     if (finding.follows) {
       const all = fixAll(fixed);
       if (weight(all) < before) return { finding, text: all };
@@ -104,7 +103,7 @@ export function* findIndentationMistake(text: string): Generator<void, Finding |
   return found && /^- |:( |$)/.test(text.slice(found.start, found.end)) ? found : undefined;
 }
 
-/** The one way to move a line near the finding that makes the text right. Several ways are one when they say the same. */
+/** Finds the unique reindentation near the finding that fixes the text. Equivalent results count as one. */
 function* indentation(
   text: string,
   finding: Finding,
@@ -132,7 +131,7 @@ function* indentation(
 const meaning = (text: string): string =>
   JSON.stringify(documentsOf(text).map((document) => document.toJS() as unknown));
 
-const yamlWords: Record<string, string> = {
+const yamlMessages: Record<string, string> = {
   BLOCK_AS_IMPLICIT_KEY: 'Two fields are on one line, or this line is indented further than the one above allows.',
   TAB_AS_INDENT: 'This line has a tab. YAML is indented with spaces only.',
   BAD_INDENT: "This line's indentation does not match the rest of its block.",
@@ -142,7 +141,7 @@ const yamlWords: Record<string, string> = {
   BAD_SCALAR_START: 'A value that begins with this character must be quoted.',
 };
 
-/** Mistakes in what the text says, once its characters are those of YAML. */
+/** Syntax and schema errors, after character damage has been fixed. */
 function structureFindings(text: string): Finding[] {
   return documentsOf(text).flatMap((document): Finding[] => {
     const error = document.errors[0];
@@ -165,7 +164,7 @@ function unreadable(text: string, error: YAMLParseError): Finding {
     start,
     end,
     unreadable: true,
-    message: yamlWords[error.code] ?? `Invalid YAML: ${error.message.replace(/ at line.*/s, '')}.`,
+    message: yamlMessages[error.code] ?? `Invalid YAML: ${error.message.replace(/ at line.*/s, '')}.`,
   };
 }
 
@@ -180,7 +179,7 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
   const first = pairsOf(object)[0];
   if (!first) return [];
   if (kind === '') {
-    // perhaps it is there, and its name is not
+    // The field may be present with the wrong capitalization.
     const odd = pairsOf(object).filter(
       (pair) => /^(kind|apiversion)$/i.test(keyOf(pair)) && !/^(kind|apiVersion)$/.test(keyOf(pair)),
     );

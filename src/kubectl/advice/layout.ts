@@ -1,14 +1,13 @@
-// Lines that stand too far left or right. In YAML only the indentation says what belongs to what, so a line can be tried at the places that its
-// neighbours offer.
+// Generates candidate fixes for a misindented line from the indentation of its neighbours.
 
 import type { Edit } from './finding.ts';
 
 export interface Move {
   edits: Edit[];
-  /** What stands on the line, and where. */
+  /** The line's content and offset. */
   line: string;
   start: number;
-  /** Spaces before it. */
+  /** The indentation before and after. */
   from: number;
   to: number;
 }
@@ -17,7 +16,7 @@ const indentOf = (line: string) => /^ */.exec(line)![0].length;
 const isText = (line: string | undefined): line is string =>
   line !== undefined && line.trim() !== '' && !/^(---|\s*#)/.test(line);
 
-/** The line of `offset`, and those up to `near` lines from it, moved to each column where they could have been meant to stand. */
+/** Every plausible reindentation of the lines within `near` lines of `offset`. */
 export function movedLines(text: string, offset: number, near: number): Move[] {
   const lines = text.split('\n');
   const starts: number[] = [];
@@ -50,7 +49,7 @@ export function movedLines(text: string, offset: number, near: number): Move[] {
   return moves;
 }
 
-/** The last line that hangs on a line. */
+/** The last line nested under line `at`. */
 function endOfBlock(lines: string[], at: number): number {
   const line = lines[at]!;
   const own = indentOf(line);
@@ -65,7 +64,7 @@ function endOfBlock(lines: string[], at: number): number {
   return last;
 }
 
-/** Where the lines above would have it. */
+/** The columns that the preceding lines allow. */
 function columnsAbove(lines: string[], at: number): Set<number> {
   const columns = new Set<number>();
   for (let i = at - 1; i >= 0 && i >= at - 20; i--) {

@@ -24,7 +24,7 @@ spec:
               cpu: lots
 `;
 
-test('objectsIn finds each object and where it stands', () => {
+test('objectsIn finds each object and its document index', () => {
   expect(objectsIn(text).map(({ kind, index }) => [kind, index])).toEqual([
     ['Service', 0],
     ['Deployment', 1],
@@ -88,7 +88,7 @@ describe('fieldsIn', () => {
       ).map((field) => field.path),
     ).toEqual(['spec.containers[0].image', 'spec.containers[0].name']);
   });
-  test('nothing to point at', () => {
+  test('a message without fields', () => {
     expect(fieldsIn('etcdserver: request timed out')).toEqual([]);
   });
 });

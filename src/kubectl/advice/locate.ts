@@ -1,10 +1,10 @@
-// From the API server's words to places in YAML text: which line a field path means, so that an error stands where it was made.
+// Maps the field paths in API server errors to positions in YAML text.
 
 import { isMap, isSeq, type Pair, type Scalar, type Node as YamlNode } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 
 export interface Place {
-  /** From 1. */
+  /** One-based. */
   line: number;
   column: number;
   endLine: number;
@@ -19,7 +19,7 @@ export interface SourceObject {
   apiVersion: string;
   kind: string;
   name: string;
-  /** Which document of the file, from 0. */
+  /** The zero-based document index. */
   index: number;
 }
 
@@ -34,7 +34,9 @@ export function objectsIn(text: string): SourceObject[] {
   });
 }
 
-/** Steps of a field path: `spec.containers[0].resources.requests[cpu]` is spec, containers, 0, resources, requests, cpu. */
+/**
+ * Steps of a field path: `spec.containers[0].resources.requests[cpu]` is spec, containers, 0, resources, requests, cpu.
+ */
 export function pathSteps(path: string): (string | number)[] {
   const steps: (string | number)[] = [];
   for (const match of path.matchAll(/([^.[\]]+)|\[([^\]]*)\]/g)) {
@@ -44,7 +46,7 @@ export function pathSteps(path: string): (string | number)[] {
   return steps;
 }
 
-/** Where a field stands in the given document; the nearest field above it when it is not there. */
+/** The position of a field in a document or, if it is missing, of its nearest ancestor. */
 export function locate(text: string, index: number, path: string): Place {
   const document = parseAllDocuments(text)[index];
   let node: unknown = document && 'contents' in document ? document.contents : undefined;
@@ -71,14 +73,14 @@ export function locate(text: string, index: number, path: string): Place {
   return placeOf(text, range[0], range[1]);
 }
 
-/** Where a field stands in the first document that has it; undefined if none has. */
+/** The position of a field in the first document that has it, if any. */
 export function locateAnywhere(text: string, path: string): Place | undefined {
   const steps = pathSteps(path);
   const index = parseAllDocuments(text).findIndex((document) => 'hasIn' in document && document.hasIn(steps));
   return index < 0 ? undefined : locate(text, index, path);
 }
 
-/** Field paths named in a message of the API server, with what is said of each. */
+/** The field paths in an API server message, each with its error. */
 export function fieldsIn(message: string): { path: string; message: string }[] {
   const found: { path: string; message: string }[] = [];
   for (const match of message.matchAll(/unknown field "([^"]+)"|duplicate field "([^"]+)"/g))

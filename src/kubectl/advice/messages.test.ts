@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { editDistance } from '../../lib/edit-distance.ts';
-import { plainly } from './answers.ts';
 import { closest } from './finding.ts';
+import { plainly } from './server-errors.ts';
 
 test("swapped letters are one edit, except in cobra's suggestions", () => {
   expect(['wbe', 'ewb', 'bd', 'bew'].map((word) => closest(word, ['web', 'db']))).toEqual([

@@ -1,4 +1,4 @@
-// Nodes of a YAML document and the places where their text stands.
+// Helpers for YAML nodes and their source ranges.
 
 import { isMap, type Pair, type Scalar, type YAMLMap, type Node as YamlNode } from 'yaml';
 import type { Edit } from './finding.ts';
@@ -14,10 +14,10 @@ export const pairsOf = (map: YAMLMap): Entry[] => map.items as Entry[];
 export const fieldOf = (map: unknown, name: string): YamlNode | null | undefined =>
   isMap(map) ? pairsOf(map).find((pair) => keyOf(pair) === name)?.value : undefined;
 
-/** Where the column of an offset begins: what stands before it on its line. */
+/** The zero-based column of an offset. */
 export const columnOf = (text: string, offset: number): number => offset - (text.lastIndexOf('\n', offset - 1) + 1);
 
-/** Puts a field into a map: before `before` when that is there, else first. `lines` are those of a block, indented from 0. */
+/** Inserts a field before the key `before`, or else first. `lines` is its unindented block form. */
 export function insertion(text: string, map: YAMLMap, lines: string[], flow: string, before?: string): Edit[] {
   const pairs = pairsOf(map);
   const next = pairs.find((pair) => keyOf(pair) === before) ?? pairs[0];

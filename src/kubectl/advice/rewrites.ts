@@ -1,4 +1,4 @@
-// Fields that older versions of an API had and the present one spells otherwise.
+// Rewrites fields of older API versions to their current form.
 
 import { isScalar, type YAMLMap } from 'yaml';
 import type { Edit } from './finding.ts';
@@ -10,7 +10,7 @@ interface Rewrite {
   edits: Edit[];
 }
 
-/** Replaces the fields `names` of a map by `lines` (indented from 0), or by `flow` in a map in braces. */
+/** Replaces the fields `names` with the unindented `lines`, or with `flow` in a flow mapping. */
 function replace(text: string, map: YAMLMap, names: string[], lines: string[], flow: string): Edit[] {
   const pairs = pairsOf(map);
   const gone = pairs.filter((pair) => names.includes(keyOf(pair)));
@@ -19,13 +19,13 @@ function replace(text: string, map: YAMLMap, names: string[], lines: string[], f
     const end = Math.max(rangeOf(pair.value)[1], rangeOf(pair.key)[1]);
     const indent = ' '.repeat(columnOf(text, start));
     if (i === 0) return [{ start, end, text: map.flow ? flow : lines.join(`\n${indent}`) }];
-    // with what separates it from the field before it
+    // Include the preceding separator.
     const before = pairs[pairs.indexOf(pair) - 1]!;
     return [{ start: Math.max(rangeOf(before.value)[1], rangeOf(before.key)[1]), end, text: '' }];
   });
 }
 
-/** What `name` is called today, if it is a field of an earlier version of `type`. */
+/** The replacement for `name`, if it is a field of an earlier version of `type`. */
 export function rewrittenField(text: string, type: string, map: YAMLMap, name: string): Rewrite | undefined {
   const scalar = (field: string) => {
     const value = fieldOf(map, field);

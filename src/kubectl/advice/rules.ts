@@ -1,4 +1,5 @@
-// What the schema does not say and the server refuses: a selector that does not find the template's labels, a Job that restarts always, names in capitals.
+// Validation rules beyond the schema: a selector that does not match the template's labels, a Job with restartPolicy
+// Always, and upper-case names.
 
 import { isMap, isScalar, type YAMLMap, type Node as YamlNode } from 'yaml';
 import type { Finding } from './finding.ts';

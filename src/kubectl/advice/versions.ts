@@ -1,9 +1,9 @@
-// Which built-in kind a manifest means by its apiVersion and kind: kinds in the wrong case, in another group, or in a version that Kubernetes has removed.
+// Infers the intended built-in kind despite wrong capitalization, a wrong group or a removed API version.
 
 import { groupVersion, type Resource, resources } from '../../api/resources.ts';
 import { closest } from './finding.ts';
 
-/** The release that no longer served a version; by "apiVersion" or "apiVersion Kind". */
+/** The release that removed each version, by "apiVersion" or "apiVersion Kind". */
 const removedIn: Record<string, string> = {
   'extensions/v1beta1': '1.16',
   'extensions/v1beta1 Ingress': '1.22',
@@ -43,12 +43,12 @@ const newest = (versions: Resource[]): Resource | undefined =>
 
 export interface Meant {
   resource?: Resource | undefined;
-  /** What is wrong with `kind` or `apiVersion`, and what belongs there. */
+  /** The error in `kind` or `apiVersion`, and the correct value. */
   kind?: { message: string; right?: string };
   apiVersion?: { message: string; right?: string };
 }
 
-/** Undefined for kinds that are not built in: what they look like only the server knows. */
+/** Undefined for custom kinds, whose schemas only the server has. */
 export function meantBy(apiVersion: string, kind: string): Meant | undefined {
   const exact = kinds.find((each) => groupVersion(each) === apiVersion && each.kind === kind);
   if (exact) return { resource: exact };

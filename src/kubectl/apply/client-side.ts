@@ -1,4 +1,4 @@
-// Client-side apply: the file is remembered in an annotation, and the patch is worked out from the remembered file, the new one and what is live.
+// Client-side apply: computes a three-way patch from the last-applied annotation, the manifest and the live object.
 
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
@@ -22,7 +22,7 @@ export const configurationText = (object: KubeObject): string =>
     (char) => `\\u00${char.charCodeAt(0).toString(16)}`,
   );
 
-/** The file as the annotation keeps it: without the annotation itself, keys sorted, one line. */
+/** The value of the last-applied annotation: one line with sorted keys, excluding the annotation itself. */
 export function modifiedConfiguration(object: KubeObject): { text: string; object: KubeObject } {
   const bare = clone(object);
   delete bare.metadata.annotations?.[lastApplied];
@@ -40,7 +40,7 @@ export interface ApplyTarget {
   source: string;
 }
 
-/** Works out the patch; undefined when live already is what the file says. */
+/** Computes the patch. Undefined if the live object already matches the manifest. */
 export async function patchFor(
   kube: Kube,
   target: ApplyTarget,
@@ -50,8 +50,8 @@ export async function patchFor(
   const { resource } = target;
   const { text, object } = modifiedConfiguration(target.object);
   const modified = (annotate ? asJson(object) : JSON.parse(text)) as Obj;
-  const remembered = live.metadata.annotations?.[lastApplied];
-  const original = (remembered ? JSON.parse(remembered) : {}) as Obj;
+  const lastAppliedText = live.metadata.annotations?.[lastApplied];
+  const original = (lastAppliedText ? JSON.parse(lastAppliedText) : {}) as Obj;
   const current = asJson(live) as Obj;
   const schema = await patchSchemaOf(kube.io, kube.client, resource);
   const body = schema
@@ -70,14 +70,14 @@ export async function patchFor(
   return { body, type: schema ? patchTypes.strategic : patchTypes.merge };
 }
 
-/** How an object is deleted that cannot be patched (--force). */
+/** How --force deletes an object that cannot be patched. */
 export interface Recreation {
   deletion: { [key: string]: Json };
-  /** Milliseconds to wait for its end; zero is for ever. */
+  /** Milliseconds to wait for the deletion; 0 means no limit. */
   timeout: number;
 }
 
-/** Deletes the live object and creates what the file says; what was there comes back when that is refused. */
+/** Deletes and recreates an object. Restores the original if the new one is rejected. */
 async function recreate(
   kube: Kube,
   { resource, namespace, object }: ApplyTarget,
@@ -114,7 +114,7 @@ async function recreate(
 
 export type ApplyResult = { object: KubeObject; operation: 'created' | 'configured' | 'unchanged' };
 
-/** Applies one object. Conflicting writes of others are tried again a few times, as upstream does. */
+/** Applies one object, retrying a few times on conflict, as upstream does. */
 export async function applyClientSide(
   kube: Kube,
   target: ApplyTarget,

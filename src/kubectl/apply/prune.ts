@@ -1,5 +1,5 @@
-// kubectl apply --prune: deletes what apply once made and what the files no longer hold. Looked at are the kinds of upstream's list, or those of
-// --prune-allowlist, in the namespaces of the files; never an object without apply's annotation.
+// kubectl apply --prune: deletes previously applied objects that are no longer in the manifests. It covers upstream's
+// default kinds or --prune-allowlist, in the manifests' namespaces, and only objects with the last-applied annotation.
 
 import { klog } from '../../api/util/klog.ts';
 import { CliError } from '../../command/errors.ts';
@@ -13,21 +13,21 @@ import { listAll } from '../resource/builder.ts';
 import { lastApplied } from '../resource/helper.ts';
 import { pathOf, type Resource } from '../rest/discovery.ts';
 
-const inNamespaces = [
+const namespacedKinds = [
   ...['v1/ConfigMap', 'v1/Endpoints', 'v1/PersistentVolumeClaim', 'v1/Pod', 'v1/ReplicationController', 'v1/Secret'],
   ...['v1/Service', 'batch/v1/Job', 'batch/v1/CronJob', 'networking.k8s.io/v1/Ingress'],
   ...['apps/v1/DaemonSet', 'apps/v1/Deployment', 'apps/v1/ReplicaSet', 'apps/v1/StatefulSet'],
 ];
-const ofTheCluster = ['v1/Namespace', 'v1/PersistentVolume'];
+const clusterScopedKinds = ['v1/Namespace', 'v1/PersistentVolume'];
 
-/** The kinds that --prune looks at; refuses what --prune-allowlist names wrongly. */
+/** The kinds to prune. Throws for an invalid --prune-allowlist. */
 export async function prunedKinds({ kube, flags }: CommandContext): Promise<Resource[]> {
-  const asked = [...flags.list('prune-allowlist'), ...flags.list('prune-whitelist')];
+  const allowlist = [...flags.list('prune-allowlist'), ...flags.list('prune-whitelist')];
   const warning =
     'Deprecated: kubectl apply will no longer prune non-namespaced resources by default when used with the --namespace flag in a future release. To preserve the current behaviour, list the resources you want to target explicitly in the --prune-allowlist flag.';
-  if (asked.length === 0) kube.err(`${klog(kube.io.clock, 'W', 'prune.go:71', warning)}\n`);
+  if (allowlist.length === 0) kube.err(`${klog(kube.io.clock, 'W', 'prune.go:71', warning)}\n`);
   const found: Resource[] = [];
-  for (const each of asked.length > 0 ? asked : [...inNamespaces, ...ofTheCluster]) {
+  for (const each of allowlist.length > 0 ? allowlist : [...namespacedKinds, ...clusterScopedKinds]) {
     const parts = each.split('/');
     if (parts.length === 2) parts.unshift('');
     const [group = '', version = '', kind = ''] = parts;
@@ -41,7 +41,7 @@ export async function prunedKinds({ kube, flags }: CommandContext): Promise<Reso
   return found;
 }
 
-/** How --cascade and --grace-period want an object deleted. */
+/** The DeleteOptions for --cascade and --grace-period. */
 export function deletionOf(flags: Flags): { [key: string]: Json } {
   const grace = flags.int('grace-period');
   const cascade = { background: 'Background', foreground: 'Foreground', orphan: 'Orphan', false: 'Orphan' }[
@@ -55,14 +55,14 @@ export function deletionOf(flags: Flags): { [key: string]: Json } {
   };
 }
 
-interface Done {
+interface ApplySummary {
   applied: KubeObject[];
   kinds: Resource[];
   namespaces: string[];
 }
 
-/** What apply once made in the namespaces of `done`, and what is not among the objects there. */
-export async function* leftOver({ kube, flags }: CommandContext, done: Done) {
+/** Previously applied objects in the namespaces of `done` that this run did not apply. */
+export async function* pruneCandidates({ kube, flags }: CommandContext, done: ApplySummary) {
   const { kinds } = done;
   const kept = new Set(done.applied.map(({ metadata }) => metadata.uid));
   const places = [
@@ -83,9 +83,9 @@ export async function* leftOver({ kube, flags }: CommandContext, done: Done) {
 
 export async function prune(
   context: CommandContext,
-  done: Done & { dryRun: DryRun; print: ResultPrinter },
+  done: ApplySummary & { dryRun: DryRun; print: ResultPrinter },
 ): Promise<void> {
-  for await (const { resource, namespace, object, name } of leftOver(context, done)) {
+  for await (const { resource, namespace, object, name } of pruneCandidates(context, done)) {
     if (done.dryRun !== 'client') {
       const body = {
         ...deletionOf(context.flags),

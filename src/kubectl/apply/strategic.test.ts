@@ -39,7 +39,7 @@ const schema = new SchemaNode(
 );
 
 describe('three-way strategic patch', () => {
-  test('nothing to do when live has what the file says and more', () => {
+  test('is empty if the live object is a superset of the manifest', () => {
     const file = { containers: [{ name: 'a', image: 'x' }], labels: { a: '1' } };
     const live = {
       containers: [
@@ -56,7 +56,7 @@ describe('three-way strategic patch', () => {
     );
   });
 
-  test('an item is changed by its key', () => {
+  test('changes a list item by its merge key', () => {
     const patch = threeWayStrategicPatch(
       { containers: [{ name: 'a', image: 'x' }] },
       { containers: [{ name: 'a', image: 'y' }] },
@@ -66,7 +66,7 @@ describe('three-way strategic patch', () => {
     expect(patch).toEqual({ containers: [{ name: 'a', image: 'y' }], '$setElementOrder/containers': [{ name: 'a' }] });
   });
 
-  test('what the last file had and this one has not is deleted; what others added stays', () => {
+  test('deletes fields removed from the manifest, and keeps those added by others', () => {
     const patch = threeWayStrategicPatch(
       { containers: [{ name: 'a' }, { name: 'b' }], labels: { gone: '1', kept: '1' } },
       { containers: [{ name: 'a' }], labels: { kept: '1' } },
@@ -80,7 +80,7 @@ describe('three-way strategic patch', () => {
     });
   });
 
-  test('lists of plain values say what is deleted from them', () => {
+  test('lists the deletions from a primitive list', () => {
     const patch = threeWayStrategicPatch(
       { finalizers: ['a', 'b'] },
       { finalizers: ['a'] },

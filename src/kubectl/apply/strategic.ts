@@ -1,6 +1,6 @@
-// Making strategic merge patches: what must be sent so that the live object becomes what the file says, without touching what neither the
-// last file nor this one mentions. Lists with a merge key are compared item by item; the order is sent as $setElementOrder.
-// Behaviour of apimachinery's CreateThreeWayMergePatch. Schemas come from the server (merge key, strategies per field).
+// Creates strategic merge patches, like apimachinery's CreateThreeWayMergePatch. Fields in neither the last-applied
+// configuration nor the manifest are untouched. Lists with a merge key are compared per item, and their order is sent
+// as $setElementOrder. Merge keys and strategies come from the server's schemas.
 
 import type { Json } from '../../env/env.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
@@ -112,7 +112,7 @@ function diffKeyedLists(before: Obj[], after: Obj[], schema: SchemaNode, mergeKe
   return patch;
 }
 
-/** Lays the patch that adds and changes over the patch that deletes. */
+/** Merges the patch of additions and changes into the patch of deletions. */
 function mergePatches(deletions: Obj, changes: Obj, schema: SchemaNode | undefined): Obj {
   const merged: Obj = { ...deletions };
   for (const [key, value] of Object.entries(changes)) {
@@ -158,7 +158,9 @@ export function twoWayMergePatch(original: Obj, modified: Obj): Obj {
   return diffMaps(original, modified, undefined, { ignoreDeletions: false, ignoreChangesAndAdditions: false });
 }
 
-/** JSON merge patch with deletions against the last applied version: for kinds without merge keys (custom resources). */
+/**
+ * JSON merge patch with deletions against the last applied version: for kinds without merge keys (custom resources).
+ */
 export function threeWayMergePatch(original: Obj, modified: Obj, current: Obj): Obj {
   return threeWayStrategicPatch(original, modified, current, undefined);
 }

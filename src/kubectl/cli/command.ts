@@ -1,5 +1,4 @@
-// The tree of commands: how the words of a line find their command, how its flags are read, how help is printed and mistakes are answered.
-// A command's code is loaded when it is first used. Behaviour of cobra as kubectl sets it up.
+// Command dispatch, flag parsing, help and usage errors, following kubectl's use of cobra. Commands load on first use.
 
 import { CliError, UsageError } from '../../command/errors.ts';
 import { type FlagSpec, Flags } from '../../command/flags.ts';
@@ -13,7 +12,7 @@ export interface CommandContext {
   kube: Kube;
   flags: Flags;
   args: string[];
-  /** How many arguments stood before `--`; -1 without it. */
+  /** The number of arguments before `--`; -1 without it. */
   dashAt: number;
   /** "kubectl create deployment": for usage errors. */
   path: string;
@@ -39,9 +38,9 @@ export interface Command extends CommandNode {
   /** Takes --record. */
   records?: true;
   arguments?: ArgumentKind;
-  /** For groups that print their help on stdout when they stand alone: the exit code that follows. */
+  /** For groups that print their help to stdout when run without a subcommand: the exit code. */
   helpCode?: number;
-  /** Flags end at the first argument (exec, config set...). */
+  /** Resolves with the exit code. */
   run?(context: CommandContext): Promise<number | undefined>;
 }
 
@@ -65,7 +64,7 @@ function whyIgnored(name: string, command: Command, flags: Flags): string | unde
   return command.ignoredFlags?.[name];
 }
 
-/** Reads flags, answers --help, and runs. */
+/** Parses flags, handles --help, and runs the command. */
 export async function execute(
   kube: (flags: Flags) => Promise<Kube>,
   found: { command: Command; path: string[]; args: string[] },

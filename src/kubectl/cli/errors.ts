@@ -1,4 +1,4 @@
-// How a failed command ends: which text goes to stderr and which exit code follows, as kubectl's own CheckErr decides.
+// Maps errors to stderr text and exit codes, like kubectl's CheckErr.
 
 import { CliError, PlainError, UsageError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
@@ -36,7 +36,7 @@ export interface Status {
   metadata?: Json;
 }
 
-/** An API server's refusal. */
+/** An error response from the API server. */
 export class StatusError extends Error {
   readonly status: Status;
   constructor(status: Status) {
@@ -83,7 +83,7 @@ function invalidText(status: Status): string {
   else if (status.message && causes.length === 0) text = `${text}: ${status.message}`;
   const lines = [...new Set(causes.map((cause) => `${cause.field ?? ''}: ${cause.message ?? ''}`))];
   if (lines.length === 0) return text;
-  // upstream ends every cause, also one that ends itself
+  // Upstream appends a newline to every cause, even one that already ends with one.
   const end = lines.at(-1)?.endsWith('\n') ? '\n' : '';
   if (lines.length === 1) return `${text}: ${lines[0]}${end}`;
   return `${text}: \n${lines.map((line) => `* ${line}`).join('\n')}${end}`;

@@ -1,5 +1,5 @@
-// --record: the command line is remembered in an annotation of what it changes; `rollout history` shows it. Upstream has called it deprecated for years, and
-// courses go on using it.
+// --record: stores the command line in an annotation, which `rollout history` shows. It is deprecated upstream, but
+// courses still use it.
 
 import { bool, type Flags } from '../../command/flags.ts';
 
@@ -11,7 +11,7 @@ export const recordFlag = bool(
   { deprecated: '--record will be removed in the future' },
 );
 
-/** The command as upstream writes it: its words, then its flags with their values. */
+/** The command in upstream's format: arguments, and then flags with their values. */
 export const causeOf = (path: string, args: readonly string[], flags: Flags): string =>
   [path, ...args, ...flags.given.map(([name, value]) => `--${name}=${name === 'token' ? 'CLASSIFIED' : value}`)].join(
     ' ',

@@ -1,4 +1,4 @@
-// kubectl api-resources and api-versions: what the server has.
+// kubectl api-resources and api-versions.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, strings, text } from '../../command/flags.ts';
@@ -19,7 +19,7 @@ function preferred(resources: Resource[]): Resource[] {
   return [...first.values()];
 }
 
-/** A resource as an APIResourceList has it, its fields in the order of their Go type. */
+/** An APIResourceList entry, with its fields in Go struct order. */
 const described = (each: Resource): { [key: string]: Json } => ({
   name: each.name,
   singularName: each.singular,

@@ -36,7 +36,7 @@ async function apply(line: string, image: string) {
 
 const deletion = 'DELETE {"kind":"DeleteOptions","apiVersion":"v1","propagationPolicy":"Background"}';
 
-test('apply --force creates anew what cannot be patched', async () => {
+test('apply --force recreates an object that cannot be patched', async () => {
   const { code, done, out } = await apply('apply --force -f a.json', 'new');
   expect({ code, done, out }).toEqual({ code: 0, done: [deletion, 'POST new'], out: 'pod/a configured\n' });
 });
@@ -47,7 +47,7 @@ test('apply without --force leaves it', async () => {
   expect(err).toContain('may not change');
 });
 
-test('what apply --force deleted comes back when the new object is refused', async () => {
+test('apply --force restores the original if the new object is rejected', async () => {
   const { code, done, err } = await apply('apply --force -f a.json', 'odd');
   expect({ code, done }).toEqual({ code: 1, done: [deletion, 'POST odd', 'POST old'] });
   expect(err).toContain('odd image');

@@ -1,4 +1,4 @@
-// kubectl apply: makes the cluster hold what the files say; client-side by default, server-side on request.
+// kubectl apply, client-side by default or with --server-side.
 
 import { CliError } from '../../command/errors.ts';
 import { array, bool, type Flags, strings, text } from '../../command/flags.ts';
@@ -94,7 +94,7 @@ async function run(context: CommandContext): Promise<number> {
           generated ? `from ${generated}: cannot use generate name with apply` : 'resource name may not be empty',
         );
       }
-      // apply compares with the file, so the file must say it
+      // The patch is computed from the manifest, so the annotation must be in it.
       if (kube.changeCause !== undefined)
         put(target.object, ['metadata', 'annotations', changeCause], kube.changeCause);
       if (serverSide) {
@@ -131,14 +131,14 @@ async function run(context: CommandContext): Promise<number> {
   }
   throwAll([...refused, ...errors]);
   if (flags.bool('prune')) {
-    // objects that are not there yet, under a dry run, have no namespace of the server's
+    // In a dry run, new objects have no namespace from the server.
     const namespaces = targets.filter(({ resource }) => resource.namespaced).map(({ namespace }) => namespace);
     await prune(context, { applied, kinds, namespaces, dryRun, print: await resultPrinter(kube, flags, dryRun) });
   }
   return 0;
 }
 
-/** What goes together, in upstream's order and words. */
+/** Validates flag combinations, with upstream's order and messages. */
 function checkFlags(flags: Flags, dryRun: DryRun): void {
   const refuse = (message: string) => {
     throw new CliError(message);

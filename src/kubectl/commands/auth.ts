@@ -1,4 +1,4 @@
-// kubectl auth can-i | whoami | reconcile: what the server lets this user do, and who it takes the user for.
+// kubectl auth can-i, whoami and reconcile.
 
 import { CliError, PlainError } from '../../command/errors.ts';
 import { bool } from '../../command/flags.ts';
@@ -19,7 +19,7 @@ import {
 import { toTypedJson } from '../print/typed-order.ts';
 import { allNamespacesFlag, fileFlags, filenamesOf, subresourceFlag, targetsOfFiles } from '../resource/builder.ts';
 import { createObject, replaceObject } from '../resource/helper.ts';
-import { lacking, type Rule, ruleText } from '../resource/rules.ts';
+import { type Rule, ruleText, uncoveredRules } from '../resource/rules.ts';
 import { pathOf } from '../rest/discovery.ts';
 import { standardVerbs } from './create-policy.ts';
 
@@ -30,17 +30,17 @@ async function list({ kube, flags }: CommandContext): Promise<number> {
     metadata: {},
     spec: { namespace: kube.namespace },
   };
-  const answer = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectrulesreviews', {
+  const review = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectrulesreviews', {
     method: 'POST',
     body,
   });
-  const resourceRules = (at(answer, 'status', 'resourceRules') ?? []) as {
+  const resourceRules = (at(review, 'status', 'resourceRules') ?? []) as {
     apiGroups?: string[];
     resources?: string[];
     resourceNames?: string[];
     verbs: string[];
   }[];
-  const other = (at(answer, 'status', 'nonResourceRules') ?? []) as { nonResourceURLs?: string[]; verbs: string[] }[];
+  const other = (at(review, 'status', 'nonResourceRules') ?? []) as { nonResourceURLs?: string[]; verbs: string[] }[];
   const rows: { key: string; cells: string[] }[] = [];
   const add = (verbs: string[], group: string, resource: string, names: string[], url: string) => {
     const [base, sub] = resource.split('/');
@@ -124,14 +124,14 @@ const canI: Command = {
     const verbs = what.startsWith('/') ? pathVerbs : standardVerbs;
     if (!verbs.includes(verb)) kube.err(`Warning: verb '${verb}' is not a known verb\n\n`);
     const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', metadata: {}, spec };
-    const answer = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
+    const review = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
       method: 'POST',
       body,
     });
-    const allowed = at(answer, 'status', 'allowed') === true;
+    const allowed = at(review, 'status', 'allowed') === true;
     if (!flags.bool('quiet')) {
-      const reason = String(at(answer, 'status', 'reason') ?? '');
-      const failure = String(at(answer, 'status', 'evaluationError') ?? '');
+      const reason = String(at(review, 'status', 'reason') ?? '');
+      const failure = String(at(review, 'status', 'evaluationError') ?? '');
       kube.out(
         `${allowed ? 'yes' : 'no'}${!allowed && reason ? ` - ${reason}` : ''}${!allowed && failure ? ` - ${failure}` : ''}\n`,
       );
@@ -152,7 +152,7 @@ const whoami: Command = {
       metadata: {},
       status: { userInfo: {} },
     };
-    const answer = await kube.client
+    const review = await kube.client
       .json<KubeObject>('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
         method: 'POST',
         body,
@@ -165,10 +165,10 @@ const whoami: Command = {
       });
     if (outputOf(flags).format !== '') {
       const render = outputOf(flags).format === 'json' ? toTypedJson : (await machineFormat(kube, flags))!;
-      kube.out(render(asJson(withoutManagedFields(answer, flags))));
+      kube.out(render(asJson(withoutManagedFields(review, flags))));
       return 0;
     }
-    const user = (at(answer, 'status', 'userInfo') ?? {}) as {
+    const user = (at(review, 'status', 'userInfo') ?? {}) as {
       username?: string;
       uid?: string;
       groups?: string[];
@@ -197,7 +197,7 @@ const subjectText = (each: Subject) =>
 const lackingSubjects = (given: Subject[], wanted: Subject[]) =>
   wanted.filter((each) => !given.some((one) => subjectText(one) === subjectText(each)));
 
-/** What a role or a binding lacks and has beyond the file, each as upstream prints it, and what it is to hold. */
+/** The missing and extra rules or subjects, in upstream's format, and the desired list. */
 function difference(live: KubeObject | undefined, object: KubeObject, only: boolean) {
   if (object.kind.endsWith('Binding')) {
     const [have, want] = [(live?.['subjects'] ?? []) as Subject[], (object['subjects'] ?? []) as Subject[]];
@@ -210,8 +210,8 @@ function difference(live: KubeObject | undefined, object: KubeObject, only: bool
     };
   }
   const [have, want] = [(live?.['rules'] ?? []) as Rule[], (object['rules'] ?? []) as Rule[]];
-  const missing = live ? lacking(have, want) : want;
-  const extra = only ? lacking(want, have) : [];
+  const missing = live ? uncoveredRules(have, want) : want;
+  const extra = only ? uncoveredRules(want, have) : [];
   return { missing: missing.map(ruleText), extra: extra.map(ruleText), held: only ? want : [...have, ...missing] };
 }
 

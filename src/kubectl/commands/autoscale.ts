@@ -12,7 +12,7 @@ import { fieldManagerFlag } from '../resource/helper.ts';
 import { apiVersionOf } from '../rest/discovery.ts';
 import { createGenerated, creationFlags } from './create.ts';
 
-/** "50%" is a share of the request, "500m" an average amount. */
+/** "50%" is a target utilization, and "500m" a target average value. */
 function metric(name: string, value: string): Json {
   const percent = /^(\d+)%?$/.exec(value);
   if (!percent && !/^\d+(\.\d+)?(m|[KMGT]i?)?$/.test(value)) throw new CliError(`invalid ${name} target: ${value}`);

@@ -1,4 +1,4 @@
-// kubectl cluster-info: where the control plane answers.
+// kubectl cluster-info: prints the control plane's URLs, or dumps the cluster's state.
 
 import { apiPath } from '../../api/paths.ts';
 import { CliError } from '../../command/errors.ts';

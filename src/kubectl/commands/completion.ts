@@ -1,4 +1,4 @@
-// kubectl completion: for the lines of the docs that load it. This terminal completes by itself, so there is nothing to load.
+// kubectl completion, so that documented setup commands work. The terminal has built-in completion and needs no script.
 
 import type { Command } from '../cli/command.ts';
 

@@ -8,8 +8,8 @@ import type { Command } from '../cli/command.ts';
 import type { Kube } from '../kube.ts';
 import type { KubeconfigStore } from '../kubeconfig.ts';
 
-/** Takes over what the flags say about an entry; a path to a file becomes its content with --embed-certs. */
-async function settle(kube: Kube, flags: Flags, entry: { [setting: string]: Json | undefined }, names: string[]) {
+/** Copies flags into an entry. With --embed-certs, file paths are replaced by their contents. */
+async function applyFlags(kube: Kube, flags: Flags, entry: { [setting: string]: Json | undefined }, names: string[]) {
   const embedded = flags.bool('embed-certs');
   for (const name of names.filter((each) => flags.changed(each))) {
     const spec = flags.spec(name);
@@ -32,8 +32,8 @@ const pair = (text: string): [string, string] => {
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 };
 
-/** The programs that give credentials: kept as they are told, for the kubeconfig's other readers. */
-function settlePlugins(flags: Flags, user: { [setting: string]: Json | undefined }): void {
+/** Stores credential plugin settings as given, for other users of the kubeconfig. */
+function applyPluginFlags(flags: Flags, user: { [setting: string]: Json | undefined }): void {
   if (flags.changed('auth-provider') || flags.changed('auth-provider-arg')) {
     const before = (user['auth-provider'] ?? {}) as { name?: string; config?: { [key: string]: Json } };
     const config = { ...before.config, ...Object.fromEntries(flags.list('auth-provider-arg').map(pair)) };
@@ -85,8 +85,8 @@ export const setCredentials: Command = {
     const { users } = kube.config.value;
     const known = users.find((each) => each.name === args[0]);
     const user = known ?? { name: args[0]! };
-    await settle(kube, flags, user, ['token', 'client-certificate', 'client-key', 'username', 'password']);
-    settlePlugins(flags, user);
+    await applyFlags(kube, flags, user, ['token', 'client-certificate', 'client-key', 'username', 'password']);
+    applyPluginFlags(flags, user);
     if (!known) users.push(user);
     kube.config.changed?.(kube.config.value);
     kube.out(`User ${JSON.stringify(args[0])} set.\n`);
@@ -112,7 +112,7 @@ export const setCluster: Command = {
     const known = clusters.find((each) => each.name === args[0]);
     const cluster = known ?? { name: args[0]!, server: '' };
     const names = ['server', 'certificate-authority', 'insecure-skip-tls-verify', 'proxy-url', 'tls-server-name'];
-    await settle(kube, flags, cluster, names);
+    await applyFlags(kube, flags, cluster, names);
     if (!known) clusters.push(cluster);
     kube.config.changed?.(kube.config.value);
     kube.out(`Cluster ${JSON.stringify(args[0])} set.\n`);
@@ -122,7 +122,7 @@ export const setCluster: Command = {
 
 const lists = ['clusters', 'contexts', 'users'] as const;
 
-/** What a name like "users.ann.token" stands for; names of entries may hold dots themselves. */
+/** Resolves a path such as "users.ann.token". Entry names may contain dots. */
 function property(store: KubeconfigStore, path: string) {
   const [section = '', ...rest] = path.split('.');
   const list = lists.find((each) => each === section);

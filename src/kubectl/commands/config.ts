@@ -14,8 +14,8 @@ import { kubeconfigAsFile } from '../kubeconfig-file.ts';
 import { machineFormat, printFlags } from '../print/printer.ts';
 import { set, setCluster, setCredentials, unset } from './config-entries.ts';
 
-/** What is never shown: tokens and passwords, and certificates unless they are asked for. */
-function hidden(settings: { [name: string]: Json }): { [name: string]: Json } {
+/** Redacts tokens, passwords and certificate data. */
+function redact(settings: { [name: string]: Json }): { [name: string]: Json } {
   const shown = Object.entries(settings).map(([name, value]) => {
     if (name === 'token' || name === 'password') return [name, 'REDACTED'];
     return [name, name.endsWith('-data') ? 'DATA+OMITTED' : value];
@@ -42,7 +42,7 @@ async function asFile(kube: Kube, flags: Flags): Promise<Json> {
   const value: Kubeconfig = {
     clusters: clusters.filter((each) => !minify || kept.some((context) => context.cluster === each.name)),
     contexts: kept,
-    // the administrator of this page needs no token: one is shown, as readers expect
+    // The page's administrator needs no token, but users expect to see one.
     users: users
       .filter((each) => !minify || kept.some((context) => context.user === each.name))
       .map((each) => (store.place || Object.keys(each).length > 1 ? each : { ...each, token: 'REDACTED' })),
@@ -53,7 +53,7 @@ async function asFile(kube: Kube, flags: Flags): Promise<Json> {
     value.users = await Promise.all(value.users.map((each) => withEmbeddedFiles(each, kube)));
   }
   const raw = flags.bool('raw') || flags.bool('flatten');
-  return kubeconfigAsFile(value, (_, settings) => (raw ? settings : hidden(settings)));
+  return kubeconfigAsFile(value, (_, settings) => (raw ? settings : redact(settings)));
 }
 
 const changed = (store: KubeconfigStore) => store.changed?.(store.value);

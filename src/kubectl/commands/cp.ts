@@ -14,7 +14,7 @@ interface Place {
   namespace: string;
   pod: string;
   file: string;
-  /** Chosen, and said, once. */
+  /** Cached, so that the default container is announced only once. */
   container?: string;
 }
 
@@ -64,7 +64,7 @@ async function upload(context: CommandContext, from: Place, to: Place): Promise<
   const inside = await io.files.list(from.file, { recursive: true });
   if (!inside && (await io.files.read(from.file)) === undefined)
     throw new CliError(`${from.file} doesn't exist in local filesystem`);
-  // into a folder that is there, under its own name; else the last part of the path is the new name
+  // Copy into an existing directory under the same name; otherwise the last path segment is the new name.
   const isFolder = (await remote(context, to, ['test', '-d', to.file])).code === 0;
   const target = isFolder ? `${to.file.replace(/\/+$/, '')}/${baseName(from.file)}` : to.file.replace(/(?<=.)\/+$/, '');
   const name = baseName(target);

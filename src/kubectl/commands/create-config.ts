@@ -20,7 +20,7 @@ const sources: FlagSpec[] = [
 
 const hashFlag = bool('append-hash', 'Append a hash of the content to the name.');
 
-/** With --append-hash the name tells the content. */
+/** With --append-hash, appends a content hash to the name. */
 async function named(context: CommandContext, object: KubeObject): Promise<KubeObject> {
   if (context.flags.bool('append-hash')) object.metadata.name = `${object.metadata.name}-${await appendedHash(object)}`;
   return object;

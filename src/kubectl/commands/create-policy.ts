@@ -1,4 +1,4 @@
-// Generators of `kubectl create` for who may do what and how much: roles, bindings, quotas, budgets, priorities, tokens.
+// Generators of `kubectl create` for roles, bindings, quotas, PodDisruptionBudgets, PriorityClasses and tokens.
 
 import { apiPath } from '../../api/paths.ts';
 import { CliError, PlainError } from '../../command/errors.ts';
@@ -283,7 +283,7 @@ export const policyGenerators: Generator[] = [
   roleBinding,
 ];
 
-/** kubectl create token: asks the server for a service account's token and prints it. */
+/** kubectl create token: requests and prints a ServiceAccount token. */
 export const token: Command = {
   use: 'token SERVICE_ACCOUNT_NAME',
   short: 'Request a service account token',

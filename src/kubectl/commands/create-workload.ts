@@ -1,4 +1,4 @@
-// Generators of `kubectl create` for what runs: deployments, jobs, cron jobs.
+// Generators of `kubectl create` for Deployments, Jobs and CronJobs.
 
 import { CliError } from '../../command/errors.ts';
 import { array, int, text } from '../../command/flags.ts';
@@ -7,7 +7,7 @@ import type { KubeObject } from '../object.ts';
 import { pathOf } from '../rest/discovery.ts';
 import type { Generator } from './create.ts';
 
-/** A container's name out of its image: "registry/team/nginx:1.27" is nginx. */
+/** Derives a container name from an image: "registry/team/nginx:1.27" gives nginx. */
 function containerName(image: string): string {
   const base = image.slice(image.lastIndexOf('/') + 1).replace(/[:@].*$/, '');
   return base.replace(/[^A-Za-z0-9-]/g, '-');

@@ -6,7 +6,7 @@ import { modifiedConfiguration } from '../apply/client-side.ts';
 import { patchLocally } from '../apply/local-patch.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { sourced, throwAll } from '../cli/errors.ts';
-import { header, lineEndFlag, sit } from '../edit/session.ts';
+import { header, lineEndFlag, runEditSession } from '../edit/session.ts';
 import type { KubeObject } from '../object.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
 import { fileFlags, filenamesOf, mappingFor, selectorFlag, targetsOfFiles } from '../resource/builder.ts';
@@ -17,7 +17,7 @@ import { networkGenerators } from './create-network.ts';
 import { policyGenerators, token } from './create-policy.ts';
 import { workloadGenerators } from './create-workload.ts';
 
-/** How one kind is made from arguments. */
+/** Builds an object of one kind from arguments. */
 export interface Generator {
   use: string;
   aliases?: string[];
@@ -79,7 +79,7 @@ export async function submitGenerated(
   }).catch((error: unknown) => {
     throw context.path.startsWith('kubectl create') ? prefixed(error, made) : error;
   });
-  // the types of what was made here say an empty status, too
+  // Upstream prints generated objects from Go types, which include an empty status.
   return () => print(made['status'] ? { ...created, status: created['status'] ?? made['status'] } : created, operation);
 }
 
@@ -88,9 +88,9 @@ export async function createGenerated(...args: Parameters<typeof submitGenerated
   print();
 }
 
-/** Kinds whose generators hand on what the server says as it is; the others say first what failed. */
-const plainly = ['Namespace', 'Role', 'ClusterRole', 'Pod'];
-const wording: Record<string, string> = {
+/** Kinds whose generators print server errors without a "failed to create" prefix. */
+const unprefixedKinds = ['Namespace', 'Role', 'ClusterRole', 'Pod'];
+const errorPrefixes: Record<string, string> = {
   Secret: 'failed to create secret',
   PodDisruptionBudget: 'failed to create poddisruptionbudgets:',
   ResourceQuota: 'failed to create quota:',
@@ -101,8 +101,8 @@ function prefixed(error: unknown, { kind, spec }: KubeObject): unknown {
   const words =
     kind === 'Service'
       ? `failed to create ${String(spec?.['type'])} service:`
-      : (wording[kind] ?? `failed to create ${kind.toLowerCase()}:`);
-  return plainly.includes(kind) || words === '' || !(error instanceof Error)
+      : (errorPrefixes[kind] ?? `failed to create ${kind.toLowerCase()}:`);
+  return unprefixedKinds.includes(kind) || words === '' || !(error instanceof Error)
     ? error
     : new CliError(`${words} ${error.message}`);
 }
@@ -150,7 +150,7 @@ async function run(context: CommandContext): Promise<number> {
   if (targets.length === 0 && errors.length === 0) throw new CliError('no objects passed to create');
   if (flags.bool('edit')) {
     throwAll(errors);
-    return await sit(context, {
+    return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
       subjects: targets.map((target) => ({ ...target, name: target.object.metadata.name ?? '' })),

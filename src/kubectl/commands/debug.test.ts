@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
-test('debug may look into processes unless another profile is asked for, and warns of nothing', async () => {
+test('the default debug profile allows process tracing, and prints no warning', async () => {
   const spec = { containers: [{ name: 'app', image: 'web' }] };
   let sent = '';
   const { io, seen } = podsTerminal(async (_path, init) => {

@@ -1,4 +1,4 @@
-// kubectl debug: a container to look around with: added to a running pod, in a copy of a pod, or on a node.
+// kubectl debug: runs a debugging container in a running pod, in a copy of a pod, or on a node.
 
 import type { Container, EphemeralContainer, Pod, PodSpec } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -16,11 +16,11 @@ import { createObject, patchObject, patchTypes } from '../resource/helper.ts';
 import { apiVersionOf } from '../rest/discovery.ts';
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
-/** Five letters and digits, as the API server's names end. */
+/** A random suffix like that of generateName. */
 const randomSuffix = (): string =>
   Array.from({ length: 5 }, () => alphabet[Math.floor(systemRandom.next() * alphabet.length)]).join('');
 
-/** What the flags say of the debugging container. */
+/** Builds the debugging container from the flags. */
 function containerOf({ flags, args, dashAt }: CommandContext, name: string): Container {
   const words = dashAt >= 0 ? args.slice(dashAt) : [];
   const env = flags.list('env').map((each) => {
@@ -45,7 +45,7 @@ function containerOf({ flags, args, dashAt }: CommandContext, name: string): Con
   } as Container;
 }
 
-/** Lays what --custom names over a container. */
+/** Merges the --custom profile into a container. */
 async function customize({ kube, flags }: CommandContext, container: Container): Promise<void> {
   const file = flags.string('custom');
   if (!file) return;
@@ -55,7 +55,7 @@ async function customize({ kube, flags }: CommandContext, container: Container):
 
 const podOf = (info: Info): Pod => info.object as unknown as Pod;
 
-/** A name for the new container, announced when it was made up. */
+/** The new container's name, which is printed if it was generated. */
 function newName({ kube, flags }: CommandContext, taken: string[]): string {
   const given = flags.string('container');
   if (given) return given;
@@ -69,7 +69,7 @@ function newName({ kube, flags }: CommandContext, taken: string[]): string {
 const namesIn = ({ spec }: Pod) =>
   [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])].map((each) => each.name);
 
-/** Adds an ephemeral container to the pod as it runs. */
+/** Adds an ephemeral container to the running pod. */
 async function intoPod(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
   const { kube, flags } = context;
   const pod = podOf(info);
@@ -153,7 +153,7 @@ async function asCopy(context: CommandContext, info: Info): Promise<{ pod: strin
   return { pod: copy.metadata.name ?? '', container: name || (spec.containers[0]?.name ?? '') };
 }
 
-/** Creates a pod on the node that sees the node's files under /host. */
+/** Creates a pod on the node, with the node's file system at /host. */
 async function onNode(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
   const { kube, flags } = context;
   const container = containerOf(context, flags.string('container') || 'debugger');

@@ -121,7 +121,7 @@ async function run(context: CommandContext): Promise<number> {
         ...(grace >= 0 ? { gracePeriodSeconds: grace } : {}),
         ...(dryRun === 'server' ? { dryRun: ['All'] } : {}),
       };
-      const answer = await sourced('deleting', target.source, () =>
+      const response = await sourced('deleting', target.source, () =>
         kube.client.json<KubeObject & { details?: { uid?: string } }>(pathOf(resource, namespace, name), {
           method: 'DELETE',
           body,
@@ -132,7 +132,7 @@ async function run(context: CommandContext): Promise<number> {
         resource,
         namespace,
         name,
-        uid: answer.kind === 'Status' ? answer.details?.uid : answer.metadata?.uid,
+        uid: response.kind === 'Status' ? response.details?.uid : response.metadata?.uid,
       });
       report(target);
     } catch (error) {
@@ -161,7 +161,7 @@ async function run(context: CommandContext): Promise<number> {
   }
 }
 
-/** Asks before anything is deleted. */
+/** Prompts for confirmation. */
 async function confirmed({ kube }: CommandContext, targets: Target[]): Promise<boolean> {
   const names = targets.map(({ resource, name }) => nameOf(resource, name ?? ''));
   kube.out(

@@ -1,4 +1,4 @@
-// kubectl describe: everything about objects, with their events, for people.
+// kubectl describe: human-readable details of objects, with their Events.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, int } from '../../command/flags.ts';

@@ -4,7 +4,7 @@ import { CliError, PlainError } from '../../command/errors.ts';
 import { array, bool, int } from '../../command/flags.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { patchFor } from '../apply/client-side.ts';
-import { leftOver, prunedKinds } from '../apply/prune.ts';
+import { pruneCandidates, prunedKinds } from '../apply/prune.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { isNotFound, renderError, throwAll } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
@@ -31,7 +31,7 @@ export const command: Command = {
     bool('show-managed-fields', 'Keep the managedFields.'),
   ],
   ignoredFlags: { concurrency: 'objects are compared sequentially' },
-  // 1 says that there is a difference, so every error is more
+  // Exit code 1 means a difference, so errors use 2.
   run: (context) =>
     compare(context).catch((error: unknown) => {
       throw new PlainError(renderError(error).text, 2);
@@ -96,10 +96,10 @@ async function compare(context: CommandContext): Promise<number> {
   if (flags.bool('prune')) {
     const namespaces = targets.filter(({ resource }) => resource.namespaced).map(({ namespace }) => namespace);
     const done = { applied, kinds: await prunedKinds(context), namespaces };
-    for await (const { resource, namespace, object } of leftOver(context, done))
+    for await (const { resource, namespace, object } of pruneCandidates(context, done))
       compareOne(resource, namespace, object, undefined);
   }
-  // diff goes through two folders
+  // Sorted, because upstream diffs two directories.
   for (const [, text] of differences.sort(([a], [b]) => (a < b ? -1 : 1))) kube.out(text);
   return differences.length > 0 ? 1 : 0;
 }

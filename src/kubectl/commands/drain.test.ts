@@ -18,7 +18,7 @@ const pod = (name: string, more = {}) => ({
 const refusal = (code: number, reason: string, details = {}) =>
   Response.json({ kind: 'Status', status: 'Failure', reason, code, message: reason, details }, { status: code });
 
-/** Drains a node with these pods, each of which is gone when it is looked for. */
+/** Drains a node with these pods. Getting any of them returns NotFound. */
 async function drain(pods: object[], evict: (name: string) => Response) {
   const { io, seen } = podsTerminal(async (path) => {
     if (path.includes('/nodes/')) return Response.json({ kind: 'Node', metadata: { name: 'n' }, spec: {} });
@@ -51,7 +51,7 @@ async function drain(pods: object[], evict: (name: string) => Response) {
   return { code: await runKubectl('drain n', { ...io, fetch, clock: { now: () => 0, after } }), seen };
 }
 
-test('drain ends with its last pod, one that may not be evicted among them', async () => {
+test('drain retries a blocked eviction and ends after the last pod', async () => {
   let tries = 0;
   const { code, seen } = await drain([pod('a'), pod('b')], (name) => {
     if (name === 'a') return refusal(403, 'Forbidden');
@@ -63,7 +63,7 @@ test('drain ends with its last pod, one that may not be evicted among them', asy
   expect(seen.err).toContain('Forbidden');
 });
 
-test('it waits for pods that go with their namespace', async () => {
+test('drain waits for pods in a terminating namespace', async () => {
   let tries = 0;
   const { code, seen } = await drain([pod('a', { deletionTimestamp: '2026-01-01T00:00:00Z' }), pod('b')], (name) =>
     name === 'b' && ++tries > 1

@@ -71,20 +71,20 @@ interface Sorted {
   errors: string[];
 }
 
-/** Which of a node's pods go, which stay with a warning, and which forbid the drain. */
-async function sortPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<Sorted> {
+/** Classifies pods as evictable, skipped with a warning, or blocking the drain. */
+async function classifyPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<Sorted> {
   const daemons: string[] = [];
   const local: string[] = [];
   const unmanaged: string[] = [];
   const evict: Pod[] = [];
-  const patience = flags.int('skip-wait-for-delete-timeout');
+  const skipWaitSeconds = flags.int('skip-wait-for-delete-timeout');
   for (const pod of pods) {
     const id = `${pod.metadata.namespace}/${pod.metadata.name}`;
     const owner = pod.metadata.ownerReferences?.find((each) => each.controller);
     const done = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
     if (pod.metadata.annotations?.[mirror] !== undefined) continue;
     const leaving = kube.io.clock.now() - Date.parse(pod.metadata.deletionTimestamp ?? '');
-    if (patience > 0 && leaving > patience * 1000) continue;
+    if (skipWaitSeconds > 0 && leaving > skipWaitSeconds * 1000) continue;
     if (owner?.kind === 'DaemonSet' && !done) {
       const alive = await kube.client
         .json(apiPath`/apis/apps/v1/namespaces/${pod.metadata.namespace}/daemonsets/${owner.name}`)
@@ -159,11 +159,11 @@ async function evictPod(context: CommandContext, pod: Pod, dryRun: DryRun, signa
     } catch (error) {
       if (isNotFound(error)) return;
       if (!(error instanceof StatusError)) throw error;
-      // a namespace that is being deleted takes no Eviction, and deletes its pods by itself
-      const isClosing = error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating');
-      if (isClosing && pod.metadata.deletionTimestamp) break;
-      if (!isClosing && error.reason !== 'TooManyRequests') throw failure(error.message);
-      const which = isClosing ? `pod ${quoted} from terminating namespace ${where}` : `pods/${quoted} -n ${where}`;
+      // A terminating namespace rejects Evictions, but its pods are deleted anyway.
+      const isTerminating = error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating');
+      if (isTerminating && pod.metadata.deletionTimestamp) break;
+      if (!isTerminating && error.reason !== 'TooManyRequests') throw failure(error.message);
+      const which = isTerminating ? `pod ${quoted} from terminating namespace ${where}` : `pods/${quoted} -n ${where}`;
       kube.err(`error when evicting ${which} (will retry after 5s): ${error.message}\n`);
       await pause(5000);
     }
@@ -196,7 +196,7 @@ async function drainNode(context: CommandContext, name: string, dryRun: DryRun):
       chunkSize: flags.int('chunk-size'),
     };
     const { items } = await listAll(kube, await kube.discovery.find('pods'), '', query);
-    return sortPods(context, items as unknown as Pod[]);
+    return classifyPods(context, items as unknown as Pod[]);
   };
   const { evict, warnings, errors } = await listPods();
   if (errors.length > 0) return errors;

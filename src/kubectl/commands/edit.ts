@@ -6,7 +6,7 @@ import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command } from '../cli/command.ts';
 import { throwAll } from '../cli/errors.ts';
-import { header, lineEndFlag, sit } from '../edit/session.ts';
+import { header, lineEndFlag, runEditSession } from '../edit/session.ts';
 import { asJson } from '../object.ts';
 import { outputOf, printFlags, resultPrinter, withoutManagedFields } from '../print/printer.ts';
 import { fetchInfos, fileFlags, filenamesOf, subresourceFlag } from '../resource/builder.ts';
@@ -48,7 +48,7 @@ export const command: Command = {
     if (infos.length === 0) throw new CliError('edit cancelled, no objects found');
     const print = await resultPrinter(kube, flags);
     const subjects = infos.map((info) => ({ ...info, object: withoutManagedFields(info.object, flags) }));
-    return await sit(context, {
+    return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
       subjects,

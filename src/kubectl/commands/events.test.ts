@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
-test('events shows those of every page of the list', async () => {
+test('events lists all pages', async () => {
   const { io, seen } = podsTerminal(async (path) => {
     const next = new URLSearchParams(path.split('?')[1]).get('continue');
     const message = next ? 'second' : 'first';

@@ -1,4 +1,4 @@
-// kubectl events: what has happened, oldest first.
+// kubectl events: lists Events, oldest first.
 
 import type { CoreV1Event } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';

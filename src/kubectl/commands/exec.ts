@@ -1,4 +1,4 @@
-// kubectl exec and attach: a command, or the main process, of a running container joined to this terminal.
+// kubectl exec and attach: connects the terminal to a new command or to a container's main process.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -65,7 +65,7 @@ async function join(
   let tty = flags.bool('tty');
   const stdin = flags.bool('stdin') ? kube.io.stdin : undefined;
   if (subresource === 'attach') {
-    // the process has a terminal or it has none: attaching cannot change it
+    // Attaching cannot change whether the process has a TTY.
     const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? []), ...(pod.spec.ephemeralContainers ?? [])];
     const has = all.find((each) => each.name === container)?.tty === true;
     if (tty && !has && !flags.bool('quiet'))

@@ -1,4 +1,4 @@
-// kubectl explain: what a kind's fields mean, out of the server's OpenAPI documents.
+// kubectl explain: documents a kind's fields from the server's OpenAPI schemas.
 
 import { CliError, PlainError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';

@@ -1,4 +1,4 @@
-// kubectl expose: a service in front of what exists, its selector and ports read from it.
+// kubectl expose: creates a Service from an existing object's selector and ports.
 
 import type { Container } from '../../api/generated/types.ts';
 import { CliError } from '../../command/errors.ts';

@@ -1,4 +1,4 @@
-// kubectl get: the server's Tables for people, objects for machines, and both under a watch.
+// kubectl get: prints or watches server-side Tables or objects.
 
 import { humanDuration } from '../../api/time.ts';
 import { CliError, PlainError } from '../../command/errors.ts';
@@ -14,7 +14,6 @@ import { noField, sortByPath } from '../print/sorting.ts';
 import { type Table, TablePrinter } from '../print/table.ts';
 import {
   allNamespacesFlag,
-  explained,
   fieldSelectorFlag,
   fileFlags,
   filenamesOf,
@@ -24,6 +23,7 @@ import {
   selectorFlag,
   subresourceFlag,
   type Target,
+  withListContext,
 } from '../resource/builder.ts';
 import { readText } from '../resource/files.ts';
 import { tableAccept, type WatchEvent } from '../rest/client.ts';
@@ -46,7 +46,7 @@ const allowed = [
 async function asTable(context: CommandContext, target: Target, watching = false): Promise<Table> {
   const { kube, flags } = context;
   const accept = flags.bool('server-print') ? tableAccept : 'application/json';
-  const toTable = (answer: Table | KubeObject | ListObject) => tableOf(answer, kube.io.clock.now());
+  const toTable = (response: Table | KubeObject | ListObject) => tableOf(response, kube.io.clock.now());
   const query = {
     labelSelector: flags.string('selector'),
     fieldSelector: target.name === undefined ? flags.string('field-selector') : undefined,
@@ -60,11 +60,14 @@ async function asTable(context: CommandContext, target: Target, watching = false
   let next = '';
   do {
     const page = toTable(
-      await explained(target.resource, { selector: query.labelSelector, fieldSelector: query.fieldSelector }, () =>
-        kube.client.json<Table>(collectionPathOf(target.resource, target.namespace), {
-          accept,
-          query: { ...query, limit: flags.int('chunk-size') || undefined, continue: next },
-        }),
+      await withListContext(
+        target.resource,
+        { selector: query.labelSelector, fieldSelector: query.fieldSelector },
+        () =>
+          kube.client.json<Table>(collectionPathOf(target.resource, target.namespace), {
+            accept,
+            query: { ...query, limit: flags.int('chunk-size') || undefined, continue: next },
+          }),
       ),
     );
     if (result) result.rows.push(...page.rows);
@@ -74,14 +77,14 @@ async function asTable(context: CommandContext, target: Target, watching = false
   return result;
 }
 
-/** Of an object that no server made a Table of, NAME and AGE are all there is to show. */
-function tableOf(answer: Table | KubeObject | ListObject, now: number): Table {
-  if (answer.kind === 'Table') {
-    const table = answer as Table;
+/** Falls back to NAME and AGE columns if the response is not a Table. */
+function tableOf(response: Table | KubeObject | ListObject, now: number): Table {
+  if (response.kind === 'Table') {
+    const table = response as Table;
     table.rows ??= [];
     return table;
   }
-  const objects = 'items' in answer ? (answer as ListObject).items : [answer as KubeObject];
+  const objects = 'items' in response ? (response as ListObject).items : [response as KubeObject];
   return {
     kind: 'Table',
     columnDefinitions: [
@@ -131,7 +134,7 @@ async function printTables(context: CommandContext, targets: Target[], hasFileEr
   const several = new Set(groups.map((group) => kindPrefix(group.resource))).size > 1;
   const filled = groups.filter((group) => group.table.rows.length > 0);
   if (flags.string('sort-by')) {
-    // upstream looks for the field in the tables then
+    // With several targets, upstream looks for the field in the Tables themselves.
     if (targets.length > 1 && filled.length > 0) throw new CliError(noField(flags.string('sort-by')));
     for (const { table } of filled)
       table.rows = sortByPath(
@@ -222,7 +225,7 @@ async function watchTargets(context: CommandContext, targets: Target[]): Promise
   const fieldSelector = target.name === undefined ? flags.string('field-selector') : `metadata.name=${target.name}`;
   const query = { labelSelector: flags.string('selector'), fieldSelector };
   const accept = human && flags.bool('server-print') ? tableAccept : 'application/json';
-  const toTable = (answer: Table | KubeObject | ListObject) => tableOf(answer, kube.io.clock.now());
+  const toTable = (response: Table | KubeObject | ListObject) => tableOf(response, kube.io.clock.now());
   const printer = printerFor(context, target.resource, false);
   const columns = format.startsWith('custom-columns') ? await columnsOf(context) : undefined;
   const render = human || columns ? undefined : (await machineFormat(kube, flags, allowed))!;

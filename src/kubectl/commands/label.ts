@@ -21,7 +21,7 @@ import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts
 
 type Which = 'label' | 'annotation';
 
-/** Splits "pods web a=b c-" into what is worked on and what is changed. */
+/** Splits "pods web a=b c-" into targets and changes. */
 function splitArguments(
   args: string[],
   which: Which,

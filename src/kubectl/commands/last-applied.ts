@@ -1,4 +1,4 @@
-// kubectl apply view-, set- and edit-last-applied: the annotation in which apply remembers the file it last saw.
+// kubectl apply view-last-applied, set-last-applied and edit-last-applied.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, Flags, text } from '../../command/flags.ts';
@@ -6,7 +6,7 @@ import { toYaml } from '../../lib/encoding/yaml.ts';
 import { configurationText, modifiedConfiguration } from '../apply/client-side.ts';
 import type { Command } from '../cli/command.ts';
 import { throwAll } from '../cli/errors.ts';
-import { lineEndFlag, sit } from '../edit/session.ts';
+import { lineEndFlag, runEditSession } from '../edit/session.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { toJson } from '../print/json.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags, resultPrinter } from '../print/printer.ts';
@@ -21,7 +21,7 @@ import {
 } from '../resource/helper.ts';
 import { pathOf } from '../rest/discovery.ts';
 
-const rememberedFlags = [
+const lastAppliedFlags = [
   ...fileFlags('read'),
   text('output', 'Output format. Must be one of (yaml, json).', { short: 'o', default: 'yaml' }),
   selectorFlag,
@@ -32,7 +32,7 @@ export const viewLastApplied: Command = {
   use: 'view-last-applied (TYPE [NAME | -l label] | TYPE/NAME | -f FILENAME)',
   short: 'View the latest last-applied-configuration annotations of a resource/object',
   arguments: 'resource',
-  flags: rememberedFlags,
+  flags: lastAppliedFlags,
   async run({ kube, flags, args, usage }) {
     const { infos, errors } = await fetchInfos(kube, {
       args,
@@ -49,9 +49,9 @@ export const viewLastApplied: Command = {
       const live = object.metadata.annotations
         ? object
         : await kube.client.json<KubeObject>(pathOf(resource, namespace, name));
-      const remembered = live.metadata.annotations?.[lastApplied];
-      if (!remembered) continue;
-      const value = asJson(JSON.parse(remembered));
+      const annotation = live.metadata.annotations?.[lastApplied];
+      if (!annotation) continue;
+      const value = asJson(JSON.parse(annotation));
       kube.out(output === 'yaml' ? toYaml(value) : toJson(value, 2));
     }
     throwAll(errors);
@@ -73,7 +73,7 @@ export const setLastApplied: Command = {
     const dryRun = dryRunOf(kube, flags);
     const print = await resultPrinter(kube, flags, dryRun);
     const filenames = filenamesOf(flags);
-    // says what is missing
+    // Throws the usual error for missing arguments.
     if (filenames.length === 0) await fetchInfos(kube, { args: [] });
     const { targets, errors } = await targetsOfFiles(kube, filenames);
     throwAll(errors);
@@ -132,14 +132,14 @@ export const editLastApplied: Command = {
     throwAll(errors);
     const print = await resultPrinter(kube, new Flags([text('output', '')]));
     const subjects = infos.flatMap((info) => {
-      const remembered = info.object.metadata.annotations?.[lastApplied];
-      return remembered ? [{ ...info, object: JSON.parse(remembered) as KubeObject }] : [];
+      const annotation = info.object.metadata.annotations?.[lastApplied];
+      return annotation ? [{ ...info, object: JSON.parse(annotation) as KubeObject }] : [];
     });
     if (subjects.length === 0)
       throw new CliError(
         'no last-applied-configuration annotation found on resources, to create the annotation, use command `kubectl apply set-last-applied --create-annotation`',
       );
-    return await sit(context, {
+    return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
       subjects,

@@ -43,7 +43,7 @@ export const command: Command = {
     if (written === '') throw new CliError('must specify --patch or --patch-file containing the contents of the patch');
     let body: unknown;
     try {
-      // JSON goes as it was written: what is wrong with it, the server says
+      // JSON is sent verbatim, so the server reports its errors.
       body = /^\s*\{/.test(written) ? written : parseYamlValue(written, goYamlOptions);
     } catch (error) {
       throw new CliError(`unable to parse ${JSON.stringify(written)}: ${messageOf(error)}`);
@@ -68,12 +68,12 @@ export const command: Command = {
           print(result, deepEqual(result, info.object) ? 'patched (no change)' : 'patched');
           continue;
         }
-        const answer = await patchObject(kube, info, type, body, {
+        const response = await patchObject(kube, info, type, body, {
           dryRun,
           fieldManager: flags.string('field-manager'),
           subresource,
         });
-        print(answer, deepEqual(answer, info.object) ? 'patched (no change)' : 'patched');
+        print(response, deepEqual(response, info.object) ? 'patched (no change)' : 'patched');
       } catch (error) {
         errors.push(
           isReason(error, 'UnsupportedMediaType')

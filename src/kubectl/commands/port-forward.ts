@@ -1,4 +1,5 @@
-// kubectl port-forward: a page cannot listen on a port. The forwarded port opens in the preview, and in a terminal it is there for that terminal's curl.
+// kubectl port-forward. A page cannot listen on a port, so the port is available only to the preview and this
+// terminal's curl.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -123,7 +124,7 @@ export const command: Command = {
         opened.push(wanted);
         for (const each of addresses)
           kube.out(`Forwarding from ${each.includes(':') ? `[${each}]` : each}:${wanted} -> ${number}\n`);
-        // in the background it leaves the terminal to what is typed next
+        // A background job must not take the focus from the terminal.
         const quietly = kube.io.tty === undefined;
         const target = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, port: number };
         await kube.io.preview?.({ ...target, quietly });
@@ -142,7 +143,7 @@ export const command: Command = {
       }
       kube.out(`Forwarding from ${where ?? 'the browser preview'} -> ${number}\n`);
     }
-    // in a terminal it holds the ports until it is stopped
+    // In a terminal, keep the ports open until interrupted.
     if (ports) {
       await stopped(kube.signal && AbortSignal.any([kube.signal, lost.signal]));
       for (const port of opened) ports.delete(port);

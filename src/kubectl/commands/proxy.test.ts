@@ -3,7 +3,7 @@ import { runKubectl } from '../index.ts';
 import type { LocalPort } from '../io.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
-test('proxy holds a port of this terminal until it is stopped', async () => {
+test('proxy listens on a terminal port until it is stopped', async () => {
   const { io, seen } = podsTerminal(async () => new Response());
   const ports = new Map<number, LocalPort>();
   const stop = new AbortController();

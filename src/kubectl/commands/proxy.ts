@@ -1,4 +1,5 @@
-// kubectl proxy: the API on a port of localhost. In a page that is the terminal's own localhost: `curl localhost:8001/api` works there while it runs, and so does the preview.
+// kubectl proxy: the API on a port of localhost. In a page that is the terminal's own localhost: `curl
+// localhost:8001/api` works there while it runs, and so does the preview.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';

@@ -11,7 +11,7 @@ const pod = {
   spec: { containers: [{ name: 'a' }] },
 };
 
-/** What the line printed, and what it asked the server to change. */
+/** Returns the command's output and write requests. */
 async function run(line: string) {
   const changes: string[] = [];
   const { io, seen } = podsTerminal(async (path, { method = 'GET' } = {}) => {
@@ -53,7 +53,7 @@ test.each([
   expect(await run(line)).toEqual({ code: 1, changes: [], out: '', err: `error: ${message}\n` });
 });
 
-test('a budget selects what its selector says, sets of values too', async () => {
+test('a PodDisruptionBudget accepts a set-based selector', async () => {
   const { out } = await run(`${inTwo}='app in (b, a),c,d=e' --dry-run=client -o jsonpath={.spec.selector}`);
   expect(JSON.parse(out)).toEqual({
     matchExpressions: [
@@ -64,7 +64,7 @@ test('a budget selects what its selector says, sets of values too', async () => 
   });
 });
 
-test('credentials of a registry are kept in every script', async () => {
+test('registry credentials may contain non-ASCII characters', async () => {
   const { out } = await run(
     'create secret docker-registry r --docker-username=ä --docker-password=пароль --dry-run=client -o jsonpath={.data}',
   );
@@ -74,7 +74,7 @@ test('credentials of a registry are kept in every script', async () => {
   expect({ ...entry, auth: text(entry!.auth) }).toEqual({ username: 'ä', password: 'пароль', auth: 'ä:пароль' });
 });
 
-test('an annotation that is not there is taken off without a word, a label with one', async () => {
+test('removing a missing key is reported for labels but not for annotations', async () => {
   expect((await run('annotate pod a nope-')).out).toBe('pod/a annotated\n');
   expect((await run('label pod a nope-')).out).toBe('label "nope" not found.\npod/a not labeled\n');
 });

@@ -1,4 +1,4 @@
-// Every command of kubectl: its name, its line in the help, and where its code is. The code is loaded when the command is first used.
+// The table of kubectl's commands, with their help summaries. Each is loaded on first use.
 
 import { loadModule } from '../../env/load-module.ts';
 import type { CommandEntry } from '../cli/command.ts';

@@ -1,4 +1,4 @@
-// kubectl replace: puts files in place of live objects; with --force deletes and creates anew.
+// kubectl replace: overwrites live objects with manifests or, with --force, recreates them.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';

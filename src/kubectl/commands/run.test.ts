@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
 
-/** A server whose pod is seen running once, and has ended when it is to be attached to. */
+/** A server whose pod is reported as running once, and has terminated by the time of the attach. */
 function shortLived(
   statuses: object[] = [
     { phase: 'Running', containerStatuses: [{ state: { running: {} } }] },
@@ -25,7 +25,7 @@ function shortLived(
   return { io, seen, asked };
 }
 
-test('a container that ends before it is attached to is told by its logs', async () => {
+test('prints the logs of a container that exits before the attach', async () => {
   const { io, seen, asked } = shortLived();
   expect(await runKubectl('run tmp --rm --attach --image=busybox --restart=Never -- echo hi', io)).toBe(0);
   expect(seen.out).toBe('hi\npod "tmp" deleted from default namespace\n');
@@ -35,7 +35,7 @@ test('a container that ends before it is attached to is told by its logs', async
   expect(asked.deletion).toBe(true);
 });
 
-test('a container that is restarted again and again, never seen running, is told by its logs too', async () => {
+test('prints the logs of a crash-looping container that is never seen running', async () => {
   const terminated = { exitCode: 0 };
   const waiting = { reason: 'CrashLoopBackOff' };
   const { io, seen, asked } = shortLived([

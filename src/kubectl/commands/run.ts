@@ -1,4 +1,4 @@
-// kubectl run: one pod from an image; with -it joined to the terminal, with --rm deleted afterwards.
+// kubectl run: creates a pod from an image, attaches with -it, and deletes it afterwards with --rm.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -10,9 +10,9 @@ import { deletionOf } from '../apply/prune.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import type { KubeObject } from '../object.ts';
 import { dryRunFlag, dryRunOf, outputOf, printFlags } from '../print/printer.ts';
+import { join, printLog } from '../resource/attach.ts';
 import { fileFlags } from '../resource/builder.ts';
 import { deletionFlags, fieldManagerFlag } from '../resource/helper.ts';
-import { join, printLog } from '../resource/join.ts';
 import { parseLabels } from '../resource/label-text.ts';
 import { watchObject } from '../resource/watching.ts';
 import { createGenerated, overridden, overrideFlags, submitGenerated } from './create.ts';
@@ -66,7 +66,7 @@ function podOf({ flags, args }: CommandContext): KubeObject {
 const isRunning = ({ status }: Pod): boolean =>
   status?.phase === 'Running' && (status.containerStatuses ?? []).some(({ state }) => state?.running);
 
-/** Follows the pod until it runs, or its container has ended once, however short its life was. */
+/** Watches the pod until it is running or its container has terminated at least once. */
 async function waitForStart({ kube, flags }: CommandContext, name: string): Promise<Pod> {
   const resource = await kube.discovery.find('pods');
   const timer = timeoutSignal(kube.io.clock, flags.duration('pod-running-timeout'));

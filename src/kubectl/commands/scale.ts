@@ -13,7 +13,7 @@ import { patchObject, patchTypes } from '../resource/helper.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 import { pathOf } from '../rest/discovery.ts';
 
-/** Waits until as many replicas are there as were asked for. */
+/** Waits until the replica count matches the spec. */
 async function untilScaled(kube: Kube, info: Info, milliseconds: number): Promise<void> {
   if (milliseconds === 0) return;
   const until = deadline(kube, Math.max(1, milliseconds));
@@ -64,7 +64,7 @@ export const command: Command = {
       throw new CliError(`no objects passed to scale ${errors.map(messageOf).join(', ')}`.trimEnd());
     }
     for (const info of infos) {
-      // the first that fails is the last that is tried
+      // Stops at the first error.
       const { resource } = info;
       if (dryRun !== 'client') {
         const current = flags.int('current-replicas');

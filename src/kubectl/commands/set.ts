@@ -1,4 +1,4 @@
-// kubectl set image | env | resources | selector | serviceaccount | subject: single facts of pod templates and bindings.
+// kubectl set image, env, resources, selector, serviceaccount and subject.
 
 import type { Container, EnvVar } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -40,7 +40,7 @@ const shared: FlagSpec[] = [
   bool('all', 'Select all objects of the type in the namespace.'),
 ];
 
-/** Where a kind keeps its pod spec; undefined for kinds without one. */
+/** The path of a kind's pod spec, if it has one. */
 export function podSpecPath(kind: string): string[] | undefined {
   if (kind === 'Pod') return ['spec'];
   if (kind === 'CronJob') return ['spec', 'jobTemplate', 'spec', 'template', 'spec'];
@@ -74,7 +74,7 @@ const patchSubjects: Record<string, string> = {
   subject: 'subjects to rolebinding:',
 };
 
-/** Changes every object with `change` and sends what is different. */
+/** Applies `change` to each object and sends the resulting patch. */
 async function update(
   context: CommandContext,
   targets: string[],
@@ -142,7 +142,7 @@ const image: Command = {
     const pairs = (first < 0 ? [] : context.args.slice(first)).map(
       (each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)] as const,
     );
-    // upstream looks the objects up before it misses an image
+    // Upstream fetches the objects before it reports a missing image argument.
     if (pairs.length === 0 && targets.length > 0)
       throwAll(
         (await fetchInfos(context.kube, { args: targets, requireName: true, all: context.flags.bool('all') })).errors,
@@ -346,7 +346,7 @@ const selector: Command = {
       }
       if (object.kind !== 'Service') throw new CliError(`setting a selector is only supported for Services`);
       put(object, ['spec', 'selector'], matchLabels);
-      // the server refuses a patch that was made for another version
+      // Makes the patch conditional on this resourceVersion.
       if (version) object.metadata.resourceVersion = version;
     });
   },

@@ -1,4 +1,4 @@
-// kubectl taint: key=value:effect puts a taint on nodes, key:effect- or key- takes it off.
+// kubectl taint: key=value:effect adds a taint to nodes, and key:effect- or key- removes it.
 
 import type { Taint } from '../../api/generated/types.ts';
 import { isQualifiedName, isValidLabelValue } from '../../api/names.ts';
@@ -73,7 +73,7 @@ export const command: Command = {
       );
     const remove = changes.filter((each) => each.remove).map((each) => each.taint);
     const dryRun = dryRunOf(kube, flags);
-    // upstream's words do not tell a dry run
+    // Upstream's output does not mention a dry run.
     const print = await resultPrinter(kube, flags);
     const { infos, errors } = await fetchInfos(kube, {
       args: targets,

@@ -1,4 +1,4 @@
-// kubectl top: what nodes and pods use, as the metrics API tells it.
+// kubectl top: resource usage of nodes and pods, from the metrics API.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -97,7 +97,7 @@ const node: Command = {
 
 const metricsDelay = 120_000;
 
-/** Throws when there are pods that should have figures by now, or will have some soon. */
+/** Throws if there are pods whose metrics are overdue or not available yet. */
 async function checkPods({ kube, flags }: CommandContext, path: string): Promise<void> {
   const query = { labelSelector: flags.string('selector'), fieldSelector: flags.string('field-selector') };
   const { items } = await kube.client.json<{ items: Pod[] }>(path, { query });

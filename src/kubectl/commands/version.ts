@@ -1,4 +1,4 @@
-// kubectl version: this client and the server it speaks to.
+// kubectl version: the client and server versions.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';

@@ -24,7 +24,7 @@ import {
 import { watchObject } from '../resource/watching.ts';
 
 interface Goal {
-  /** What is not there yet is waited for. */
+  /** Wait for objects that do not exist yet. */
   creation?: boolean;
   met(object: KubeObject | undefined): boolean;
   deletion: boolean;
@@ -116,7 +116,7 @@ export const command: Command = {
       fromFiles: flags.bool('local'),
       ignoreNotFound: goals.every((goal) => goal.deletion),
     };
-    if (goals.some((goal) => goal.creation)) await untilThere(kube, options, limit);
+    if (goals.some((goal) => goal.creation)) await waitForCreation(kube, options, limit);
     const { infos, errors } = await fetchInfos(kube, options);
     throwAll(errors);
     if (infos.length === 0) {
@@ -151,7 +151,7 @@ export const command: Command = {
 };
 
 /** Waits until every object that was named exists. */
-async function untilThere(kube: Kube, options: BuildOptions, limit: number): Promise<void> {
+async function waitForCreation(kube: Kube, options: BuildOptions, limit: number): Promise<void> {
   const { targets, errors } = await resolveTargets(kube, options);
   throwAll(errors);
   const timer = timeoutSignal(kube.io.clock, Math.max(limit, 1));
@@ -159,12 +159,12 @@ async function untilThere(kube: Kube, options: BuildOptions, limit: number): Pro
   try {
     for (const { resource, namespace, name } of targets) {
       if (name === undefined) continue;
-      let there = false;
+      let exists = false;
       for await (const { object } of watchObject(kube, { resource, namespace, name }, signal)) {
-        there = object !== undefined;
-        if (there) break;
+        exists = object !== undefined;
+        if (exists) break;
       }
-      if (!there) throw new CliError('timed out waiting for the condition');
+      if (!exists) throw new CliError('timed out waiting for the condition');
     }
   } finally {
     timer.cancel();

@@ -1,4 +1,4 @@
-// What a debugging container may do, by the name of a profile, and what a copied pod keeps.
+// Debugging profiles: the container's privileges, and the fields that a copied pod keeps.
 
 import type { Capabilities, Container, Pod, SecurityContext } from '../../api/generated/types.ts';
 import { applyStrategicMergePatch } from '../../api/patch/index.ts';
@@ -40,7 +40,7 @@ const restricted: SecurityContext = {
   seccompProfile: { type: 'RuntimeDefault' },
 };
 
-/** A copy must not be taken for the pod: Services would send it requests, probes would restart it. */
+/** Removes labels and probes from a copy, so that Services do not route to it and probes do not restart it. */
 function strip({ metadata, spec }: Pod, profile: string, flags: Flags): void {
   const keep = (name: string) => profile !== 'legacy' && flags.bool(name);
   if (!keep('keep-labels')) delete metadata.labels;
@@ -53,7 +53,7 @@ function strip({ metadata, spec }: Pod, profile: string, flags: Flags): void {
   }
 }
 
-/** Changes the container, and where it is not added to a running pod, the pod around it. */
+/** Modifies the container and, unless it is ephemeral, its pod. */
 export function applyProfile(profile: string, style: Style, pod: Pod, container: Container, flags?: Flags): void {
   if (style === 'copy' && flags) strip(pod, profile, flags);
   if (style === 'copy' && profile !== 'legacy') pod.spec.shareProcessNamespace ??= true;

@@ -1,16 +1,16 @@
-// Joins a debugging container as soon as it runs; one that ended before shows its log.
+// Attaches to a debugging container once it runs, or prints its log if it has already exited.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { CliError } from '../../command/errors.ts';
 import type { CommandContext } from '../cli/command.ts';
-import { join, printLog } from '../resource/join.ts';
+import { join, printLog } from '../resource/attach.ts';
 import { watchObject } from '../resource/watching.ts';
 
-/** Follows the pod until the container runs or has ended; false when it has ended. */
+/** Watches the pod until the container is running (true) or has terminated (false). */
 async function started({ kube }: CommandContext, namespace: string, pod: string, container: string): Promise<boolean> {
   const resource = await kube.discovery.find('pods');
   const signal = kube.signal ?? new AbortController().signal;
-  let told = '';
+  let lastReason = '';
   for await (const { object } of watchObject(kube, { resource, namespace, name: pod }, signal)) {
     if (!object) throw new CliError(`pods ${JSON.stringify(pod)} not found`);
     const { status } = object as unknown as Pod;
@@ -18,10 +18,10 @@ async function started({ kube }: CommandContext, namespace: string, pod: string,
     const state = all.find((each) => each.name === container)?.state;
     if (state?.running) return true;
     if (state?.terminated) return false;
-    // what keeps it from starting is said once, and waited for: it may pass
+    // Print each waiting reason once and keep waiting, since it may be transient.
     const { reason = '', message = '' } = state?.waiting ?? {};
-    if (message !== '' && reason !== told) {
-      told = reason;
+    if (message !== '' && reason !== lastReason) {
+      lastReason = reason;
       kube.err(`warning: container ${container}: ${message}\n`);
     }
   }

@@ -4,10 +4,10 @@ import type { CoreV1Event, LabelSelector } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
 import type { KubeObject, Metadata } from '../object.ts';
-import { type DescribeWriter, type Describing, since } from './writer.ts';
+import { type DescribeContext, type DescribeWriter, since } from './writer.ts';
 
 const hidden = new Set(['kubectl.kubernetes.io/last-applied-configuration']);
-const longest = 140;
+const maxAnnotationLength = 140;
 
 export function writeLabels(
   w: DescribeWriter,
@@ -37,10 +37,13 @@ export function writeAnnotations(
   keys.forEach((key, i) => {
     if (i > 0) w.write(level, '\t');
     const value = annotations![key]!.replace(/\n$/, '');
-    if (value.length + key.length + 2 > longest || value.includes('\n')) {
+    if (value.length + key.length + 2 > maxAnnotationLength || value.includes('\n')) {
       w.write(0, `${key}:\n`);
       for (const line of value.split('\n')) {
-        w.write(level, `\t  ${line.length > longest - 2 ? `${line.slice(0, longest - 2)}...` : line}\n`);
+        w.write(
+          level,
+          `\t  ${line.length > maxAnnotationLength - 2 ? `${line.slice(0, maxAnnotationLength - 2)}...` : line}\n`,
+        );
       }
     } else w.write(0, `${key}: ${value}\n`);
   });
@@ -61,11 +64,11 @@ export function controllerOf(metadata: {
 }
 
 /**
- * Writes the events that involve `object`, newest last; <none> when there are none.
- * `anyUid`: whatever uid they name (those of nodes carry the name or the uid).
+ * Writes the Events of `object`, newest last, or <none>. `anyUid` skips the UID filter, because a node's Events may
+ * have its name as the UID.
  */
 export async function writeEvents(
-  { kube, w, now, showEvents }: Describing,
+  { kube, w, now, showEvents }: DescribeContext,
   object: KubeObject,
   anyUid = false,
 ): Promise<void> {

@@ -17,7 +17,7 @@ import { apiPath } from '../../api/paths.ts';
 import { canonicalQuantity } from '../../api/quantity.ts';
 import type { KubeObject } from '../object.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
-import { type Describing, longTime, since } from './writer.ts';
+import { type DescribeContext, longTime, since } from './writer.ts';
 
 const accessModes: Record<string, string> = {
   ReadWriteOnce: 'RWO',
@@ -30,13 +30,13 @@ const modesText = (modes: string[] | undefined): string =>
 
 const base64Length = (text: string): number => Math.floor((text.replace(/=+$/, '').length * 3) / 4);
 
-function head(on: Describing, object: KubeObject, namespaced: boolean): void {
+function head(on: DescribeContext, object: KubeObject, namespaced: boolean): void {
   writeHead(on.w, object.metadata, namespaced);
   writeLabels(on.w, 'Labels', object.metadata.labels);
   writeAnnotations(on.w, object.metadata.annotations);
 }
 
-export async function describeConfigMap(on: Describing, object: KubeObject): Promise<void> {
+export async function describeConfigMap(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const map = object as unknown as ConfigMap;
   head(on, object, true);
@@ -49,7 +49,7 @@ export async function describeConfigMap(on: Describing, object: KubeObject): Pro
   await writeEvents(on, object);
 }
 
-export async function describeSecret(on: Describing, object: KubeObject): Promise<void> {
+export async function describeSecret(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const secret = object as unknown as Secret;
   head(on, object, true);
@@ -65,7 +65,7 @@ export async function describeSecret(on: Describing, object: KubeObject): Promis
   }
 }
 
-export async function describeServiceAccount(on: Describing, object: KubeObject): Promise<void> {
+export async function describeServiceAccount(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const account = object as unknown as ServiceAccount;
   head(on, object, true);
@@ -94,7 +94,7 @@ export async function describeServiceAccount(on: Describing, object: KubeObject)
   await writeEvents(on, object);
 }
 
-export async function describeNamespace(on: Describing, object: KubeObject): Promise<void> {
+export async function describeNamespace(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, kube } = on;
   const namespace = object as unknown as Namespace;
   w.write(0, `Name:\t${object.metadata.name}\n`);
@@ -132,7 +132,7 @@ export async function describeNamespace(on: Describing, object: KubeObject): Pro
   for (const range of ranges) writeLimits(on, range, ' ');
 }
 
-function writeQuotaRows({ w }: Describing, quota: ResourceQuota, level: number, dashes = '----'): void {
+function writeQuotaRows({ w }: DescribeContext, quota: ResourceQuota, level: number, dashes = '----'): void {
   const hard = (quota.status?.hard ?? {}) as { [name: string]: string };
   const used = (quota.status?.used ?? {}) as { [name: string]: string };
   w.write(level, 'Resource\tUsed\tHard\n');
@@ -140,7 +140,7 @@ function writeQuotaRows({ w }: Describing, quota: ResourceQuota, level: number, 
   for (const name of Object.keys(hard).sort()) w.write(level, `${name}\t${used[name] ?? '0'}\t${hard[name]}\n`);
 }
 
-function writeLimits({ w }: Describing, range: LimitRange, indent: string): void {
+function writeLimits({ w }: DescribeContext, range: LimitRange, indent: string): void {
   for (const item of range.spec?.limits ?? []) {
     const lists = [item.min, item.max, item.defaultRequest, item.default, item.maxLimitRequestRatio] as (
       | { [name: string]: string }
@@ -156,21 +156,21 @@ function writeLimits({ w }: Describing, range: LimitRange, indent: string): void
   }
 }
 
-export async function describeResourceQuota(on: Describing, object: KubeObject): Promise<void> {
+export async function describeResourceQuota(on: DescribeContext, object: KubeObject): Promise<void> {
   writeHead(on.w, object.metadata);
   const quota = object as unknown as ResourceQuota;
   if (quota.spec?.scopes?.length) on.w.write(0, `Scopes:\t${[...quota.spec.scopes].sort().join(', ')}\n`);
   writeQuotaRows(on, quota, 0);
 }
 
-export async function describeLimitRange(on: Describing, object: KubeObject): Promise<void> {
+export async function describeLimitRange(on: DescribeContext, object: KubeObject): Promise<void> {
   writeHead(on.w, object.metadata);
   on.w.write(0, 'Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio\n');
   on.w.write(0, '----\t--------\t---\t---\t---------------\t-------------\t-----------------------\n');
   writeLimits(on, object as unknown as LimitRange, '');
 }
 
-export async function describePriorityClass(on: Describing, object: KubeObject): Promise<void> {
+export async function describePriorityClass(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const priority = object as unknown as PriorityClass;
   w.write(0, `Name:\t${object.metadata.name}\n`);
@@ -183,7 +183,7 @@ export async function describePriorityClass(on: Describing, object: KubeObject):
   await writeEvents(on, object);
 }
 
-export async function describePersistentVolume(on: Describing, object: KubeObject): Promise<void> {
+export async function describePersistentVolume(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, now } = on;
   const volume = object as unknown as PersistentVolume;
   const { spec } = volume;
@@ -244,7 +244,7 @@ export async function describePersistentVolume(on: Describing, object: KubeObjec
   await writeEvents(on, object);
 }
 
-export async function describePersistentVolumeClaim(on: Describing, object: KubeObject): Promise<void> {
+export async function describePersistentVolumeClaim(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, now, kube } = on;
   const claim = object as unknown as PersistentVolumeClaim;
   writeHead(w, object.metadata);
@@ -272,7 +272,7 @@ export async function describePersistentVolumeClaim(on: Describing, object: Kube
   await writeEvents(on, object);
 }
 
-function writeUsers({ w }: Describing, names: string[]): void {
+function writeUsers({ w }: DescribeContext, names: string[]): void {
   w.write(0, 'Used By:\t');
   if (names.length === 0) w.write(0, '<none>\n');
   names.sort().forEach((name, i) => {
@@ -280,7 +280,7 @@ function writeUsers({ w }: Describing, names: string[]): void {
   });
 }
 
-export async function describeStorageClass(on: Describing, object: KubeObject): Promise<void> {
+export async function describeStorageClass(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const storage = object as unknown as StorageClass;
   w.write(0, `Name:\t${object.metadata.name}\n`);

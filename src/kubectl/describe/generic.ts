@@ -1,10 +1,10 @@
-// `describe` of any kind without a page of its own: every field, names spelled out.
+// `describe` for kinds without a describer: prints every field.
 
 import type { Json } from '../../env/env.ts';
 import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
-import type { Describing } from './writer.ts';
+import type { DescribeContext } from './writer.ts';
 
 /** "podIPs" -> "Pod I Ps" as upstream's smartLabelFor: capital letters begin words, known abbreviations stay whole;
  * a name with a digit or a sign is left as it is. */
@@ -27,7 +27,7 @@ const scalar = (value: Json): string =>
   value === null ? '<nil>' : typeof value === 'number' ? formatGoFloat(value) : String(value);
 
 function writeFields(
-  on: Describing,
+  on: DescribeContext,
   level: number,
   object: { [key: string]: Json },
   skip: string[],
@@ -55,7 +55,7 @@ function writeFields(
   }
 }
 
-export async function describeGeneric(on: Describing, object: KubeObject): Promise<void> {
+export async function describeGeneric(on: DescribeContext, object: KubeObject): Promise<void> {
   writeHead(on.w, object.metadata);
   writeLabels(on.w, 'Labels', object.metadata.labels);
   writeAnnotations(on.w, object.metadata.annotations);

@@ -1,4 +1,4 @@
-// Which description a kind gets.
+// Selects the describer for a kind.
 
 import type { KubeObject } from '../object.ts';
 import type { Resource } from '../rest/discovery.ts';
@@ -35,9 +35,9 @@ import {
   describeReplicaSet,
   describeStatefulSet,
 } from './workloads.ts';
-import type { Describing } from './writer.ts';
+import type { DescribeContext } from './writer.ts';
 
-type Describer = (on: Describing, object: KubeObject) => Promise<void>;
+type Describer = (on: DescribeContext, object: KubeObject) => Promise<void>;
 
 const describers: { [groupKind: string]: Describer } = {
   '/Pod': describePod,
@@ -74,6 +74,6 @@ const describers: { [groupKind: string]: Describer } = {
 };
 
 /** Writes the description of `object` to `on.w`. */
-export async function describeObject(on: Describing, resource: Resource, object: KubeObject): Promise<void> {
+export async function describeObject(on: DescribeContext, resource: Resource, object: KubeObject): Promise<void> {
   await (describers[`${resource.group}/${resource.kind}`] ?? describeGeneric)(on, object);
 }

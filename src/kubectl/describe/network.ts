@@ -1,4 +1,4 @@
-// `describe` of services and what stands behind and before them.
+// `describe` of Services, Endpoints, EndpointSlices, Ingresses and IngressClasses.
 
 import type {
   EndpointSlice,
@@ -13,10 +13,10 @@ import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { labelsText } from '../print/table.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
-import type { Describing } from './writer.ts';
+import type { DescribeContext } from './writer.ts';
 
 async function slicesOf(
-  { kube }: Pick<Describing, 'kube'>,
+  { kube }: Pick<DescribeContext, 'kube'>,
   namespace: string,
   service: string,
 ): Promise<EndpointSlice[]> {
@@ -27,7 +27,7 @@ async function slicesOf(
   return list.items;
 }
 
-/** "10.244.1.2:80,10.244.2.3:80 + 1 more...": where a port of a service leads. */
+/** The endpoints of a Service port: "10.244.1.2:80,10.244.2.3:80 + 1 more...". */
 function endpointsText(slices: EndpointSlice[], portName: string): string {
   if (slices.length === 0) return '<none>';
   const addresses: string[] = [];
@@ -47,7 +47,7 @@ function endpointsText(slices: EndpointSlice[], portName: string): string {
   return addresses.length > 3 ? `${shown} + ${addresses.length - 3} more...` : shown;
 }
 
-export async function describeService(on: Describing, object: KubeObject): Promise<void> {
+export async function describeService(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const service = object as unknown as Service;
   const { metadata, spec } = service;
@@ -83,7 +83,7 @@ export async function describeService(on: Describing, object: KubeObject): Promi
   await writeEvents(on, object);
 }
 
-export async function describeEndpoints(on: Describing, object: KubeObject): Promise<void> {
+export async function describeEndpoints(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const endpoints = object as unknown as Endpoints;
   writeHead(w, object.metadata);
@@ -105,7 +105,7 @@ export async function describeEndpoints(on: Describing, object: KubeObject): Pro
   await writeEvents(on, object);
 }
 
-export async function describeEndpointSlice(on: Describing, object: KubeObject): Promise<void> {
+export async function describeEndpointSlice(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const slice = object as unknown as EndpointSlice;
   writeHead(w, object.metadata);
@@ -144,7 +144,7 @@ function backendText(backend: IngressBackend | undefined): string {
   return '<default>';
 }
 
-export async function describeIngress(on: Describing, object: KubeObject): Promise<void> {
+export async function describeIngress(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const ingress = object as unknown as Ingress;
   const { metadata } = object;
@@ -198,7 +198,7 @@ export async function describeIngress(on: Describing, object: KubeObject): Promi
   await writeEvents(on, object);
 }
 
-export async function describeIngressClass(on: Describing, object: KubeObject): Promise<void> {
+export async function describeIngressClass(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const { controller, parameters } = (object as unknown as IngressClass).spec ?? {};
   writeHead(w, object.metadata, false);

@@ -1,4 +1,4 @@
-// `describe node`: what it is, what it can hold, and what its pods have asked for.
+// `describe node`: its details, capacity and allocated resources.
 
 import type { Lease, Node, Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
@@ -6,15 +6,15 @@ import { formatQuantity, type Quantity, quantityMilliValue, quantityValue } from
 import { type Amounts, addAll, podAmounts } from '../../api/quota/pod-resources.ts';
 import type { KubeObject } from '../object.ts';
 import { writeEvents, writeLabelsAndAnnotations } from './common.ts';
-import { type Describing, longTime, since } from './writer.ts';
+import { type DescribeContext, longTime, since } from './writer.ts';
 
-function writeAmounts(on: Describing, title: string, amounts: { [name: string]: string } | undefined): void {
+function writeAmounts(on: DescribeContext, title: string, amounts: { [name: string]: string } | undefined): void {
   if (!amounts) return;
   on.w.write(0, `${title}:\n`);
   for (const name of Object.keys(amounts).sort()) on.w.write(0, `  ${name}:\t${amounts[name]}\n`);
 }
 
-async function writePods(on: Describing, node: Node, pods: Pod[]): Promise<void> {
+async function writePods(on: DescribeContext, node: Node, pods: Pod[]): Promise<void> {
   const { w, now } = on;
   const allocatable = (node.status?.allocatable ?? node.status?.capacity ?? {}) as { [name: string]: string };
   const zero = { nanos: 0n, format: 'DecimalSI' } as const;
@@ -59,7 +59,7 @@ async function writePods(on: Describing, node: Node, pods: Pod[]): Promise<void>
   }
 }
 
-async function leaseOf({ kube }: Describing, name: string): Promise<Lease | undefined> {
+async function leaseOf({ kube }: DescribeContext, name: string): Promise<Lease | undefined> {
   try {
     return (await kube.client.json(
       apiPath`/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
@@ -69,7 +69,7 @@ async function leaseOf({ kube }: Describing, name: string): Promise<Lease | unde
   }
 }
 
-export async function describeNode(on: Describing, object: KubeObject): Promise<void> {
+export async function describeNode(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, kube } = on;
   const node = object as unknown as Node;
   const { metadata, spec } = node;

@@ -7,9 +7,9 @@ import type { KubeObject } from '../object.ts';
 import { controllerOf, writeAnnotations, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import { writeContainers, writeResources } from './container.ts';
 import { writeVolumes } from './volumes.ts';
-import { type DescribeWriter, type Describing, longTime, since } from './writer.ts';
+import { type DescribeContext, type DescribeWriter, longTime, since } from './writer.ts';
 
-export async function describePod(on: Describing, object: KubeObject): Promise<void> {
+export async function describePod(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, now } = on;
   const pod = object as unknown as Pod;
   const { metadata, spec } = pod;

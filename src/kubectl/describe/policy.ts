@@ -9,7 +9,7 @@ import type {
 import { formatLabelSelector } from '../../api/selection/labels.ts';
 import type { KubeObject } from '../object.ts';
 import { writeEvents, writeHead, writeLabelsAndAnnotations } from './common.ts';
-import { type DescribeWriter, type Describing, longTime } from './writer.ts';
+import { type DescribeContext, type DescribeWriter, longTime } from './writer.ts';
 
 type Metric = NonNullable<NonNullable<V2HorizontalPodAutoscaler['spec']>['metrics']>[number];
 type Current = NonNullable<NonNullable<V2HorizontalPodAutoscaler['status']>['currentMetrics']>[number];
@@ -46,7 +46,7 @@ function writeMetric(w: DescribeWriter, metric: Metric, current: Current | undef
   } else w.write(1, `<unknown metric type ${JSON.stringify(metric.type)}>\n`);
 }
 
-export async function describeAutoscaler(on: Describing, object: KubeObject): Promise<void> {
+export async function describeAutoscaler(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const scaler = object as unknown as V2HorizontalPodAutoscaler;
   const { spec, status } = scaler;
@@ -102,7 +102,7 @@ function writePeers(
   }
 }
 
-export async function describeNetworkPolicy({ w }: Describing, object: KubeObject): Promise<void> {
+export async function describeNetworkPolicy({ w }: DescribeContext, object: KubeObject): Promise<void> {
   const { spec } = object as unknown as NetworkPolicy;
   writeHead(w, object.metadata);
   const created = (object.metadata.creationTimestamp ?? '').replace('T', ' ').replace('Z', ' +0000 UTC');

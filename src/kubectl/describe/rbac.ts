@@ -3,7 +3,7 @@
 import type { PolicyRule, RoleBinding } from '../../api/generated/types.ts';
 import type { KubeObject } from '../object.ts';
 import { writeLabelsAndAnnotations } from './common.ts';
-import type { Describing } from './writer.ts';
+import type { DescribeContext } from './writer.ts';
 
 const bracket = (values: string[] | undefined): string => `[${(values ?? []).join(' ')}]`;
 
@@ -37,7 +37,7 @@ function compact(rules: PolicyRule[]): Row[] {
   return [...rows.values()].sort((a, b) => (text(a) < text(b) ? -1 : text(a) > text(b) ? 1 : 0));
 }
 
-export async function describeRole({ w }: Describing, object: KubeObject): Promise<void> {
+export async function describeRole({ w }: DescribeContext, object: KubeObject): Promise<void> {
   w.write(0, `Name:\t${object.metadata.name}\n`);
   writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, 'PolicyRule:\n');
@@ -51,7 +51,7 @@ export async function describeRole({ w }: Describing, object: KubeObject): Promi
   }
 }
 
-export async function describeRoleBinding({ w }: Describing, object: KubeObject): Promise<void> {
+export async function describeRoleBinding({ w }: DescribeContext, object: KubeObject): Promise<void> {
   const binding = object as unknown as RoleBinding;
   w.write(0, `Name:\t${object.metadata.name}\n`);
   writeLabelsAndAnnotations(w, object.metadata);

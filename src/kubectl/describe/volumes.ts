@@ -5,7 +5,7 @@ import type { DescribeWriter } from './writer.ts';
 
 type Line = [string, string | number | boolean | undefined];
 
-/** What a type of volume is called and which of its fields are shown. */
+/** The description and displayed fields of a volume type. */
 function linesOf(volume: Volume): { type: string; lines: Line[] } {
   if (volume.hostPath) {
     return {
@@ -100,7 +100,7 @@ function writeProjected(w: DescribeWriter, volume: Volume): void {
   }
 }
 
-/** `inTemplate`: two spaces further in, as under "Pod Template:". */
+/** `inTemplate` adds the indentation used under "Pod Template:". */
 export function writeVolumes(w: DescribeWriter, volumes: Volume[] | undefined, inTemplate: boolean): void {
   const space = inTemplate ? '  ' : '';
   if (!volumes || volumes.length === 0) {

@@ -1,4 +1,4 @@
-// `describe` of what makes pods: deployments, replica sets, daemon sets, stateful sets, jobs, cron jobs, autoscalers, disruption budgets.
+// `describe` of workloads and PodDisruptionBudgets.
 
 import type {
   CronJob,
@@ -18,10 +18,10 @@ import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { controllerOf, selectorText, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import { writePodTemplate } from './pod.ts';
-import { type Describing, longTime } from './writer.ts';
+import { type DescribeContext, longTime } from './writer.ts';
 
 /** Pods of a selector, counted by phase; undefined when they cannot be listed. */
-async function podCounts({ kube }: Describing, namespace: string, selector: string, uid: string) {
+async function podCounts({ kube }: DescribeContext, namespace: string, selector: string, uid: string) {
   const list = await kube.client.json<{ items: Pod[] }>(apiPath`/api/v1/namespaces/${namespace}/pods`, {
     query: { labelSelector: selector },
   });
@@ -36,7 +36,7 @@ async function podCounts({ kube }: Describing, namespace: string, selector: stri
   return counts;
 }
 
-async function writePodCounts(on: Describing, object: KubeObject, selector: string): Promise<void> {
+async function writePodCounts(on: DescribeContext, object: KubeObject, selector: string): Promise<void> {
   const { namespace = '', uid = '' } = object.metadata;
   try {
     const { running, waiting, succeeded, failed } = await podCounts(on, namespace, selector, uid);
@@ -56,9 +56,9 @@ const replicaSetsText = (sets: ReplicaSet[]): string =>
         .map((set) => `${set.metadata.name} (${set.status?.replicas ?? 0}/${set.spec.replicas ?? 0} replicas created)`)
         .join(', ');
 
-/** Old and new replica sets of a deployment, as `describe` and `rollout` tell them apart. */
+/** A Deployment's old and new ReplicaSets, for `describe` and `rollout`. */
 export async function replicaSetsOf(
-  on: Pick<Describing, 'kube'>,
+  on: Pick<DescribeContext, 'kube'>,
   deployment: Deployment,
 ): Promise<{ old: ReplicaSet[]; fresh: ReplicaSet | undefined; all: ReplicaSet[] }> {
   const path = apiPath`/apis/apps/v1/namespaces/${deployment.metadata.namespace}/replicasets`;
@@ -89,7 +89,7 @@ export async function replicaSetsOf(
   return { old: all.filter((set) => set !== fresh), fresh, all };
 }
 
-export async function describeDeployment(on: Describing, object: KubeObject): Promise<void> {
+export async function describeDeployment(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const deployment = object as unknown as Deployment;
   const { metadata, spec } = deployment;
@@ -122,7 +122,7 @@ export async function describeDeployment(on: Describing, object: KubeObject): Pr
   await writeEvents(on, object);
 }
 
-export async function describeReplicaSet(on: Describing, object: KubeObject): Promise<void> {
+export async function describeReplicaSet(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const set = object as unknown as ReplicaSet & ReplicationController;
   const { metadata, spec } = set;
@@ -150,7 +150,7 @@ export async function describeReplicaSet(on: Describing, object: KubeObject): Pr
   await writeEvents(on, object);
 }
 
-export async function describeDaemonSet(on: Describing, object: KubeObject): Promise<void> {
+export async function describeDaemonSet(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const set = object as unknown as DaemonSet;
   const { metadata, spec } = set;
@@ -170,7 +170,7 @@ export async function describeDaemonSet(on: Describing, object: KubeObject): Pro
   await writeEvents(on, object);
 }
 
-export async function describeStatefulSet(on: Describing, object: KubeObject): Promise<void> {
+export async function describeStatefulSet(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const set = object as unknown as StatefulSet;
   const { metadata, spec } = set;
@@ -202,7 +202,7 @@ export async function describeStatefulSet(on: Describing, object: KubeObject): P
   await writeEvents(on, object);
 }
 
-export async function describeJob(on: Describing, object: KubeObject): Promise<void> {
+export async function describeJob(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const job = object as unknown as Job;
   const { metadata, spec } = job;
@@ -234,7 +234,7 @@ export async function describeJob(on: Describing, object: KubeObject): Promise<v
   await writeEvents(on, object);
 }
 
-export async function describeCronJob(on: Describing, object: KubeObject): Promise<void> {
+export async function describeCronJob(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const cron = object as unknown as CronJob;
   const { metadata, spec } = cron;
@@ -270,7 +270,7 @@ export async function describeCronJob(on: Describing, object: KubeObject): Promi
   await writeEvents(on, object);
 }
 
-export async function describeDisruptionBudget(on: Describing, object: KubeObject): Promise<void> {
+export async function describeDisruptionBudget(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const budget = object as unknown as PodDisruptionBudget;
   const { metadata, spec } = budget;

@@ -1,4 +1,4 @@
-// The page of text a `describe` writes: indented lines with tabs between label and value, lined up in blocks.
+// Writes `describe` output: indented, tab-separated labels and values, aligned in blocks.
 
 import { translateTimestampSince } from '../../api/time.ts';
 import { alignTabs, describeTabs } from '../../command/tabwriter.ts';
@@ -8,16 +8,16 @@ export class DescribeWriter {
   #done = '';
   #open = '';
 
-  /** Text of a line (or part of it), `level` steps in. A newline must be in the text. */
+  /** Writes text at an indentation level, without adding a newline. */
   write(level: number, text: string): void {
     this.#open += '  '.repeat(level) + text;
   }
-  /** Ends the block: what follows is not lined up with what was. */
+  /** Ends the block. Later text is aligned separately. */
   flush(): void {
     this.#done += alignTabs(this.#open, describeTabs);
     this.#open = '';
   }
-  /** The open block with its tabs, not lined up. */
+  /** The output so far, with the current block unaligned. */
   raw(): string {
     return this.#done + this.#open;
   }
@@ -27,8 +27,8 @@ export class DescribeWriter {
   }
 }
 
-/** What every description gets. */
-export interface Describing {
+/** The context passed to each describer. */
+export interface DescribeContext {
   kube: Kube;
   w: DescribeWriter;
   now: number;

@@ -1,7 +1,6 @@
-// One sitting at the editor, as kubectl edit and apply edit-last-applied have it: objects are shown as one text (several as a List), what is saved is taken
-// object by object, and what was refused is shown again with the reasons on top.
-//
-// Invariant: text that was typed and not taken is kept as a file that is named, never thrown away.
+// An editor session of `kubectl edit` or `apply edit-last-applied`. Several objects open as one List and are submitted
+// individually. Rejected edits reopen with the errors at the top.
+// Invariant: rejected edits are saved to a file, whose name is printed.
 
 import { CliError } from '../../command/errors.ts';
 import { bool } from '../../command/flags.ts';
@@ -19,16 +18,16 @@ import { groupResource, type Resource } from '../rest/discovery.ts';
 export interface Subject {
   resource: Resource;
   name: string;
-  /** What is shown. */
+  /** The object to edit. */
   object: KubeObject;
 }
 
-export interface Sitting<S extends Subject> {
+export interface EditSession<S extends Subject> {
   /** Comment lines on top. */
   header: string;
   json: boolean;
   subjects: S[];
-  /** Sends what was made of a subject; throws what the server refuses. */
+  /** Submits an edited object. Throws if the server rejects it. */
   take(subject: S, edited: KubeObject): Promise<void>;
   /** Called for subjects that were not changed while others were. */
   skipped(subject: S): void;
@@ -61,8 +60,8 @@ function objectsOf(text: string, name: string): KubeObject[] {
 
 const commented = (text: string): string => text.trimEnd().replaceAll('\n', '\n# ');
 
-/** What the text says on top when it is opened again, and what the terminal says. */
-function refusal({ resource, name }: Subject, error: unknown): { reason: string; said: string; again: boolean } {
+/** Formats an error for the reopened editor's header and for stderr. */
+function formatFailure({ resource, name }: Subject, error: unknown): { reason: string; said: string; again: boolean } {
   const what = `${groupResource(resource)} ${JSON.stringify(name)}`;
   if (isNotFound(error)) return { reason: '', said: `error: ${what} could not be found on the server\n`, again: false };
   if (error instanceof StatusError && error.reason !== 'Invalid')
@@ -79,9 +78,12 @@ function refusal({ resource, name }: Subject, error: unknown): { reason: string;
   };
 }
 
-/** Runs until everything was taken, nothing was changed, or the reader gives up. Resolves with the exit code. */
-export async function sit<S extends Subject>({ kube, flags }: CommandContext, sitting: Sitting<S>): Promise<number> {
-  const { subjects, json } = sitting;
+/** Runs until all edits are accepted, nothing changes, or the user cancels. Resolves with the exit code. */
+export async function runEditSession<S extends Subject>(
+  { kube, flags }: CommandContext,
+  session: EditSession<S>,
+): Promise<number> {
+  const { subjects, json } = session;
   const { edit, files } = kube.io;
   if (!edit) throw new CliError('unable to launch the editor: there is none in this terminal');
   const [only] = subjects;
@@ -97,8 +99,8 @@ export async function sit<S extends Subject>({ kube, flags }: CommandContext, si
   let shown = before;
   let reasons = '';
   for (;;) {
-    // JSON has no comments; upstream puts none on top of it before there is a reason to
-    const top = json && reasons === '' ? '' : sitting.header;
+    // JSON has no comments, so upstream adds the header only after an error.
+    const top = json && reasons === '' ? '' : session.header;
     const opened = `${top}${reasons}${shown}`;
     const windows = flags.bool('windows-line-endings');
     const saved = await edit(windows ? opened.replaceAll('\n', '\r\n') : opened, name);
@@ -121,7 +123,7 @@ export async function sit<S extends Subject>({ kube, flags }: CommandContext, si
     try {
       edited = objectsOf(text, name);
     } catch (error) {
-      const { reason, said } = refusal(subjects[0]!, error);
+      const { reason, said } = formatFailure(subjects[0]!, error);
       reasons = reason;
       kube.err(said);
       continue;
@@ -140,14 +142,14 @@ export async function sit<S extends Subject>({ kube, flags }: CommandContext, si
         throw new CliError('At least one of apiVersion, kind and name was changed');
       }
       if (deepEqual(asJson(subject.object), asJson(object))) {
-        sitting.skipped(subject);
+        session.skipped(subject);
         continue;
       }
       try {
-        await sitting.take(subject, object);
+        await session.take(subject, object);
         subject.object = object;
       } catch (error) {
-        const { reason, said, again } = refusal(subject, error);
+        const { reason, said, again } = formatFailure(subject, error);
         kube.err(said);
         reasons += reason;
         lost ||= !again;

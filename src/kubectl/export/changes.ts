@@ -1,4 +1,4 @@
-// What leads from one state of a cluster to another, as objects to apply and objects to delete.
+// The difference between two cluster states, as objects to apply and to delete.
 
 import { addonLabel } from '../../api/addon-state.ts';
 import type { Node } from '../../api/generated/types.ts';
@@ -6,37 +6,45 @@ import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
-import { madeObjects } from './objects.ts';
+import { userObjects } from './objects.ts';
 
 export interface Changes {
   apply: KubeObject[];
-  /** Nothing but their names. */
+  /** Only their identifying fields. */
   remove: KubeObject[];
 }
 
-/** What somebody is known to have done on the way. Two states alone do not show a deletion that is under way, nor one of what a controller had made. */
+/**
+ * Known user actions between two states. A diff alone misses pending deletions, and deletions of objects that
+ * controllers created.
+ */
 export interface Known {
   created: readonly ObjectReference[];
   deleted: readonly ObjectReference[];
 }
 
-/** What people made and changed, and of the nodes that `has` names what people said of them. `zoneOf` is a node's configured zone. */
+/**
+ * The objects that users created or changed, and user settings on the nodes that `has` selects. `zoneOf` is a node's
+ * configured zone.
+ */
 export async function stateOf(
   io: KubectlIo,
   has: (node: string) => boolean,
   zoneOf?: (node: string) => string | undefined,
 ): Promise<KubeObject[]> {
-  const [objects, response] = await Promise.all([madeObjects(io, true), io.fetch('/api/v1/nodes')]);
+  const [objects, response] = await Promise.all([userObjects(io, true), io.fetch('/api/v1/nodes')]);
   const { items, message } = (await response.json()) as { items?: Node[]; message?: string };
   if (!items) throw new Error(message);
   return [
-    ...items.filter(({ metadata }) => has(metadata.name)).flatMap((node) => saidOf(node, zoneOf?.(node.metadata.name))),
+    ...items
+      .filter(({ metadata }) => has(metadata.name))
+      .flatMap((node) => userSettingsOf(node, zoneOf?.(node.metadata.name))),
     ...objects,
   ];
 }
 
 /** A node's cordon, taints and labels, without those of the kubelet and the controllers; nothing if there are none. */
-function saidOf({ metadata, spec }: Node, zone: string | undefined): KubeObject[] {
+function userSettingsOf({ metadata, spec }: Node, zone: string | undefined): KubeObject[] {
   const labels = Object.entries(metadata.labels ?? {}).filter(
     ([key, value]) =>
       !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key) &&
@@ -68,21 +76,21 @@ const named = ({ apiVersion = 'v1', kind, namespace, name }: Partial<ObjectRefer
 const nameOnly = ({ apiVersion, kind, metadata }: KubeObject): KubeObject =>
   named({ apiVersion, kind, ...(metadata as Partial<ObjectReference>) });
 
-/** Follows a cluster from state to state. */
+/** Diffs successive cluster states. */
 export class Changing {
   #before = new Map<string, KubeObject>();
-  /** Deleted, and not made again since: they may be there for a while yet. */
+  /** Deleted and not recreated since. They may still be terminating. */
   readonly #deleted = new Set<string>();
   /** An edit of an add-on's object was undone, which neither applying nor deleting can express. */
   isIncomplete = false;
 
-  /** What leads to this state from the one before; for the first one, from an empty cluster. */
+  /** The changes since the previous state, which is initially empty. */
   to(state: readonly KubeObject[], known: Known = { created: [], deleted: [] }): Changes {
     const after = new Map(state.map((object) => [idOf(object), object]));
     const created = new Set(known.created.map((each) => idOf(named(each))));
-    const isNews = ([id, object]: [string, KubeObject]) =>
+    const isChanged = ([id, object]: [string, KubeObject]) =>
       created.has(id) || JSON.stringify(object) !== JSON.stringify(this.#before.get(id));
-    const apply = [...after].filter(isNews).map(([, object]) => object);
+    const apply = [...after].filter(isChanged).map(([, object]) => object);
     for (const id of created) this.#deleted.delete(id);
     const remove = new Map<string, KubeObject>();
     const deleted = new Set([...this.#deleted, ...known.deleted.map((each) => idOf(named(each)))]);
@@ -95,7 +103,7 @@ export class Changing {
       }
       const { finalizers, ...metadata } = object.metadata;
       if (object.kind === 'Node') apply.push({ ...nameOnly(object), spec: {} });
-      // it cannot have gone before somebody took them off
+      // Its finalizers must have been removed before it disappeared.
       else if (finalizers) apply.push({ ...object, metadata });
       if (object.kind !== 'Node' && (finalizers || !this.#deleted.has(id))) remove.set(id, nameOnly(object));
       this.#deleted.delete(id);

@@ -6,7 +6,7 @@ import { cloneJson } from '../../api/patch/json-patch.ts';
 import { findKind } from '../../api/resources.ts';
 import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import type { KubeObject } from '../object.ts';
-import { leaveOutDefaults } from './defaults.ts';
+import { stripDefaults } from './defaults.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of all kinds
 type Any = any;
@@ -22,15 +22,15 @@ const filledIn = (object: KubeObject): KubeObject => {
   setDefaults(findKind(object.apiVersion, object.kind)?.type ?? '', copy);
   return copy;
 };
-/** Without fields that are empty, which stand for nothing there. */
-const said = (object: KubeObject) =>
+/** Drops empty fields that are equivalent to absent ones. */
+const withoutEmpty = (object: KubeObject) =>
   JSON.parse(
     JSON.stringify(object)
       .replaceAll(/"(metadata|resources)":\{\},?/g, '')
       .replaceAll(',}', '}'),
   );
 
-test('a long schema keeps nobody waiting, and every field of it', () => {
+test('preserves every field of a large schema', () => {
   const properties = Object.fromEntries(Array.from({ length: 5000 }, (_, i) => [`field${i}`, { type: 'string' }]));
   const schema = { openAPIV3Schema: { type: 'object', properties: { ...properties, resources: {}, metadata: {} } } };
   const definition = (spec: object) =>
@@ -47,17 +47,17 @@ test('a long schema keeps nobody waiting, and every field of it', () => {
     }) as unknown as KubeObject;
   const names = { plural: 'boats', kind: 'Boat' };
   const object = filledIn(definition({ names }));
-  leaveOutDefaults(object);
+  stripDefaults(object);
   expect(object).toEqual(definition({ names }));
 });
 
 test.each(objects)('%s is the same once its defaults are filled in again', (_name, object) => {
   const whole = filledIn(object);
-  const thin = cloneJson(whole);
+  const stripped = cloneJson(whole);
   // as a Deployment's template is stored
-  for (const container of (thin.spec?.['template'] as Any)?.spec?.containers ?? []) container.resources ??= {};
-  leaveOutDefaults(thin);
-  expect(said(filledIn(thin))).toEqual(said(whole));
-  // and nothing was left in that nobody wrote
-  expect(JSON.stringify(thin).length).toBeLessThanOrEqual(JSON.stringify(object).length);
+  for (const container of (stripped.spec?.['template'] as Any)?.spec?.containers ?? []) container.resources ??= {};
+  stripDefaults(stripped);
+  expect(withoutEmpty(filledIn(stripped))).toEqual(withoutEmpty(whole));
+  // No defaulted field remains.
+  expect(JSON.stringify(stripped).length).toBeLessThanOrEqual(JSON.stringify(object).length);
 });

@@ -1,45 +1,44 @@
-// What an object says that it need not say: the API server fills it in again.
-//
-// Invariant: the API server makes the same object of what is left.
+// Strips the fields that the API server would default.
+// Invariant: defaulting the result restores the original object.
 
 import { setDefaults } from '../../api/defaulting/index.ts';
 import { findKind } from '../../api/resources.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 
-/** Fields that say as much when they are empty as when they are not there; others choose something by being empty: `emptyDir: {}`. */
-const meansNothing = new Set(['metadata', 'resources']);
+/** Fields for which empty equals absent. In others it is significant, as in `emptyDir: {}`. */
+const omitIfEmpty = new Set(['metadata', 'resources']);
 const isEmpty = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && Object.keys(value).length === 0;
 
-/** What people named; it may be long, and no default is in it. */
-const ownWords = new Set(['openAPIV3Schema', 'data', 'binaryData', 'annotations']);
+/** User-defined content, which may be large and has no defaults. */
+const opaqueFields = new Set(['openAPIV3Schema', 'data', 'binaryData', 'annotations']);
 
-/** A copy that has people's own words in common with `value`. */
+/** A deep copy that shares the opaque fields with `value`. */
 function copyOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(copyOf);
   return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [name, ownWords.has(name) ? each : copyOf(each)]),
+    Object.entries(value).map(([name, each]) => [name, opaqueFields.has(name) ? each : copyOf(each)]),
   );
 }
 
-function leaveOutEmpty(value: unknown): void {
+function stripEmpty(value: unknown): void {
   if (typeof value !== 'object' || value === null) return;
   for (const [name, each] of Object.entries(value)) {
-    if (ownWords.has(name)) continue;
-    if (meansNothing.has(name) && isEmpty(each)) delete (value as Record<string, unknown>)[name];
-    else leaveOutEmpty(each);
+    if (opaqueFields.has(name)) continue;
+    if (omitIfEmpty.has(name) && isEmpty(each)) delete (value as Record<string, unknown>)[name];
+    else stripEmpty(each);
   }
 }
 
-/** Leaves out, in place, every field that is as it would be without being named. */
-export function leaveOutDefaults(object: KubeObject): void {
+/** Removes, in place, every field that has its default value. */
+export function stripDefaults(object: KubeObject): void {
   const type = findKind(object.apiVersion, object.kind)?.type;
-  // of people's own kinds no defaults are known here
+  // The defaults of custom resources are unknown here.
   if (type === undefined) return;
-  leaveOutEmpty(object);
-  const filledIn = (): unknown => {
+  stripEmpty(object);
+  const withDefaults = (): unknown => {
     const copy = copyOf(object) as KubeObject;
     try {
       setDefaults(type, copy);
@@ -48,23 +47,23 @@ export function leaveOutDefaults(object: KubeObject): void {
     }
     return copy;
   };
-  const whole = filledIn();
+  const whole = withDefaults();
   if (whole === undefined) return;
-  const thin = (value: unknown): void => {
+  const strip = (value: unknown): void => {
     if (typeof value !== 'object' || value === null) return;
     if (Array.isArray(value)) {
-      for (const each of value) thin(each);
+      for (const each of value) strip(each);
       return;
     }
     const fields = value as Record<string, unknown>;
-    // of two names for one thing the older one goes: serviceAccount, serviceAccountName
+    // Sorting removes the deprecated alias serviceAccount instead of serviceAccountName.
     for (const name of Object.keys(fields).sort()) {
       const kept = fields[name];
       delete fields[name];
-      if (deepEqual(filledIn(), whole)) continue;
+      if (deepEqual(withDefaults(), whole)) continue;
       fields[name] = kept;
-      if (!ownWords.has(name)) thin(kept);
+      if (!opaqueFields.has(name)) strip(kept);
     }
   };
-  thin(object);
+  strip(object);
 }

@@ -1,7 +1,6 @@
-// The cluster's objects as one would write them: without what the cluster added, in an order in which they can be applied again.
-//
-// Left out: what nobody but the cluster's own components has written (managedFields tell), what controllers made of other objects, and what only tells of the
-// cluster's own life (events, leases ...).
+// Exports objects as manifests, without server-populated fields and in an order that can be applied. Excludes objects
+// written only by system components (according to managedFields), objects owned by others, and runtime state such as
+// Events and Leases.
 
 import { addons } from '../../addons/registry.ts';
 import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
@@ -12,12 +11,12 @@ import type { KubectlIo } from '../io.ts';
 import { globalFlags, Kube } from '../kube.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { listAll } from '../resource/builder.ts';
-import { leaveOutDefaults } from './defaults.ts';
+import { stripDefaults } from './defaults.ts';
 
-const passing =
+const excludedResources =
   /^(events|endpoints|endpointslices|leases|controllerrevisions|bindings|nodes|csinodes|apiservices|componentstatuses|certificatesigningrequests|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs|volumeattachments|resourceslices|storageversionmigrations|podmetrics|nodemetrics)$/;
 
-/** What must be there before the rest. */
+/** Kinds that other objects depend on. */
 const first = [
   'Namespace',
   'CustomResourceDefinition',
@@ -36,25 +35,25 @@ const first = [
   'PersistentVolumeClaim',
   'Service',
 ];
-/** What has a say in how others are made: its own services are to be there before it. */
+/** Admission configuration goes last, after the Services that it calls. */
 const last = /^(Validating|Mutating)(WebhookConfiguration|AdmissionPolicy|AdmissionPolicyBinding)$/;
 const rank = ({ kind }: KubeObject): number =>
   last.test(kind) ? first.length + 1 : (first.indexOf(kind) + first.length + 1) % (first.length + 1);
 
-/** The addon manager brings DNS and, with the first Ingress, its controller: other clusters have theirs. */
+/** The add-on manager installs DNS and, with the first Ingress, its controller. Other clusters have their own. */
 const component =
   /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|kubeadm|addon-manager|clusterrole-aggregation-controller)$/;
 const isComponent = (manager: string) =>
   component.test(manager) || addons.some(({ fieldManagers }) => fieldManagers?.includes(manager));
 
-/** Whether the cluster made it and no person has touched it since. */
-function ofTheCluster({ metadata }: KubeObject): boolean {
+/** Whether only system components have written the object. */
+function isSystemManaged({ metadata }: KubeObject): boolean {
   const managers = (metadata.managedFields ?? []) as { manager?: string }[];
   return managers.length > 0 && managers.every(({ manager = '' }) => isComponent(manager));
 }
 
-const ownNamespace = /^kube-(system|public|node-lease)$/;
-const servesAll = /^(PriorityClass|FlowSchema|PriorityLevelConfiguration)$/;
+const systemNamespace = /^kube-(system|public|node-lease)$/;
+const priorityKinds = /^(PriorityClass|FlowSchema|PriorityLevelConfiguration)$/;
 
 /** A renamed copy of an add-on's object has its label too, but the user set it. */
 function isUsersCopy({ managedFields = [] }: KubeObject['metadata']): boolean {
@@ -64,14 +63,18 @@ function isUsersCopy({ managedFields = [] }: KubeObject['metadata']): boolean {
   return owners.length > 0 && owners.every(({ manager = '' }) => !isComponent(manager));
 }
 
-function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
+function isBootstrapObject({ kind, metadata, ...rest }: KubeObject): boolean {
   const { name = '', namespace = '', labels = {} } = metadata;
-  // how the cluster schedules
+  // The scheduler's configuration.
   if (kind === 'ConfigMap' && name === 'kube-scheduler') return false;
-  if (ownNamespace.test(namespace) || name.startsWith('system:') || labels['kubernetes.io/bootstrapping'] !== undefined)
+  if (
+    systemNamespace.test(namespace) ||
+    name.startsWith('system:') ||
+    labels['kubernetes.io/bootstrapping'] !== undefined
+  )
     return true;
-  if (servesAll.test(kind) && name.startsWith('system-')) return true;
-  if (kind === 'Namespace') return name === 'default' || ownNamespace.test(name);
+  if (priorityKinds.test(kind) && name.startsWith('system-')) return true;
+  if (kind === 'Namespace') return name === 'default' || systemNamespace.test(name);
   if (labels[addonLabel] !== undefined && !isUsersCopy(metadata)) return true;
   if (kind === 'ConfigMap') return name === 'kube-root-ca.crt';
   if (kind === 'ServiceAccount') return name === 'default';
@@ -80,36 +83,37 @@ function fromTheStart({ kind, metadata, ...rest }: KubeObject): boolean {
   return false;
 }
 
-/** What the cluster writes again by itself, whatever people do to it. */
-const kept = ({ kind, metadata, ...rest }: KubeObject): boolean =>
+/** Objects that the cluster restores regardless of user edits. */
+const isAutoRestored = ({ kind, metadata, ...rest }: KubeObject): boolean =>
   metadata.name === 'kube-root-ca.crt' ||
   (metadata.name === addonStateKey.name && metadata.namespace === addonStateKey.namespace) ||
   (kind === 'Service' && metadata.name === 'kubernetes') ||
   (kind === 'Secret' && rest['type'] === 'kubernetes.io/service-account-token');
 
-/** Whether a person wrote to an object that the cluster had made, or made one where only the cluster does. */
-function touched(object: KubeObject): boolean {
+/** Whether a user modified a system object, or created one among them. */
+function isUserModified(object: KubeObject): boolean {
   const managers = (object.metadata.managedFields ?? []) as { manager?: string; subresource?: string }[];
   return (
-    !kept(object) && managers.some(({ manager = '', subresource }) => subresource !== 'status' && !isComponent(manager))
+    !isAutoRestored(object) &&
+    managers.some(({ manager = '', subresource }) => subresource !== 'status' && !isComponent(manager))
   );
 }
 
-const ownAnnotations =
+const systemAnnotations =
   /^(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/.*|pv\.kubernetes\.io\/.*|volume\..*storage-provisioner|volume\.kubernetes\.io\/selected-node)$/;
 
 type Loose = Record<string, unknown>;
 
-/** Labels that the Job controller tells its pods by. */
-const ofOneJob = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/;
+/** The labels with which the Job controller identifies its pods. */
+const jobLabel = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/;
 function withoutJobLabels(metadata: Loose | undefined): void {
   if (!metadata?.['labels']) return;
-  const labels = Object.entries(metadata['labels']).filter(([name]) => !ofOneJob.test(name));
+  const labels = Object.entries(metadata['labels']).filter(([name]) => !jobLabel.test(name));
   if (labels.length > 0) metadata['labels'] = Object.fromEntries(labels);
   else delete metadata['labels'];
 }
 
-/** What admission puts into every pod. */
+/** Removes the fields that admission adds to every pod. */
 function withoutAdmitted(spec: Loose): void {
   if (spec['serviceAccountName'] === 'default')
     for (const name of ['serviceAccountName', 'serviceAccount']) delete spec[name];
@@ -122,13 +126,13 @@ function withoutAdmitted(spec: Loose): void {
   else delete spec['tolerations'];
 }
 
-/** Whether a pod's maker named its node. What the scheduler binds has no owner among the fields. */
+/** Whether the pod's creator set nodeName. After a scheduler binding, that field has no manager. */
 const isPinned = ({ metadata }: KubeObject): boolean =>
   ((metadata.managedFields ?? []) as { fieldsV1?: Record<string, Loose> }[]).some(
     ({ fieldsV1 }) => fieldsV1?.['f:spec']?.['f:nodeName'] !== undefined,
   );
 
-/** An object without status, identity and what the cluster chose for it. */
+/** An object without its status, system metadata and cluster-assigned fields. */
 function clean(object: KubeObject): KubeObject {
   const copy = structuredClone(object) as KubeObject & { spec?: Loose };
   delete (copy as Loose)['status'];
@@ -152,7 +156,7 @@ function clean(object: KubeObject): KubeObject {
   if (finalizers.length > 0) metadata['finalizers'] = finalizers;
   else delete metadata['finalizers'];
   const annotations = Object.entries((metadata['annotations'] ?? {}) as Record<string, string>).filter(
-    ([name]) => !ownAnnotations.test(name),
+    ([name]) => !systemAnnotations.test(name),
   );
   if (annotations.length > 0) metadata['annotations'] = Object.fromEntries(annotations);
   else delete metadata['annotations'];
@@ -165,7 +169,7 @@ function clean(object: KubeObject): KubeObject {
   }
   if (spec && copy.kind === 'Pod') {
     if (!isPinned(object)) delete spec['nodeName'];
-    // they can only be added to a pod that runs
+    // Ephemeral containers can only be added to an existing pod.
     delete spec['ephemeralContainers'];
     withoutAdmitted(spec);
     const token = (each: unknown) => /^kube-api-access-/.test(String((each as Loose)['name']));
@@ -182,7 +186,7 @@ function clean(object: KubeObject): KubeObject {
     }
   }
   if (spec && copy.kind === 'PersistentVolume') delete spec['claimRef'];
-  // a volume that was found or made for the claim will be again
+  // The target cluster binds or provisions its own volume for the PVC.
   if (spec && object.metadata.annotations?.['pv.kubernetes.io/bound-by-controller']) delete spec['volumeName'];
   for (const each of (spec?.['volumeClaimTemplates'] ?? []) as Loose[]) delete each['status'];
   if (spec && copy.kind === 'Namespace') delete (copy as Loose)['spec'];
@@ -191,7 +195,7 @@ function clean(object: KubeObject): KubeObject {
     withoutJobLabels(metadata);
     withoutJobLabels((spec['template'] as Loose | undefined)?.['metadata'] as Loose | undefined);
   }
-  leaveOutDefaults(copy);
+  stripDefaults(copy);
   return copy;
 }
 
@@ -199,7 +203,10 @@ const nameOf = ({ metadata }: KubeObject): string => metadata.name ?? '';
 const isDefaultClass = ({ kind, metadata }: KubeObject): boolean =>
   kind === 'StorageClass' && metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true';
 
-/** Claims for the default class take that of the cluster they come to, unless a volume that comes along is of the same. */
+/**
+ * PVCs of the default StorageClass use the target cluster's default, unless an exported PersistentVolume has that
+ * class.
+ */
 function withoutDefaultClass(objects: readonly KubeObject[], byDefault: ReadonlySet<string>): void {
   const volumes = new Set(
     objects.flatMap(({ kind, spec }) => (kind === 'PersistentVolume' ? [spec?.['storageClassName']] : [])),
@@ -211,36 +218,42 @@ function withoutDefaultClass(objects: readonly KubeObject[], byDefault: Readonly
   }
 }
 
-/** Everything people made in the cluster; with `changes`, also what they changed of what came with it (the ConfigMap coredns, say). */
-export async function madeObjects(io: KubectlIo, changes = false): Promise<KubeObject[]> {
+/** All user-created objects. With `changes`, also modified system objects, such as the coredns ConfigMap. */
+export async function userObjects(io: KubectlIo, changes = false): Promise<KubeObject[]> {
   const kube = new Kube(io, new Flags(globalFlags));
   const seen = new Set<string>();
   const wanted = (await kube.discovery.resources()).filter(({ name, group, verbs }) => {
-    if (passing.test(name) || !verbs.includes('list') || !verbs.includes('create') || seen.has(`${group}/${name}`))
+    if (
+      excludedResources.test(name) ||
+      !verbs.includes('list') ||
+      !verbs.includes('create') ||
+      seen.has(`${group}/${name}`)
+    )
       return false;
     seen.add(`${group}/${name}`);
     return true;
   });
-  // all at once: each answer has to wait for a processor that emulated nodes keep busy
+  // List concurrently: each response waits for a CPU that emulated nodes keep busy.
   const lists = await Promise.all(wanted.map((resource) => listAll(kube, resource, '')));
   const all = lists.flatMap(({ items }) => items);
   const isNamespace = ({ kind }: KubeObject) => kind === 'Namespace';
-  const brought = new Set(all.filter((each) => isNamespace(each) && ofTheCluster(each)).map(nameOf));
-  const byPeople = (object: KubeObject): boolean => {
+  const systemCreatedNamespaces = new Set(all.filter((each) => isNamespace(each) && isSystemManaged(each)).map(nameOf));
+  const isUserObject = (object: KubeObject): boolean => {
     const { ownerReferences = [], managedFields, namespace = '' } = object.metadata;
-    // nobody is named as the writer of an object that has nothing but a name: it is of those who made the namespace
-    const bare = managedFields === undefined && namespace !== 'default' && brought.has(namespace);
+    // An object with only a name has no field manager, so it is attributed to its namespace's creator.
+    const bare = managedFields === undefined && namespace !== 'default' && systemCreatedNamespaces.has(namespace);
     return (
       ownerReferences.length === 0 &&
       !bare &&
-      !ofTheCluster(object) &&
-      (!fromTheStart(object) || (changes && touched(object)))
+      !isSystemManaged(object) &&
+      (!isBootstrapObject(object) || (changes && isUserModified(object)))
     );
   };
-  // what people put where the cluster had made room needs that room elsewhere, too
-  const needed = new Set(all.filter(byPeople).map(({ metadata }) => metadata.namespace));
-  const room = (object: KubeObject) => isNamespace(object) && needed.has(nameOf(object)) && !fromTheStart(object);
-  const objects = all.filter((object) => byPeople(object) || room(object)).map(clean);
+  // Export a system-created namespace if it contains user objects.
+  const needed = new Set(all.filter(isUserObject).map(({ metadata }) => metadata.namespace));
+  const isNeededNamespace = (object: KubeObject) =>
+    isNamespace(object) && needed.has(nameOf(object)) && !isBootstrapObject(object);
+  const objects = all.filter((object) => isUserObject(object) || isNeededNamespace(object)).map(clean);
   const byDefault = new Set(all.filter(isDefaultClass).map(nameOf));
   withoutDefaultClass(objects, byDefault);
   return objects.sort((a, b) => rank(a) - rank(b));

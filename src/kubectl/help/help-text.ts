@@ -54,7 +54,7 @@ export function helpText(command: Command, path: string): string {
   if (command.flags?.length) parts.push(`Options:\n${flagsHelp(command.flags, command.ignoredFlags).trimEnd()}`);
   const parent = path.split(' ').slice(0, -1).join(' ');
   parts.push(
-    // a group of commands that says nothing of its arguments takes flags
+    // A command group without operand placeholders gets "[flags]".
     `Usage:\n  ${`${parent} ${command.use}`.trim()}${command.run || command.use.includes(' ') ? '' : ' [flags]'}${command.use.includes('[options]') ? '' : ' [options]'}`,
   );
   const more = command.commands ? `Use "${path} <command> --help" for more information about a given command.\n` : '';

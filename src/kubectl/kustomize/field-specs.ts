@@ -6,7 +6,9 @@ import { hasKind, idOf, idText } from './item.ts';
 import type { Container, Place } from './paths.ts';
 import type { Configuration, FieldSpec } from './schema.ts';
 
-/** Each selected field once. Paths go through lists, and `create` adds missing parents except those written `name[]`. */
+/**
+ * Each selected field once. Paths go through lists, and `create` adds missing parents except those written `name[]`.
+ */
 export function fieldsOf(object: KubeObject, specs: FieldSpec[] = []): Place[] {
   const id = idOf(object);
   const places: Place[] = [];

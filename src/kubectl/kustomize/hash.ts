@@ -1,6 +1,5 @@
-// The suffix that ConfigMaps and Secrets get from their content, so that a change of it rolls the pods.
-//
-// Two hashers of upstream differ in what they read: kustomize's leaves the name out, that of `kubectl create --append-hash` has it and `immutable`.
+// The content hash suffix of ConfigMaps and Secrets, which makes a change trigger a rollout. Upstream has two variants:
+// kustomize's omits the name, and that of `kubectl create --append-hash` includes it and `immutable`.
 
 import { withCrypto } from '../../env/crypto.ts';
 import type { Json } from '../../env/env.ts';
@@ -14,7 +13,7 @@ async function hash(content: { [key: string]: Json }): Promise<string> {
   const bytes = new TextEncoder().encode(toCompactJson(content));
   const digest = await withCrypto((subtle) => subtle.digest('SHA-256', bytes));
   const hex = hexOf(new Uint8Array(digest));
-  // no vowels that would make words
+  // Avoids accidental words.
   return [...hex.slice(0, 10)].map((digit) => letters[digit] ?? digit).join('');
 }
 

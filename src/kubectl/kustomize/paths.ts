@@ -1,4 +1,5 @@
-// Paths to fields as `replacements` write them: `spec.containers.[name=web].image`, `spec.ports.0.port`, `spec.containers.*.image`, `metadata.annotations.[a.b/c]`.
+// Paths to fields as `replacements` write them: `spec.containers.[name=web].image`, `spec.ports.0.port`,
+// `spec.containers.*.image`, `metadata.annotations.[a.b/c]`.
 
 import { matches } from '../../api/cel/regexp.ts';
 import { CliError } from '../../command/errors.ts';
@@ -7,13 +8,13 @@ import type { Json } from '../../env/env.ts';
 /** An object or a list, by its keys. */
 export type Container = { [key: string | number]: Json | undefined };
 
-/** A field: where it is, whether it is there or not. */
+/** The location of a field, which may not exist. */
 export interface Place {
   holder: Container;
   key: string | number;
 }
 
-/** The parts of a path. A point within brackets, or behind a backslash, is part of a name. */
+/** Splits a path at dots, except those in brackets or after a backslash. */
 export function splitPath(path: string): string[] {
   const parts = path.match(/(?:\[[^\]]*\]|\\.|[^.\\])+/g) ?? [];
   return parts.map((part) => {
@@ -25,7 +26,7 @@ export function splitPath(path: string): string[] {
 const isContainer = (value: unknown): value is Container => typeof value === 'object' && value !== null;
 const meansList = (part: string | undefined): boolean => part !== undefined && /^(\d+|\*|-|\[.*=.*\])$/.test(part);
 
-/** All fields that a path leads to. With `create`, parts that are missing are made. Throws for an element of a list that is not there. */
+/** The fields that a path selects. With `create`, adds missing parents. Throws for a missing list element. */
 export function placesAt(value: Container, path: readonly string[], create = false, refused = ''): Place[] {
   const [part = '', ...rest] = path;
   const at = (key: string | number): Place[] => {

@@ -1,6 +1,5 @@
-// The `replacements` of a kustomization: a value of one object, copied to fields of others.
-//
-// Invariants: a source is exactly one object; a field that is named and not there is an error, unless it may be created.
+// Kustomize `replacements`: copies a value from one object to fields of others.
+// Invariants: a source matches exactly one object; a missing field is an error unless `create` is set.
 
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
@@ -18,15 +17,15 @@ function isRejected(item: Item, { labelSelector, annotationSelector, ...id }: Se
   return Object.values(id).some(Boolean) && hasId(item, id);
 }
 
-/** What a scalar is when it is written without quotes. */
+/** Parses a string as an unquoted YAML scalar. */
 function plain(value: Json): Json {
   if (typeof value !== 'string' || !/^[-+.\w]+$/.test(value)) return value;
   const [read] = readValues(value, 'value') as Json[];
   return read ?? value;
 }
 
-/** The value as the field has it: a field that held text or a number goes on holding one; labels and annotations hold text only. */
-function likeBefore(value: Json, before: Json | undefined, isText: boolean): Json {
+/** Converts the value to the field's existing type. Labels and annotations are always strings. */
+function coerce(value: Json, before: Json | undefined, isText: boolean): Json {
   if (typeof value === 'object' || typeof before === 'object') return clone(value);
   if (isText) return String(value);
   if (before === undefined) return plain(value);
@@ -62,14 +61,14 @@ function sourceValue(items: readonly Item[], source: NonNullable<Replacement['so
 function write({ holder, key }: Place, value: Json, isText: boolean, { delimiter, index = 0 }: FieldOptions): void {
   const before = holder[key];
   if (!delimiter) {
-    holder[key] = likeBefore(value, before, isText);
+    holder[key] = coerce(value, before, isText);
     return;
   }
   const parts = scalar(before).split(delimiter);
   if (index < 0) parts.unshift(scalar(value));
   else if (index >= parts.length) parts.push(scalar(value));
   else parts[index] = scalar(value);
-  holder[key] = likeBefore(parts.join(delimiter), before, isText);
+  holder[key] = coerce(parts.join(delimiter), before, isText);
 }
 
 function replace(items: readonly Item[], { source, sourceValue: given, targets }: Replacement): void {

@@ -1,4 +1,4 @@
-// The `vars` of kustomizations: $(NAME) in the fields that upstream looks into, replaced by a value of an object when all names are final.
+// Kustomize `vars`: substitutes $(NAME) in the fields that upstream supports, after all names are final.
 
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
@@ -9,10 +9,10 @@ import { hasId, type Item } from './item.ts';
 import { placesAt, valueAt } from './paths.ts';
 import type { FieldSpec, Var } from './schema.ts';
 
-/** A var with the object that it means, found while that still had the name it was asked for by. */
+/** A var and its object, resolved before that object was renamed. */
 export interface BoundVar {
   name: string;
-  /** The var as messages write it. */
+  /** The var as it appears in messages. */
   text: string;
   item: Item | undefined;
   path: string;
@@ -30,7 +30,7 @@ export function bindVar(items: readonly Item[], { name = '', objref = {}, fieldr
   return { name, text, item: found[0], path };
 }
 
-/** Puts the values in. Returns the vars that nothing asked for. */
+/** Substitutes the values. Returns the unused vars. */
 export function resolveVars(items: readonly Item[], vars: readonly BoundVar[], specs: FieldSpec[]): string[] {
   const values = new Map<string, Json>();
   for (const { name, text, item, path } of vars) {

@@ -38,7 +38,7 @@ describe('jsonpath', () => {
     expect(findPath('.items[1].spec.n', list)).toEqual([2]);
   });
 
-  test('a broken template says where', () => {
+  test('reports the syntax error of an invalid template', () => {
     expect(() => compileJsonPath('{.a')).toThrow('error parsing jsonpath {.a, unclosed action');
     expect(() => compileJsonPath('{range .items[*]}x')).toThrow('range is not closed');
   });

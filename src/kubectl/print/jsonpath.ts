@@ -1,4 +1,5 @@
-// Kubernetes' JSONPath: templates of text and {expressions}, with ranges, filters, slices, unions, recursive descent and quoted literals.
+// Kubernetes' JSONPath: templates of text and {expressions}, with ranges, filters, slices, unions, recursive descent
+// and quoted literals.
 // Upstream behaviour: k8s.io/client-go/util/jsonpath.
 
 import { CliError } from '../../command/errors.ts';
@@ -33,7 +34,7 @@ function unquote(text: string): string {
   return text.slice(1, -1).replace(/\\(.)/g, (_, char: string) => ({ n: '\n', t: '\t', r: '\r' })[char] ?? char);
 }
 
-/** Where the bracket or brace opened at `at` closes, quotes respected. */
+/** The index of the bracket or brace that matches the one at `at`, skipping quoted text. */
 function closing(text: string, at: number): number {
   const open = text[at]!;
   const close = open === '[' ? ']' : open === '(' ? ')' : '}';
@@ -84,13 +85,13 @@ function parseFilter(inner: string): Step {
 function parseBracket(inner: string): Step {
   const text = inner.trim();
   if (text === '*') return { kind: 'wild' };
-  // An index without a number is a slice without ends: every item.
+  // An empty index selects every item.
   if (text === '') return { kind: 'index', from: undefined, to: undefined, step: 1, single: false };
   if (text.startsWith('?(') && text.endsWith(')')) return parseFilter(text.slice(2, -1));
   const members = text.match(/'(?:\\.|[^'])*'|"(?:\\.|[^"])*"|[^,]+/g) ?? [];
   const steps = members.map((member): Step => {
     const each = member.trim();
-    // what is quoted is a path of its own: dots in names are escaped
+    // Quoted text is itself a path, so dots in names must be escaped.
     if (/^'.*'$/s.test(each)) return { kind: 'path', path: parsePath(`.${each.slice(1, -1)}`) };
     const slice = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/.exec(each);
     if (!slice) throw new CliError(`invalid array index ${each}`);
@@ -179,7 +180,7 @@ function parseTemplate(template: string): Node[] {
   return root;
 }
 
-/** "{.a} {.b}" inside one pair of braces: expressions side by side. */
+/** Splits the space-separated expressions inside one pair of braces. */
 function splitExpressions(inner: string): string[] {
   const parts: string[] = [];
   let at = 0;
@@ -217,7 +218,7 @@ function compare(left: Json, operator: string, right: Json): boolean {
   return operator === '<' ? l < r : operator === '>' ? l > r : operator === '<=' ? l <= r : l >= r;
 }
 
-/** What is an error: a key that is missing, an index beyond the end of a list. */
+/** Whether missing keys and out-of-range indexes are errors. */
 interface Mode {
   keys: boolean;
   bounds: boolean;
@@ -279,7 +280,7 @@ function evaluate(path: Path, value: Json, root: Json, mode: Mode): Json[] {
   let afterRecursive = false;
   for (const step of path.steps) {
     const next: Json[] = [];
-    // a union gives the first of all, then the second of all
+    // A union's results are grouped by member, not by input value.
     for (const part of step.kind === 'union' ? step.members : [step])
       for (const each of values) {
         if (afterRecursive && part.kind === 'index' && !Array.isArray(each)) continue;
@@ -302,12 +303,15 @@ const show = (value: Json): string =>
           ? toCompactJson(value)
           : String(value);
 
-/** Everything the one expression `path` ("{.a.b}", ".a.b" or "a.b") finds in `value`. */
+/** Evaluates a single expression: "{.a.b}", ".a.b" or "a.b". */
 export function findPath(path: string, value: Json): Json[] {
   return evaluate(parsePath(relaxed(path).slice(1, -1).trim()), value, value, lenient);
 }
 
-/** Accepts the short forms of an expression that flags allow: "x.y", ".x.y", "{x.y}" (upstream RelaxedJSONPathExpression). */
+/**
+ * Accepts the short forms of an expression that flags allow: "x.y", ".x.y", "{x.y}" (upstream
+ * RelaxedJSONPathExpression).
+ */
 export function relaxed(path: string): string {
   if (path === '') return path;
   const match = /^\{?\.?([^{}]+)\}?$/.exec(path);

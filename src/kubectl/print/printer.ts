@@ -1,4 +1,5 @@
-// -o for commands that print objects: json, yaml, name, templates, jsonpath; and the one-line form "deployment.apps/web created".
+// -o for commands that print objects: json, yaml, name, templates, jsonpath; and the one-line form "deployment.apps/web
+// created".
 
 import { klog } from '../../api/util/klog.ts';
 import { CliError } from '../../command/errors.ts';
@@ -48,7 +49,7 @@ export const printFlags: FlagSpec[] = [
   bool('show-managed-fields', 'Keep the managedFields when printing objects in JSON or YAML format.'),
 ];
 
-/** "--dry-run" as apply, create... take it. */
+/** The --dry-run flag of apply, create and others. */
 export const dryRunFlag = text('dry-run', 'Must be "none", "server", or "client".', {
   default: 'none',
   bare: 'unchanged',
@@ -88,7 +89,7 @@ export function outputOf(flags: Flags): { format: string; argument: string } {
   return { format: output.slice(0, at), argument: output.slice(at + 1) };
 }
 
-/** Leaves managedFields out of what is shown whole, unless they were asked for; templates and columns see everything. */
+/** Omits managedFields from JSON and YAML unless requested. Templates and columns see all fields. */
 export function withoutManagedFields<T>(object: T, flags: Flags): T {
   if (!['', 'json', 'yaml', 'kyaml'].includes(outputOf(flags).format)) return object;
   if (flags.has('show-managed-fields') && flags.bool('show-managed-fields')) return object;
@@ -98,7 +99,7 @@ export function withoutManagedFields<T>(object: T, flags: Flags): T {
   return copy;
 }
 
-/** A function from an object to its text in a machine format; undefined when no such format was asked for. */
+/** The renderer for the requested machine-readable format, if any. */
 export async function machineFormat(
   kube: Kube,
   flags: Flags,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sortByPath } from './sorting.ts';
 
-test('events without a last time, as the scheduler writes them, come first', () => {
+test("Events without lastTimestamp, such as the scheduler's, sort first", () => {
   const event = (name: string, more: object) => ({ apiVersion: 'v1', kind: 'Event', metadata: { name }, ...more });
   const events = [
     event('late', { lastTimestamp: '2026-01-01T00:00:09Z' }),

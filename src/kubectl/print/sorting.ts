@@ -1,4 +1,4 @@
-// --sort-by: order by what a JSONPath finds, numbers by value, quantities and times as what they are, missing fields first.
+// --sort-by: sorts by a JSONPath. Numbers, quantities and timestamps compare by value, and missing fields come first.
 
 import { compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
 import { CliError } from '../../command/errors.ts';
@@ -7,7 +7,7 @@ import type { KubeObject } from '../object.ts';
 import { asJson } from '../object.ts';
 import { findPath } from './jsonpath.ts';
 
-/** A time that is not set is null: missing, too. */
+/** Null, as in an unset timestamp, counts as missing. */
 function compare(a: Json = null, b: Json = null): number {
   if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;
   if (typeof a === 'number' && typeof b === 'number') return a - b;

@@ -1,4 +1,4 @@
-// Server-side Tables as text: the columns `kubectl get` shows, label columns, kinds before names, rows that go on under a watch.
+// Prints server-side Tables for `kubectl get`, with label columns, kind prefixes and watch updates.
 
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import { formatGoFloat } from '../../lib/encoding/go-float.ts';
@@ -72,7 +72,7 @@ export class TablePrinter {
     this.#options = options;
   }
 
-  /** Prints rows; the header once. Each row may have a first cell before it (the event of a watch). */
+  /** Prints rows, and the header once. `lead` prepends a column, for a watch's event type. */
   print(table: Table, lead?: { header: string; cell: string }): string {
     if (table.columnDefinitions?.length) this.#columns = table.columnDefinitions;
     const full = { ...table, columnDefinitions: this.#columns ?? [] };

@@ -1,4 +1,4 @@
-// JSON of objects that kubectl itself has made: their fields come in the order of the API's Go types, not sorted as the server's objects are.
+// JSON for objects that kubectl generates. Fields are in Go struct order, whereas those of server objects are sorted.
 
 import type { Json } from '../../env/env.ts';
 

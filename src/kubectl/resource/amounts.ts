@@ -1,4 +1,4 @@
-// cpu=1,memory=1Gi: amounts of resources as flags name them.
+// Parses resource quantities in a flag, such as cpu=1,memory=1Gi.
 
 import { canonicalQuantity } from '../../api/quantity.ts';
 import { CliError } from '../../command/errors.ts';

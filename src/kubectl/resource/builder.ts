@@ -1,5 +1,5 @@
-// What a command works on: arguments (TYPE, TYPE NAME, TYPE/NAME, TYPE,TYPE, all), files, selectors. The grammar and the messages are those of
-// cli-runtime's resource.Builder.
+// What a command works on: arguments (TYPE, TYPE NAME, TYPE/NAME, TYPE,TYPE, all), files, selectors. The grammar and
+// the messages are those of cli-runtime's resource.Builder.
 
 import { apiPath } from '../../api/paths.ts';
 import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
@@ -16,12 +16,12 @@ export interface Target {
   resource: Resource;
   namespace: string;
   name: string | undefined;
-  /** What the file says, for targets out of files. */
+  /** The manifest, for targets from files. */
   object?: KubeObject;
   source?: string;
 }
 
-/** One object as the server has it. */
+/** A live object. */
 export interface Info {
   resource: Resource;
   namespace: string;
@@ -35,7 +35,7 @@ export const fileFlags = (verb: string): FlagSpec[] => [
   bool('recursive', 'Process the folder used in -f, --filename recursively.', { short: 'R' }),
   text('kustomize', 'Process a kustomization folder', { short: 'k' }),
 ];
-/** For commands that go into folders unless they are told not to. */
+/** For commands in which --recursive defaults to true. */
 export const recursively = (spec: FlagSpec): FlagSpec =>
   spec.name === 'recursive' ? { ...spec, default: 'true' } : spec;
 export const selectorFlag = text(
@@ -73,17 +73,17 @@ export interface BuildOptions {
   allNamespaces?: boolean;
   /** The type of a bare NAME (logs, exec: pods). */
   defaultType?: string;
-  /** "resource(s) were provided, but no name was specified" when a type stands alone. */
+  /** A type without a name fails with "resource(s) were provided, but no name was specified". */
   requireName?: boolean;
   /** Use the objects of the manifests instead of the live ones. */
   fromFiles?: boolean;
   /** --local: like `fromFiles`, but also without discovery or a default namespace. */
   local?: boolean;
-  /** What a command without anything to work on answers. */
+  /** For the error when no resources are given. */
   verb?: string;
 }
 
-const nothingGiven = `You must provide one or more resources by argument or filename.
+const noResourcesMessage = `You must provide one or more resources by argument or filename.
 Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'
@@ -107,7 +107,7 @@ async function typesOf(kube: Kube, argument: string): Promise<Resource[]> {
   return types;
 }
 
-/** Finds the resource of an object out of a file. */
+/** Maps a manifest's kind to its resource. */
 export async function mappingFor(kube: Kube, object: KubeObject, source: string | undefined): Promise<Resource> {
   const { group, version } = groupVersion(object.apiVersion);
   const resource = await kube.discovery.forKind(group, version, object.kind);
@@ -125,7 +125,7 @@ function guessResource({ apiVersion, kind, metadata }: KubeObject): Resource {
   return { ...names, namespaced: Boolean(metadata.namespace), verbs: [], categories: [], subresources: [] };
 }
 
-/** The objects of files, with their namespace settled. */
+/** The objects in manifests, with their namespaces resolved. */
 export async function targetsOfFiles(
   kube: Kube,
   filenames: string[],
@@ -179,7 +179,7 @@ export async function resolveTargets(
     }
     return await targetsOfFiles(kube, filenames, options.recursive, options.selector, options.local);
   }
-  if (args.length === 0) throw new CliError(nothingGiven);
+  if (args.length === 0) throw new CliError(noResourcesMessage);
   const namespaceOf = (resource: Resource) => (resource.namespaced && !options.allNamespaces ? kube.namespace : '');
   const selecting = Boolean(options.selector?.trim() || options.fieldSelector?.trim());
 
@@ -245,7 +245,7 @@ export async function listAll(
   let result: ListObject | undefined;
   let next = '';
   do {
-    const page: ListObject = await explained(resource, query, () =>
+    const page: ListObject = await withListContext(resource, query, () =>
       kube.client.json<ListObject>(collectionPathOf(resource, namespace), {
         query: {
           labelSelector: query.selector,
@@ -268,8 +268,8 @@ export async function listAll(
   return result;
 }
 
-/** Says, in the error of a list that the server will not give, what was asked for. */
-export async function explained<T>(
+/** Adds the resource and selectors to the error of a rejected list. */
+export async function withListContext<T>(
   resource: Resource,
   query: { selector?: string | undefined; fieldSelector?: string | undefined },
   list: () => Promise<T>,

@@ -1,4 +1,4 @@
-// Keys and contents for ConfigMaps and Secrets, out of literals, files, folders and files of variables: for `kubectl create` and for kustomize's generators.
+// Reads ConfigMap and Secret data from literals, files, directories and env files.
 
 import { isConfigMapKey } from '../../api/names.ts';
 import { CliError } from '../../command/errors.ts';
@@ -18,7 +18,7 @@ export const toBase64 = (bytes: Uint8Array): string => {
   return btoa(binary);
 };
 
-/** The text that the bytes are; undefined when they are none. */
+/** Decodes UTF-8. Undefined if it is invalid. */
 export function textOf(bytes: Uint8Array): string | undefined {
   return attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
 }
@@ -26,7 +26,7 @@ export function textOf(bytes: Uint8Array): string | undefined {
 const sorted = <T>(entries: [string, T][]): { [key: string]: T } =>
   Object.fromEntries(entries.sort((a, b) => (a[0] < b[0] ? -1 : 1)));
 
-/** All keys and contents. `owner` ends the message about a key that comes twice. */
+/** Reads all entries. `owner` ends the error for a duplicate key. */
 export async function readDataSources(
   io: KubectlIo,
   sources: DataSources,
@@ -80,7 +80,7 @@ export async function readDataSources(
   return found;
 }
 
-/** What a ConfigMap makes of them: texts, and what is no text apart. */
+/** Splits entries into a ConfigMap's `data` and `binaryData`. */
 export function configMapData(found: Map<string, Uint8Array>): {
   data?: { [key: string]: string };
   binaryData?: { [key: string]: string };

@@ -1,4 +1,4 @@
-// YAML and JSON text as values, read the way kubectl reads them: numbers as Go does, messages in go-yaml's words.
+// Parses YAML and JSON as kubectl does, with Go's numbers and go-yaml's error messages.
 
 import type { YAMLError } from 'yaml';
 import { parseJson } from '../../api/serializer/json-text.ts';
@@ -9,7 +9,7 @@ import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 
-/** Messages of the YAML reader in the words of go-yaml, where the mistake is one that it words. */
+/** Translates a parser error to go-yaml's message, if it has an equivalent. */
 export function yamlMessage(error: YAMLError, text: string): string {
   if (error.code === 'RESOURCE_EXHAUSTION' || error.message.startsWith('unknown anchor'))
     return `yaml: ${error.message}`;

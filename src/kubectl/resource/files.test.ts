@@ -29,7 +29,7 @@ describe('YAML as kubectl reads it', () => {
     expect(read('a: &x {b: 1}\nc: {<<: *x, d: 2}')).toEqual([{ a: { b: 1 }, c: { b: 1, d: 2 } }]);
   });
 
-  test('a mistake is told with its line', () => {
+  test('errors include the line number', () => {
     expect(() => read('x: 1\na: b: c\n')).toThrow(
       'error parsing x.yaml: error converting YAML to JSON: yaml: line 2: mapping values are not allowed in this context',
     );

@@ -1,4 +1,4 @@
-// Objects out of files, folders and stdin: YAML or JSON, several documents a file, Lists flattened.
+// Reads objects from files, directories and stdin: multi-document YAML or JSON, with Lists flattened.
 
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
@@ -12,7 +12,7 @@ import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { sortKeys } from '../print/json.ts';
 import { parseDocuments } from './documents.ts';
 
-/** Before the name of a folder: what its kustomization builds is meant. */
+/** Prefixes a directory name to select its kustomization's output. */
 export const kustomized = 'kustomize:';
 
 export interface FileObject {
@@ -56,7 +56,7 @@ export const manifestsRead = (io: KubectlIo): SourceText[] => read.get(io) ?? []
 export const forgetManifests = (io: KubectlIo): boolean => read.delete(io);
 
 /** A manifest on the web. */
-async function readAddress(io: KubectlIo, address: string): Promise<string> {
+async function readUrl(io: KubectlIo, address: string): Promise<string> {
   if (!io.web)
     throw new CliError(`unable to read URL ${JSON.stringify(address)}: only the cluster can be reached from here`);
   const response = await io.web(address, io.signal ? { signal: io.signal } : {}).catch((error: unknown) => {
@@ -72,7 +72,7 @@ async function readAddress(io: KubectlIo, address: string): Promise<string> {
 
 async function expand(io: KubectlIo, name: string, recursive: boolean, globs = true): Promise<SourceText[]> {
   if (name === '-') return [{ source: 'STDIN', text: await readStdin(io) }];
-  if (/^https?:\/\//.test(name)) return [{ source: name, text: await readAddress(io, name) }];
+  if (/^https?:\/\//.test(name)) return [{ source: name, text: await readUrl(io, name) }];
   const plain = name.replace(/^\.\//, '').replace(/\/+$/, '');
   const content = await io.files.read(plain);
   if (content !== undefined) return [{ source: name, text: decode(content) }];
@@ -140,7 +140,7 @@ function checkHead(value: Json, source: string): KubeObject {
   return object;
 }
 
-/** All objects of the named files. Documents that cannot be read come as errors in their place, so that the others still go through. */
+/** Reads all objects in the files. Invalid documents are returned as errors, so that the others can proceed. */
 export async function readObjects(
   io: KubectlIo,
   names: string[],

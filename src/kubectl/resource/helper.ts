@@ -1,4 +1,5 @@
-// The writes that many commands make: create, patch, replace; with dry run, field manager and field validation in the query.
+// The writes that many commands make: create, patch, replace; with dry run, field manager and field validation in the
+// query.
 
 import { CliError } from '../../command/errors.ts';
 import { bool, duration, type FlagSpec, type Flags, int, text } from '../../command/flags.ts';
@@ -24,7 +25,7 @@ export const fieldManagerFlag = (manager: string): FlagSpec =>
 /** The default manager of apply and diff depends on --server-side. */
 export const applyManagerOf = (flags: Flags): string =>
   flags.bool('server-side') && !flags.changed('field-manager') ? 'kubectl' : flags.string('field-manager');
-/** How the objects that a command takes away are deleted. */
+/** Flags for commands that delete objects. */
 export const deletionFlags: FlagSpec[] = [
   text('cascade', 'How dependents are deleted: background, orphan, or foreground.', {
     default: 'background',
@@ -69,7 +70,7 @@ const writeQuery = (options: WriteOptions): Query => ({
 
 type Annotated = { metadata?: { annotations?: { [key: string]: unknown } } };
 
-/** An object, or a patch that looks like one, with the reason of the change in it if there is one to remember. */
+/** Adds the change-cause annotation, if any, to an object or merge patch. */
 function recorded({ changeCause: cause }: Kube, body: unknown): unknown {
   if (cause === undefined) return body;
   const { metadata = {}, ...rest } = body as Annotated;

@@ -1,11 +1,11 @@
-// Labels and label selectors as flags and arguments have them: "app=web,tier=front", "app in (web, api)".
+// Parses labels and label selectors in arguments: "app=web,tier=front", "app in (web, api)".
 
 import type { LabelSelector } from '../../api/generated/types.ts';
 import { parseSelector } from '../../api/selection/labels.ts';
 import { CliError } from '../../command/errors.ts';
 import { messageOf } from '../../lib/errors.ts';
 
-/** "a=b,c=d" as labels; nothing but pairs is taken. */
+/** Parses "a=b,c=d". Throws for anything but key-value pairs. */
 export function parseLabels(text: string): { [key: string]: string } {
   return Object.fromEntries(
     text.split(',').map((each): [string, string] => {
@@ -20,7 +20,7 @@ export function parseLabels(text: string): { [key: string]: string } {
 
 const operators = { in: 'In', notin: 'NotIn', exists: 'Exists', '!': 'DoesNotExist' } as const;
 
-/** A selector's text as the object that specs hold. */
+/** Parses a selector string into a LabelSelector. */
 export function parseLabelSelector(text: string): LabelSelector {
   let requirements: ReturnType<typeof parseSelector>;
   try {

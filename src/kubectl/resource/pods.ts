@@ -1,4 +1,4 @@
-// From a workload to its pods, and which container of a pod is meant when none is named.
+// Finds a workload's pods and a pod's default container.
 
 import type { LabelSelector, Pod } from '../../api/generated/types.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
@@ -29,7 +29,7 @@ const rank = (pod: Pod): string => {
   return `${pod.metadata.deletionTimestamp ? '1' : '0'}${pod.spec.nodeName ? '0' : '1'}${phase}${ready ? '0' : '1'}`;
 };
 
-/** The pods of a workload, those most worth looking at first. Waits up to `timeout` milliseconds for one to exist. */
+/** A workload's pods, ranked by readiness and phase. Waits up to `timeout` milliseconds for one to exist. */
 export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promise<Pod[]> {
   const resource = await kube.discovery.find('pods');
   const list = await listAll(kube, resource, info.namespace, { selector: selectorOf(info) });
@@ -40,7 +40,7 @@ export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promi
   return (list.items as unknown as Pod[]).sort((a, b) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : 0));
 }
 
-/** The container that is meant: the annotated one, else the first; with a note when there are others. */
+/** The annotated container, or else the first, with a notice if there are others. */
 export function defaultContainer(kube: Kube, pod: Pod, quiet = false): string {
   const annotated = pod.metadata.annotations?.['kubectl.kubernetes.io/default-container'];
   const names = pod.spec.containers.map((each) => each.name);

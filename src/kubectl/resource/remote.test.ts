@@ -12,7 +12,7 @@ const pod = {
   status: { phase: 'Running' },
 };
 
-/** A server that answers exec with what its input was, and the exit code that the input names. */
+/** A server whose exec echoes its input and returns the exit code named in it. */
 function terminal(over: Partial<KubectlIo> = {}) {
   const { io, seen: printed } = podsTerminal(async (path, init) => {
     if (!/\/(exec|attach)/.test(path)) return Response.json(pod);
@@ -45,7 +45,7 @@ function terminal(over: Partial<KubectlIo> = {}) {
   return { io: { ...io, stdin, ...over }, seen };
 }
 
-test('exec joins stdin, stdout and stderr, and ends with the exit code of the command', async () => {
+test("exec connects stdin, stdout and stderr, and returns the command's exit code", async () => {
   const { io, seen } = terminal();
   expect(await runKubectl('exec -i p -- sh -c "exit 3"', io)).toBe(3);
   expect(seen.out).toBe('got hello');
@@ -59,7 +59,7 @@ test('exec joins stdin, stdout and stderr, and ends with the exit code of the co
   ]);
 });
 
-test('with -t the terminal is raw meanwhile, and its size is sent', async () => {
+test('-t puts the terminal in raw mode and sends its size', async () => {
   const raw: boolean[] = [];
   const tty = { columns: 80, rows: 24, onResize: () => () => {}, setRaw: (on: boolean) => void raw.push(on) };
   const { io, seen } = terminal({ tty });
@@ -69,7 +69,7 @@ test('with -t the terminal is raw meanwhile, and its size is sent', async () => 
   expect(seen.path).toContain('container=side&stdin=true&stdout=true&tty=true');
 });
 
-test('without a terminal -t is said to be impossible', async () => {
+test('-t warns without a terminal', async () => {
   const { io, seen } = terminal();
   await runKubectl('exec -it p -c app -- sh', io);
   expect(seen.err).toContain('Unable to use a TTY - input is not a terminal or the right kind of file\n');
@@ -87,7 +87,7 @@ test('attach uses a terminal only where the process has one', async () => {
   expect(seen.path).toBe('/api/v1/namespaces/default/pods/p/attach?container=app&stdin=true&stdout=true&stderr=true');
 });
 
-test('a container that is not there', async () => {
+test('exec rejects an unknown container', async () => {
   const { io, seen } = terminal();
   expect(await runKubectl('exec p -c nope -- sh', io)).toBe(1);
   expect(seen.err).toBe('Error from server (BadRequest): container nope is not valid for pod p\n');

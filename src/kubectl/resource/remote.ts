@@ -1,4 +1,4 @@
-// A running command of a container: our channel streams (src/lib/http/channel-stream.ts) joined to the terminal.
+// Connects the terminal to a container process over a channel stream (src/lib/http/channel-stream.ts).
 
 import { CliError } from '../../command/errors.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
@@ -6,7 +6,7 @@ import { type Status, StatusError } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { withQuery } from '../rest/client.ts';
 
-/** What attaching says first, as upstream words it. */
+/** Upstream's notice on attach. */
 export const attachNotice = `All commands and output from this session will be recorded in container logs, including credentials and sensitive information passed through the command prompt.
 If you don't see a command prompt, try pressing enter.
 `;
@@ -18,11 +18,11 @@ export interface RemoteOptions {
   tty: boolean;
   stdout?: (data: Uint8Array) => void;
   stderr?: (data: Uint8Array) => void;
-  /** Called when the other side has answered: from now on nothing it prints is missed. */
+  /** Called once the stream is established. No later output is lost. */
   joined?: () => void;
 }
 
-/** Runs until the other side ends; resolves with the exit code of the command. */
+/** Runs until the stream ends. Resolves with the command's exit code. */
 export async function runRemote(kube: Kube, options: RemoteOptions): Promise<number> {
   const { io } = kube;
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>(

@@ -1,4 +1,4 @@
-// How far a rollout is, in the sentences of `rollout status`.
+// The progress messages of `rollout status`.
 
 import { CliError } from '../../command/errors.ts';
 import { at, type KubeObject } from '../object.ts';

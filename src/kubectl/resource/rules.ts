@@ -1,4 +1,4 @@
-// What `auth reconcile` compares: which permissions of one list of rules another list does not give.
+// RBAC rule coverage, for `auth reconcile`.
 
 export interface Rule {
   verbs?: string[];
@@ -8,8 +8,8 @@ export interface Rule {
   nonResourceURLs?: string[];
 }
 
-/** A rule as rules of one permission each. */
-function single(rule: Rule): Rule[] {
+/** Splits a rule into rules of one permission each. */
+function splitRule(rule: Rule): Rule[] {
   const names = rule.resourceNames?.length ? rule.resourceNames.map((name) => ({ resourceNames: [name] })) : [{}];
   return (rule.verbs ?? []).flatMap((verb) => [
     ...(rule.apiGroups ?? []).flatMap((group) =>
@@ -24,7 +24,7 @@ function single(rule: Rule): Rule[] {
 const has = (list: string[] | undefined, [wanted = '']: string[] = []): boolean =>
   (list ?? []).some((each) => each === '*' || each === wanted);
 
-function gives(rule: Rule, one: Rule): boolean {
+function covers(rule: Rule, one: Rule): boolean {
   if (!has(rule.verbs, one.verbs)) return false;
   const [url] = one.nonResourceURLs ?? [];
   if (url !== undefined)
@@ -39,9 +39,9 @@ function gives(rule: Rule, one: Rule): boolean {
   );
 }
 
-/** The permissions of `wanted` that no rule of `given` has, a rule each. */
-export const lacking = (given: Rule[], wanted: Rule[]): Rule[] =>
-  wanted.flatMap(single).filter((one) => !given.some((rule) => gives(rule, one)));
+/** The permissions of `wanted` that `given` does not cover, one per rule. */
+export const uncoveredRules = (given: Rule[], wanted: Rule[]): Rule[] =>
+  wanted.flatMap(splitRule).filter((one) => !given.some((rule) => covers(rule, one)));
 
 const list = (values: string[] | undefined) => `[${(values ?? []).join(' ')}]`;
 

@@ -1,4 +1,4 @@
-// Following one object: its present state, then each change, across dropped watches; an absent object is `undefined`.
+// Watches one object, resuming dropped watches. An absent object is `undefined`.
 
 import { sleep, timeoutSignal } from '../../env/clock.ts';
 import { StatusError } from '../cli/errors.ts';
@@ -10,7 +10,7 @@ export interface ObjectEvent {
   object: KubeObject | undefined;
 }
 
-/** Yields the object as it is and after every change until `signal` aborts (then it just ends). The consumer breaks off when it has seen enough. */
+/** Yields the current object and each change. Ends without an error when `signal` aborts. */
 export async function* watchObject(
   kube: Kube,
   at: { resource: Resource; namespace: string; name: string },
@@ -38,7 +38,10 @@ export async function* watchObject(
   }
 }
 
-/** Aborts after `milliseconds` (0: never) or on Ctrl-C; `expired` tells which it was. Call `cancel` when the work is done. */
+/**
+ * Aborts after `milliseconds` (0: never) or on Ctrl-C; `expired` tells which it was. Call `cancel` when the work is
+ * done.
+ */
 export function deadline(
   kube: Kube,
   milliseconds: number,

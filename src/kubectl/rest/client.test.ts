@@ -2,18 +2,18 @@ import { expect, test } from 'vitest';
 import type { KubectlIo } from '../io.ts';
 import { ApiClient } from './client.ts';
 
-test('warnings are said once, in any alphabet', async () => {
-  const said: string[] = [];
+test('prints each warning once, decoded as UTF-8', async () => {
+  const printed: string[] = [];
   const warning = Buffer.from(String.raw`299 - "unknown field \"größe‘名\"", 299 - "two"`).toString('latin1');
   const io = {
     clock: { now: () => 0 },
     fetch: async () => new Response('{}', { headers: { warning } }),
-    stderr: (text: string) => void said.push(text),
+    stderr: (text: string) => void printed.push(text),
   };
   const client = new ApiClient(io as unknown as KubectlIo, async () => ({}), 'http://kube-apiserver:6443');
   await client.send('/api');
   await client.send('/api');
-  expect(said).toEqual(['Warning: unknown field "größe‘名"\n', 'Warning: two\n']);
+  expect(printed).toEqual(['Warning: unknown field "größe‘名"\n', 'Warning: two\n']);
 });
 
 test('only the requests of one command share a Kubectl-Session', async () => {

@@ -1,4 +1,5 @@
-// Requests to the API server: JSON in and out, Status answers as StatusError, Warning headers on stderr, watches as async iterables.
+// The API client: JSON requests, Status responses as StatusError, Warning headers on stderr, and watches as async
+// iterables.
 
 import { CliError, PlainError } from '../../command/errors.ts';
 import { timeoutSignal } from '../../env/clock.ts';
@@ -36,7 +37,7 @@ export function withQuery(path: string, query: Query = {}): string {
   return text ? `${path}?${text}` : path;
 }
 
-/** The text of a header: its characters are the bytes of UTF-8. */
+/** Decodes a header's byte string as UTF-8. */
 const fromBytes = (header: string) =>
   new TextDecoder().decode(Uint8Array.from(header, (character) => character.charCodeAt(0)));
 
@@ -48,7 +49,7 @@ export class ApiClient {
   /** Identifies the command. Upstream's is a UUID; a timestamp keeps simulations deterministic. */
   #session: string | undefined;
   readonly #warned = new Set<string>();
-  /** Milliseconds within which an answer must have come as a whole, a watch included; 0 for no limit. */
+  /** Milliseconds allowed for a whole response, including a watch; 0 for no limit. */
   readonly timeout: number;
 
   constructor(
@@ -69,7 +70,7 @@ export class ApiClient {
     return this.#warned.size;
   }
 
-  /** The raw answer, whatever its status. Throws when no server answers. */
+  /** Returns the response regardless of its status. Throws if the server is unreachable. */
   async send(path: string, options: RequestOptions & { rawBody?: BodyInit } = {}): Promise<Response> {
     this.#session ??= String(this.#io.clock.now());
     const init: RequestInit & { duplex?: 'half' } = {
@@ -120,7 +121,7 @@ export class ApiClient {
     return response;
   }
 
-  /** The answer, if it is a success; otherwise its Status is thrown. */
+  /** Returns a successful response, or throws a StatusError. */
   async request(path: string, options: RequestOptions & { rawBody?: BodyInit } = {}): Promise<Response> {
     const response = await this.send(path, options);
     if (!response.ok) throw await toStatusError(response, options.method ?? 'GET');
@@ -153,7 +154,10 @@ export class ApiClient {
     return { signal: asked ? AbortSignal.any([asked, late]) : late, expired: () => late.aborted, cancel };
   }
 
-  /** Follows a watch until it ends or `signal` aborts. Bookmarks are passed on; an ERROR event is thrown as a StatusError. */
+  /**
+   * Follows a watch until it ends or `signal` aborts. Bookmarks are passed on; an ERROR event is thrown as a
+   * StatusError.
+   */
   async *watch<T = KubeObject>(path: string, options: RequestOptions = {}): AsyncGenerator<WatchEvent<T>> {
     const limit = this.timeout > 0 ? this.#limited(options) : undefined;
     const signal = limit?.signal ?? options.signal ?? this.#io.signal;
@@ -203,14 +207,14 @@ export async function* chunksOf(response: Response, signal?: AbortSignal): Async
   }
 }
 
-/** Reads the Status of a refusal; an answer that is none becomes one, as client-go does. */
+/** Reads an error response's Status, or synthesizes one, as client-go does. */
 export async function toStatusError(response: Response, verb: string): Promise<StatusError> {
   const body = await response.text();
   try {
     const status = JSON.parse(body) as Status;
     if (status.kind === 'Status') return new StatusError(status);
   } catch {
-    // not JSON: the text below is all there is
+    // Not JSON: use the generic message below.
   }
   const generic: Record<number, [string, string]> = {
     404: ['NotFound', 'the server could not find the requested resource'],

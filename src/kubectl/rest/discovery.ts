@@ -1,5 +1,5 @@
-// Which resources the server has: aggregated discovery first, the legacy documents where that is not served. Cached per fetch.
-// Add-ons come and go, so the cache resolves only the names of built-in types.
+// Which resources the server has: aggregated discovery first, the legacy documents where that is not served. Cached per
+// fetch. Add-ons come and go, so the cache resolves only the names of built-in types.
 
 import { collectionPath, objectPath } from '../../api/paths.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
@@ -150,7 +150,7 @@ export class Discovery {
     throw new CliError(`the server doesn't have a resource type ${JSON.stringify(argument.split('.')[0])}`);
   }
 
-  /** A short name that several groups have means the first. */
+  /** Warns about an ambiguous short name, which resolves to the first group. */
   #warnOfOthers(known: Resource[], found: Resource, argument: string): void {
     if (argument === found.name || argument === found.singular || this.#warned) return;
     const other = known.find((each) => each.group !== found.group && each.shortNames.includes(argument));
@@ -202,7 +202,7 @@ export function fromAggregated(documents: AggregatedList[]): { resources: Resour
   return { resources, versions };
 }
 
-/** What a user means by a name, if anything. */
+/** Resolves a resource name, kind or short name. */
 export function match(resources: Resource[], argument: string): Resource | undefined {
   const parts = argument.split('.');
   const name = parts[0]!.toLowerCase();

@@ -40,9 +40,9 @@ const cache = new WeakMap<KubectlIo['fetch'], Map<string, { url: string; documen
 export class SchemaNode {
   readonly schema: Schema;
   readonly #document: Document;
-  /** The named type this is, "Container", when it is one. */
+  /** The name of the referenced type, such as "Container", if any. */
   readonly typeName: string | undefined;
-  /** What the named type says of itself. */
+  /** The description of the referenced type. */
   readonly typeDescription: string;
 
   constructor(document: Document, schema: Schema, typeName?: string) {

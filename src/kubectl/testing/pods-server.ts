@@ -1,4 +1,4 @@
-// A terminal in front of a server that knows pods only, for tests of commands that speak with containers.
+// A test terminal with a mock server that serves only pods.
 
 import { memoryFiles } from '../../files/memory-files.ts';
 import type { ShellFiles } from '../../files/shell-files.ts';
@@ -16,8 +16,8 @@ const pods = {
 export const textOf = (data: string | Uint8Array): string =>
   typeof data === 'string' ? data : new TextDecoder().decode(data);
 
-/** `answer` answers what is not discovery. `seen` holds what was printed. */
-export function podsTerminal(answer: KubectlIo['fetch']): {
+/** `handler` serves all requests except discovery. `seen` collects the output. */
+export function podsTerminal(handler: KubectlIo['fetch']): {
   io: KubectlIo & { files: ShellFiles };
   seen: { out: string; err: string };
 } {
@@ -26,7 +26,7 @@ export function podsTerminal(answer: KubectlIo['fetch']): {
     async fetch(path, init) {
       const items = path === '/api' ? [{ versions: [{ version: 'v1', resources: [pods] }] }] : [];
       if (path === '/api' || path === '/apis') return Response.json({ kind: 'APIGroupDiscoveryList', items });
-      return answer(path, init);
+      return handler(path, init);
     },
     stdout: (data) => {
       seen.out += textOf(data);

@@ -16,7 +16,7 @@ export class ByteQueue {
           this.#controller = controller;
         },
         pull: () => this.#wake(),
-        cancel: () => this.#over(),
+        cancel: () => this.#finish(),
       },
       new ByteLengthQueuingStrategy({ highWaterMark: limit }),
     );
@@ -29,21 +29,21 @@ export class ByteQueue {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
-  /** The reader finds an end after what was written. */
+  /** Ends the stream after the queued bytes. */
   close(): void {
     const controller = this.#controller;
-    this.#over();
+    this.#finish();
     controller?.close();
   }
 
-  /** The reader finds an error now. */
+  /** Fails the stream immediately. */
   fail(reason: unknown): void {
     const controller = this.#controller;
-    this.#over();
+    this.#finish();
     controller?.error(reason);
   }
 
-  #over(): void {
+  #finish(): void {
     this.#controller = undefined;
     this.#wake();
   }

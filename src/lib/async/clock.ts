@@ -22,10 +22,10 @@ export function sleep(clock: Pick<Clock, 'after'>, milliseconds: number, signal?
       return;
     }
     const cancel = clock.after(milliseconds, () => {
-      unfollow?.();
+      unsubscribe?.();
       resolve();
     });
-    const unfollow =
+    const unsubscribe =
       signal &&
       onAbort(signal, () => {
         cancel();
@@ -47,10 +47,10 @@ export function timeoutSignal(
   const cancelTimer = clock.after(milliseconds, () => {
     controller.abort(new DOMException(`timed out after ${milliseconds} ms`, 'TimeoutError'));
   });
-  const unfollow = sooner && onAbort(sooner, () => controller.abort(sooner.reason));
+  const unsubscribe = sooner && onAbort(sooner, () => controller.abort(sooner.reason));
   const cancel = () => {
     cancelTimer();
-    unfollow?.();
+    unsubscribe?.();
   };
   return { signal: controller.signal, cancel };
 }

@@ -1,6 +1,6 @@
 type Listen = (event: 'drain' | 'close', listener: () => void) => unknown;
 
-/** Resolves when more can be written, or never will be. */
+/** Resolves on drain or close. */
 export function drained(stream: { on: Listen; off: Listen }): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {

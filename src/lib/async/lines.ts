@@ -2,7 +2,7 @@
 
 import { chunksOf } from './chunks.ts';
 
-/** Yields each line that is not blank, also a last one without an end. Whoever stops early releases the connection. */
+/** Yields non-blank lines, including an unterminated last one. Leaving the loop releases the connection. */
 export async function* linesOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = '';

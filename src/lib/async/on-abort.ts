@@ -1,26 +1,26 @@
 // Shares one listener between all subscribers of a long-lived AbortSignal. Runtimes store listeners in a list and
 // report many as a leak, and each AbortSignal.any call retains memory in its sources.
 
-const followers = new WeakMap<AbortSignal, Set<() => void>>();
+const subscribers = new WeakMap<AbortSignal, Set<() => void>>();
 
-/** Calls `callback` when the signal aborts, at once if it has. Returns how to stop following. */
+/** Calls `callback` when the signal aborts, or immediately if it has. Returns a function that unsubscribes. */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   if (signal.aborted) {
     callback();
     return () => {};
   }
-  const all = followers.get(signal) ?? follow(signal);
+  const all = subscribers.get(signal) ?? listen(signal);
   all.add(callback);
   return () => all.delete(callback);
 }
 
-function follow(signal: AbortSignal): Set<() => void> {
+function listen(signal: AbortSignal): Set<() => void> {
   const all = new Set<() => void>();
-  followers.set(signal, all);
-  const tell = () => {
+  subscribers.set(signal, all);
+  const notify = () => {
     for (const callback of all) callback();
     all.clear();
   };
-  signal.addEventListener('abort', tell, { once: true });
+  signal.addEventListener('abort', notify, { once: true });
   return all;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Serial } from './serial.ts';
 
-it('begins work when that before it has ended', async () => {
+it('starts a task after the previous one ends', async () => {
   const serial = new Serial();
   const seen: string[] = [];
   const work = (name: string, turns: number) => async () => {
@@ -17,7 +17,7 @@ it('begins work when that before it has ended', async () => {
   expect(await Promise.all(results)).toEqual(['slow', 'quick']);
 });
 
-it('tells a failure to its caller alone', async () => {
+it('reports a failure only to its caller', async () => {
   const serial = new Serial();
   const failed = serial.run(() => Promise.reject(new Error('full')));
   await expect(serial.ended()).resolves.toBeUndefined();

@@ -7,14 +7,14 @@ const nothing = () => {};
 export class Serial {
   #ended: Promise<void> = Promise.resolve();
 
-  /** Does `work` when all that was asked for before has ended, however it ended. */
+  /** Runs `work` after all earlier tasks have settled. */
   run<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#ended.then(work);
     this.#ended = result.then(nothing, nothing);
     return result;
   }
 
-  /** Resolves when all that was asked for until now has ended. */
+  /** Resolves when all tasks submitted so far have settled. */
   ended(): Promise<void> {
     return this.#ended;
   }

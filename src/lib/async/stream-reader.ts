@@ -23,7 +23,9 @@ export class StreamReader {
     return out;
   }
 
-  /** The bytes before the next `delimiter`, which is consumed, or before the end. Throws RangeError past `limit` bytes. */
+  /**
+   * The bytes before the next `delimiter`, which is consumed, or before the end. Throws RangeError past `limit` bytes.
+   */
   async takeUntil(delimiter: number, limit: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
     let size = 0;

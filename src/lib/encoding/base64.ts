@@ -2,10 +2,10 @@
 
 import { byteString, bytesOfBinary } from './bytes.ts';
 
-/** Throws if the text is no base64 (RFC 4648, standard alphabet). */
+/** Throws for invalid base64 (RFC 4648, standard alphabet). */
 export const bytesOfBase64 = (text: string): Uint8Array<ArrayBuffer> => bytesOfBinary(atob(text));
 
-/** The UTF-8 text within. Throws as bytesOfBase64 does. */
+/** Decodes to UTF-8 text. Throws for invalid base64. */
 export const textOfBase64 = (text: string): string => new TextDecoder().decode(bytesOfBase64(text));
 
 /** The URL alphabet (RFC 4648 section 5), with or without padding. */
@@ -14,6 +14,6 @@ export const bytesOfBase64Url = (text: string): Uint8Array<ArrayBuffer> =>
 
 export const base64OfBytes = (bytes: Uint8Array): string => btoa(byteString(bytes));
 
-/** For addresses and tokens: without padding. */
+/** Unpadded, for URLs and tokens. */
 export const base64UrlOfBytes = (bytes: Uint8Array): string =>
   base64OfBytes(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');

@@ -6,7 +6,7 @@ const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const bytes = (words: string) => new TextEncoder().encode(words);
 
 describe('bytes', () => {
-  test('a stream gives what it was made of', async () => {
+  test('bytes round-trip through a stream', async () => {
     expect(text(await collect(streamOf(bytes('ahoy'))))).toBe('ahoy');
     expect(await collect(streamOf(new Uint8Array()))).toHaveLength(0);
   });
@@ -16,7 +16,7 @@ describe('bytes', () => {
     expect(concat([])).toHaveLength(0);
   });
 
-  test('gunzip gives what was packed, however large, and refuses what is damaged', async () => {
+  test('gunzip decompresses large input and rejects corrupt input', async () => {
     const large = 'all work and no play '.repeat(500_000);
     expect(text(await gunzip(gzipSync(large)))).toBe(large);
     await expect(gunzip(bytes('no gzip'))).rejects.toThrow();

@@ -3,14 +3,14 @@
 
 import { chunksOf } from '../async/chunks.ts';
 
-/** Takes the bytes, and gives what reads a part of them. */
+/** Stores the bytes, and returns a function that reads a range of them. */
 export type OffloadBytes = (bytes: Uint8Array) => (from: number, to: number) => Uint8Array;
 
 /** Text as UTF-8; bytes as they are. */
 export const toBytes = (content: string | Uint8Array): Uint8Array =>
   typeof content === 'string' ? new TextEncoder().encode(content) : content;
 
-/** A stream that gives these bytes in one piece. */
+/** A stream with these bytes as its only chunk. */
 export function streamOf(bytes: Uint8Array): ReadableStream<Uint8Array<ArrayBuffer>> {
   return new ReadableStream({
     start(controller) {
@@ -20,7 +20,7 @@ export function streamOf(bytes: Uint8Array): ReadableStream<Uint8Array<ArrayBuff
   });
 }
 
-/** Byte arrays as one. */
+/** Concatenates byte arrays. */
 export function concat(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
@@ -44,10 +44,10 @@ export async function collect(stream: ReadableStream<Uint8Array>): Promise<Uint8
   return concat(parts);
 }
 
-/** Whether these bytes begin as gzip does: some servers unpack .gz files on the way (Content-Encoding). */
+/** Checks the gzip magic number. A .gz file may arrive decompressed because of Content-Encoding. */
 export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
-/** Unpacks gzip. Rejects if it is none, or damaged. */
+/** Decompresses gzip. Rejects for invalid input. */
 export function gunzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
   return collect(streamOf(bytes).pipeThrough(new DecompressionStream('gzip')));
 }
@@ -55,7 +55,7 @@ export function gunzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
 export const hexOf = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** Whether they begin as a frame of zstd (RFC 8878) does. */
+/** Checks the zstd magic number (RFC 8878). */
 export const isZstd = (bytes: Uint8Array): boolean => [0x28, 0xb5, 0x2f, 0xfd].every((byte, at) => bytes[at] === byte);
 
 export const formatMegabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;

@@ -5,11 +5,11 @@ import { checksum, crc32, isIntact } from './checksum.ts';
 const random = seededRandom(5);
 const some = (length: number) => Uint8Array.from({ length }, () => randomInt(random, 256));
 
-test('CRC-32 is the one everybody has', () => {
+test('CRC-32 matches the standard check value', () => {
   expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
 });
 
-test('any changed bit, exchanged words, and added or missing zeros change the checksum, wherever the bytes lie in memory', () => {
+test('detects flipped bits, swapped words and added or missing zeros at any alignment', () => {
   for (const length of [1, 3, 15, 16, 17, 64, 203]) {
     const bytes = some(length);
     const sum = checksum(bytes);

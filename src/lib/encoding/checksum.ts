@@ -25,7 +25,7 @@ function mix(lane: number, word: number): number {
   return (product << 13) | (product >>> 19);
 }
 
-/** 32 bits over the bytes and their number, as an unsigned number. */
+/** An unsigned 32-bit hash of the bytes and their length. */
 export function checksum(bytes: Uint8Array): number {
   const { length } = bytes;
   const view = new DataView(bytes.buffer, bytes.byteOffset, length);
@@ -41,11 +41,11 @@ export function checksum(bytes: Uint8Array): number {
     d = mix(d, view.getInt32(at + 12, true));
   }
   for (; at < length; at++) a = mix(a, view.getUint8(at));
-  // lanes that only changed places must not cancel each other
+  // Mix each lane differently, so that swapping lanes changes the result.
   return (mix(a, 5) ^ mix(b, 6) ^ mix(c, 7) ^ mix(d, 8)) >>> 0;
 }
 
-/** Whether the bytes are those over which the sum was taken. */
+/** Verifies a checksum of either kind. */
 export function isIntact(bytes: Uint8Array, sum: number): boolean {
   return checksum(bytes) === sum || crc32(bytes) === sum;
 }
@@ -55,7 +55,9 @@ const checksumOfJson = (value: object) => checksum(new TextEncoder().encode(JSON
 /** JSON with an additional field, `checksum`, which older readers ignore. */
 export const sealJson = (value: object): string => JSON.stringify({ ...value, checksum: checksumOfJson(value) });
 
-/** Parses what `sealJson` wrote, or an older object without a checksum. Throws an Error that quotes none of the text. */
+/**
+ * Parses what `sealJson` wrote, or an older object without a checksum. Throws an Error that quotes none of the text.
+ */
 export function unsealJson<T extends object>(
   text: string,
   fields: readonly (keyof T)[],

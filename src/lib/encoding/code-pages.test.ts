@@ -3,7 +3,7 @@ import { readCodePage } from './code-pages.ts';
 
 const bytes = (text: string) => Uint8Array.from(text, (char) => char.charCodeAt(0));
 
-test('the code page of Western Europe, unless the languages say another', () => {
+test('defaults to Windows-1252 unless the languages imply another code page', () => {
   const grüße = bytes('# Gr\xfc\xdfe\nkind: Pod\n');
   expect(readCodePage(grüße, ['de-DE', 'en'])).toEqual({ text: '# Grüße\nkind: Pod\n', encoding: 'windows-1252' });
   expect(readCodePage(bytes('# \xcf\xf0\xe8\xe2\xe5\xf2'), ['ru-RU', 'en']).text).toBe('# Привет');
@@ -12,7 +12,7 @@ test('the code page of Western Europe, unless the languages say another', () => 
   expect(readCodePage(bytes('# \xbe\xc8\xb3\xe7'), ['en', 'ko']).text).toBe('# 안녕');
 });
 
-test('Japanese is known by its kana', () => {
+test('detects Japanese by its kana', () => {
   expect(readCodePage(bytes('# \x82\xb1\x82\xf1\x82\xc9\x82\xbf\x82\xcd'), ['en'])).toEqual({
     text: '# こんにちは',
     encoding: 'shift_jis',

@@ -23,7 +23,7 @@ function decode(bytes: Uint8Array, encoding: string): string | undefined {
   return attempt(() => new TextDecoder(encoding, { fatal: true }).decode(bytes));
 }
 
-/** Kana say that a text is Japanese, whatever the reader's language: no other code page gives them by chance. */
+/** Detects Japanese regardless of the user's language: other code pages do not produce kana by chance. */
 function japanese(bytes: Uint8Array): { text: string; encoding: string } | undefined {
   for (const encoding of ['shift_jis', 'euc-jp']) {
     const text = decode(bytes, encoding);
@@ -34,7 +34,7 @@ function japanese(bytes: Uint8Array): { text: string; encoding: string } | undef
   return undefined;
 }
 
-/** Bytes that are no Unicode, as text, and what they were taken for. */
+/** Decodes non-Unicode bytes, and returns the inferred encoding. */
 export function readCodePage(bytes: Uint8Array, languages: readonly string[]): { text: string; encoding: string } {
   const found = japanese(bytes);
   if (found) return found;

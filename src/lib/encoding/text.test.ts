@@ -22,7 +22,7 @@ test.each([
   expect(decodeText(bytes)).toEqual({ text: manifest, encoding, binary: false });
 });
 
-test('what is no text is named', () => {
+test('detects binary data', () => {
   expect(decodeText(Uint8Array.from([0x89, 0x50, 0x4e, 0x47, 13, 10, 26, 10, 0, 0, 0, 13])).binary).toBe(true);
   expect(decodeText(new Uint8Array()).text).toBe('');
 });

@@ -4,14 +4,14 @@
 
 export interface DecodedText {
   text: string;
-  /** 'windows-1252' is a guess, for bytes that are no Unicode: worth a word to the reader. */
+  /** 'windows-1252' is a guess for non-Unicode bytes, which callers should mention to the user. */
   encoding: 'utf-8' | 'utf-16le' | 'utf-16be' | 'windows-1252';
-  /** It holds what no text holds: an image, an archive, a program. */
+  /** The content is not text, as in an image, archive or executable. */
   binary: boolean;
 }
 
-/** UTF-16 without a mark: in text of Latin letters every other byte is zero. */
-function silentUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+/** Detects UTF-16 without a byte order mark: in Latin text, every other byte is zero. */
+function detectUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const length = Math.min(bytes.length, 2000) & ~1;
   if (length < 4 || bytes.length % 2 === 1) return undefined;
   let even = 0;
@@ -28,8 +28,8 @@ function silentUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
 function encodingOf(bytes: Uint8Array): DecodedText['encoding'] {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
-  const silent = silentUtf16(bytes);
-  if (silent) return silent;
+  const detected = detectUtf16(bytes);
+  if (detected) return detected;
   try {
     new TextDecoder('utf-8', { fatal: true }).decode(bytes);
     return 'utf-8';
@@ -44,5 +44,5 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   return { text, encoding, binary: /[\x00-\x08\x0e-\x1a\x1c-\x1f]/.test(text.slice(0, 10_000)) };
 }
 
-/** A text without a mark, with "\n" at the end of its lines. */
+/** Removes the byte order mark and normalizes line endings to "\n". */
 export const plainLines = (text: string): string => text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');

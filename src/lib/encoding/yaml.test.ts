@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toYaml } from './yaml.ts';
 
-test('keys are sorted and list items stand under their key', () => {
+test('sorts keys and does not indent list items', () => {
   const text = toYaml({
     kind: 'Pod',
     apiVersion: 'v1',

@@ -1,5 +1,6 @@
-// YAML as kubectl writes it: sorted keys, list items not indented under their key, plain scalars wherever YAML 1.1 reads them back as the
-// same string. Follows the decisions of go-yaml v2 (its emitter's scalar analysis, 80 columns soft limit) through sigs.k8s.io/yaml.
+// YAML as kubectl writes it: sorted keys, list items not indented under their key, plain scalars wherever YAML 1.1
+// reads them back as the same string. Follows the decisions of go-yaml v2 (its emitter's scalar analysis, 80 columns
+// soft limit) through sigs.k8s.io/yaml.
 
 import { formatGoFloat } from './go-float.ts';
 

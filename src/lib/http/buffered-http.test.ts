@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { BufferedRequest, bufferedResponse, contentOf, headerPairsOf, headersOf, setHeader } from './buffered-http.ts';
 
-describe('a whole response', () => {
+describe('a buffered response', () => {
   const make = () =>
     bufferedResponse('{"a":"é"}', { status: 201, headers: { 'content-type': 'application/json', 'x-a': 'b' } });
 
-  test('reads as any other', async () => {
+  test('reads like a native Response', async () => {
     const response = make();
     expect(response).toBeInstanceOf(Response);
     expect(response.status).toBe(201);
@@ -19,7 +19,7 @@ describe('a whole response', () => {
     expect(contentOf(new Response('x'))).toBeUndefined();
   });
 
-  test('keeps headers that are set before and after they are given out', () => {
+  test('keeps headers set before and after its Headers object is created', () => {
     const response = make();
     setHeader(response, 'x-b', 'c');
     expect(headersOf(response)).toMatchObject({ 'x-a': 'b', 'x-b': 'c', 'content-length': '10' });
@@ -35,7 +35,7 @@ describe('a whole response', () => {
     expect(headerPairsOf(make())).toContainEqual(['x-a', 'b']);
   });
 
-  test('says in words what its status is, if it was given any', () => {
+  test('preserves the status text', () => {
     const response = bufferedResponse('', { status: 404, statusText: 'Not Found', headers: {} });
     expect(response.statusText).toBe('Not Found');
     expect(response.clone().statusText).toBe('Not Found');
@@ -43,12 +43,12 @@ describe('a whole response', () => {
   });
 });
 
-describe('a whole request', () => {
+describe('a buffered request', () => {
   const content = new TextEncoder().encode('{"a":1}');
   const make = () =>
     new BufferedRequest('http://h/p', { method: 'POST', headers: new Headers({ a: 'b' }), content }).asRequest;
 
-  test('reads as any other', async () => {
+  test('reads like a native Request', async () => {
     expect(await make().text()).toBe('{"a":1}');
     expect(await make().json()).toEqual({ a: 1 });
     expect(await new Response(make().body).text()).toBe('{"a":1}');
@@ -60,7 +60,7 @@ describe('a whole request', () => {
     ).toBe(null);
   });
 
-  test('tells its signal that the client went away, before or after the signal is asked for', () => {
+  test('aborts its signal, whether that is created before or after the disconnect', () => {
     const early = new BufferedRequest('http://h/', { method: 'GET', headers: new Headers(), content });
     early.abort(new Error('gone'));
     expect(early.signal.aborted).toBe(true);

@@ -5,15 +5,15 @@ import { type FetchTarget, serveFetch } from './fetch-server.ts';
 import { at, TestNetwork } from './testing/test-network.ts';
 
 const request = { method: 'POST', path: '/a', headers: new Headers({ host: 'a' }), body: new Uint8Array([49]) };
-/** Takes nothing that is written, as a connection that was never made. */
-const deaf = () => new WritableStream<Uint8Array>({ write: () => new Promise(() => {}) });
+/** Never completes a write, like an unestablished connection. */
+const stalled = () => new WritableStream<Uint8Array>({ write: () => new Promise(() => {}) });
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-test('a connection that is refused ends the exchange, though nobody reads what is sent', async () => {
+test('a refused connection ends the exchange despite a pending write', async () => {
   const readable = new ReadableStream<Uint8Array>({
     pull: () => Promise.reject(new TypeError('dial tcp 10.0.0.1:80: connect: connection refused')),
   });
-  await expect(exchangeHttp({ readable, writable: deaf() }, request)).rejects.toThrow('connection refused');
+  await expect(exchangeHttp({ readable, writable: stalled() }, request)).rejects.toThrow('connection refused');
 });
 
 test('accepts a response that precedes the end of the request', async () => {
@@ -24,13 +24,13 @@ test('accepts a response that precedes the end of the request', async () => {
       );
     },
   });
-  const response = await exchangeHttp({ readable, writable: deaf() }, request);
+  const response = await exchangeHttp({ readable, writable: stalled() }, request);
   expect([response.status, response.headers.get('x'), await response.text()]).toEqual([413, '1', 'no']);
 });
 
 test('reports EOF if the connection ends without a response', async () => {
   const readable = new ReadableStream<Uint8Array>({ start: (controller) => controller.close() });
-  await expect(exchangeHttp({ readable, writable: deaf() }, request)).rejects.toThrow('EOF');
+  await expect(exchangeHttp({ readable, writable: stalled() }, request)).rejects.toThrow('EOF');
 });
 
 test.each([
@@ -52,7 +52,7 @@ test.each([
 
 test('decodes a chunked HTTP/1.0 response', async () => {
   const readable = new Response('HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n').body!;
-  expect(await (await exchangeHttp({ readable, writable: deaf() }, request)).text()).toBe('ok');
+  expect(await (await exchangeHttp({ readable, writable: stalled() }, request)).text()).toBe('ok');
 });
 
 describe('serveFetch', () => {

@@ -5,7 +5,7 @@ import { HttpClientLink, HttpServerLink } from './http-link.ts';
 import type { Link, LinkMessage } from './link.ts';
 import { newResponse } from './new-response.ts';
 
-/** Two ends of a wire that copies what it carries, as a message port does. */
+/** A pair of links that copy their messages, like a MessagePort. */
 function wire(): [Link, Link] {
   const end = (): Link => ({ onmessage: undefined, onclose: undefined, send: () => {}, close: () => {} });
   const [a, b] = [end(), end()];
@@ -59,7 +59,7 @@ test.each([
   ['empty', () => new Response(null)],
   ['whole', () => new Response('ok', { headers: { 'content-length': '2' } })],
   ['streamed', () => new Response('ok')],
-])('who still reads a request after its %s answer does not wait for ever', async (_, answer) => {
+])('a pending read of the request ends after a %s response', async (_, answer) => {
   let read: Promise<unknown> | undefined;
   const client = connect(async (request) => {
     read = request.text().catch((error: Error) => error.message);
@@ -69,7 +69,7 @@ test.each([
   expect(await read).toBe('the request was answered');
 });
 
-test('a handler may also read a streamed request whole, and hears when its client gives up', async () => {
+test('a handler can buffer a streamed request, and detects a client abort', async () => {
   let gone: Promise<unknown> | undefined;
   const client = connect(async (request) => {
     if (request.url.endsWith('/wait')) {
@@ -96,7 +96,7 @@ test('a handler may also read a streamed request whole, and hears when its clien
   await gone;
 });
 
-test('an answer of known length that breaks off is an error at the other end, and none here', async () => {
+test('a truncated fixed-length response fails only on the client', async () => {
   const client = connect(async () => {
     const body = new ReadableStream({
       start: (out) => out.enqueue(bytes('half')),
@@ -109,7 +109,7 @@ test('an answer of known length that breaks off is an error at the other end, an
   await expect(response.text()).rejects.toThrow('the cluster hung up');
 });
 
-test('lines come whole however the bytes were cut, also from streams that cannot be iterated over', async () => {
+test('reassembles lines from any chunking, even if the stream is not iterable', async () => {
   const text = bytes('größe\n\nzwei\nund drei');
   const body = new ReadableStream<Uint8Array>({
     start(controller) {
@@ -123,7 +123,7 @@ test('lines come whole however the bytes were cut, also from streams that cannot
   expect(lines).toEqual(['größe', 'zwei', 'und drei']);
 });
 
-test('a long stream of small chunks arrives whole, and its sender seldom hears of them', async () => {
+test('delivers many small chunks with few acknowledgements', async () => {
   const [near, far] = wire();
   const chunks = 3000;
   let sent = 0;

@@ -56,7 +56,9 @@ export class ByteReader {
     return true;
   }
 
-  /** Keeps a bounded buffer filled, to detect a disconnect while nobody reads. Settles when the stream ends or fails. */
+  /**
+   * Keeps a bounded buffer filled, to detect a disconnect while nobody reads. Settles when the stream ends or fails.
+   */
   async readAhead(): Promise<void> {
     const fill = async () => {
       while (await this.#more())

@@ -8,7 +8,7 @@ const headers = new RequestHeaders(
   ]),
 ).asHeaders;
 
-test('names are found without regard to case; what is not there is null', () => {
+test('names are case-insensitive, and a missing header is null', () => {
   expect([headers.get('Accept'), headers.get('impersonate-group'), headers.get('cookie')]).toEqual([
     'application/json',
     'a, b',
@@ -17,7 +17,7 @@ test('names are found without regard to case; what is not there is null', () => 
   expect([headers.has('ACCEPT'), headers.has('constructor')]).toEqual([true, false]);
 });
 
-test('they can be gone through, and made into Headers that are sent on', () => {
+test('can be iterated and converted to Headers', () => {
   const seen: string[] = [];
   headers.forEach((value, name) => {
     seen.push(`${name}: ${value}`);

@@ -11,7 +11,7 @@ const messages: LinkMessage[] = [
   { type: 'end', id: 2, up: true, error: 'broke off' },
 ];
 
-it('carries every message whole, bytes and text alike', () => {
+it('round-trips binary and text messages', () => {
   expect(decodeMessages(encodeMessages(messages).buffer)).toEqual(messages);
 });
 
@@ -22,7 +22,7 @@ it.each([
   expect(() => decodeMessages(frame.buffer)).toThrow();
 });
 
-/** Two sockets, each the other's far end. */
+/** A connected pair of sockets. */
 function socketPair(): [Socket, Socket] {
   const make = (): Socket => ({ binaryType: '', onmessage: null, onclose: null, send() {}, close() {} });
   const pair: [Socket, Socket] = [make(), make()];
@@ -36,7 +36,7 @@ function socketPair(): [Socket, Socket] {
   return pair;
 }
 
-it('carries HTTP both ways, and ends what was open when it closes', async () => {
+it('carries HTTP both ways, and ends open exchanges on close', async () => {
   const [near, far] = socketPair();
   new HttpServerLink(new SocketLink(far), async (request) =>
     request.url.endsWith('/watch')

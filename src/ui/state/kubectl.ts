@@ -2,7 +2,7 @@
 
 import type { KubectlResult } from '../../cluster/cluster.ts';
 import type { Clock } from '../../env/clock.ts';
-import type { ExportedManifests } from '../../kubectl/export/take-along.ts';
+import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import type { Shell } from '../../shell/shell.ts';

@@ -7,7 +7,7 @@ import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-p
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { FileTree } from '../../files/file-tree.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
-import { madeObjects, textOf } from '../../kubectl/export/objects.ts';
+import { textOf, userObjects } from '../../kubectl/export/objects.ts';
 import * as kubectl from '../../kubectl/index.ts';
 import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
@@ -58,7 +58,7 @@ test('a cluster in which nobody made anything has nothing to export', async () =
     stdout() {},
     stderr() {},
   };
-  expect(textOf(await madeObjects(io, true))).toBe('');
+  expect(textOf(await userObjects(io, true))).toBe('');
 });
 
 test('what people changed of what came with the cluster is exported, whole', async () => {
@@ -78,11 +78,11 @@ test('what people changed of what came with the cluster is exported, whole', asy
     stdout() {},
     stderr() {},
   };
-  expect(textOf(await madeObjects(io, true))).toBe('');
+  expect(textOf(await userObjects(io, true))).toBe('');
   await send('PATCH', `${path}/coredns?fieldManager=kubectl-edit`, 'application/merge-patch+json', {
     data: { mine: 'yes' },
   });
-  const text = textOf(await madeObjects(io, true));
+  const text = textOf(await userObjects(io, true));
   expect(text).toMatch(/^ {2}mine: "yes"$/m);
   expect(text).toMatch(/^ {2}Corefile:/m);
   expect(text.match(/^kind: .*/gm)).toEqual(['kind: ConfigMap']);

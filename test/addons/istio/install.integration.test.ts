@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseInstallOptions } from '../../../src/addons/istio/manifests/values.ts';
 import { addonClient, enableAddons } from '../../../src/addons/manager/operations.ts';
 import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
-import { madeObjects } from '../../../src/kubectl/export/objects.ts';
+import { userObjects } from '../../../src/kubectl/export/objects.ts';
 import type { KubectlIo } from '../../../src/kubectl/io.ts';
 import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
 import { withCurrentAddons } from '../../../src/ui/share/addons.ts';
@@ -25,7 +25,7 @@ const overrides = (spec: object) => `--overrides='${JSON.stringify({ spec })}'`;
 
 test("exports and links contain neither the CA's key nor its certificate", async () => {
   const io = { fetch, config: createKubeconfig(), clock: { now: cluster.now }, stderr(_) {} } as KubectlIo;
-  const objects = await cluster.run(madeObjects(io, true));
+  const objects = await cluster.run(userObjects(io, true));
   expect(objects.map(({ metadata }) => metadata.name)).toEqual(['default']);
 });
 

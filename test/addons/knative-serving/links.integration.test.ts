@@ -1,7 +1,7 @@
 // A link recreates the Revisions that a traffic split names, even without the history of the user's actions.
 
 import { expect, onTestFinished, test } from 'vitest';
-import { exportManifests } from '../../../src/kubectl/export/take-along.ts';
+import { exportManifests } from '../../../src/kubectl/export/manifests.ts';
 import * as kubectlModule from '../../../src/kubectl/index.ts';
 import { History } from '../../../src/trace/history.ts';
 import { stateAt } from '../../../src/ui/share/reconstruct.ts';

@@ -6,7 +6,7 @@ import { crdManifest, schema } from '../../../src/addons/shared/crd.ts';
 import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
 import { createClusterReader } from '../../../src/explain/cluster-reader.ts';
 import { findStuck } from '../../../src/explain/diagnose/stuck.ts';
-import { madeObjects } from '../../../src/kubectl/export/objects.ts';
+import { userObjects } from '../../../src/kubectl/export/objects.ts';
 import { podsTerminal } from '../../../src/kubectl/testing/pods-server.ts';
 import { enableLessonAddons } from '../../../src/lessons/runner/lifecycle.ts';
 import { openShell } from '../../../src/shell/index.ts';
@@ -146,7 +146,7 @@ test("disable deletes custom resources only on request, and keeps the user's oth
     `kubectl wait --for=condition=Programmed gateway/web --timeout=2m && kubectl create cm notes -n ${namespace}`,
   );
   // The controller's finalizer does not make the class one of the user's objects.
-  const shared = await c.run(madeObjects({ ...c.io, stdout() {}, stderr() {} }, true));
+  const shared = await c.run(userObjects({ ...c.io, stdout() {}, stderr() {} }, true));
   expect(shared.map(({ kind }) => kind)).not.toContain('GatewayClass');
   expect((await c.sh('addons disable gateway-api')).stderr).toMatch(
     /would delete .*Gateway default\/web.*--delete-resources/,
@@ -170,7 +170,7 @@ test("disable deletes custom resources only on request, and keeps the user's oth
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { ...metadata, namespace } },
   ]);
   expect((await c.sh('addons disable gateway-api')).stderr).toContain('would delete GatewayClass copy.');
-  const exported = await c.run(madeObjects({ ...c.io, stdout() {}, stderr() {} }));
+  const exported = await c.run(userObjects({ ...c.io, stdout() {}, stderr() {} }));
   expect(exported.filter(({ kind }) => kind === 'GatewayClass').map(({ metadata }) => metadata.name)).toEqual(['copy']);
   await c.ok(`addons disable gateway-api --delete-resources && kubectl delete sa copy -n ${namespace}`);
 

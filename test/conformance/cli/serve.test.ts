@@ -1,4 +1,4 @@
-// `npm run serve` as a person starts it: a process, its flags, its signals, and the real kubectl against it.
+// `npm run serve` as a process: its flags and signals, with the real kubectl.
 
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ interface Served {
   output(): string;
 }
 
-/** Starts it as `npm run serve` does; resolves once it says where it listens. */
+/** Starts it as `npm run serve` does. Resolves once it prints its URL. */
 async function serve(...flags: string[]): Promise<Served> {
   const child = spawn('node', ['scripts/serve.mjs', '--secure-port=0', `--kubeconfig-out=${kubeconfig}`, ...flags], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -73,11 +73,11 @@ async function eventually(args: string[], expected: RegExp): Promise<void> {
 
 skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
   beforeAll(() => {
-    // The first start makes the bundle.
+    // The first start builds the bundle.
     spawnSync('node', ['scripts/serve.mjs', '--help']);
   }, 120_000);
 
-  test('in memory: hollow nodes run a deployment; a token file and a certificate say who one is; SIGTERM ends it', async () => {
+  test('in memory: runs a Deployment, authenticates by token file and certificate, and exits on SIGTERM', async () => {
     const tokens = join(home, 'tokens.csv');
     writeFileSync(tokens, 'sesame,alibaba,1,"thieves,guests"\n');
     const { child, exit, output } = await serve('--hollow-nodes=2', `--token-auth-file=${tokens}`);
@@ -106,7 +106,7 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     expect(await exit).toBe(0);
   });
 
-  test('with a data directory: what was acknowledged survives kill -9, and so do credentials', async () => {
+  test('with a data directory: acknowledged writes and credentials survive kill -9', async () => {
     const data = `--data-dir=${join(home, 'data')}`;
     const first = await serve(data, '--no-controllers');
     for (let i = 0; i < 3; i++)
@@ -126,7 +126,7 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     expect(await second.exit).toBe(0);
   });
 
-  test('--admission-control-config-file says what Pod Security asks of whom', async () => {
+  test('--admission-control-config-file configures Pod Security', async () => {
     const config = join(home, 'admission.yaml');
     writeFileSync(
       config,
@@ -188,7 +188,7 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     }
   });
 
-  test('says what is wrong with its flags', () => {
+  test('reports invalid flags', () => {
     for (const [flag, message] of [
       ['--secure-port=x', '--secure-port must be a whole number'],
       ['--etcd-members=2', '--etcd-members must be 1, 3 or 5'],

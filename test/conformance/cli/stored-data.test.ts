@@ -1,4 +1,4 @@
-// What earlier versions stored is opened whole: test/fixtures/format-*.
+// Data stored by earlier versions opens intact: test/fixtures/format-*.
 
 import 'fake-indexeddb/auto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -45,7 +45,7 @@ test('a data directory of format 1', async () => {
   ] as const) {
     const cluster = await startHeadless({ ...options, etcdServers: [] });
     try {
-      // who held a kubeconfig holds it still
+      // Existing kubeconfigs stay valid.
       const headers = { authorization: `Bearer ${adminToken}` };
       await expectHarbour(
         (path, init) =>

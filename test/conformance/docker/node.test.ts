@@ -1,4 +1,5 @@
-// `drydock serve --docker`: Docker Engines as nodes, with the real kubectl, through crashes of the server and of the engine. Skipped where no engine can be started.
+// `drydock serve --docker`: Docker Engines as nodes, with the real kubectl, through crashes of the server and of the
+// engine. Skipped where no engine can be started.
 
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -67,7 +68,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
   let server: ChildProcess | undefined;
 
   beforeAll(async () => {
-    // the first start makes the bundle
+    // The first start builds the bundle.
     spawnSync('node', ['scripts/serve.mjs', '--help']);
     host = await startTestEngine();
     other = await startTestEngine();
@@ -108,7 +109,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
   const eventually = (args: string[], expected: RegExp) =>
     expect.poll(() => kubectl(args), { timeout: 100_000, interval: 500 }).toMatch(expected);
 
-  /** Asks the Service by its name, from a pod. */
+  /** Sends a request from a pod to the Service's DNS name. */
   const answers = () =>
     eventually(
       ['exec', 'client', '--', 'sh', '-c', 'printf "GET /index.html HTTP/1.0\\r\\n\\r\\n" | nc -w 5 web 80'],
@@ -119,7 +120,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
       ({ Names }) => Names,
     );
 
-  test('a dry run says what would be done, and does nothing', async () => {
+  test('a dry run prints the plan and changes nothing', async () => {
     const flags = ['scripts/serve.mjs', '--dry-run', `--docker=${host.socketPath}`];
     const { status, stdout } = spawnSync('node', flags, { encoding: 'utf8' });
     expect(stdout).toMatch(/^docker-1: Docker \d/);
@@ -137,7 +138,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     expect(await kubectl(['apply', '-f', '-'], list)).toContain('pod/client created');
     await eventually(['rollout', 'status', 'deployment/web', '--timeout=90s'], /successfully rolled out/);
     await eventually(['get', 'pod', 'client', '-o', 'wide'], /1\/1 +Running .* 10\.244\.255\.\d+ +docker-1/);
-    // pods with disks of the cluster are sent elsewhere
+    // Pods with CSI volumes are scheduled on other nodes.
     const disks = ['get', 'csinode', 'docker-1', '-o', 'jsonpath={.spec.drivers[0].allocatable.count}'];
     expect(await kubectl(disks)).toBe('0');
     await answers();
@@ -149,7 +150,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     expect(await versionFrom('client')).toContain('"gitVersion"');
   });
 
-  test('a Service answers from the pods of all hosts', async () => {
+  test('a Service routes to pods on all hosts', async () => {
     const nodes = ['get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].spec.nodeName}'];
     expect((await kubectl(nodes)).split(' ').sort()).toEqual(['docker-1', 'docker-2']);
     const ask =
@@ -160,7 +161,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     for (const from of ['client', 'deployment/web']) await expect.poll(() => names(from), { timeout: 60_000 }).toBe(2);
   });
 
-  /** What the API server says to a pod that trusts the certificate it was given, and nothing else. */
+  /** Requests the API server's version from a pod that trusts only its mounted CA certificate. */
   async function versionFrom(pod: string): Promise<string> {
     const ca = await kubectl(['exec', pod, '--', 'cat', '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt']);
     const filters = JSON.stringify({ name: [`k8s_main_${pod}_`] });
@@ -174,7 +175,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     return spawnSync('nsenter', args, { encoding: 'utf8', env: { CA: ca }, timeout: 30_000 }).stdout;
   }
 
-  test('a server that was killed finds its containers running', async () => {
+  test('containers keep running when the server is killed and restarted', async () => {
     const facts = [
       'get',
       'pods',
@@ -200,7 +201,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     await answers();
   });
 
-  test('100 pods that are made and deleted leave nothing on the host', { timeout: 600_000 }, async () => {
+  test('creating and deleting 100 pods leaves nothing on the host', { timeout: 600_000 }, async () => {
     const before = await leftovers();
     const labels = { app: 'many' };
     const volumes = [{ name: 'memory', emptyDir: { medium: 'Memory' } }];
@@ -217,7 +218,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     await expect.poll(fresh, { timeout: 150_000 }).toEqual([]);
   });
 
-  /** What there is on the hosts of pods: containers, folders and what is mounted in those. */
+  /** The containers, directories and mounts of pods on the hosts. */
   async function leftovers(): Promise<string[]> {
     const found: string[] = [];
     for (const { engine, enter } of [host, other]) {
@@ -230,7 +231,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     return [...found, ...(await own()), ...(await own(other))].sort();
   }
 
-  test('what is deleted leaves nothing on the host', async () => {
+  test('deleted objects leave nothing on the host', async () => {
     await kubectl(['delete', 'deployment/web', 'service/web', 'pod/client']);
     await expect.poll(() => own(), { timeout: 60_000 }).toEqual(['/drydock-docker-1']);
     await expect.poll(() => own(other), { timeout: 60_000 }).toEqual(['/drydock-docker-2']);
@@ -240,7 +241,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     expect(log).toMatch(/^\S+Z docker-1 run \/agent nftables [\d ]+$/m);
   });
 
-  test('an engine that is not there is named, and nothing starts', () => {
+  test('an unreachable engine is reported, and nothing starts', () => {
     const flags = ['scripts/serve.mjs', '--secure-port=0', `--docker=unix://${join(home, 'none.sock')}`];
     const { status, stderr } = spawnSync('node', flags, { encoding: 'utf8' });
     expect(stderr).toMatch(

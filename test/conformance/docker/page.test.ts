@@ -1,5 +1,5 @@
-// A Docker host as a node of the page's cluster, from the page's side of the local server to containers of a real engine: on the same machine, and behind an agent.
-// Skipped where no engine can be started.
+// A Docker host as a node of the page's cluster, from the page's side of the local server to containers of a real
+// engine: on the same machine, and behind an agent. Skipped where no engine can be started.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,7 @@ for (const place of places)
         await pairWithAgent(agents, engine, agent.code, clock);
       }
       page = await openInvitedPage(clock, { docker: { sockets: [engine], log, agents } });
-      // the page, which answers for its API server
+      // A mock page that serves the API.
       serving = page.connect();
       await new Promise((resolve) => serving.once('open', resolve));
       serving.send(page.server.key);
@@ -118,7 +118,7 @@ for (const place of places)
           .split(':')
           .map((part) => Number.parseInt(part, 16));
       const [own, its] = [[172, 18, 0, 2], node.ip.split('.').map(Number)];
-      // who has its address? tell node-1
+      // An ARP request from node-1.
       const arp = [8, 6, 0, 1, 8, 0, 6, 4, 0, 1, ...mac('172.18.0.2'), ...own, 0, 0, 0, 0, 0, 0, ...its];
       ethernet.send([Uint8Array.of(...Array(6).fill(255), ...mac('172.18.0.2'), ...arp)]);
       const answers = () => got.filter((frame) => frame[12] === 8 && frame[13] === 6 && frame[21] === 2);
@@ -127,7 +127,7 @@ for (const place of places)
       ethernet.close();
     });
 
-    test('keeps its pods while the page is loaded anew', async () => {
+    test('keeps its pods across a page reload', async () => {
       const before = await machine.runtime.listContainers();
       await machine.stop();
       expect(await machine.failed).toBeInstanceOf(Error);

@@ -1,5 +1,5 @@
-// Our kubectl and the real one doing the same work step by step, each on a server of its own: what both print, what they open in the editor, and what is there
-// in the end.
+// Runs the same steps with our kubectl and the real one on separate servers, and compares output, editor contents and
+// final state.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -170,7 +170,7 @@ skipIf(found.missing).describe('step by step the same as the real kubectl', () =
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
     }
-    // shows what it is given, then makes the next replacement
+    // A mock editor that prints its input and applies the next replacement.
     writeFileSync(
       join(folder, 'editor.mjs'),
       `import { readFileSync, writeFileSync } from 'node:fs';

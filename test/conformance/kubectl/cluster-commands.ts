@@ -1,10 +1,11 @@
-// What a person types, and what upstream answers (object-commands.ts says how it is written): who may do what, the other kinds, kinds of one's own.
+// Commands and expected output for authorization, other kinds and custom resources. See object-commands.ts for the
+// format.
 
 import { aboutBoats } from './site.ts';
 import { fails, feed, ok, type Step, soon } from './steps.ts';
 
 export const clusterChapters: Record<string, Step[]> = {
-  'who may do what': [
+  authorization: [
     ok('auth whoami', /^Username +kubernetes-admin$/m, 'system:masters'),
     ok('auth can-i delete nodes', /^yes$/m),
     ok('create serviceaccount bob', 'serviceaccount/bob created'),
@@ -112,7 +113,7 @@ export const clusterChapters: Record<string, Step[]> = {
     ],
   ),
   certificates: [ok('get csr', 'No resources found')],
-  'the end of a namespace': [
+  'namespace deletion': [
     ok('create configmap c -n shop', 'configmap/c created'),
     ok('delete namespace shop --timeout=60s', 'namespace "shop" deleted'),
     fails('get ns shop', 'namespaces "shop" not found'),

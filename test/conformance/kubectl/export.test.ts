@@ -1,4 +1,4 @@
-// "Take it with you": what was made in one cluster is put onto another by the real kubectl, with the command that the file itself names.
+// The real kubectl applies an export to another cluster, with the command named in the exported file.
 
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -116,8 +116,8 @@ skipIf(found.missing).describe('the objects of a sandbox', { timeout: 120_000 },
     config: createKubeconfig(),
   });
 
-  test('come up on another cluster by one command, and are the same there', async () => {
-    // as the ingress controller comes, with the first Ingress
+  test('are recreated identically on another cluster by one command', async () => {
+    // Simulates the installation of the ingress controller with the first Ingress.
     const create = async (path: string, manager: string, object: object) => {
       const headers = { 'content-type': 'application/json', 'user-agent': manager };
       const answer = await ioOf(sandbox).fetch(path, { method: 'POST', headers, body: JSON.stringify(object) });
@@ -140,7 +140,7 @@ skipIf(found.missing).describe('the objects of a sandbox', { timeout: 120_000 },
       'the image argo:1, which you loaded into Drydock from a file: kind load image-archive FILE',
     ]);
     expect(text).toContain(`#   ${command}\n`);
-    // nothing of the cluster they were in
+    // No cluster-specific fields remain.
     expect(text).not.toMatch(/uid|resourceVersion|status:|clusterIP|nodeName|terminationMessage|storageClassName|null/);
 
     writeFileSync(join(kubectl.home, 'cluster.yaml'), text);

@@ -1,11 +1,11 @@
-// What a person types, and what upstream answers. Each step is a command line (words split at blanks; '...' keeps blanks), the manifest on its standard input
-// if it reads one, and what must be found in its output. Steps build on each other, in order; here: the objects of every day.
+// Commands and expected output for common objects. Each step has a command line (split at spaces, except in single
+// quotes), optional stdin and required output. Steps run in order and depend on earlier ones.
 
 import { config, deployment, rollout } from './site.ts';
 import { fails, feed, ok, type Step, soon } from './steps.ts';
 
 export const objectChapters: Record<string, Step[]> = {
-  'the server itself': [
+  'version and discovery': [
     ok('version', 'Server Version: v1.36'),
     ok('cluster-info', /Kubernetes control plane.*is running at.*https:\/\/127.0.0.1/),
     ok('api-versions', 'apps/v1', 'batch/v1', 'rbac.authorization.k8s.io/v1', /^v1$/m),

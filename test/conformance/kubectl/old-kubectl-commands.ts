@@ -1,10 +1,10 @@
-// What a person types into a kubectl of 2020 (1.20), and what that kubectl prints over a server of today. See object-commands.ts for the form.
+// Commands and expected output for kubectl 1.20 against a current server. See object-commands.ts for the format.
 
 import { aboutBoats, config, deployment, rollout } from './site.ts';
 import { fails, feed, ok, type Step, soon } from './steps.ts';
 
 export const chapters: Record<string, Step[]> = {
-  'the server itself': [
+  'version and discovery': [
     ok('version --short', /^Client Version: v1\.20/m, /^Server Version: v1\.36/m),
     ok('cluster-info', /Kubernetes control plane.* is running at .*https:\/\/127.0.0.1/),
     ok('api-versions', /^apps\/v1$/m, /^batch\/v1$/m, /^policy\/v1$/m, /^v1$/m),
@@ -33,7 +33,7 @@ export const chapters: Record<string, Step[]> = {
     fails('delete namespace default', 'namespaces "default" is forbidden: this namespace may not be deleted'),
     ok('create configmap settings --from-literal=colour=red', 'configmap/settings created'),
     ok('get cm settings', /^NAME +DATA +AGE$/m, /^settings +1 +\d+/m),
-    // it shows what newer ones hide
+    // Unlike newer versions, it prints managedFields.
     ok('get cm settings -o yaml', 'colour: red', 'manager: kubectl-create', 'f:colour: {}'),
     ok('get cm settings -o jsonpath={.data.colour}', /^red$/),
     ok('get cm settings -o go-template={{.data.colour}}', /^red$/),
@@ -64,7 +64,7 @@ export const chapters: Record<string, Step[]> = {
     fails('get cm settings', 'Error from server (NotFound): configmaps "settings" not found'),
     fails('get nothing', 'error: the server doesn\'t have a resource type "nothing"'),
   ],
-  // It reads the schema in protobuf and judges by itself.
+  // It validates locally against the protobuf schema.
   'validation by the client': [
     {
       command: 'create -f -',
@@ -162,7 +162,7 @@ export const chapters: Record<string, Step[]> = {
     ok('delete service site', 'service "site" deleted'),
     soon('get pods -l app=site', 'No resources found in default namespace.'),
   ],
-  'pods, and what runs in them': [
+  'pods and containers': [
     ok("run one --image=busybox --restart=Never -- sh -c 'echo hello; sleep 3600'", 'pod/one created'),
     ok('wait --for=condition=Ready pod/one --timeout=60s', 'pod/one condition met'),
     ok('get pod one -o jsonpath={.status.phase}', /^Running$/),
@@ -203,7 +203,7 @@ export const chapters: Record<string, Step[]> = {
       expect: ['cannot delete Pods not managed by ReplicationController', 'default/alone'],
       code: 1,
     },
-    // it evicts in policy/v1beta1, which is served no more, but taken
+    // It sends policy/v1beta1 Evictions, which are still accepted although that version is not served.
     ok(
       'drain node-1 --ignore-daemonsets --force --timeout=60s',
       'WARNING: deleting Pods not managed by',
@@ -214,7 +214,7 @@ export const chapters: Record<string, Step[]> = {
     ok('uncordon node-1', 'node/node-1 uncordoned'),
     ok('delete deployment d', 'deployment.apps "d" deleted'),
   ],
-  'who may do what': [
+  authorization: [
     ok('auth can-i delete nodes', /^yes$/m),
     ok('auth can-i --list', /^\*\.\* +\[\] +\[\] +\[\*\]$/m),
     ok('create serviceaccount bob', 'serviceaccount/bob created'),
@@ -257,7 +257,7 @@ export const chapters: Record<string, Step[]> = {
     ok('create service nodeport np --tcp=80:80', 'service/np created'),
     ok('get service np', /^np +NodePort +10\.96\.\d+\.\d+ +<none> +80:3\d{4}\/TCP/m),
     ok('create service externalname ext --external-name=example.com', 'service/ext created'),
-    // versions that this kubectl knows and no server of today serves
+    // This kubectl uses API versions that have been removed.
     fails(
       'create pdb guard --selector=app=x --min-available=1',
       'no matches for kind "PodDisruptionBudget" in version "policy/v1beta1"',
@@ -283,7 +283,7 @@ export const chapters: Record<string, Step[]> = {
     /ValidationError\(Boat.spec.masts\): invalid type for com.example.sea.v1.Boat.spec.masts: got "string", expected "integer"/,
     [soon('explain boat.spec', 'masts', 'How many.')],
   ),
-  'the end of a namespace': [
+  'namespace deletion': [
     ok('create configmap c -n shop', 'configmap/c created'),
     ok('delete namespace shop --timeout=60s', 'namespace "shop" deleted'),
     fails('get ns shop', 'namespaces "shop" not found'),

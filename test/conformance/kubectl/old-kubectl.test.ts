@@ -1,4 +1,5 @@
-// Debian's kubectl 1.20 against a fresh control plane over HTTPS: legacy discovery, the schema in protobuf, validation by the client, and streams over SPDY.
+// Debian's kubectl 1.20 against a fresh control plane over HTTPS: legacy discovery, the schema in protobuf, validation
+// by the client, and streams over SPDY.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +16,7 @@ const kubectl = useKubectl(binary);
 
 walkThrough(kubectl, chapters, found.missing);
 
-skipIf(found.missing).describe('more than one question and one answer', { timeout: 90_000 }, () => {
+skipIf(found.missing).describe('multi-step commands', { timeout: 90_000 }, () => {
   test('edit', async () => {
     await kubectl.run(['create', 'configmap', 'edited', '--from-literal=colour=red']);
     const edit = (editor: string) => kubectl.run(['edit', 'cm', 'edited'], { env: { KUBE_EDITOR: editor } });
@@ -38,10 +39,10 @@ skipIf(found.missing).describe('more than one question and one answer', { timeou
       expect((await kubectl.run(['create', 'configmap', 'late'])).output).toContain('created');
     }));
 
-  test('port-forward tells of connections that cannot be made, and goes on', async () => {
+  test('port-forward reports failed connections and continues', async () => {
     await kubectl.run(['run', 'silent', '--image=busybox', '--', 'sleep', '3600']);
     await kubectl.run(['wait', '--for=condition=Ready', 'pod/silent', '--timeout=60s']);
-    const said = await kubectl.background(
+    const printed = await kubectl.background(
       ['port-forward', 'silent', ':80'],
       /127\.0\.0\.1:\d+ -> 80/,
       async (begun, heard) => {
@@ -50,14 +51,14 @@ skipIf(found.missing).describe('more than one question and one answer', { timeou
         await heard(/(an error occurred[\s\S]*){2}/);
       },
     );
-    expect(said.match(/Handling connection for \d+/g)).toHaveLength(2);
-    expect(said.match(/an error occurred forwarding \d+ -> 80: error forwarding port 80 to pod silent/g)).toHaveLength(
-      2,
-    );
+    expect(printed.match(/Handling connection for \d+/g)).toHaveLength(2);
+    expect(
+      printed.match(/an error occurred forwarding \d+ -> 80: error forwarding port 80 to pod silent/g),
+    ).toHaveLength(2);
   });
 
-  test('port-forward carries connections side by side', async () => {
-    const door = await openListeningPods(kubectl.cluster, kubectl.home);
+  test('port-forward carries concurrent connections', async () => {
+    const podServer = await openListeningPods(kubectl.cluster, kubectl.home);
     const config = ['--kubeconfig', join(kubectl.home, 'listening')];
     const long = 'x'.repeat(3_000_000);
     try {
@@ -73,7 +74,7 @@ skipIf(found.missing).describe('more than one question and one answer', { timeou
         },
       );
     } finally {
-      await door.close();
+      await podServer.close();
     }
   });
 });

@@ -174,7 +174,7 @@ const reads = [
   'describe po p',
   'describe crd',
   'describe nodes',
-  // what generators make and refuse
+  // generator output and errors
   'create ns',
   'create job j --from=deploy/web',
   'create cronjob c --image=busybox --schedule="*/1 * * * *" --dry-run=client -o yaml -- date',
@@ -231,7 +231,7 @@ const reads = [
   'debug svc/web --image=busybox --profile=general',
   'debug nope --image=busybox --profile=general',
   'debug p1 --copy-to=x -- sh',
-  // asking who may, what there is and what happened
+  // authorization, discovery and Events
   'events --for pod/p1',
   'events --for p1',
   'events --types=Foo',
@@ -272,7 +272,7 @@ const reads = [
   'create quota q --hard=pods=x',
   'create cm b --from-file=a=b=c',
   'create secret docker-registry r --from-file=nope',
-  // what courses and cheat sheets have learners type
+  // commands from courses and cheat sheets
   'get pods --server-print=false',
   'get deploy,svc --server-print=false --show-labels',
   'get ev',

@@ -1,4 +1,4 @@
-// Our kubectl at work on a real API server: what it prints, what it changes, how it ends.
+// Our kubectl against an API server: output, effects and exit codes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Shell } from '../../../src/shell/shell.ts';
@@ -33,7 +33,7 @@ beforeAll(async () => {
 afterAll(() => world.stop());
 
 describe('apply', () => {
-  test('creates, leaves alone, and changes what changed', async () => {
+  test('reports created, unchanged and configured objects', async () => {
     expect(await world.ours('apply -f web.yaml')).toEqual({ code: 0, out: 'deployment.apps/web created\n', err: '' });
     expect((await world.ours('apply -f web.yaml')).out).toBe('deployment.apps/web unchanged\n');
     await world.ours('label deployment web by=hand');
@@ -57,7 +57,7 @@ describe('apply', () => {
     );
   });
 
-  test('what is wrong with a file is said', async () => {
+  test('reports errors in a file', async () => {
     world.files.set('broken.yaml', 'x: 1\na: b: c\n');
     expect((await world.ours('apply -f broken.yaml')).err).toBe(
       'error: error parsing broken.yaml: error converting YAML to JSON: yaml: line 2: mapping values are not allowed in this context\n',
@@ -146,7 +146,7 @@ describe('waiting and watching', () => {
     expect(await waiting).toEqual({ code: 0, out: 'configmap/seen condition met\n', err: '' });
   });
 
-  test('rollout status tells what is missing, and gives up in time', async () => {
+  test('rollout status reports progress and times out', async () => {
     const ran = await world.ours('rollout status deploy/web --timeout=100ms');
     expect(ran.out).toBe('Waiting for deployment spec update to be observed...\n');
     expect(ran.err).toBe('error: timed out waiting for the condition\n');
@@ -155,7 +155,7 @@ describe('waiting and watching', () => {
 });
 
 describe('the namespace of the context', () => {
-  test('is used until -n says otherwise', async () => {
+  test('is used unless -n overrides it', async () => {
     await world.ours('create ns team');
     expect((await world.ours('config set-context --current --namespace=team')).out).toBe(
       'Context "kubernetes-admin@drydock" modified.\n',
@@ -184,14 +184,14 @@ describe('completion', () => {
     expect(await offered(line)).toEqual(candidates);
   });
 
-  test('without a server it still offers what is known here', async () => {
+  test('offers static candidates without a server', async () => {
     const { io } = world.io({ fetch: async () => Promise.reject(new Error('down')) });
     expect((await new Shell().complete('kubectl get p', io)).candidates).toEqual([]);
     expect((await new Shell().complete('kubectl desc', io)).candidates).toEqual(['describe']);
   });
 });
 
-test('a server that does not answer', async () => {
+test('reports an unreachable server', async () => {
   const ran = await world.ours('get pods', { fetch: async () => Promise.reject(new TypeError('fetch failed')) });
   expect(ran).toEqual({
     code: 1,

@@ -1,4 +1,4 @@
-// Daemon sets, stateful sets, budgets and autoscalers as a person works with them: rolled out, looked at and rolled back.
+// Steps that roll out, inspect and roll back DaemonSets and StatefulSets, with PodDisruptionBudgets and autoscalers.
 
 import { fails, feed, ok, type Step, soon } from './steps.ts';
 
@@ -53,7 +53,7 @@ export const setChapters: Record<string, Step[]> = {
     ok('scale sts db --replicas=3', 'statefulset.apps/db scaled'),
     soon('get pdb db -o jsonpath={.status.disruptionsAllowed}', /^1$/),
   ],
-  'use and autoscaling': [
+  'metrics and autoscaling': [
     soon('top nodes', /^NAME +CPU\(cores\) +CPU\(%\) +MEMORY\(bytes\) +MEMORY\(%\)/m, /^\S+ +\d+m +\d+% +\d+Mi/m),
     soon('top pods -l app=agent', /^agent-\w+ +250m +64Mi/m),
     ok('top pods db-0 --containers', /^db-0 +c +250m +64Mi/m),
@@ -61,9 +61,9 @@ export const setChapters: Record<string, Step[]> = {
   ],
 };
 
-/** What an autoscaler has done a while after: it looks every 15 s. */
+/** These run later, because the autoscaler reconciles every 15 s. */
 export const laterChapters: Record<string, Step[]> = {
-  'what has been autoscaled': [
+  'autoscaling results': [
     soon('get hpa db', /^db +StatefulSet\/db +cpu: 250%\/100% +1 +4 +4 /m),
     ok(
       'describe hpa db',

@@ -1,4 +1,4 @@
-// The objects that both kubectls of the suites work on, and what is done to the Deployment.
+// Manifests and steps shared by the suites of both kubectl versions.
 
 import { fails, feed, ok, type Step } from './steps.ts';
 
@@ -49,7 +49,7 @@ spec:
           status: {type: object, properties: {masts: {type: integer}}}
 `;
 
-/** What a person does to the Deployment `site` from one image to the next. */
+/** Rollout steps for the Deployment `site`. */
 export const rollout: Step[] = [
   ok('set image deployment/site web=nginx:2', 'deployment.apps/site image updated'),
   ok('rollout status deployment/site --timeout=60s', 'successfully rolled out'),
@@ -67,7 +67,7 @@ export const rollout: Step[] = [
   ok('set serviceaccount deployment/site default', 'deployment.apps/site serviceaccount updated'),
 ];
 
-/** The life of a custom resource. `tooMany`: what is said of masts that the schema forbids. */
+/** The lifecycle of a custom resource. `tooMany` is the expected validation error for `masts`. */
 export const aboutBoats = (masts: string, tooMany: string | RegExp, more: Step[]): Step[] => [
   feed('apply -f -', boats, 'customresourcedefinition.apiextensions.k8s.io/boats.sea.example.com created'),
   ok('wait --for=condition=Established crd/boats.sea.example.com --timeout=30s', 'condition met'),

@@ -1,4 +1,4 @@
-// A fresh control plane over HTTPS with one hollow node, and a real kubectl that is asked step after step what a person would type.
+// Runs steps with a real kubectl against a fresh control plane over HTTPS, with one hollow node.
 
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ export interface Step {
   expect: (string | RegExp)[];
   /** Exit code. Default 0. */
   code?: number;
-  /** Asked again until it holds: something in the cluster has to happen first. */
+  /** Retry until the expectations are met. */
   eventually?: boolean;
 }
 
@@ -34,20 +34,20 @@ export interface Ran {
   output: string;
 }
 
-/** A kubectl with a home of its own. */
+/** A kubectl with its own home directory. */
 export interface Kubectl {
   readonly home: string;
   readonly cluster: Headless;
-  /** Runs it, or another program, to its end. */
+  /** Runs kubectl, or another program, to completion. */
   run(args: string[], options?: { env?: Record<string, string>; stdin?: string; program?: string }): Promise<Ran>;
   /**
-   * Starts a kubectl that goes on running; ends it when `work`, which begins once it has said `until`, is done. Resolves with all it said.
-   * `heard` resolves when that matches a pattern.
+   * Starts a long-running kubectl, runs `work` once its output matches `until`, and then stops it. Resolves with all
+   * output. `waitForOutput` waits for another pattern.
    */
   background(
     args: string[],
     until: RegExp,
-    work: (said: string, heard: (pattern: RegExp) => Promise<void>) => Promise<void>,
+    work: (printed: string, waitForOutput: (pattern: RegExp) => Promise<void>) => Promise<void>,
     env?: Record<string, string>,
   ): Promise<string>;
 }
@@ -97,32 +97,32 @@ export function useKubectl(binary: string): Kubectl {
       }),
     async background(args, until, work, env) {
       const child = spawn(binary, args, { env: environment(env) });
-      let said = '';
+      let printed = '';
       for (const stream of [child.stdout, child.stderr])
         stream.on('data', (chunk) => {
-          said += String(chunk);
+          printed += String(chunk);
         });
-      const heard = async (pattern: RegExp) => {
-        while (!pattern.test(said)) {
-          if (child.exitCode !== null) throw new Error(said);
+      const waitForOutput = async (pattern: RegExp) => {
+        while (!pattern.test(printed)) {
+          if (child.exitCode !== null) throw new Error(printed);
           await new Promise((resolve) => setTimeout(resolve, 20));
         }
       };
       try {
-        await heard(until);
-        await work(said, heard);
+        await waitForOutput(until);
+        await work(printed, waitForOutput);
       } finally {
         child.kill();
       }
-      return said;
+      return printed;
     },
   };
 }
 
-/** Splits at blanks; what stands in single quotes is one word. */
+/** Splits at spaces, except in single quotes. */
 const words = (line: string) => [...line.matchAll(/'([^']*)'|(\S+)/g)].map((match) => match[1] ?? (match[2] as string));
 
-const holds = (step: Step, { code, output }: Ran) =>
+const passes = (step: Step, { code, output }: Ran) =>
   code === (step.code ?? 0) &&
   step.expect.every((part) => (typeof part === 'string' ? output.includes(part) : part.test(output)));
 
@@ -134,7 +134,7 @@ export function walkThrough(kubectl: Kubectl, chapters: Record<string, Step[]>, 
         test(`kubectl ${step.command.slice(0, 100)}`, { timeout: 120_000 }, async () => {
           const run = () => kubectl.run(words(step.command), step.stdin === undefined ? {} : { stdin: step.stdin });
           let result = await run();
-          for (let i = 0; step.eventually && i < 160 && !holds(step, result); i++) {
+          for (let i = 0; step.eventually && i < 160 && !passes(step, result); i++) {
             await new Promise((resolve) => setTimeout(resolve, 250));
             result = await run();
           }

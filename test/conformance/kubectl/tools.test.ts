@@ -1,4 +1,5 @@
-// The real kubectl where it is more than one question and one answer: editors, proxies, streams, forwarded ports, signing requests, kustomizations, plugins; and other kubectls.
+// The real kubectl's multi-step features: editors, proxies, streams, port forwarding, CSRs, kustomizations and plugins.
+// Also runs other installed versions.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -80,8 +81,8 @@ spec:
   });
 
   test('proxy --port 0 (Kubectl client Proxy server should support proxy with --port 0)', () =>
-    background(['proxy', '--port=0'], /Starting to serve on 127\.0\.0\.1:\d+/, async (said) => {
-      const port = Number(/127\.0\.0\.1:(\d+)/.exec(said)?.[1]);
+    background(['proxy', '--port=0'], /Starting to serve on 127\.0\.0\.1:\d+/, async (printed) => {
+      const port = Number(/127\.0\.0\.1:(\d+)/.exec(printed)?.[1]);
       expect(JSON.parse(await get({ port, path: '/api/' }))).toMatchObject({ kind: 'APIVersions', versions: ['v1'] });
     }));
 
@@ -102,7 +103,7 @@ spec:
     await run(['run', 'talker', '--image=busybox', '--', 'sh', '-c', 'echo hello; sleep 3600']);
     await run(['wait', '--for=condition=Ready', 'pod/talker', '--timeout=60s']);
     expect((await run(['logs', 'talker'])).output).toContain('hello');
-    // A hollow node has no processes to join: the stream opens, says so on stderr and ends with the code of "cannot be executed".
+    // A hollow node has no processes: the stream opens, reports that on stderr, and exits with 126 (cannot execute).
     const exec = await run(['exec', 'talker', '--', 'ls']);
     expect(exec.code).toBe(126);
     expect(exec.output).toContain('command terminated with exit code 126');
@@ -117,8 +118,8 @@ spec:
 
   test('exec over SPDY, where WebSockets are switched off', async () => {
     const env = { KUBECTL_REMOTE_COMMAND_WEBSOCKETS: 'false' };
-    const said = await run(['exec', 'talker', '-c', 'talker', '--', 'echo', 'over', 'spdy'], { env });
-    expect(said).toEqual({ code: 0, output: 'over spdy\n' });
+    const printed = await run(['exec', 'talker', '-c', 'talker', '--', 'echo', 'over', 'spdy'], { env });
+    expect(printed).toEqual({ code: 0, output: 'over spdy\n' });
     expect((await run(['exec', 'talker', '--', 'sh', '-c', 'exit 3'], { env })).code).toBe(3);
     expect((await run(['exec', 'nobody', '--', 'ls'], { env })).output).toContain('pods "nobody" not found');
   });
@@ -129,9 +130,9 @@ spec:
   ])('port-forward %s', async (_how, webSockets) => {
     const env = { KUBECTL_PORT_FORWARD_WEBSOCKETS: webSockets };
     const forward = ['port-forward', 'talker', ':80', ':81'];
-    const ports = async (said: string) =>
-      [...said.matchAll(/127\.0\.0\.1:(\d+) -> /g)].map((match) => Number(match[1]));
-    const door = await openListeningPods(kubectl.cluster, kubectl.home);
+    const ports = async (printed: string) =>
+      [...printed.matchAll(/127\.0\.0\.1:(\d+) -> /g)].map((match) => Number(match[1]));
+    const podServer = await openListeningPods(kubectl.cluster, kubectl.home);
     try {
       const config = ['--kubeconfig', join(kubectl.home, 'listening')];
       await background(
@@ -145,20 +146,20 @@ spec:
         env,
       );
     } finally {
-      await door.close();
+      await podServer.close();
     }
     // Nothing listens in a hollow node's pod. Since 1.23 kubectl gives up after that.
-    const said = await background(
+    const printed = await background(
       forward,
       /-> 81/,
-      async (begun, heard) => {
+      async (begun, waitForOutput) => {
         const [first = 0] = await ports(begun);
         expect(await talk(first, 'hello')).toBe('');
-        await heard(/error forwarding port 80/);
+        await waitForOutput(/error forwarding port 80/);
       },
       env,
     );
-    expect(said).toContain('error forwarding port 80 to pod talker');
+    expect(printed).toContain('error forwarding port 80 to pod talker');
     expect((await run(['port-forward', 'nobody', ':80'], { env })).output).toContain('pods "nobody" not found');
   });
 });
@@ -195,6 +196,6 @@ skipIf(found.missing ?? (others.length === 0 && 'not applicable: no second kubec
   },
 );
 
-skipIf(found.missing).test('the kubeconfig that is written says where the cluster is', () => {
+skipIf(found.missing).test('the generated kubeconfig points to the cluster', () => {
   expect(readFileSync(join(kubectl.home, 'config'), 'utf8')).toContain(`server: ${kubectl.cluster.url}`);
 });

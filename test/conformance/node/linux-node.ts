@@ -1,4 +1,4 @@
-// One Linux node with its kubelet and an API server, in this process: what the official volume tests need to look into containers.
+// An in-process Linux node, kubelet and API server, for volume tests that inspect containers.
 
 import { expect } from 'vitest';
 import type { Pod } from '../../../src/api/generated/types.ts';
@@ -66,7 +66,7 @@ export async function startLinuxNode() {
     },
     until: (name: string, condition: (pod: Pod) => boolean) =>
       expect.poll(async () => condition(await read(name)), { timeout: 90_000, interval: 200 }).toBe(true),
-    /** What a shell in the pod's container prints. */
+    /** Runs a shell script in the pod's container and returns its output. */
     async sh(name: string, script: string): Promise<string> {
       const id = (await read(name)).status?.containerStatuses?.[0]?.containerID?.split('//')[1] ?? '';
       const { stdout, stderr } = await runtime.execSync(id, ['sh', '-c', script], 60);
@@ -82,7 +82,7 @@ export async function startLinuxNode() {
 }
 
 export const isRunning = ({ status }: Pod): boolean => status?.containerStatuses?.[0]?.state?.running !== undefined;
-/** Why its container waits. */
+/** The container's waiting reason and message. */
 export const waits = ({ status }: Pod): string => {
   const waiting = status?.containerStatuses?.[0]?.state?.waiting;
   return `${waiting?.reason}: ${waiting?.message}`;

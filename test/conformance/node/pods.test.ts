@@ -1,4 +1,4 @@
-// Conformance: the life of pods, their runtime classes and taints. Our own tests of the same behaviours, named as the official ones.
+// Conformance: pod lifecycle, RuntimeClasses and taints. Our own tests, named after the official ones.
 
 import { describe, expect, test } from 'vitest';
 import { mergePatch, strategicPatch, useCluster } from '../support/cluster.ts';

@@ -1,4 +1,4 @@
-// Conformance: volumes. Named as the official tests; those that look at the same files of one pod stand in one table.
+// Conformance: volumes. Named after the official tests. Those that inspect the same files of one pod share a table.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { quantityValue } from '../../../src/api/quantity.ts';
@@ -23,7 +23,7 @@ const downward = [
   ...['limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'].map((name) => resource(name, name)),
 ];
 
-/** Every source as a volume of its own and as a projected one, by the words of the official tests. */
+/** Each source as a standalone and a projected volume, named as in the official tests. */
 const sources: Record<string, (more: object) => object> = {
   ConfigMap: (more) => ({ configMap: { name: 'settings', ...more } }),
   'Projected configMap': ({ defaultMode, ...more }: { defaultMode?: number }) => ({
@@ -247,7 +247,7 @@ skipIf(noImage).describe('volumes', { timeout: 180_000 }, () => {
     );
   });
 
-  test('Variable Expansion should allow substituting values in a volume subpath, succeed in writing them, and fail for backticks and absolute paths until they are mended', async () => {
+  test('Variable Expansion should allow substituting values in a volume subpath, succeed in writing them, and fail for backticks and absolute paths until they are fixed', async () => {
     const env = [{ name: 'PART', valueFrom: { fieldRef: { fieldPath: "metadata.annotations['part']" } } }];
     const start = (name: string, part: string) => {
       const volumeMounts = [

@@ -14,7 +14,7 @@ import { type Socket, SocketLink } from '../../../lib/http/socket-link.ts';
 import { expectPrivateFile } from '../../../lib/testing/posix.ts';
 import type { RunningAgent } from './agent.ts';
 
-/** What answers pods' requests to the API server, for each node that was opened. */
+/** Each opened node's handler for API requests from pods. */
 const forPods = vi.hoisted((): Handler[] => []);
 vi.mock('../../gateway/https-gateway.ts', () => ({
   async openHttpsGateway({ handler }: { handler: Handler }) {
@@ -50,8 +50,8 @@ const start = () =>
 const pair = (who: string, code: string) => pairWithAgent(file(who), address, code, clock);
 const line = (who: string) => connectToAgent(file(who), address, async () => new Response('the page'), clock);
 
-/** A request as of somebody with this certificate, or none. */
-async function knock(identity: { cert?: string; key?: string }, headers = {}): Promise<number | undefined> {
+/** Sends a request with this client certificate, if any. */
+async function requestAs(identity: { cert?: string; key?: string }, headers = {}): Promise<number | undefined> {
   const url = `${address.replace('tls:', 'https:')}/host`;
   return new Promise((resolve, reject) => {
     const outgoing = request(url, { ...identity, headers, rejectUnauthorized: false, agent: false });
@@ -70,7 +70,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('lets in who typed its code, once, and knows them by their certificate', async () => {
+it('accepts its pairing code once, and then authenticates by certificate', async () => {
   await expect(line('mine')).rejects.toThrow(`drydock pair 127.0.0.1:${agent.port}`);
   await expect(pair('mine', 'aaaa-bbbb-cccc-dddd')).rejects.toThrow('the code is invalid or already used');
   await pair('mine', ` ${agent.code.toUpperCase().replaceAll('-', ' ')} `);
@@ -88,7 +88,7 @@ it('lets in who typed its code, once, and knows them by their certificate', asyn
   close();
 });
 
-it('leads pods to their page also when another line of its server came and went', async () => {
+it('routes pods to their page after another connection from its server closes', async () => {
   const first = await line('mine');
   const body = JSON.stringify({ engine: '', nodeName: 'node-3' });
   await first.link.fetch('http://docker/open', { method: 'POST', body });
@@ -103,7 +103,7 @@ it('leads pods to their page also when another line of its server came and went'
   await expect.poll(() => ask().catch(String)).toContain('the page is closed');
 });
 
-it('is not asked to begin anything for a page that went away meanwhile', async () => {
+it('starts nothing for a page that has disconnected', async () => {
   const toPage: { onmessage?: (event: { data: unknown }) => void } = {};
   const page = Object.assign(new EventEmitter(), {
     OPEN: 1,
@@ -131,7 +131,7 @@ it('is not asked to begin anything for a page that went away meanwhile', async (
   expect(given).toEqual([]);
 });
 
-it('takes no connection without a certificate that it knows', async () => {
+it('rejects connections without a paired certificate', async () => {
   const upgrade = {
     connection: 'Upgrade',
     upgrade: 'websocket',
@@ -139,13 +139,13 @@ it('takes no connection without a certificate that it knows', async () => {
     'sec-websocket-key': Buffer.from('0123456789abcdef').toString('base64'),
   };
   const { certificate: cert, key } = await openAuthority(clock.now());
-  expect(await knock({}, upgrade)).toBe(403);
-  expect(await knock({ cert, key }, upgrade)).toBe(403);
-  expect(await knock({ cert, key })).toBe(404);
+  expect(await requestAs({}, upgrade)).toBe(403);
+  expect(await requestAs({ cert, key }, upgrade)).toBe(403);
+  expect(await requestAs({ cert, key })).toBe(404);
   expect(given).toEqual([]);
 });
 
-it('is known after it was started anew, and nobody else in its place is', async () => {
+it('stays paired after a restart, and cannot be impersonated', async () => {
   await agent.close();
   const { port } = agent;
   const { certificate: cert, key } = await openAuthority(clock.now());
@@ -165,7 +165,7 @@ it('is known after it was started anew, and nobody else in its place is', async 
   (await line('mine')).close();
 });
 
-it('reads addresses as people write them', () => {
+it('normalizes agent addresses', () => {
   expect(agentAddress('192.168.1.7')).toBe('tls://192.168.1.7:4174');
   expect(agentAddress('tls://host.lan:5000')).toBe('tls://host.lan:5000');
   for (const text of ['not an address', 'http://192.168.1.7', '192.168.1.7/pair'])

@@ -38,7 +38,7 @@ export interface RunningAgent {
   close(): Promise<void>;
 }
 
-const longestProof = 100;
+const maxProofLength = 100;
 
 /** Resolves when listening. Rejects with the system error if the port or address is unavailable. */
 export async function openAgentServer(options: AgentOptions): Promise<RunningAgent> {
@@ -46,9 +46,9 @@ export async function openAgentServer(options: AgentOptions): Promise<RunningAge
   const own = await readKnownPeers<string[]>(keysFile, [], clock.now());
   const fingerprint = new X509Certificate(own.certificate).fingerprint256;
   const code = newCode();
-  let codeIsGood = true;
+  let codeIsValid = true;
   const sockets = new WebSocketServer({ noServer: true, maxPayload: 2 ** 28 });
-  /** The ways to the API servers of pages, by their servers' fingerprints. All of a server's lead to the same page. */
+  /** Links to pages' API servers, by local server fingerprint. All links of one server lead to the same page. */
   const apis = new Map<string, HttpClientLink[]>();
   const apisOf = (client: string) => (apis.get(client) ?? []).filter(({ closed }) => !closed);
 
@@ -57,16 +57,16 @@ export async function openAgentServer(options: AgentOptions): Promise<RunningAge
 
   async function pair(message: IncomingMessage, out: ServerResponse): Promise<void> {
     let proof = '';
-    for await (const piece of message) if (proof.length < longestProof) proof += piece;
+    for await (const piece of message) if (proof.length < maxProofLength) proof += piece;
     const certificates = { agent: fingerprint, server: clientOf(message) };
-    if (!codeIsGood || certificates.server === '' || !sameSecret(proof, proofOf('server', code, certificates))) {
+    if (!codeIsValid || certificates.server === '' || !sameSecret(proof, proofOf('server', code, certificates))) {
       out.writeHead(403).end('the code is invalid or already used: restart drydock agent for a new one\n');
       return;
     }
     const known = [...own.known, certificates.server];
     writeKnownPeers(keysFile, { ...own, known });
     own.known = known;
-    codeIsGood = false;
+    codeIsValid = false;
     print('Paired with Drydock on another machine. Its commands are recorded in the log.');
     out.end(proofOf('agent', code, certificates));
   }

@@ -44,7 +44,7 @@ export function pairedAgents(file: string): string[] {
   try {
     return Object.keys((JSON.parse(readFileSync(file, 'utf8')) as KnownPeers<Known>).known);
   } catch {
-    // there is none, or what is wrong with the file is said when it is used
+    // The file is missing, or its error is reported when it is used.
     return [];
   }
 }
@@ -52,7 +52,7 @@ export function pairedAgents(file: string): string[] {
 export const unpairedAgentMessage = (address: string): string =>
   `the agent at ${address} is not paired: run drydock pair ${address.slice(6)}`;
 
-/** ms within which an agent takes a connection. */
+/** Connection timeout. */
 const timeoutMs = 10_000;
 
 const pemOf = (der: Buffer) => new X509Certificate(der).toString();
@@ -63,7 +63,7 @@ export async function pairWithAgent(file: string, address: string, code: string,
   const server = new X509Certificate(own.certificate).fingerprint256;
   const certificate = await new Promise<string>((resolve, reject) => {
     const failed = (error: Error) => reject(new Error(`cannot connect to an agent at ${address}: ${messageOf(error)}`));
-    // who it is, the proofs tell
+    // The pairing proofs authenticate the agent.
     const options = {
       cert: own.certificate,
       key: own.key,
@@ -107,7 +107,7 @@ export async function connectToAgent(
 ): Promise<AgentConnection> {
   const own = await readKnownPeers<Known>(file, {}, clock.now());
   const api = await connect(own, address, 'api');
-  const apiOver = endOf(api);
+  const apiClosed = endOf(api);
   new HttpServerLink(new SocketLink(api as unknown as Socket), apiServer);
   const host = await connect(own, address, 'host').catch((error) => {
     api.terminate();
@@ -118,8 +118,8 @@ export async function connectToAgent(
     host.close();
   };
   closeOnMissedHeartbeat(host, clock);
-  // a node whose pods cannot reach the API server is to be connected anew
-  void apiOver.then(close);
+  // Force a reconnect if pods can no longer reach the API server.
+  void apiClosed.then(close);
   const closed = endOf(host);
   void closed.then(close);
   return { link: new HttpClientLink(new SocketLink(host as unknown as Socket)), closed, close };
@@ -127,14 +127,14 @@ export async function connectToAgent(
 
 const endOf = (socket: WebSocket) => new Promise<void>((resolve) => socket.once('close', () => resolve()));
 
-function connect(own: KnownPeers<Known>, address: string, way: 'api' | 'host'): Promise<WebSocket> {
+function connect(own: KnownPeers<Known>, address: string, endpoint: 'api' | 'host'): Promise<WebSocket> {
   const ca = own.known[address];
   if (!ca) return Promise.reject(new Error(unpairedAgentMessage(address)));
-  const socket = new WebSocket(`${address.replace('tls:', 'wss:')}/${way}`, {
+  const socket = new WebSocket(`${address.replace('tls:', 'wss:')}/${endpoint}`, {
     ca,
     cert: own.certificate,
     key: own.key,
-    // it has no name but its certificate
+    // The agent is identified by its certificate, not by a host name.
     checkServerIdentity: (() => undefined) as never,
     handshakeTimeout: timeoutMs,
     maxPayload: 2 ** 28,

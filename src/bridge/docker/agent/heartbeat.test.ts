@@ -4,7 +4,7 @@ import type { WebSocket } from 'ws';
 import { realNow, ScaledClock } from '../../../env/scaled-clock.ts';
 import { closeOnMissedHeartbeat } from './heartbeat.ts';
 
-test('a connection is ended when its other side falls silent, and only then', async () => {
+test('closes a connection only when the peer misses a heartbeat', async () => {
   const clock = new ScaledClock({ cluster: realNow(), real: realNow(), rate: 3000 });
   let answers = true;
   let pings = 0;

@@ -4,7 +4,7 @@
 import type { WebSocket } from 'ws';
 import { type Clock, every } from '../../../env/clock.ts';
 
-/** ms in which the other side says something, or is taken for gone. */
+/** A peer that sends nothing for this long is considered dead. */
 const timeoutMs = 30_000;
 
 /** Closes an open connection when the peer sends nothing, not even a pong. */
@@ -12,17 +12,17 @@ export function closeOnMissedHeartbeat(
   socket: Pick<WebSocket, 'on' | 'once' | 'ping' | 'terminate'>,
   clock: Clock,
 ): void {
-  let heard = true;
-  const hear = () => {
-    heard = true;
+  let isAlive = true;
+  const markAlive = () => {
+    isAlive = true;
   };
-  socket.on('message', hear).on('pong', hear);
+  socket.on('message', markAlive).on('pong', markAlive);
   const stop = every(clock, timeoutMs, () => {
-    if (!heard) {
+    if (!isAlive) {
       socket.terminate();
       return;
     }
-    heard = false;
+    isAlive = false;
     socket.ping();
   });
   socket.once('close', stop);

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { type KeyPairPem, openAuthority } from '../../../controllers/certificates/authority.ts';
 import { writePrivateFile } from '../../files/private-file.ts';
 
-/** Nothing that looks like something else. */
+/** No ambiguous characters. */
 const letters = 'abcdefghjkmnpqrstuvwxyz23456789';
 
 /** 79 bits, in groups: "h4kd-92xm-...". */

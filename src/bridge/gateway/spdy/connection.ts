@@ -36,7 +36,7 @@ export interface SpdyStream {
 class ServedStream implements SpdyStream {
   readonly id: number;
   readonly headers: SpdyHeaders;
-  readonly #inward = new ByteQueue();
+  readonly #inbound = new ByteQueue();
   readonly #send: (bytes: Uint8Array) => Promise<void>;
   readonly #onEnded: () => void;
   #remoteOpen = true;
@@ -50,7 +50,7 @@ class ServedStream implements SpdyStream {
   }
 
   get input(): ReadableStream<Uint8Array> {
-    return this.#inward.readable;
+    return this.#inbound.readable;
   }
 
   async write(bytes: Uint8Array): Promise<void> {
@@ -65,23 +65,23 @@ class ServedStream implements SpdyStream {
     if (!this.#remoteOpen) this.#onEnded();
   }
 
-  /** Takes what the client sent; resolves when there is room for more. */
+  /** Queues data from the client. Resolves when the queue has room. */
   async take(payload: Uint8Array, last: boolean): Promise<void> {
     if (!this.#remoteOpen) return;
     if (payload.length > 0) {
-      await this.#inward.write(payload);
+      await this.#inbound.write(payload);
       void this.#send(controlFrame(types.windowUpdate, 0, this.id, payload.length));
     }
     if (!last) return;
     this.#remoteOpen = false;
-    this.#inward.close();
+    this.#inbound.close();
     if (!this.#localOpen) this.#onEnded();
   }
 
-  /** The client broke it off, or is gone. */
+  /** Called when the client resets the stream or disconnects. */
   fail(reason: unknown): void {
     this.#localOpen = false;
-    if (this.#remoteOpen) this.#inward.fail(reason);
+    if (this.#remoteOpen) this.#inbound.fail(reason);
     this.#remoteOpen = false;
   }
 }
@@ -94,7 +94,7 @@ export class SpdyConnection {
   readonly #streams = new Map<number, ServedStream>();
   readonly #gone = new AbortController();
   #lastId = 0;
-  /** While the socket holds more than it likes to. */
+  /** Set while the socket is above its high-water mark. */
   #drained: Promise<void> | undefined;
   #closing = false;
 
@@ -112,20 +112,20 @@ export class SpdyConnection {
   /** Serves the client until it is gone or the connection is closed. Never rejects. */
   async run(): Promise<void> {
     const frames = new FrameReader();
-    this.#socket.once('close', () => this.#lost());
+    this.#socket.once('close', () => this.#tearDown());
     try {
       for await (const chunk of this.#socket.iterator({ destroyOnReturn: false }))
         for (const frame of frames.push(chunk as Buffer)) {
-          // what is still on its way is read, so that the client can read to our end
+          // Drain frames in flight, so that the client can read all our output.
           if (this.#closing) continue;
           if (!frame.control) await this.#data(frame);
-          else if (!(await this.#control(frame))) this.#lost();
+          else if (!(await this.#control(frame))) this.#tearDown();
         }
     } catch {
-      // broken bytes, or a broken connection: in the second case nobody reads this
+      // A malformed frame, or a broken connection, on which this write is ignored.
       this.#goAway(protocolError);
     } finally {
-      this.#lost();
+      this.#tearDown();
     }
   }
 
@@ -134,14 +134,14 @@ export class SpdyConnection {
     if (this.#closing) return;
     this.#closing = true;
     this.#goAway(0);
-    this.#lost();
+    this.#tearDown();
   }
 
   #goAway(status: number): void {
     void this.#send(controlFrame(types.goAway, 0, this.#lastId, status));
   }
 
-  #lost(): void {
+  #tearDown(): void {
     this.#closing = true;
     if (this.#gone.signal.aborted) return;
     for (const stream of this.#streams.values()) stream.fail(new TypeError('the connection is closed'));
@@ -172,7 +172,7 @@ export class SpdyConnection {
     void this.#send(controlFrame(types.rstStream, 0, id, status));
   }
 
-  /** Answers false when the client ends the connection. Throws when the frame is none. */
+  /** Returns false if the client ends the connection. Throws for a malformed frame. */
   async #control({ type, flags, payload }: ControlFrame): Promise<boolean> {
     const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
     const id = () => view.getUint32(0) & 0x7fffffff;
@@ -181,7 +181,7 @@ export class SpdyConnection {
         await this.#open(id(), flags, payload.subarray(10));
         return true;
       case types.headers:
-        // they change nothing, but later blocks build on them
+        // Unused, but later blocks depend on the decompressor's state.
         await this.#decoder.decode(payload.subarray(4));
         await this.#streams.get(id())?.take(nothing, (flags & fin) !== 0);
         return true;
@@ -190,11 +190,11 @@ export class SpdyConnection {
         this.#streams.delete(id());
         return true;
       case types.ping:
-        // the client's pings have odd numbers; those with even ones would answer ours
+        // Client pings have odd IDs. Even ones would be replies to ours.
         if (view.getUint32(0) % 2 === 1) await this.#send(controlFrame(types.ping, 0, view.getUint32(0)));
         return true;
       case types.goAway:
-        // it opens no more streams; those that are open go on
+        // The client opens no more streams, but open ones continue.
         return this.#streams.size > 0;
       default:
         return true;

@@ -3,7 +3,7 @@
 //
 // Invariant: 1,423 bytes with Adler-32 e3c6a7c2, which is what a zlib stream names it by.
 
-// Each of these stands in the dictionary behind its length, as it would in a header block.
+// Each is length-prefixed in the dictionary, as in a header block.
 const terms =
   `options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow authorization cache-control connection
 content-base content-encoding content-language content-length content-location content-md5 content-range content-type date etag expect expires from host if-match
@@ -13,7 +13,7 @@ set-cookie keep-alive origin`
     .split(/\s+/)
     .map((term) => term.replace('_', ' '));
 
-// These follow without lengths, run together.
+// These are concatenated without length prefixes.
 const bareCodes =
   '100 101 201 202 205 206 300 302 303 304 305 306 307 402 405 406 407 408 409 410 411 412 413 414 415 416 417 502 504 505';
 const phrases = [
@@ -36,8 +36,8 @@ const phrases = [
 ];
 
 function build(): Uint8Array {
-  const behindLength = terms.map((term) => `\0\0\0${String.fromCharCode(term.length)}${term}`);
-  return new TextEncoder().encode([...behindLength, bareCodes.replaceAll(' ', ''), ...phrases].join(''));
+  const lengthPrefixed = terms.map((term) => `\0\0\0${String.fromCharCode(term.length)}${term}`);
+  return new TextEncoder().encode([...lengthPrefixed, bareCodes.replaceAll(' ', ''), ...phrases].join(''));
 }
 
 export const headerDictionary = build();

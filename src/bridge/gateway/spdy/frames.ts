@@ -5,7 +5,7 @@
 import { uint32 } from './headers.ts';
 
 const version = 3;
-const largest = 0xffffff;
+const maxPayloadBytes = 0xffffff;
 
 export const types = {
   synStream: 1,
@@ -18,10 +18,10 @@ export const types = {
   windowUpdate: 9,
 } as const;
 
-/** The flag of a frame that is its sender's last on the stream. */
+/** Marks the sender's last frame on a stream. */
 export const fin = 1;
 
-/** Why a stream is reset. */
+/** RST_STREAM status codes. */
 export const resets = { protocolError: 1, invalidStream: 2, refusedStream: 3, cancel: 5 } as const;
 
 export interface ControlFrame {
@@ -47,17 +47,17 @@ function frame(first: number, flags: number, payload: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** A control frame; its payload is given in parts: bytes, or numbers of 32 bits. */
+/** Builds a control frame from byte arrays and 32-bit integers. */
 export function controlFrame(type: number, flags: number, ...parts: (number | Uint8Array)[]): Uint8Array {
   const payload = Buffer.concat(parts.map((part) => (typeof part === 'number' ? uint32(part) : part)));
   return frame((0x8000 + version) * 2 ** 16 + type, flags, payload);
 }
 
-/** Data of a stream: several frames if it is larger than one may be. */
+/** Splits a payload into frames of at most the maximum size. */
 export function* dataFrames(id: number, payload: Uint8Array, flags = 0): Generator<Uint8Array> {
-  for (let at = 0; at < payload.length || at === 0; at += largest) {
-    const last = at + largest >= payload.length;
-    yield frame(id, last ? flags : 0, payload.subarray(at, at + largest));
+  for (let at = 0; at < payload.length || at === 0; at += maxPayloadBytes) {
+    const last = at + maxPayloadBytes >= payload.length;
+    yield frame(id, last ? flags : 0, payload.subarray(at, at + maxPayloadBytes));
   }
 }
 
@@ -65,7 +65,7 @@ export function* dataFrames(id: number, payload: Uint8Array, flags = 0): Generat
 export class FrameReader {
   #chunks: Uint8Array[] = [];
   #size = 0;
-  /** How many bytes the frame needs that has begun. */
+  /** Bytes required for the current frame. */
   #needed = 8;
 
   /** Returns the frames that this chunk completes. Throws a TypeError for a control frame of another SPDY version. */
@@ -76,7 +76,7 @@ export class FrameReader {
       const bytes = this.#chunks.length === 1 ? (this.#chunks[0] as Uint8Array) : Buffer.concat(this.#chunks);
       this.#chunks = [bytes];
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-      const end = 8 + (view.getUint32(4) & largest);
+      const end = 8 + (view.getUint32(4) & maxPayloadBytes);
       this.#needed = end;
       if (this.#size < end) return;
       const rest = bytes.subarray(end);

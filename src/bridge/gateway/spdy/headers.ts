@@ -13,7 +13,7 @@ const limit = 64 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** The headers that a client sends, block after block. */
+/** Decodes a client's successive header blocks. */
 export class HeaderDecoder {
   readonly #inflate = createInflate({ dictionary: headerDictionary, flush: constants.Z_SYNC_FLUSH });
   #unpacked: Buffer[] = [];
@@ -82,21 +82,21 @@ export class HeaderEncoder {
 
   /** Throws a RangeError when the headers need more than 65,535 bytes. */
   encode(headers: SpdyHeaders): Uint8Array {
-    const words = (value: string) => {
+    const lengthPrefixed = (value: string) => {
       const bytes = encoder.encode(value);
       return [uint32(bytes.length), bytes];
     };
     const content = [
       uint32(headers.size),
-      ...[...headers].flatMap(([name, value]) => [...words(name), ...words(value)]),
+      ...[...headers].flatMap(([name, value]) => [...lengthPrefixed(name), ...lengthPrefixed(value)]),
     ];
     const length = content.reduce((sum, { byteLength }) => sum + byteLength, 0);
     if (length > 0xffff) throw new RangeError('too many headers');
     // a stored deflate block: its three header bits fill a byte, since the block before ended on one
     const stored = Uint8Array.of(0, length & 255, length >> 8, ~length & 255, (~length >> 8) & 255);
-    // an empty block says that what came is to be handed on: Go's zlib waits for it
+    // A sync flush, which Go's zlib waits for.
     const flush = Uint8Array.of(0, 0, 0, 0xff, 0xff);
-    // the zlib stream begins with its method, the flag of a preset dictionary, and which
+    // The zlib header: compression method, preset dictionary flag and dictionary ID.
     const head = this.#begun ? [] : [Uint8Array.of(0x78, 0x20), uint32(dictionaryAdler32)];
     this.#begun = true;
     return Buffer.concat([...head, stored, ...content, flush]);

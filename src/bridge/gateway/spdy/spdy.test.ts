@@ -9,7 +9,7 @@ import { dictionaryAdler32, headerDictionary } from './dictionary.ts';
 import { type ControlFrame, controlFrame, type DataFrame, dataFrames, FrameReader, fin, types } from './frames.ts';
 import { HeaderDecoder, HeaderEncoder, uint32 } from './headers.ts';
 
-test('the dictionary is that of the protocol', () => {
+test('the dictionary matches the specification', () => {
   expect(headerDictionary.length).toBe(1423);
   let a = 1;
   let b = 0;
@@ -51,7 +51,7 @@ describe('frames', () => {
     ]);
   });
 
-  test('larger than a frame may be are cut, and only the last one ends the stream', () => {
+  test('are split at the maximum size, with FIN only on the last', () => {
     const frames = [...dataFrames(1, new Uint8Array(0xffffff + 1), fin)];
     expect(frames.map(({ length }) => length)).toEqual([8 + 0xffffff, 9]);
     expect(frames.map((frame) => frame[4])).toEqual([0, fin]);
@@ -74,7 +74,7 @@ describe('header blocks', () => {
     return out;
   };
 
-  test('that refer to blocks before them are understood', async () => {
+  test('can refer to earlier blocks', async () => {
     const first = { streamtype: 'error', port: '8080', requestid: '0' };
     const second = { streamtype: 'data', port: '8080', requestid: '0' };
     expect(await decoded(first, second, {})).toEqual([first, second, {}]);
@@ -84,7 +84,7 @@ describe('header blocks', () => {
     expect(await decoded({ via: 'a\0b' })).toEqual([{ via: 'a, b' }]);
   });
 
-  test('that are malformed, or unpack to too much, are refused', async () => {
+  test('are rejected if malformed or too large when decompressed', async () => {
     await expect(decoded({ Upper: 'x' })).rejects.toThrow('malformed header name');
     await expect(decoded({ '': 'x' })).rejects.toThrow('malformed header name');
     await expect(decoded({ a: 'x'.repeat(100_000) })).rejects.toThrow('too large');
@@ -124,7 +124,7 @@ const textOf = async (input: ReadableStream<Uint8Array>) => {
 };
 
 describe('a connection', () => {
-  test('carries streams both ways, side by side', async () => {
+  test('multiplexes bidirectional streams', async () => {
     const { client, streams } = connect();
     const [a, b] = [await client.open({ streamtype: 'stdin' }), await client.open({ streamtype: 'stdout' })];
     await vi.waitFor(() => expect(streams).toHaveLength(2), 30_000);
@@ -143,13 +143,13 @@ describe('a connection', () => {
     expect(client.taken.get(a)).toBe(7);
   });
 
-  test('answers pings, and not answers to pings', async () => {
+  test('replies to pings, but not to ping replies', async () => {
     const { client } = connect();
     for (const id of [1, 2, 3]) client.socket.write(controlFrame(types.ping, 0, id));
     await vi.waitFor(() => expect(client.pings).toEqual([1, 3]), 30_000);
   });
 
-  test('refuses streams that nobody wants, and goes on', async () => {
+  test('continues after refusing a stream', async () => {
     const { client, streams } = connect((stream) => stream.headers.get('streamtype') !== 'odd');
     const odd = await client.open({ streamtype: 'odd' });
     const fine = await client.open({ streamtype: 'fine' });
@@ -160,7 +160,7 @@ describe('a connection', () => {
     expect(await textOf((streams[1] as SpdyStream).input)).toBe('read');
   });
 
-  test('tells of a stream that the client resets', async () => {
+  test('reports a stream that the client resets', async () => {
     const { client, streams } = connect();
     const id = await client.open({});
     await vi.waitFor(() => expect(client.stream(id).replied).toBe(true), 30_000);
@@ -168,14 +168,14 @@ describe('a connection', () => {
     await expect(textOf((streams[0] as SpdyStream).input)).rejects.toThrow('reset');
   });
 
-  test('data of a stream that was never opened is answered with a reset', async () => {
+  test('responds to data on an unopened stream with a reset', async () => {
     const { client } = connect();
     client.streams.set(41, { text: '', replied: false, ended: false, reset: undefined });
     client.send(41, 'x');
     await vi.waitFor(() => expect(client.stream(41).reset).toBe(2), 30_000);
   });
 
-  test('ends with GOAWAY at broken bytes, at streams that are numbered wrong, and when it is closed', async () => {
+  test('sends GOAWAY on malformed frames, on invalid stream IDs and on close', async () => {
     const broken = connect();
     broken.client.socket.write(controlFrame(types.synStream, 0, 1, 0, Buffer.from('xx not zlib')));
     await broken.over;
@@ -205,7 +205,7 @@ describe('a connection', () => {
     expect(closed.connection.gone.aborted).toBe(true);
   });
 
-  test('a client that goes away fails what is open', async () => {
+  test('fails open streams when the client disconnects', async () => {
     const { client, connection, streams } = connect();
     await client.open({});
     await vi.waitFor(() => expect(streams).toHaveLength(1), 30_000);
@@ -215,7 +215,7 @@ describe('a connection', () => {
     await streams[0]?.write(Buffer.from('into the void'));
   });
 
-  test('reads no more than a stream can hold until somebody takes it', async () => {
+  test("stops reading while a stream's queue is full", async () => {
     const { client, streams } = connect();
     const id = await client.open({});
     for (let i = 0; i < 40; i++) client.send(id, 'x'.repeat(100_000), i === 39 ? fin : 0);

@@ -2,8 +2,8 @@
 
 import type { KubectlResult } from '../../../cluster/cluster.ts';
 import { shellQuote } from '../../../explain/explanation.ts';
-import type { Refusal } from '../../../kubectl/advice/answers.ts';
 import type { Mistake } from '../../../kubectl/advice/index.ts';
+import type { Refusal } from '../../../kubectl/advice/server-errors.ts';
 import { kustomizationFolder, toolHint } from '../../../manifests/tool-hint.ts';
 
 export interface Outcome {

@@ -1,4 +1,4 @@
-// A sandbox's objects for another cluster: one file that the real kubectl applies, and what that cluster has to have besides, as only Drydock brings it.
+// Exports a sandbox's objects as one manifest for the real kubectl, and lists the target cluster's prerequisites.
 
 import { listedAddons } from '../../addons/registry.ts';
 import { isBuiltInDriver } from '../../client/component-helpers/disk-driver.ts';
@@ -6,25 +6,25 @@ import { formatImageReference, parseImageReference } from '../../cri/image-refer
 import { podSpecPath } from '../commands/set.ts';
 import type { KubectlIo } from '../io.ts';
 import { at, type KubeObject } from '../object.ts';
-import { madeObjects, textOf } from './objects.ts';
+import { textOf, userObjects } from './objects.ts';
 
 export interface ExportedManifests {
-  /** Empty if nothing was made yet. */
+  /** Empty if there are no user objects. */
   text: string;
-  /** Puts the file onto the cluster of the current context. */
+  /** Applies the file to the current context. */
   command: string;
-  /** What is missing there, a sentence each. */
+  /** The prerequisites, one sentence each. */
   needs: string[];
 }
 
 export const fileName = 'cluster.yaml';
 const apply = `kubectl apply -f ${fileName}`;
-/** kubectl looks up every kind before it makes the first object, so those of new kinds take a second turn. */
+/** kubectl resolves all kinds before it creates any object, so custom resources need a second pass. */
 const applyTwice = `${apply} || kubectl wait --for=condition=Established crd --all && ${apply}`;
 
-/** `loaded`: images that the reader gave to the nodes as files, as `docker.io/library/shop:1`. */
+/** `loaded` lists the images that the user loaded from files, such as `docker.io/library/shop:1`. */
 export async function exportManifests(io: KubectlIo, loaded: readonly string[]): Promise<ExportedManifests> {
-  const objects = await madeObjects(io);
+  const objects = await userObjects(io);
   if (objects.length === 0) return { text: '', command: apply, needs: [] };
   const ownKinds = new Set(
     objects.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ spec }) => `${spec?.['group']}`),
@@ -43,7 +43,7 @@ export async function exportManifests(io: KubectlIo, loaded: readonly string[]):
 type Loose = Record<string, unknown>;
 const listOf = (value: unknown): Loose[] => (Array.isArray(value) ? value : []);
 
-/** What another cluster has to have, a phrase each. */
+/** The target cluster's prerequisites, one phrase each. */
 export function needsOf(objects: readonly KubeObject[], loaded: readonly string[]): string[] {
   const needs = new Set<string>();
   for (const object of objects) {
@@ -82,7 +82,7 @@ function* needsOfPods(name: string, spec: Loose | undefined, loaded: readonly st
       yield `a node for ${name}: kubectl label node NAME ${label}=${value} --overwrite`;
 }
 
-/** As the nodes name an image: "nginx" is docker.io/library/nginx:latest. */
+/** Normalizes an image reference: "nginx" is docker.io/library/nginx:latest. */
 function fullName(image: string): string {
   const reference = parseImageReference(image);
   return 'error' in reference ? image : formatImageReference(reference);

@@ -1,4 +1,5 @@
-// The API server's refusals at the lines they are about, in shorter words. For what only the server knows: values out of range, custom resources, quotas.
+// Maps API server errors to manifest lines and shortens them. Covers what only the server can check: value ranges,
+// custom resources and quotas.
 
 import { resources } from '../../api/resources.ts';
 import { fieldsIn, locate, objectsIn, type Problem, pathSteps } from './locate.ts';
@@ -8,7 +9,7 @@ export interface Refusal {
   details?: { name?: string; kind?: string; causes?: { field?: string; message?: string }[] } | undefined;
 }
 
-/** Where a refusal belongs in the text. `body`: what was sent, to tell objects of one name apart. */
+/** Locates a server error in the text. The request `body` distinguishes objects with the same name. */
 export function refusedAt(text: string, refusal: Refusal, body = ''): Problem[] {
   const message = refusal.message ?? '';
   const objects = objectsIn(text);

@@ -1,11 +1,11 @@
-// Joins a running container as `run -it` and `debug -it` do: nothing that it printed is missed, whether it spoke before we were there or ended meanwhile.
+// Attaches for `run -it` and `debug -it` without losing output, even if the container printed or exited earlier.
 
 import { apiPath } from '../../api/paths.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../cli/command.ts';
 import type { Kube } from '../kube.ts';
 import { chunksOf } from '../rest/client.ts';
-import { JoinedOutput } from './joined-output.ts';
+import { AttachOutput } from './attach-output.ts';
 import { attachNotice, runRemote } from './remote.ts';
 
 export interface Place {
@@ -39,9 +39,9 @@ export async function join({ kube, flags }: CommandContext, place: Place): Promi
   const stdin = flags.bool('stdin') ? kube.io.stdin : undefined;
   if (!flags.bool('quiet') && stdin) kube.err(attachNotice);
   kube.io.quoting?.({ ...place, command: [] });
-  const output = new JoinedOutput();
+  const output = new AttachOutput();
   const print = kube.out.bind(kube);
-  // what it printed before we were there is in its log
+  // Output from before the attach comes from the log.
   let log: Promise<void> | undefined;
   try {
     await runRemote(kube, {
@@ -52,7 +52,7 @@ export async function join({ kube, flags }: CommandContext, place: Place): Promi
       stdout: output.through(print),
       stderr: output.through(kube.io.stderr.bind(kube.io)),
       joined: () => {
-        log = logOf(kube, place).then((said) => output.release(said, print));
+        log = logOf(kube, place).then((earlier) => output.release(earlier, print));
       },
     });
     await log;

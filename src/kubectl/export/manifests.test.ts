@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../object.ts';
-import { needsOf } from './take-along.ts';
+import { needsOf } from './manifests.ts';
 
 const object = (kind: string, spec: object, more: object = {}): KubeObject =>
   ({ apiVersion: 'v1', kind, metadata: { name: 'x' }, spec, ...more }) as KubeObject;
 
-test('what only Drydock brings is named, once, with what to do instead', () => {
+test('lists each Drydock-specific dependency once, with its alternative', () => {
   const template = {
     spec: {
       initContainers: [{ image: 'shop' }],

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { JoinedOutput } from './joined-output.ts';
+import { AttachOutput } from './attach-output.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 test.each([
-  ['printed before joining', 'one\n', [], 'one\n'],
-  ['some of it seen twice', 'one\ntwo\n', ['two\n', 'three\n'], 'one\ntwo\nthree\n'],
-  ['in the middle of a piece', 'one\ntw', ['two\n'], 'one\ntwo\n'],
+  ['printed before attaching', 'one\n', [], 'one\n'],
+  ['overlapping output', 'one\ntwo\n', ['two\n', 'three\n'], 'one\ntwo\nthree\n'],
+  ['overlap within a chunk', 'one\ntw', ['two\n'], 'one\ntwo\n'],
   ['nothing in the log yet', '', ['a\n'], 'a\n'],
 ])('%s', (_name, log, live, whole) => {
-  const output = new JoinedOutput();
+  const output = new AttachOutput();
   let shown = '';
   const print = (data: Uint8Array) => {
     shown += new TextDecoder().decode(data);

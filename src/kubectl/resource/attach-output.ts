@@ -1,27 +1,27 @@
-// What a container prints, from its first byte, to somebody who joined it a little late: its log up to now, then what came since, each byte once.
+// Combines a container's log with its attached output, printing each byte once.
 
 import { concat } from '../../lib/encoding/bytes.ts';
 
 type Print = (data: Uint8Array) => void;
 
-export class JoinedOutput {
-  #held: { data: Uint8Array; print: Print }[] | undefined = [];
+export class AttachOutput {
+  #buffered: { data: Uint8Array; print: Print }[] | undefined = [];
 
-  /** A printer that waits for the log. */
+  /** Wraps a printer to buffer output until `release`. */
   through(print: Print): Print {
     return (data) => {
-      if (this.#held) this.#held.push({ data, print });
+      if (this.#buffered) this.#buffered.push({ data, print });
       else print(data);
     };
   }
 
-  /** The container's log as it was at some moment after joining: prints it and what it does not hold yet. */
+  /** Prints a log fetched after attaching, and then the buffered output that it lacks. */
   release(log: Uint8Array, print: Print): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
+    const buffered = this.#buffered ?? [];
+    this.#buffered = undefined;
     if (log.length > 0) print(log);
-    let known = overlap(log, concat(held.map(({ data }) => data)));
-    for (const { data, print: printHeld } of held) {
+    let known = overlap(log, concat(buffered.map(({ data }) => data)));
+    for (const { data, print: printHeld } of buffered) {
       const rest = data.subarray(Math.min(known, data.length));
       known = Math.max(0, known - data.length);
       if (rest.length > 0) printHeld(rest);
@@ -29,7 +29,7 @@ export class JoinedOutput {
   }
 }
 
-/** How many bytes at the end of `log` are the beginning of `after`. */
+/** The length of the longest suffix of `log` that is a prefix of `after`. */
 function overlap(log: Uint8Array, after: Uint8Array): number {
   for (let length = Math.min(log.length, after.length, 65_536); length > 0; length--) {
     const start = log.length - length;
