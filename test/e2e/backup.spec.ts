@@ -27,7 +27,15 @@ test('a backup adds a running sandbox only after it has changed', async ({ page 
   await prints(page, 'get deployment web', '1/1');
   await choose(page, 'Menu', 'Sandboxes');
   await page.getByLabel('Sandbox to open').setInputFiles(path);
-  await press('Restore');
+  const restore = dialog.getByRole('button', { name: 'Restore', exact: true });
+  await expect(restore).toBeEnabled();
+  const asksBeforeLeaving = await restore.evaluate((button: HTMLElement) => {
+    const asks = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+    const before = asks();
+    button.click();
+    return [before, asks()];
+  });
+  expect(asksBeforeLeaving).toEqual([false, true]);
   await expect(dialog.getByRole('status')).toHaveText('Nothing was added. 1 sandbox was already here.');
   await press('Done');
 

@@ -1,10 +1,10 @@
 <!-- Shows what a backup holds and, after confirmation, adds it to this browser. Needs no running cluster. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import { type Backup, openBackup } from '../../cluster/sandboxes/backup/file.ts';
-  import { type Restored, restoreBackup } from '../../cluster/sandboxes/backup/restore.ts';
-  import { NoSpaceError } from '../../cluster/sandboxes/index.ts';
-  import { currentSandbox } from '../../cluster/sandboxes/list.ts';
+  import { type Backup, openBackup } from '../../cluster/storage/backup/file.ts';
+  import { type Restored, restoreBackup } from '../../cluster/storage/backup/restore.ts';
+  import { NoSpaceError } from '../../cluster/storage/index.ts';
+  import { currentSandbox } from '../../cluster/storage/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -64,6 +64,9 @@
   });
   onDestroy(() => operation.cancel?.());
 </script>
+
+<!-- Sandboxes and learner data are committed one by one, so leaving could restore only some. -->
+<svelte:window onbeforeunload={(event) => void (operation.busy && backup && !result && event.preventDefault())} />
 
 <Dialog title="Restore a backup" variant="prompt" bind:this={dialog} oncancel={operation.onEscape} {onclose}>
   {#if !result}
