@@ -1,4 +1,4 @@
-// What the tests of our kubectl stand on: an API server in this process, our kubectl over its handler, and the real kubectl over HTTP to the same server.
+// Test fixture: an in-process API server, which our kubectl calls directly and the real one over HTTP.
 
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -28,12 +28,12 @@ export interface World {
   ours(line: string, over?: Partial<ShellIo>): Promise<Ran>;
   io(over?: Partial<ShellIo>): { io: ShellIo; ran: Ran };
   fetch(path: string, init?: RequestInit): Promise<Response>;
-  /** Where the real kubectl reaches the same server. */
+  /** Serves the API over HTTP for the real kubectl. */
   serve(): Promise<{ url: string; close(): void }>;
   stop(): Promise<void>;
 }
 
-/** A fresh API server over a store in memory, on a clock that runs. */
+/** A fresh API server with in-memory etcd, in real time. */
 export async function startWorld(): Promise<World> {
   const clock = new ScaledClock();
   const base = new Simulation({ seed: 1 }).env('kube-apiserver-1');
@@ -116,7 +116,7 @@ async function serveHttp(fetch: World['fetch']): Promise<{ url: string; close():
       ...(body.length > 0 ? { body } : {}),
     });
     response.writeHead(answer.status, Object.fromEntries(answer.headers));
-    // a watch answers before it has anything to tell
+    // A watch sends its headers before any event.
     response.flushHeaders();
     for await (const chunk of (answer.body ?? []) as AsyncIterable<Uint8Array>) {
       if (!response.write(chunk) && response.destroyed) break;
@@ -134,7 +134,7 @@ async function serveHttp(fetch: World['fetch']): Promise<{ url: string; close():
   };
 }
 
-/** Runs the real kubectl against `url`; with a folder, in that folder, its editor.mjs the editor and the server in a kubeconfig. */
+/** Runs the real kubectl against `url`. With `cwd`, it runs there, with its editor.mjs and a kubeconfig. */
 export function runReal(binary: string, url: string, line: string, cwd?: string, stdin = ''): Promise<Ran> {
   const home = join(tmpdir(), 'drydock-kubectl-home');
   const env: NodeJS.ProcessEnv = {
