@@ -5,7 +5,7 @@ const { existsSync, readdirSync } = require('node:fs');
 const layers = [
   ['ui', 'cli'],
   ['lessons', 'bridge'],
-  ['shell', 'assignments'],
+  ['shell', 'assignments', 'manifests'],
   ['cluster', 'kubectl', 'helm', 'etcdctl', 'explain'],
   ['controllers', 'scheduler', 'kubelet', 'proxy', 'addons'],
   ['client', 'cri', 'network', 'machine'],
@@ -42,10 +42,60 @@ const rules = layers.flatMap((modules, index) =>
   }),
 );
 
+// The layers inside a folder, highest first. '.' stands for the folder's own files. Type-only and dynamic imports count,
+// so no two subfolders can depend on each other.
+const folderLayers = {
+  ui: [
+    ['testing'],
+    ['app', 'manual'],
+    ['learn', 'terminal', 'inspector', 'guide', 'preview', 'recovery'],
+    ['editor', 'logs'],
+    ['share'],
+    ['views'],
+    ['faults', 'kubeadm', 'rewind'],
+    ['diagnosis', 'sandboxes', 'timeline'],
+    ['glossary'],
+    ['addons'],
+    ['common'],
+    ['state', 'design'],
+  ],
+  'ui/learn': [['player'], ['overview'], ['assignments', 'classroom', 'imports'], ['exams'], ['content'], ['session']],
+  'ui/views': [['.'], ['cluster', 'objects', 'sequence', 'scheduling', 'network', 'raft', 'etcd-keys']],
+  'ui/editor': [
+    ['.'],
+    ['live', 'project', 'references', 'schema', 'validation', 'vim'],
+    ['problems'],
+    ['extensions'],
+    ['monaco'],
+  ],
+  manifests: [['schema'], ['validation'], ['references'], ['addons'], ['rules'], ['.']],
+};
+
+const folderRules = Object.entries(folderLayers).flatMap(([parent, rows]) => {
+  const pathOf = (name) => `^src/${parent}/${name === '.' ? '[^/]+$' : `${name}/`}`;
+  const unlisted = {
+    name: `unlisted-in-${parent}`,
+    severity: 'error',
+    comment: 'add the folder to folderLayers',
+    from: {},
+    to: { path: `^src/${parent}/`, pathNot: rows.flat().map(pathOf) },
+  };
+  const ordered = rows.flatMap((names, index) =>
+    names.map((name) => ({
+      name: `layers-${parent}/${name}`,
+      severity: 'error',
+      comment: `${name} may import only from lower layers of ${parent}`,
+      from: { path: pathOf(name), pathNot: '\\.test\\.ts$' },
+      to: { path: `^src/${parent}/`, pathNot: [name, ...rows.slice(index + 1).flat()].map(pathOf) },
+    })),
+  );
+  return [unlisted, ...ordered];
+});
+
 const addons = readdirSync(`${__dirname}/src/addons`).filter((name) =>
   existsSync(`${__dirname}/src/addons/${name}/addon.ts`),
 );
-const addonsFolder = '^src/(|explain/|shell/|ui/)addons';
+const addonsFolder = '^src/(|explain/|manifests/|shell/|ui/)addons';
 
 // Other importers of an add-on: Istio implements Gateway API, and Docker and hollow nodes run DNS outside any pod.
 const addonImporters = {
@@ -72,7 +122,15 @@ const addonRules = addons.map((name) => ({
 module.exports = {
   forbidden: [
     ...rules,
+    ...folderRules,
     ...addonRules,
+    {
+      name: 'only-ui-imports-monaco-and-svelte',
+      severity: 'error',
+      comment: 'other modules, such as manifests, also run without a page',
+      from: { path: '^src/(?!ui/)' },
+      to: { path: '(^|node_modules/)(monaco-|svelte)|\\.svelte(\\.ts)?$' },
+    },
     {
       name: 'apiserver-is-imported-only-to-start-it',
       severity: 'error',
@@ -125,7 +183,7 @@ module.exports = {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
-    exclude: { path: 'node_modules|src/api/generated' },
+    exclude: { path: 'node_modules/(?!monaco-|svelte/)|src/api/generated' },
     enhancedResolveOptions: { extensions: ['.ts', '.svelte', '.mjs', '.js'] },
   },
 };
