@@ -15,7 +15,19 @@ const usage = `usage: npm run source -- DIR [options]
 
 /** What a build needs. Listed, so that other files in the checkout's root, such as a kubeconfig, are not published. */
 const ownPaths = [
-  ...['docs', 'images', 'lessons', 'scripts', 'src', 'workers', 'LICENSE', 'NOTICE', 'README.md', 'CONTRIBUTING.md'],
+  ...[
+    'docs',
+    'images',
+    'lessons',
+    'scripts',
+    'src',
+    'types',
+    'workers',
+    'LICENSE',
+    'NOTICE',
+    'README.md',
+    'CONTRIBUTING.md',
+  ],
   ...['index.html', 'package.json', 'package-lock.json', 'svelte.config.js', 'tsconfig.json', 'vite.config.ts'],
   ...['public/icon.svg', 'public/icon-maskable.svg', 'public/manifest.webmanifest'],
 ];

@@ -33,6 +33,8 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --dry-run                print what would be done, without doing it
        drydock pair ADDRESS       pair the machine that serves the page with an agent; prompts for the agent's code
 
+       drydock --version          print the version
+
        See drydock serve --help and drydock etcd --help for their flags.
        The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default.`;
 

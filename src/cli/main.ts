@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // The entry point of the `drydock` command. Each subcommand is loaded on demand.
 
+import { version } from '../lib/version.ts';
 import { helpFor } from './help.ts';
 
 type Command = (args: string[]) => Promise<void> | void;
@@ -22,6 +23,7 @@ async function main(args: string[]): Promise<void> {
   const load = commands.get(named ? first : 'page');
   if (!load) throw new Error(`unknown command "${first}": see drydock --help`);
   if (args.includes('--help') || args.includes('-h')) return console.log(helpFor(first));
+  if (args.includes('--version')) return console.log(version);
   const command = await load();
   await command(named ? args.slice(1) : args);
 }

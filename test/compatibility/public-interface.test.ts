@@ -25,6 +25,14 @@ test('npm scripts and the binary', () => {
   expect(manifest.bin).toEqual({ drydock: 'cli/drydock.mjs' });
 });
 
+test('the command, the lock file and the table of releases have the version in package.json', () => {
+  const read = (file: string) => readFileSync(join(root, file), 'utf8');
+  const printed = execFileSync(process.execPath, ['scripts/drydock.mjs', '--version'], { cwd: root, encoding: 'utf8' });
+  expect(printed).toBe(`${manifest.version}\n`);
+  expect(JSON.parse(read('package-lock.json')).version).toBe(manifest.version);
+  expect(read('docs/compatibility.md')).toContain(`| \`v${manifest.version}\` |`);
+});
+
 const pageFlags = `--allow --directory --docker --etcd-cafile --etcd-certfile --etcd-keyfile --etcd-servers --host
   --offline --open --port --registry-mirror`;
 

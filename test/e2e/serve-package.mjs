@@ -18,7 +18,7 @@ rmSync(folder, { recursive: true, force: true });
 for (const each of [user, bin, source]) mkdirSync(each, { recursive: true });
 
 await buildCommand();
-for (const each of ['package.json', 'README.md', 'LICENSE', 'NOTICE', 'cli', 'dist'])
+for (const each of ['package.json', 'README.md', 'LICENSE', 'NOTICE', 'cli', 'dist', 'types'])
   cpSync(join(root, each), join(source, each), { recursive: true });
 const npm = (...args) => execFileSync('npm', [...args, '--loglevel=error'], { stdio: ['ignore', 'ignore', 'inherit'] });
 npm('pack', source, '--ignore-scripts', '--pack-destination', folder);

@@ -14,7 +14,8 @@ import type { Scenario, Setup } from './scenario.ts';
 
 const firstRelease = '471e030';
 const scenarios: Record<string, Scenario> = { [firstRelease]: from471e030, '5b7677c': from5b7677c };
-const choices = { from: Object.keys(scenarios), browser: browserNames, 'old-tab': ['closed', 'open'] };
+const commits: Record<string, string> = { '0.3': firstRelease, '0.4': '5b7677c' };
+const choices = { from: Object.entries(commits).flat(), browser: browserNames, 'old-tab': ['closed', 'open'] };
 
 const { values } = parseArgs({
   options: {
@@ -40,7 +41,8 @@ for (const build of [values.new, values.old])
 
 const upgradesOf = (release: string) =>
   Object.entries(scenarios[release]!.upgrades).filter(([tab]) => values['old-tab'].includes(tab));
-const requested = values.from ?? (values.old ? [firstRelease] : choices.from);
+const requested =
+  values.from?.map((name) => commits[name] ?? name) ?? (values.old ? [firstRelease] : Object.keys(scenarios));
 const releases = requested.filter((release) => upgradesOf(release).length > 0);
 if (releases.length === 0) throw new Error(`${requested} has no scenario with --old-tab=${values['old-tab']}`);
 if (values.old && releases.length > 1) throw new Error('--old is the build of one release: pass --from only once');

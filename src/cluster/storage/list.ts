@@ -1,5 +1,5 @@
 // The list of sandboxes in this browser, and the one that this tab shows. Switching is a navigation.
-// docs/architecture.md describes the storage layout.
+// docs/compatibility.md describes the storage layout.
 //
 // Invariant: one write of one localStorage key lists or unlists a sandbox.
 // Storage access goes through `attempt`, since storage may be blocked, full or damaged.

@@ -1,4 +1,4 @@
-// The result of a paper, as it is stored (docs/exams.md). It includes the texts, so it outlives changes to the tasks.
+// A paper's stored result (docs/compatibility.md). It includes the texts, so it outlives changes to the tasks.
 
 import { isObject } from '../../lib/is-object.ts';
 import type { Mark } from './marking.ts';

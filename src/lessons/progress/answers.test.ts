@@ -35,5 +35,5 @@ test('the teacher sees the first attempt, and ignores choices that do not exist'
   const rows = toCsv([student(1, 2, 0), student(0), student(7), student(0.5)], lessons)
     .trim()
     .split('\r\n');
-  expect(rows.map((row) => row.split(',').at(-1))).toEqual(['T: Why?', 'Wrong: b', 'Correct', '', '']);
+  expect(rows.map((row) => row.split(',').at(-2))).toEqual(['T: Why?', 'Wrong: b', 'Correct', '', '']);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { version } from '../../lib/version.ts';
 import { type LessonSummary, readProgress } from '../render/view.ts';
 import { newestOf, readStudent, toCsv, withDistinctNames, writeProgress } from './progress-file.ts';
 
@@ -30,8 +31,8 @@ test('what a student saves is what a teacher reads', () => {
     results: { '01-a': { passed: 2, tasks: 3, helped: 1, minutes: 5 } },
   });
   expect(toCsv([ada, { ...ada, name: '=1+1', saved: '', results: {} }], lessons)).toBe(
-    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",B (of 1),B: shown,B: minutes\r\n' +
-      "Ada,1970-01-01T00:00:00.000Z,2,1,5,,,\r\n'=1+1,,,,,,,\r\n",
+    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",B (of 1),B: shown,B: minutes,Drydock version\r\n' +
+      `Ada,1970-01-01T00:00:00.000Z,2,1,5,,,,${version}\r\n'=1+1,,,,,,,,${version}\r\n`,
   );
 });
 

@@ -3,6 +3,7 @@
 import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { version } from '../../lib/version.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
 import { type Answer, type LessonSummary, type Progress, readProgress } from '../render/view.ts';
 import { isCorrect } from './answers.ts';
@@ -209,9 +210,14 @@ function cell(value: string | number): string {
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** It begins with a byte order mark, without which Excel assumes another encoding. */
-export const formatCsv = (rows: readonly (readonly (string | number)[])[]): string =>
-  `\ufeff${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+/**
+ * Formats a grade file. The version is the last column, so that readers can address the others by position. Without the
+ * byte order mark, Excel assumes another encoding.
+ */
+export function formatCsv(rows: readonly (readonly (string | number)[])[]): string {
+  const versioned = rows.map((row, index) => [...row, index === 0 ? 'Drydock version' : version]);
+  return `\ufeff${versioned.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+}
 
 /**
  * The table for a spreadsheet: per lesson how many tasks passed, how many of them with help, and the minutes, followed by

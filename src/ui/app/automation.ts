@@ -1,47 +1,20 @@
-// window.drydock: the stable scripting API of the page. See docs/console.md.
-//
-//   await drydock.ready                              the cluster, once it has been started
-//   await drydock.fetch('/api/v1/pods')              a Response of the API server, as kubernetes-admin
-//   await drydock.kubectl('get pods -o wide')        { stdout, stderr, exitCode }
-//   await drydock.shell('for i in 1 2; do echo $i; done')   the same, of a script; variables and functions last
-//   drydock.files.write('web.yaml', text)             puts a file into the editor, where kubectl apply -f finds it; also read, list, remove
-//   drydock.cluster                                  the Cluster (src/cluster/cluster.ts), or undefined while it starts
-//   drydock.version                                  of Drydock
+// Implements window.drydock, the page's scripting API, which types/drydock.d.ts declares.
 
-import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
+import type { Drydock, Files } from '../../../types/drydock.d.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
+import { version } from '../../lib/version.ts';
 import type { EditorFiles } from '../state/files/files.svelte.ts';
 import { pause, repeat } from '../state/page-time.ts';
 import type { Workspace } from './workspace.ts';
 
-interface Automation {
-  readonly version: string;
-  readonly cluster: Cluster | undefined;
-  /** Resolves once the cluster is available. */
-  readonly ready: Promise<Cluster>;
-  fetch(path: string, init?: RequestInit): Promise<Response>;
-  kubectl(line: string | string[]): Promise<KubectlResult>;
-  shell(text: string): Promise<KubectlResult>;
-  /** The editor's files. */
-  readonly files: {
-    /** Resolves once the files are loaded. Until then, changes are queued, and `list` and `read` throw. */
-    readonly ready: Promise<void>;
-    list(): string[];
-    read(name: string): string | undefined;
-    write(name: string, text: string): void;
-    remove(name: string): void;
-  };
-}
-
 declare global {
-  interface Window {
-    drydock: Automation;
+  interface DrydockInternals {
+    cluster: Cluster;
   }
 }
 
-const version = '0.1.0';
-
-function filesApi(loading: Promise<Workspace>): Automation['files'] {
+function filesApi(loading: Promise<Workspace>): Files {
   let files: EditorFiles | undefined;
   const queued: (() => void)[] = [];
   const change = (apply: () => void) => void (files ? apply() : queued.push(apply));
@@ -117,5 +90,5 @@ export function openAutomation(loading: Promise<Workspace>): void {
       return (await loading).commands.script(text);
     },
     files: filesApi(loading),
-  };
+  } satisfies Drydock<Cluster>;
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Runner, StageInfo } from '../../../assignments/protocol.ts';
+import { version } from '../../../lib/version.ts';
 import { grade, gradesCsv, readEntries } from './grading.ts';
 import { writeSubmission } from './submission-file.ts';
 
@@ -45,9 +46,9 @@ test('a stage that crashes the runner fails alone, and the CSV escapes what the 
   const grades = await grade(entry!, { runner, firstSeed: 50, signal: new AbortController().signal, onProgress() {} });
   expect(seen).toEqual(Array(3).fill([50, 51]));
   expect(gradesCsv([{ ...entry!, grades }, entry!], 50).split('\r\n')).toEqual([
-    '\ufeffName,Student ID,File,Assignment,First seed,Stages passed,Stages,Problem,replicaset/hangs,replicaset/throws,replicaset/packs,replicaset/packs: Used (%)',
-    `'=cmd,,a.json,replicaset,50,1,3,,Not completed: no progress,"Uncaught exception (line 3, seed 50): a;'=1",passed,0.67`,
-    "'=cmd,,a.json,replicaset,50,,,Not tested.,,,,",
+    '\ufeffName,Student ID,File,Assignment,First seed,Stages passed,Stages,Problem,replicaset/hangs,replicaset/throws,replicaset/packs,replicaset/packs: Used (%),Drydock version',
+    `'=cmd,,a.json,replicaset,50,1,3,,Not completed: no progress,"Uncaught exception (line 3, seed 50): a;'=1",passed,0.67,${version}`,
+    `'=cmd,,a.json,replicaset,50,,,Not tested.,,,,,${version}`,
     '',
   ]);
 });
