@@ -1,6 +1,7 @@
 // The released members of window.drydock (docs/console.md). They are strings so that a rename in the source fails here.
 
 import { expect } from '@playwright/test';
+import { version } from '../../src/lib/version.ts';
 import { openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
@@ -21,7 +22,7 @@ const released = {
   'cluster.trace': 'events why consequences',
 };
 
-test('window.drydock keeps its released members', async ({ page }) => {
+test('window.drydock keeps its released members, and Help copies diagnostics', async ({ page, context }) => {
   await openPage(page, { readyNodes: 1 });
   for (const [path, members] of Object.entries(released)) {
     for (const member of members.split(' ')) {
@@ -32,4 +33,23 @@ test('window.drydock keeps its released members', async ({ page }) => {
   const fault = { frozen: true, delay: 10, loss: 0.5, skew: 1000, diskFull: true };
   await page.evaluate(`drydock.cluster.faults.setTrouble('etcd-1', ${JSON.stringify(fault)})`);
   expect(await page.evaluate(`drydock.cluster.faults.troubles.get('etcd-1')`)).toEqual(fault);
+  expect(await page.evaluate('drydock.version')).toBe(version);
+
+  await page.getByRole('button', { name: 'Menu', exact: true }).click();
+  await page.getByRole('menuitem', { name: 'Help' }).click();
+  const help = page.getByRole('dialog');
+  const copy = help.getByRole('button', { name: 'Copy diagnostics' });
+  const report = help.getByRole('textbox', { name: 'Diagnostics' });
+  await expect(help).toContainText(`Drydock ${version}`);
+
+  await context.grantPermissions([]); // Denies all permissions.
+  await copy.click();
+  await expect(help).toContainText('The browser blocked the clipboard');
+  await expect(report).toBeFocused();
+  expect(await page.evaluate('String(getSelection())')).toMatch(/^Drydock: .*2 hollow.*Other faults: 5$/s);
+
+  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+  await copy.click();
+  await expect(help).toContainText('Copied.');
+  await expect(report).toHaveValue(await page.evaluate(() => navigator.clipboard.readText()));
 });

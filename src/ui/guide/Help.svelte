@@ -4,6 +4,7 @@
   import Dialog from '../common/Dialog.svelte';
   import Glossary from '../glossary/Glossary.svelte';
   import { useFeatures } from '../state/features.ts';
+  import About from './About.svelte';
   import { clearClusterState } from './reset.ts';
   import SupportedKinds from './SupportedKinds.svelte';
 
@@ -37,6 +38,7 @@
       this browser. You can pause the cluster, step through its decisions, kill any component and trace the cause of any change.
     </p>
   {/if}
+  <About />
   <h3>Manual</h3>
   <p>
     The <a href={manualUrl('README.md')} target="_blank" rel="noopener">manual</a> has a

@@ -1,0 +1,79 @@
+<!-- The version, and diagnostics for a bug report. -->
+<script lang="ts">
+  import { onMount, tick } from 'svelte';
+  import { addonStatePath } from '../../api/addon-state.ts';
+  import { version } from '../../lib/version.ts';
+  import { useFeatures } from '../state/features.ts';
+  import { bugReport, type ReportInput } from './bug-report.ts';
+
+  const { connection } = useFeatures();
+  let storage: ReportInput['storage'];
+  let addonState: ReportInput['addonState'];
+  let report = $state('');
+  let status = $state('');
+  let field = $state<HTMLTextAreaElement>();
+
+  async function readStorage() {
+    storage = await navigator.storage.estimate();
+  }
+
+  async function readAddons(signal: AbortSignal) {
+    if (connection.cluster?.real) return;
+    const response = await connection.cluster?.fetch(addonStatePath, { signal });
+    if (response?.ok) addonState = await response.json();
+  }
+
+  // Read in advance: Safari allows a copy only during the click, and a broken cluster may never respond.
+  onMount(() => {
+    const request = new AbortController();
+    void Promise.allSettled([readStorage(), readAddons(request.signal)]);
+    return () => request.abort();
+  });
+
+  async function copy() {
+    const browser = {
+      userAgent: navigator.userAgent,
+      cores: navigator.hardwareConcurrency,
+      width: innerWidth,
+      height: innerHeight,
+      secureContext: isSecureContext,
+      serviceWorker: Boolean(navigator.serviceWorker?.controller),
+    };
+    report = bugReport({ browser, storage, addonState, cluster: connection.cluster, failedToStart: connection.failure !== '' });
+    try {
+      await navigator.clipboard.writeText(report);
+      status = 'Copied. It contains none of your files, objects or names.';
+    } catch {
+      status = 'The browser blocked the clipboard. Copy the selected text.';
+      await tick();
+      field?.select();
+      field?.focus();
+    }
+  }
+</script>
+
+<div class="wrap-row">
+  <strong>Drydock {version}</strong>
+  <button type="button" class="btn" title="Details of your browser and cluster, for a bug report" onclick={copy}>Copy diagnostics</button>
+</div>
+<p class="text-secondary" role="status">{status}</p>
+{#if report}<textarea class="mono" aria-label="Diagnostics" readonly rows="7" value={report} bind:this={field}></textarea>{/if}
+
+<style>
+  div {
+    align-items: center;
+    gap: 6px 12px;
+    margin: 14px 0 6px;
+  }
+
+  textarea {
+    display: block;
+    width: 100%;
+    margin-top: 6px;
+    padding: 6px 10px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-m);
+    background: var(--raised);
+    resize: vertical;
+  }
+</style>

@@ -1,0 +1,80 @@
+// The text of "Copy diagnostics". People post it in public, so it is built from an allowlist: apart from the user
+// agent, it has only numbers and words from Drydock's source. Names, URLs and error messages can hold users' data.
+
+import { listedAddons } from '../../addons/registry.ts';
+import { addonSpecOf } from '../../api/addon-state.ts';
+import type { ConfigMap } from '../../api/generated/types.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { components } from '../../cluster/config/config.ts';
+import { version } from '../../lib/version.ts';
+
+export interface ReportInput {
+  browser: {
+    userAgent: string;
+    cores: number;
+    width: number;
+    height: number;
+    secureContext: boolean;
+    serviceWorker: boolean;
+  };
+  storage: StorageEstimate | undefined;
+  cluster: Cluster | undefined;
+  failedToStart: boolean;
+  addonState: ConfigMap | undefined;
+}
+
+const yesNo = (value: unknown) => (value ? 'yes' : 'no');
+const megabytes = (bytes = 0) => `${Math.round(bytes / 1e6)} MB`;
+const list = (items: string[]) => items.join(', ') || 'none';
+
+/** Counts the allowed values: "2 running, 1 killed". */
+function tally<T extends string>(values: (T | undefined)[], allowed: NoInfer<T>[]): string {
+  return list(
+    allowed.flatMap((word) => {
+      const count = values.filter((value) => value === word).length;
+      return count > 0 ? `${count} ${word}` : [];
+    }),
+  );
+}
+
+function clusterLines({ cluster, failedToStart, addonState }: ReportInput): string[] {
+  if (!cluster) return [`Cluster: ${failedToStart ? 'failed to start' : 'starting'}`];
+  if (cluster.real) return [`Cluster: real, ${cluster.readOnly ? 'read-only' : 'writable'}`];
+  const { config, faults } = cluster;
+  const processes = cluster.processes();
+  const runtimes = processes.map(({ runtime }) => runtime);
+  const enabled = listedAddons
+    .map(({ name }) => name)
+    .filter((name) => addonSpecOf(addonState, name)?.state === 'enabled');
+  const injected = [faults.router, ...(faults.troubles?.values() ?? [])].flatMap(Object.values).flat();
+  return [
+    `Cluster: in ${cluster.readOnly ? 'another' : 'this'} tab`,
+    `kubeadm: ${yesNo(config.kubeadm)}`,
+    `Racks: ${config.racks?.length ?? 0}`,
+    `External etcd: ${yesNo(config.etcd)}`,
+    ...[...components, 'node'].map((role) => {
+      const states = processes.filter((process) => process.role === role).map(({ state }) => state);
+      return `${role}: ${tally(states, ['running', 'starting', 'killed', 'failed'])}`;
+    }),
+    `Node runtimes: ${tally(runtimes, ['linux', 'hollow', 'docker'])}`,
+    `Damaged etcd members: ${processes.filter(({ damage }) => damage).length}`,
+    `Add-ons: ${addonState ? list(enabled) : 'unknown'}`,
+    `Paused: ${yesNo(cluster.conductor.state.paused)}`,
+    `Partitions: ${faults.cuts.length}`,
+    `Other faults: ${injected.filter(Boolean).length}`,
+  ];
+}
+
+export function bugReport(input: ReportInput): string {
+  const { browser, storage } = input;
+  return [
+    `Drydock: ${version}`,
+    `Browser: ${browser.userAgent}`,
+    `CPU cores: ${browser.cores}`,
+    `Viewport: ${browser.width}x${browser.height}`,
+    `Secure context: ${yesNo(browser.secureContext)}`,
+    `Service worker: ${yesNo(browser.serviceWorker)}`,
+    `Storage: ${storage ? `${megabytes(storage.usage)} of ${megabytes(storage.quota)}` : 'unknown'}`,
+    ...clusterLines(input),
+  ].join('\n');
+}
