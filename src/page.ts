@@ -1,5 +1,5 @@
-// The page's entry: brings together what it shows (ui), what it teaches (lessons) and what it runs (sandbox, kubectl). Rooms of one floor do not know
-// each other, so they meet here.
+// The page's entry point: wires together the UI, the lessons, the cluster and kubectl. Modules of one layer cannot
+// import each other, so they are composed here.
 
 import { loadValuesBeforeAddingKeys } from './cluster/storage/firefox-storage.ts';
 import { startPage } from './ui/app/main.ts';

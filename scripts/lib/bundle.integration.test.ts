@@ -1,4 +1,4 @@
-// What is bundled on a fresh clone, before anything was generated there.
+// Bundling on a fresh clone, before any file is generated.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
@@ -13,7 +13,7 @@ test('npm start’s server can be bundled first', () => {
   for (const name of ['package.json', 'tsconfig.json', 'scripts', 'src', 'workers'])
     cpSync(join(root, name), join(clone, name), { recursive: true });
   rmSync(join(clone, 'src', 'api', 'generated'), { recursive: true, force: true });
-  // its own folder: bundles are kept in there
+  // A real directory, because bundles are cached in it.
   mkdirSync(join(clone, 'node_modules'));
   for (const name of readdirSync(join(root, 'node_modules')))
     if (name !== '.cache') symlinkSync(join(root, 'node_modules', name), join(clone, 'node_modules', name));

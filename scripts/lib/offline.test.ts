@@ -105,7 +105,7 @@ test('an on-demand file is cached at its first use, not at installation', async 
   expect(await (await ask('assets/engine.js')).text()).toBe(`${origin}assets/engine.js`);
 });
 
-test('what has no room is not half kept', async () => {
+test('caches nothing partially when storage is full', async () => {
   const { storage, install } = await start('one', ['assets/1.js']);
   const { open } = storage;
   const put = () => Promise.reject(new DOMException('full', 'QuotaExceededError'));
@@ -114,7 +114,7 @@ test('what has no room is not half kept', async () => {
   expect(kept()).toEqual([]);
 });
 
-test('where the storage does not answer the server does', async () => {
+test('falls back to the server when storage does not respond', async () => {
   const { storage, ask } = await release('one', ['assets/1.js', 'icon.svg']);
   storage.match = () => Promise.reject(new DOMException('it is damaged', 'UnknownError'));
   expect(await (await ask('assets/1.js')).text()).toBe(`${origin}assets/1.js`);

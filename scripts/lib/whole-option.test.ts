@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { wholeOption } from './whole-option.ts';
 
-test('a number is read, and what is none is refused', () => {
+test('parses a number and rejects anything else', () => {
   expect(wholeOption(['03', '--seeds=12', '--seed=7'], 'seeds', 20)).toBe(12);
   expect(wholeOption(['03', '--seeds=12'], 'seed', 1)).toBe(1);
   expect(wholeOption(['--from=0'], 'from', 1, 0)).toBe(0);

@@ -1,4 +1,4 @@
-// An API client that a program of the page uses as its pod: with the token that the kubelet put there, read anew as it is renewed.
+// An API client that authenticates as its pod, rereading the mounted token as the kubelet rotates it.
 
 import { RestClient } from '../client/index.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';

@@ -2,7 +2,7 @@
 
 import type { Property, StageInfo } from './protocol.ts';
 import type { Replica } from './replicas.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 export interface Stage extends StageInfo {
   /** The kinds of fault that can occur: those of `FaultKind`, and any that the scenario draws from `world.faults`. */
@@ -15,7 +15,7 @@ export interface Stage extends StageInfo {
    * Plays one seed: creates the initial objects, registers safety checks with `world.on`, calls
    * `world.replicas.start()`, and acts as the user. The seed passes when it resolves without a violation.
    */
-  scenario(world: World): Promise<void>;
+  scenario(world: ScenarioRun): Promise<void>;
 }
 
 export interface Assignment {

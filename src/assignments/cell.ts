@@ -7,7 +7,7 @@ import type { Pod } from '../api/generated/types.ts';
 import { pods } from '../client/index.ts';
 import { pick, shuffled } from '../env/random.ts';
 import { rejection } from './external.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 /** Millicores and MiB. */
 interface Resources {
@@ -29,11 +29,11 @@ const taint = { key: 'gpu', effect: 'NoSchedule' };
 
 export class Cell {
   readonly machines: ReadonlyMap<string, Machine>;
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   readonly #requests = new Map<string, Resources>();
   readonly #changes: string[] = [];
 
-  constructor(world: World, size: number, gpus: number) {
+  constructor(world: ScenarioRun, size: number, gpus: number) {
     const { random } = world;
     const hasGpu = shuffled(
       random,

@@ -3,7 +3,7 @@
 import type { Instance } from '../cluster/user-code/drydock.ts';
 import { ExternalService, rejection } from './external.ts';
 import type { Replica } from './replicas.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 function sizeOf(size: unknown): number {
   if (typeof size === 'number' && size > 0) return size;
@@ -22,7 +22,7 @@ const lateResizeChance = 0.5;
 
 export class Cloud {
   readonly instances = new Map<string, Instance>();
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   readonly #service: ExternalService;
   /** Slow, so that objects can appear while it runs. */
   readonly #listing: ExternalService;
@@ -31,7 +31,7 @@ export class Cloud {
   readonly #keys = new Map<string, string>();
   #created = 0;
 
-  constructor(world: World, onDelete: (id: string, replica: string) => void) {
+  constructor(world: ScenarioRun, onDelete: (id: string, replica: string) => void) {
     this.#world = world;
     this.#service = new ExternalService(world, 'cloud', 400);
     this.#listing = new ExternalService(world, 'cloud list', 2000);

@@ -2,7 +2,7 @@
 
 import { randomFor } from './faults.ts';
 import type { Replica } from './replicas.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 /** Only the first calls of a phase can fail, which bounds the backoff of a correct program. */
 const faultyCalls = 10;
@@ -11,11 +11,11 @@ const faultyCalls = 10;
 export const rejection = (reason: string, message: string): Error => Object.assign(new Error(message), { reason });
 
 export class ExternalService {
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   readonly #name: string;
   readonly #latency: () => Promise<void>;
 
-  constructor(world: World, name: string, maxLatencyMs: number) {
+  constructor(world: ScenarioRun, name: string, maxLatencyMs: number) {
     const random = randomFor(world.simulation.seed, name);
     this.#world = world;
     this.#name = name;

@@ -5,7 +5,7 @@ import { leases } from '../client/index.ts';
 import { type Assignment, liveness, safety } from './assignment.ts';
 import { ExternalService, rejection } from './external.ts';
 import type { Replica } from './replicas.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 const expiry = safety(
   'expiry',
@@ -32,12 +32,12 @@ class Election {
   /** The latest write that the store accepted. */
   accepted = { term: 0, token: Number.NEGATIVE_INFINITY, writer: '', time: Number.NEGATIVE_INFINITY };
   lastRejection: string | undefined;
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   readonly #store: ExternalService;
   /** Each replica's latest term, and when it last renewed it. */
   readonly #held = new Map<string, { term: number; renewed: number }>();
 
-  constructor(world: World) {
+  constructor(world: ScenarioRun) {
     this.#world = world;
     this.#store = new ExternalService(world, 'store', 20);
     world.recording?.external('Store', []);
@@ -106,7 +106,7 @@ class Election {
 }
 
 /** Lets faults occur, ends them, and checks for progress. */
-async function round(world: World, election: Election): Promise<void> {
+async function round(world: ScenarioRun, election: Election): Promise<void> {
   const { faults, replicas } = world;
   const leader = election.holder ?? 'replica-1';
   replicas.lastError = undefined;
@@ -146,7 +146,7 @@ async function round(world: World, election: Election): Promise<void> {
   if (crash) replicas.start(leader);
 }
 
-async function scenario(world: World): Promise<void> {
+async function scenario(world: ScenarioRun): Promise<void> {
   const { faults, replicas } = world;
   const election = new Election(world);
   const spec = { leaseDurationSeconds: leaseMs / 1000, leaseTransitions: 0 };

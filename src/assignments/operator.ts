@@ -6,7 +6,7 @@ import { pick, randomInt } from '../env/random.ts';
 import { type Assignment, liveness, safety } from './assignment.ts';
 import { Cloud } from './cloud.ts';
 import { quiescence, Rounds } from './rounds.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 const noDataLoss = safety(
   'no-data-loss',
@@ -60,7 +60,7 @@ const names = ['orders', 'users'];
 const nameOf = ({ metadata }: Database) => `Database ${metadata.name} (UID ${metadata.uid?.slice(0, 8)})`;
 
 /** `forced` has the UIDs of the Databases whose finalizers the user removed. */
-function checkSafety(world: World, cloud: Cloud, forced: ReadonlySet<string | undefined>): void {
+function checkSafety(world: ScenarioRun, cloud: Cloud, forced: ReadonlySet<string | undefined>): void {
   const owners = new Map<string, Database>();
   world.on(databases, ({ object, old, gone, replica }) => {
     const [id, oldId] = [object.status?.instanceId, old?.status?.instanceId];
@@ -85,7 +85,7 @@ function checkSafety(world: World, cloud: Cloud, forced: ReadonlySet<string | un
   });
 }
 
-function problemOf(world: World, { instances }: Cloud): string | undefined {
+function problemOf(world: ScenarioRun, { instances }: Cloud): string | undefined {
   for (const database of world.mirror.all(databases)) {
     const { metadata, spec, status: { instanceId: id } = {} } = database;
     const what = nameOf(database);
@@ -98,13 +98,13 @@ function problemOf(world: World, { instances }: Cloud): string | undefined {
   return undefined;
 }
 
-function leakOf(world: World, { instances }: Cloud): string | undefined {
+function leakOf(world: ScenarioRun, { instances }: Cloud): string | undefined {
   const used = world.mirror.all(databases).map(({ status }) => status?.instanceId);
   const leaked = [...instances.values()].find(({ id }) => !used.includes(id));
   return leaked && `the instance ${leaked.id} with the tags ${JSON.stringify(leaked.tags)} belongs to no Database`;
 }
 
-async function scenario(world: World): Promise<void> {
+async function scenario(world: ScenarioRun): Promise<void> {
   const { client, mirror, random, faults } = world;
   const rounds = new Rounds(world);
   const forced = new Set<string | undefined>();

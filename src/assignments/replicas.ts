@@ -9,12 +9,12 @@ import { ProgramError } from './sandbox/engine.ts';
 import { Sandbox } from './sandbox/sandbox.ts';
 import { forbid } from './simulation/permissions.ts';
 import { url } from './simulation/server.ts';
-import type { Life, Wire } from './simulation/wire.ts';
-import { troublesFrom } from './troubles.ts';
-import type { World } from './world.ts';
+import type { Incarnation, Wire } from './simulation/wire.ts';
+import { faultPolicyFrom } from './troubles.ts';
+import type { ScenarioRun } from './world.ts';
 
 /** One incarnation. `die` crashes it, and it restarts within 5 s. */
-export interface Replica extends Life {
+export interface Replica extends Incarnation {
   env: Env;
   /** While this is pending, its requests are not sent and it receives no responses. */
   paused?: Promise<void>;
@@ -35,17 +35,17 @@ export class Replicas {
   writable: readonly string[] = [];
   /** The last exception that the program did not catch, as a hint when it makes no progress. */
   lastError: string | undefined;
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   readonly #program: Program;
   readonly #wire: Wire;
   readonly #budget: { left: number };
   readonly #running = new Map<string, { replica: Replica; stop(): void }>();
   #requests = 0;
 
-  constructor(world: World, program: Program) {
+  constructor(world: ScenarioRun, program: Program) {
     this.#world = world;
     this.#program = program;
-    this.#wire = world.wire('program', troublesFrom(world.faults, world.clientFor('other')));
+    this.#wire = world.wire('program', faultPolicyFrom(world.faults, world.clientFor('other')));
     this.#budget = { left: computeBudget * (world.stage.budget ?? 1) };
   }
 

@@ -9,7 +9,7 @@ import { deepEqual } from '../lib/deep-equal.ts';
 import { type Assignment, liveness, safety } from './assignment.ts';
 import { faultKinds } from './faults.ts';
 import { quiescence, Rounds } from './rounds.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 const ownership = safety(
   'ownership',
@@ -33,7 +33,7 @@ const namespace = 'default';
 const labelsOf = { web: { app: 'web' }, 'web-canary': { app: 'web', track: 'canary' } };
 const podSpec = (image: string) => ({ automountServiceAccountToken: false, containers: [{ name: 'web', image }] });
 
-const activePods = ({ mirror }: World, set: ReplicaSet) =>
+const activePods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
   mirror.all(pods).filter((pod) => isControlledBy(pod.metadata, set) && isPodActive(pod));
 
 /** What a controller may believe about a ReplicaSet during a round, however stale its cache is. */
@@ -44,7 +44,7 @@ interface Bounds {
   lost: number;
 }
 
-function checkSafety(world: World, rounds: Rounds, bounds: Map<string, Bounds>): void {
+function checkSafety(world: ScenarioRun, rounds: Rounds, bounds: Map<string, Bounds>): void {
   world.on(pods, ({ object: pod, old, gone, replica }) => {
     if (!replica) return;
     const { name, labels } = pod.metadata;
@@ -75,7 +75,7 @@ function checkSafety(world: World, rounds: Rounds, bounds: Map<string, Bounds>):
   });
 }
 
-function problemOf(world: World): string | undefined {
+function problemOf(world: ScenarioRun): string | undefined {
   for (const name of Object.keys(labelsOf)) {
     const set = world.mirror.get(replicaSets, name);
     if (!set) return `ReplicaSet ${name} no longer exists`;
@@ -90,7 +90,7 @@ function problemOf(world: World): string | undefined {
   return undefined;
 }
 
-async function scenario(world: World): Promise<void> {
+async function scenario(world: ScenarioRun): Promise<void> {
   const { client, mirror, random, faults } = world;
   const kubelet = world.clientFor('kubelet');
   const rounds = new Rounds(world);

@@ -22,7 +22,7 @@ import { type Assignment, liveness, safety } from './assignment.ts';
 import { faultKinds } from './faults.ts';
 import { quiescence, Rounds } from './rounds.ts';
 import { managerToken, url } from './simulation/server.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 const revisions = safety(
   'revisions',
@@ -66,12 +66,12 @@ function versionOf(template: PodTemplateSpec | undefined): string {
 }
 
 const desired = (set: ReplicaSet | undefined) => set?.spec?.replicas ?? 0;
-const readyPods = ({ mirror }: World, set: ReplicaSet) =>
+const readyPods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
   mirror
     .all(pods)
     .filter((pod) => isControlledBy(pod.metadata, set) && isPodReady(pod) && !pod.metadata.deletionTimestamp).length;
 
-function runReplicaSetController(world: World): void {
+function runReplicaSetController(world: ScenarioRun): void {
   const wire = world.wire('component');
   const life = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
   const fetch = (input: string, init?: RequestInit) => wire.fetch(life, input, init);
@@ -88,7 +88,7 @@ function runReplicaSetController(world: World): void {
   void informers.waitForCacheSync(world.ended).then(() => controller.run(world.ended));
 }
 
-function checkRevisions(world: World): void {
+function checkRevisions(world: ScenarioRun): void {
   const versions = new Set<string>();
   world.on(deployments, ({ object, old, gone, replica }) => {
     if (!replica) versions.add(versionOf(object.spec?.template));
@@ -109,7 +109,7 @@ function checkRevisions(world: World): void {
   });
 }
 
-function checkBounds(world: World, strategy: (typeof strategies)[number], isExempt: () => boolean): void {
+function checkBounds(world: ScenarioRun, strategy: (typeof strategies)[number], isExempt: () => boolean): void {
   const { replicas, maxSurge, maxUnavailable, most, least } = strategy;
   world.on(replicaSets, ({ object: set, old, gone, replica }) => {
     if (!replica || isExempt()) return;
@@ -130,7 +130,7 @@ function checkBounds(world: World, strategy: (typeof strategies)[number], isExem
   });
 }
 
-function problemOf(world: World, replicas: number): string | undefined {
+function problemOf(world: ScenarioRun, replicas: number): string | undefined {
   const latest = versionOf(world.mirror.get(deployments, metadata.name)?.spec?.template);
   const sets = world.mirror.all(replicaSets);
   const current = sets.find(({ spec }) => versionOf(spec?.template) === latest);
@@ -144,7 +144,7 @@ function problemOf(world: World, replicas: number): string | undefined {
   return `the rollout to ${replicas} pods of ${latest} is incomplete: ${states.join('; ')}`;
 }
 
-async function scenario(world: World, plans: (typeof v1)[][]): Promise<void> {
+async function scenario(world: ScenarioRun, plans: (typeof v1)[][]): Promise<void> {
   const { client, random, faults } = world;
   // Consecutive seeds cover all combinations.
   const { seed } = world.simulation;
@@ -183,7 +183,7 @@ const properties = [revisions, surge, availability, completion, quiescence];
 const stage = (id: string, title: string, kinds: number, seeds: number, plans = interruptedUpdates) => ({
   ...{ id, title, properties, seeds },
   faults: faultKinds.slice(0, kinds),
-  scenario: (world: World) => scenario(world, plans),
+  scenario: (world: ScenarioRun) => scenario(world, plans),
 });
 
 export const rollingUpdate: Assignment = {

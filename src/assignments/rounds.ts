@@ -2,7 +2,7 @@
 
 import { liveness } from './assignment.ts';
 import type { Property } from './protocol.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 /** Faults continue for this long after the user's last action. */
 const faultMs = 10_000;
@@ -16,11 +16,11 @@ export const quiescence = liveness(
 );
 
 export class Rounds {
-  readonly #world: World;
+  readonly #world: ScenarioRun;
   #lastWrite = { time: 0, what: '' };
   #firstFault = 0;
 
-  constructor(world: World) {
+  constructor(world: ScenarioRun) {
     this.#world = world;
     world.on('all', ({ object, replica }) => {
       if (replica) this.#lastWrite = { time: world.elapsed(), what: `${object.kind} ${object.metadata.name}` };

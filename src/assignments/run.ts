@@ -6,7 +6,7 @@ import type { Failure, Fault, Replay } from './protocol.ts';
 import { Recording } from './recording.ts';
 import { loadEngine } from './sandbox/engine.ts';
 import { startServer } from './simulation/server.ts';
-import { World } from './world.ts';
+import { ScenarioRun } from './world.ts';
 
 export interface Outcome {
   failure: Pick<Failure, 'reason' | 'message' | 'time'> | undefined;
@@ -29,7 +29,7 @@ export async function runSeed(
   const recording = record ? new Recording(simulation) : undefined;
   const server = await startServer(simulation, recording?.traceOf('kube-apiserver-1'));
   recording?.begin();
-  const world = new World({ simulation, server, stage, program, only, recording });
+  const world = new ScenarioRun({ simulation, server, stage, program, only, recording });
   try {
     let done = false;
     stage.scenario(world).then(

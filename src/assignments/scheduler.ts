@@ -5,7 +5,7 @@ import { pick, shuffled } from '../env/random.ts';
 import { type Assignment, liveness, type Stage, safety } from './assignment.ts';
 import { Cell } from './cell.ts';
 import { Rounds } from './rounds.ts';
-import type { World } from './world.ts';
+import type { ScenarioRun } from './world.ts';
 
 const schedulerName = 'packer';
 const packingTarget = 55;
@@ -33,7 +33,7 @@ interface Workload {
 const examinations = (limit: number) =>
   safety('examinations', `The program calls nodes.examine at most ${limit} times. A restart resets the count.`);
 
-function checkSafety(world: World, cell: Cell): void {
+function checkSafety(world: ScenarioRun, cell: Cell): void {
   world.on(pods, ({ object: pod, old, gone, replica }) => {
     if (!replica) return;
     const { name, deletionTimestamp } = pod.metadata;
@@ -53,7 +53,7 @@ function checkSafety(world: World, cell: Cell): void {
   });
 }
 
-function problemOf(world: World, cell: Cell): string | undefined {
+function problemOf(world: ScenarioRun, cell: Cell): string | undefined {
   const usage = cell.usage();
   for (const pod of world.mirror.all(pods)) {
     if (pod.spec.nodeName || pod.spec.schedulerName !== schedulerName) continue;
@@ -64,7 +64,7 @@ function problemOf(world: World, cell: Cell): string | undefined {
   return undefined;
 }
 
-async function play(world: World, { nodes, gpuNodes, waves }: Workload, onExamine: (count: number) => void) {
+async function play(world: ScenarioRun, { nodes, gpuNodes, waves }: Workload, onExamine: (count: number) => void) {
   const { client, mirror, random, faults } = world;
   const cell = new Cell(world, nodes, gpuNodes);
   const rounds = new Rounds(world);

@@ -2,7 +2,7 @@
 
 import type { RestClient } from '../client/index.ts';
 import type { Faults } from './faults.ts';
-import type { Troubles } from './simulation/wire.ts';
+import type { FaultPolicy } from './simulation/wire.ts';
 
 /** Only the first writes and watch events of a phase can fail, which bounds the backoff of a correct program. */
 const faultyWrites = 12;
@@ -13,7 +13,7 @@ const maxStallMs = 6000;
 const shortPath = (path: string) => path.replace(/^\/(api|apis\/[^/]+)\/[^/]+\/(namespaces\/[^/]+\/)?/, '');
 
 /** `other` is the client that causes conflicts. */
-export function troublesFrom(faults: Faults, other: RestClient): Troubles {
+export function faultPolicyFrom(faults: Faults, other: RestClient): FaultPolicy {
   let touches = 0;
   async function touch(path: string): Promise<undefined> {
     const body = { metadata: { annotations: { 'example.com/touched': String(++touches) } } };

@@ -15,7 +15,7 @@ import { type Program, Replicas } from './replicas.ts';
 import type { ProgramError } from './sandbox/engine.ts';
 import { type PodBehaviour, playNodes } from './simulation/nodes.ts';
 import { type Mirror, requestOf, type Server, type User, url, withTrace } from './simulation/server.ts';
-import { type Troubles, Wire } from './simulation/wire.ts';
+import { type FaultPolicy, Wire } from './simulation/wire.ts';
 
 export interface Write<T> {
   /** The new state, or the last one if it is `gone`. */
@@ -26,7 +26,7 @@ export interface Write<T> {
   replica: string | undefined;
 }
 
-export interface WorldOptions {
+export interface ScenarioRunOptions {
   simulation: Simulation;
   server: Server;
   stage: Stage;
@@ -35,7 +35,7 @@ export interface WorldOptions {
   recording: Recording | undefined;
 }
 
-export class World {
+export class ScenarioRun {
   readonly simulation: Simulation;
   readonly stage: Stage;
   /** Only in a replay. */
@@ -60,7 +60,7 @@ export class World {
   readonly #waiting = new Map<() => unknown, () => void>();
   #lastRequest: { time: number; replica?: string } = { time: 0 };
 
-  constructor({ simulation, server, stage, program, only, recording }: WorldOptions) {
+  constructor({ simulation, server, stage, program, only, recording }: ScenarioRunOptions) {
     const { seed } = simulation;
     this.simulation = simulation;
     this.stage = stage;
@@ -135,7 +135,7 @@ export class World {
   }
 
   /** A connection with latency, for the program's replicas or a built-in component. */
-  wire(of: 'program' | 'component', troubles?: Troubles): Wire {
+  wire(of: 'program' | 'component', troubles?: FaultPolicy): Wire {
     const handle = (request: Request, { name }: { name: string }) =>
       this.#handle(request, of === 'program' ? name : undefined);
     return new Wire(this.simulation, randomFor(this.simulation.seed, of), handle, troubles);

@@ -46,7 +46,7 @@ test('a pause leaves cluster time behind, and running ahead catches up', async (
   clock.close();
 });
 
-test('a clock that is closed keeps nobody waiting for a fast-forward', async () => {
+test('closing the clock releases callers waiting for a fast-forward', async () => {
   const clock = new AdjustableClock({ broadcast: () => {} });
   const forward = clock.fastForward(3_600_000);
   clock.close();

@@ -8,7 +8,7 @@ function list(...processes: string[]) {
   return { cuts, take };
 }
 
-test('a pair is cut and healed, whichever end is named first', () => {
+test('a pair is partitioned and healed in either order', () => {
   const { cuts, take } = list('a', 'b', 'c');
   cuts.set('b', 'a', true);
   cuts.set('a', 'b', true);
@@ -28,7 +28,7 @@ test('* is every other process', () => {
   expect(take()).toEqual(['heal a b', 'heal b c']);
 });
 
-test('who comes later is one of all others, too', () => {
+test('* includes processes added later', () => {
   const { cuts, take } = list('a', 'b');
   cuts.set('a', '*', true);
   take();

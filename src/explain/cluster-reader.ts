@@ -199,7 +199,7 @@ export const inspectContainer = async (reader: ClusterReader, pod: Pod, containe
 export const argsOf = ({ metadata }: KubeObject): string =>
   `${shellQuote(metadata.name)}${namespaceFlag(metadata.namespace)}`;
 
-/** One object, if it is there. */
+/** Gets an object, if it exists. */
 export async function find<T extends KubeObject>(
   reader: ClusterReader,
   { kind, namespace, name }: ObjectKey,

@@ -49,7 +49,7 @@ export interface Fix {
 export interface Finding {
   text: string;
   fix: Fix;
-  /** The field that it concerns, where `text` do not name it. */
+  /** The affected field, if `text` does not name it. */
   field?: string;
   /** The obstacle has been removed since the failure. */
   resolved?: boolean;
@@ -86,7 +86,7 @@ export function formatList(items: readonly string[], most = 4, shown = most - 1)
 export const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
-/** A span of time as people say it: "20 s", "5 min", "2 h". */
+/** Formats a duration: "20 s", "5 min", "2 h". */
 export function formatDuration(milliseconds: number): string {
   const seconds = Math.max(0, Math.round(milliseconds / 1000));
   if (seconds < 90) return `${seconds} s`;
@@ -94,7 +94,7 @@ export function formatDuration(milliseconds: number): string {
   return minutes < 90 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }
 
-/** What "no problem found" rests on. */
+/** Lists the checks behind "no problem found". */
 export function describeChecks({ checked = [], traffic }: Pick<Explanation, 'checked' | 'traffic'>): string {
   if (checked.length === 0) return '';
   const seen =

@@ -52,7 +52,7 @@ export type LocalPort =
     };
 
 /** A container whose output kubectl relays. `command` is the exec command, if any. */
-export interface Speaker {
+export interface OutputSource {
   namespace: string;
   pod: string;
   command: readonly string[];
@@ -91,7 +91,7 @@ export interface KubectlIo {
   /** Prints advice after kubectl's own output: one sentence, without a newline. */
   hint?(sentence: string): void;
   /** Marks subsequent output as a container's, until called with undefined. */
-  quoting?(speaker: Speaker | undefined): void;
+  quoting?(source: OutputSource | undefined): void;
   /** Aborted by Ctrl-C. */
   signal?: AbortSignal | undefined;
   files: KubectlFiles;

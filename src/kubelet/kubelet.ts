@@ -35,7 +35,7 @@ import {
 import { PodInputs } from './pods/pod-inputs.ts';
 import { PodRuntime } from './pods/pod-runtime.ts';
 import { type PodSyncer, PodWorkers, type SyncOutcome, type SyncRequest } from './pods/pod-workers.ts';
-import { Allocations, type ResizeNews } from './pods/resize.ts';
+import { Allocations, type ResizeUpdate } from './pods/resize.ts';
 import { RuntimeCache } from './pods/runtime-cache.ts';
 import {
   findContainer,
@@ -256,7 +256,7 @@ export class Kubelet implements PodSyncer {
   async syncPod(request: SyncRequest): Promise<SyncOutcome> {
     const { env, recorder } = this.parts;
     const uid = request.uid;
-    const recordResize = (pod: Pod, news: ResizeNews | undefined) =>
+    const recordResize = (pod: Pod, news: ResizeUpdate | undefined) =>
       news && recorder.event(pod, news.type, news.reason, news.message);
     const news = await this.allocations.allocate(request.pod as Pod, {
       node: this.parts.node(),

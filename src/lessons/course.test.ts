@@ -15,7 +15,7 @@ const lesson = (id: string, part: string, after: string[] = []): LessonSummary =
   tasks: [],
 });
 
-test('parts stand in the order of the course, lessons behind those they come after', () => {
+test('parts are in course order, and lessons follow their predecessors', () => {
   const lessons = [
     lesson('01', 'Workloads', ['07']),
     lesson('02', 'Workloads', ['01']),

@@ -112,7 +112,7 @@ describe('lines', () => {
     expect(shown.out).toBe(out);
   });
 
-  test('lines of several files say which file they are from', async () => {
+  test('lines from several files are prefixed with the file name', async () => {
     const { io, shown } = terminal({ ...f, g: 'a 3\n' });
     await runShell('grep a f g; grep -c a f g', io);
     expect(shown.out).toBe('f:a 1\ng:a 3\nf:1\ng:1\n');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent } from './event.ts';
-import { History, keptUntil, span } from './history.ts';
+import { History, historyUntil, span } from './history.ts';
 
 const commit = (time: number, revision: number, kind = 'Pod'): TraceEvent => ({
   seq: revision,
@@ -88,7 +88,7 @@ describe('history', () => {
     history.take([commit(100, 1), commit(200, 2), commit(300, 3)]);
     history.mark({ time: 150, kind: 'you', text: 'then' });
     history.mark({ time: 290, kind: 'you', text: 'later' });
-    const until = new History(keptUntil(history.keep(), { revision: 2, time: 250 }));
+    const until = new History(historyUntil(history.keep(), { revision: 2, time: 250 }));
     expect(until.newest?.revision).toBe(2);
     expect(until.marks.map(({ text }) => text)).toEqual(['then']);
   });

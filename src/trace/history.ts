@@ -40,7 +40,7 @@ export interface ProcessStates {
   term?: number | undefined;
 }
 
-export interface KeptHistory {
+export interface StoredHistory {
   /** A sample of times and revisions. */
   moments: [time: number, revision: number, visible: 0 | 1][];
   marks: Mark[];
@@ -48,7 +48,7 @@ export interface KeptHistory {
 }
 
 /** The stored history up to a revision. */
-export function keptUntil(kept: Partial<KeptHistory>, { revision, time }: Omit<Moment, 'visible'>): KeptHistory {
+export function historyUntil(kept: Partial<StoredHistory>, { revision, time }: Omit<Moment, 'visible'>): StoredHistory {
   const { moments = [], marks = [], surroundings = [] } = kept;
   return {
     moments: moments.filter(([, made]) => made <= revision),
@@ -73,7 +73,7 @@ export class History {
   /** The newest stored moment, until a later commit shows whether etcd was restored between the visits. */
   #lastStored: Moment | undefined;
 
-  constructor(kept?: Partial<KeptHistory>) {
+  constructor(kept?: Partial<StoredHistory>) {
     this.#moments = (kept?.moments ?? []).map(([time, revision, visible]) => ({
       time,
       revision,
@@ -192,7 +192,7 @@ export class History {
   }
 
   /** The history to store for the next visit, sampled evenly. */
-  keep(): KeptHistory {
+  keep(): StoredHistory {
     const every = Math.ceil(this.#moments.length / maxStoredMoments);
     const moments = this.#moments.filter((_, i) => (this.#moments.length - 1 - i) % every === 0);
     return {

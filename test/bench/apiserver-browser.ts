@@ -1,4 +1,4 @@
-// The API server in Chromium over ports (apiserver-page.ts), built as the product is.
+// The API server in Chromium over ports (apiserver-page.ts), in a production build.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

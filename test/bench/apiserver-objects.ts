@@ -1,4 +1,4 @@
-// What the API server's benchmarks write, the same over HTTPS and over ports.
+// Objects written by the API server benchmarks, both over HTTPS and over ports.
 
 export const configMaps = '/api/v1/namespaces/default/configmaps';
 export const pods = '/api/v1/namespaces/default/pods';
@@ -21,7 +21,7 @@ export const pod = (name: string): string =>
     },
   });
 
-/** Pods name it, and without controllers nobody makes it. */
+/** Pods need it, and no controller runs to create it. */
 export const serviceAccount = JSON.stringify({
   apiVersion: 'v1',
   kind: 'ServiceAccount',

@@ -1,4 +1,5 @@
-// The page in which the API server is measured as the product runs it: three members of the store on IndexedDB and one API server, a worker each, asked over ports.
+// Benchmarks the API server as the product runs it: three etcd members on IndexedDB and one API server, each in a
+// worker, called over ports.
 
 import { startPageCluster } from '../../src/cluster/browser/page-cluster.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';
@@ -64,7 +65,7 @@ async function run(scale: number, say: (line: string) => void): Promise<void> {
   await watch(cluster, Math.round(100 * scale), say);
 }
 
-/** Watchers in the page's own thread, which they share with the writers: a tenth of what they are over HTTPS, and a tenth of the events. */
+/** Watchers share the main thread with the writers, so there are a tenth as many watchers and events as over HTTPS. */
 async function watch(cluster: Cluster, watchers: number, say: (line: string) => void): Promise<void> {
   const list = (await (await cluster.fetch(`${configMaps}?limit=1`)).json()) as {
     metadata: { resourceVersion: string };

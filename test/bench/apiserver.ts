@@ -83,7 +83,7 @@ async function watch(server: Server): Promise<void> {
   };
   const path = `${configMaps}?watch=1&resourceVersion=${list.metadata.resourceVersion}`;
   const events = 5000;
-  /** When the nth event of the wth watcher came: at w * events + n. */
+  /** The arrival time of event n at watcher w, at index w * events + n. */
   const arrived = new Float64Array(watchers * events);
   let count = 0;
   let text = '';
@@ -126,7 +126,10 @@ async function watch(server: Server): Promise<void> {
   for (const each of open) each.close();
 }
 
-/** Events that end in this piece of an answer: "}" and a line's end, which no chunk's head and no JSON has elsewhere. */
+/**
+ * Counts the events that end in this chunk by "}" and a newline, which occurs in no chunk header and nowhere else in
+ * the JSON.
+ */
 function countEvents(chunk: Buffer): number {
   let count = 0;
   for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, at + 1)) if (chunk[at - 1] !== 13) count++;

@@ -1,5 +1,5 @@
-// Chromium with one tab, and nothing that watches it. A test driver has the page and each of its workers report requests, scripts and console, and keep what
-// they reported: that is memory and time which no visitor's browser spends.
+// Chromium with one tab and no instrumentation. A test driver makes the page and its workers report and retain
+// requests, scripts and console output, which costs memory and time that a visitor's browser does not spend.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,11 +13,11 @@ import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { type Usage, usage } from './browser-usage.ts';
 
 export interface BareBrowser {
-  /** Resolves when the new document is there. */
+  /** Resolves once the new document exists. */
   goto(url: string): Promise<void>;
-  /** Runs a function in the page. What goes in and comes out is JSON. */
+  /** Runs a function in the page. The argument and result must be JSON. */
   evaluate<A, R>(work: (argument: A) => R, argument?: A): Promise<Awaited<R>>;
-  /** Asks the page until it says yes. */
+  /** Polls until `test` returns true in the page. */
   waitFor(test: () => boolean): Promise<void>;
   usage(): Usage;
   /** CPU ms that the page's main thread spends during `work`, including layout and paint. */
@@ -60,7 +60,7 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
   const waiting = new Map<number, (answer: Omit<Answer, 'id'>) => void>();
   socket.on('message', (text) => {
     const answer = JSON.parse(String(text)) as Answer & { method?: string };
-    // a tab that has crashed answers nothing, and stays
+    // A crashed tab stays open but never responds.
     if (answer.method === 'Inspector.targetCrashed') socket.close();
     waiting.get(answer.id)?.(answer);
     waiting.delete(answer.id);
@@ -79,7 +79,7 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
     return result;
   }
   const evaluate: BareBrowser['evaluate'] = (work, argument) => {
-    // tsx has functions named by a helper of its own
+    // tsx wraps functions in its __name helper.
     const expression = `((__name) => ${work})((each) => each)(${JSON.stringify(argument)})`;
     return call('Runtime.evaluate', { expression, awaitPromise: true, returnByValue: true }).then(
       ({ result }) => result?.value,
@@ -104,7 +104,7 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
       return after - before;
     },
     async close() {
-      // all of its processes have ended when none holds its output any more
+      // The output closes once all of the browser's processes have exited.
       child.kill();
       await once(child, 'close');
       rmSync(profile, { recursive: true, force: true, maxRetries: 5 });

@@ -1,9 +1,9 @@
-// What a browser costs, read from /proc.
+// A browser's CPU and memory usage, read from /proc.
 
 import { readdirSync, readFileSync } from 'node:fs';
 
 export interface Usage {
-  /** Processor seconds so far. */
+  /** Cumulative CPU seconds. */
   cpu: number;
   /** Proportional MiB, which are fewer while another browser runs. */
   memory: number;
@@ -33,7 +33,7 @@ export function totalUsage(pid: number): Omit<Usage, 'code'> & { pagePid: number
       children.set(parent, [...(children.get(parent) ?? []), Number(entry)]);
       stats.set(Number(entry), (Number(fields[11]) + Number(fields[12])) / 100);
     } catch {
-      // it ended meanwhile
+      // The process has exited.
     }
   }
   let cpu = 0;
@@ -49,7 +49,7 @@ export function totalUsage(pid: number): Omit<Usage, 'code'> & { pagePid: number
       const size = mebibytes(/^Pss_Anon:\s+(\d+)/m);
       if (size > page.size) page = { pid: next, size };
     } catch {
-      // gone, or not ours to read
+      // The process has exited, or access is denied.
     }
     open.push(...(children.get(next) ?? []));
   }

@@ -1,9 +1,9 @@
-// One HTTPS connection of a benchmark's client: requests one after another, or one answer that never ends. It knows of HTTP/1.1 what our server and a real
-// kube-apiserver use (Content-Length and chunks), and costs next to nothing.
+// A minimal HTTPS connection for benchmarks: sequential requests, or one streaming response. It supports only the
+// HTTP/1.1 framing that our server and kube-apiserver use (Content-Length and chunked), with negligible overhead.
 
 import { connect, type TLSSocket } from 'node:tls';
 
-export interface Asked {
+export interface BenchRequest {
   method?: string;
   path: string;
   token: string;
@@ -27,7 +27,7 @@ export class Connection {
 
   static open(port: number): Promise<Connection> {
     return new Promise((resolve, reject) => {
-      // Who asks is on this machine and made the server: its certificate says nothing more.
+      // The caller started this local server, so verifying its certificate adds nothing.
       const socket = connect(
         { host: '127.0.0.1', port, rejectUnauthorized: false, ALPNProtocols: ['http/1.1'] },
         () => {
@@ -40,19 +40,19 @@ export class Connection {
     });
   }
 
-  /** Asks, and resolves with the whole answer. */
-  exchange(asked: Asked): Promise<{ code: number; text: string }> {
+  /** Sends a request and resolves with the full response. */
+  exchange(request: BenchRequest): Promise<{ code: number; text: string }> {
     return new Promise((resolve, reject) => {
       this.#done = resolve;
       this.#failed = reject;
       this.#socket.removeAllListeners('data');
       this.#socket.on('data', (chunk: Buffer) => this.#take(chunk));
-      this.#socket.write(head(asked));
+      this.#socket.write(head(request));
     });
   }
 
-  /** Asks, and hands out what comes, as it is on the wire; resolves when the answer has begun. */
-  stream(asked: Asked, onData: (chunk: Buffer) => void): Promise<void> {
+  /** Sends a request and passes on the raw bytes received. Resolves when the response starts. */
+  stream(request: BenchRequest, onData: (chunk: Buffer) => void): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#failed = reject;
       this.#socket.once('data', (chunk: Buffer) => {
@@ -61,7 +61,7 @@ export class Connection {
         this.#socket.on('data', onData);
         resolve();
       });
-      this.#socket.write(head(asked));
+      this.#socket.write(head(request));
     });
   }
 
@@ -95,7 +95,7 @@ export class Connection {
 
 const lastChunk = Buffer.from('0\r\n\r\n');
 
-function head({ method = 'GET', path, token, body, type = 'application/json' }: Asked): string {
+function head({ method = 'GET', path, token, body, type = 'application/json' }: BenchRequest): string {
   const content = body === undefined ? '' : `Content-Type: ${type}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n`;
   return `${method} ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\n${content}\r\n${body ?? ''}`;
 }

@@ -40,7 +40,10 @@ async function until(
   }
 }
 
-/** Resolves when `count` Linux nodes have reported Ready since the page was opened (what an earlier page wrote does not count) and take pods. By a watch: asking again and again would take the cores from them. */
+/**
+ * Resolves when `count` Linux nodes are schedulable and have reported Ready since this page load. Uses a watch, because
+ * polling would take CPU from the nodes.
+ */
 function linuxNodesReady(page: BareBrowser, count = 2): Promise<void> {
   return page.evaluate(async (wanted) => {
     const opened = Math.floor(performance.timeOrigin / 1000) * 1000;
@@ -79,7 +82,7 @@ async function visit(page: BareBrowser, url: string, nodes?: number) {
   return { interactive, ready: Date.now() - begun };
 }
 
-/** What half a minute costs after `rest` seconds, in which the page settles and collects its waste. */
+/** Measures 30 s of idling, after `rest` seconds for the page to settle and collect garbage. */
 async function whenIdle(page: BareBrowser, rest: number, when: string): Promise<[string, string, string][]> {
   await sleep(rest * 1000);
   const before = page.usage();
@@ -93,7 +96,7 @@ async function whenIdle(page: BareBrowser, rest: number, when: string): Promise<
   ];
 }
 
-/** What is done again and again in a page that has been open for a while. */
+/** Measures repeated operations in a warm page. */
 async function whenWarm(page: BareBrowser): Promise<[string, string, string][]> {
   const often = async (measure: (round: number) => Promise<number>) => {
     const times: number[] = [];
@@ -133,7 +136,7 @@ async function whenWarm(page: BareBrowser): Promise<[string, string, string][]> 
   ];
 }
 
-/** Ms from asking for one more Linux node until it takes pods. */
+/** Time from adding a Linux node until it is schedulable, in ms. */
 async function addNode(page: BareBrowser): Promise<number> {
   const name = await page.evaluate(() => window.drydock.cluster?.nodePool?.add());
   const state = `get node ${name} -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}{.spec.taints}'`;
@@ -165,7 +168,7 @@ try {
   await visit(page, url);
   rows.push(['the browser before it opens the page', `${empty.toFixed(0)} MiB`, 'none']);
   rows.push(...(await whenIdle(page, 40, 'second minute')), ...(await whenIdle(page, 110, 'fourth minute')));
-  // with a reader at it the page does not doze
+  // Simulated input keeps the page from idling.
   await page.evaluate(() => setInterval(() => document.dispatchEvent(new PointerEvent('pointermove')), 5000));
   rows.push(...(await whenIdle(page, 5, 'with a reader at it')).slice(0, 1));
   const interactive: number[] = [];
@@ -173,7 +176,7 @@ try {
   const running: number[] = [];
   const relisted: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    // heartbeats are told in whole seconds: what the last page wrote must not pass for this one's
+    // Heartbeats have one-second resolution, and the previous page's must not count for this one.
     await page.goto('about:blank');
     await sleep(1500);
     const times = await visit(page, url);
@@ -191,7 +194,7 @@ try {
     await until(page, 'get deployments', (stdout) => stdout.includes('bench'));
     relisted.push(Date.now() - reloaded);
     await linuxNodesReady(page);
-    // sleep takes no notice of SIGTERM
+    // sleep ignores SIGTERM.
     await kubectl(page, 'delete deployment bench');
     await kubectl(page, 'delete pods -l app=bench --grace-period=1');
   }

@@ -1,4 +1,4 @@
-// What one member holds in memory, per byte of keys and values: a replica's state filled as a follower fills it, from the text of log entries.
+// A member's memory per byte of keys and values. The state is built from serialized log entries, as on a follower.
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -27,7 +27,7 @@ export interface GrowthFigures {
 
 const value = 'y'.repeat(1000);
 
-/** put/s of 100 clients on keys that are there already. */
+/** put/s of 100 clients on existing keys. */
 async function putRate(store: BrowserStore, ms: number): Promise<number> {
   let puts = 0;
   const begun = performance.now();
@@ -39,7 +39,7 @@ async function putRate(store: BrowserStore, ms: number): Promise<number> {
   return (puts * 1000) / (performance.now() - begun);
 }
 
-/** Fills a store with `keys` keys of 1 KB, then starts it anew. */
+/** Fills a store with `keys` keys of 1 KB, then restarts it. */
 export async function growth(keys: number, ms: number): Promise<GrowthFigures> {
   const prefix = `growth-${Math.random()}`;
   const first = new BrowserStore(prefix);

@@ -1,4 +1,4 @@
-// The work of the store's benchmark, for any client: what is measured is the same for ours and for the real etcd.
+// The etcd benchmark's workload, identical for our etcd and the real one.
 
 import { prefixRangeEnd } from '../../src/etcd/bytes.ts';
 import type { EtcdClient } from '../../src/etcd/client/types.ts';
@@ -37,7 +37,7 @@ async function measure(
   return { perSecond: times.length / seconds, p50: quantile(0.5), p99: quantile(0.99) };
 }
 
-/** All figures of one store. `ms`: how long each kind of work runs. */
+/** Runs all workloads against one etcd, each for `ms`. */
 export async function bench(client: EtcdClient, ms: number): Promise<Figures> {
   const figures: Figures = {};
   const put = (who: number, i: number) => client.put(`put/${who}/${i % 10}`, value);

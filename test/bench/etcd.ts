@@ -42,7 +42,7 @@ async function real(): Promise<Figures> {
   }
 }
 
-// built as the product is: what is measured is the code that ships
+// A production build, to measure the code that ships.
 const profile = await mkdtemp(join(tmpdir(), 'bench-'));
 const outDir = join(profile, 'dist');
 await build({

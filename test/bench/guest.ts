@@ -14,7 +14,7 @@ const works = {
   'a shell counts': 'i=0; while [ $i -lt 1000 ]; do i=$((i + 1)); done',
 };
 
-/** A module whose function `f` gives back its argument: in our interpreter's place it leaves everything to v86. */
+/** A module whose `f` is the identity function. Substituted for our interpreter, it leaves all execution to v86. */
 const identity = Buffer.from('0061736d0100000001060160017f017f03020100070501016600000a0601040020000b', 'hex');
 
 /** A machine that translates nothing, with its emulator's table of functions and memory. */

@@ -1,4 +1,4 @@
-// An API server with its store in this process, for benchmarks that start and kill components of their own beside it.
+// An in-process API server and etcd, for benchmarks that start and kill their own components.
 
 import { startHeadless } from '../../src/bridge/headless/headless.ts';
 import type { Env, Running } from '../../src/env/env.ts';
@@ -15,11 +15,11 @@ export interface Inside extends Running {
   /** The administrator's. */
   token: string;
   envOf(name: string): Env;
-  /** Ends a process as a kill does: it says nothing more to anybody. */
+  /** Kills a process without graceful shutdown. */
   kill(name: string): void;
-  /** Rejects unless the answer is a good one. */
+  /** Rejects on an error response. */
   ask(method: string, path: string, body?: unknown, type?: string): Promise<unknown>;
-  /** Is told of every request that a component makes, once it was answered. */
+  /** Called after each component request completes. */
   answered: (method: string, url: string, status: number) => void;
 }
 

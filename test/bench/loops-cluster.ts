@@ -9,7 +9,7 @@ export interface Row {
   what: string;
   measured: string;
   aim: string;
-  /** CPU of the process that did the work: it says more than the time where others use the machine too. */
+  /** The worker process's CPU time, which is more reliable than wall time on a shared machine. */
   cpu: string;
 }
 

@@ -1,4 +1,4 @@
-// A cluster of the size that upstream promises to bear: what its heartbeats cost, how long its pods take to come, and what it all weighs.
+// A cluster at upstream's scalability limit: heartbeat cost, pod startup time and memory.
 
 import {
   ask,
@@ -18,7 +18,7 @@ const room = ['--max-old-space-size=14000', '--max-semi-space-size=192'];
 const perDeployment = 500;
 const perNamespace = 10;
 
-/** The share of a core that the server takes in a minute in which nobody asks for anything, and its memory. */
+/** The server's share of a core over one idle minute, and its memory. */
 async function atRest(server: Cluster): Promise<string> {
   await sleep(20_000);
   const before = server.usage().cpu;

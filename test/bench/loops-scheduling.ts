@@ -10,7 +10,7 @@ interface Shape {
   there: (node: number) => object[];
   /** The nth that waits. */
   waiting: (i: number) => object;
-  /** The nth of those that come meanwhile, five a second, and are not counted. */
+  /** Builds the nth churn pod. Five are created per second, and they are not counted. */
   churn?: (i: number) => object;
 }
 
@@ -55,7 +55,7 @@ export const shapes: Record<string, Shape> = {
   },
   // PreemptionAsync, which upstream's threshold is for
   'beside preemption': { there: four, waiting: (i) => pod(`p-${i}`, '100m'), churn: (i) => preemptor(`churn-${i}`) },
-  // PreemptionBasic: each takes the place of three
+  // PreemptionBasic: each pod preempts three.
   preemption: { there: four, waiting: (i) => preemptor(`p-${i}`) },
 };
 
@@ -78,7 +78,7 @@ export async function schedule(shape: string, nodes: number, count: number): Pro
     const began = performance.now();
     let churned = 0;
     churning = setInterval(() => {
-      // by the clock: a timer that comes late does not make it fewer
+      // Based on elapsed time, so that late timers do not lower the rate.
       while (churn && churned < (performance.now() - began) / 200)
         void inside.ask('POST', '/api/v1/namespaces/default/pods', churn(churned++));
     }, 200);
@@ -105,7 +105,7 @@ export async function prepare({ ask }: Inside, nodes: number, there: Shape['ther
     const { name } = metadata;
     await ask('POST', '/api/v1/nodes', { metadata });
     await ask('PATCH', `/api/v1/nodes/${name}/status`, { status }, 'application/merge-patch+json');
-    // nobody takes the taint away that a new node has
+    // No controller runs to remove a new node's taint.
     await ask('PATCH', `/api/v1/nodes/${name}`, { spec: { taints: null } }, 'application/merge-patch+json');
     for (const each of there(i) as ReturnType<typeof pod>[])
       await ask('POST', '/api/v1/namespaces/default/pods', { ...each, spec: { ...each.spec, nodeName: name } });

@@ -33,7 +33,7 @@ interface Job extends Size {
   pods: number;
 }
 
-/** Each as often as it is among 10,000 machines. */
+/** Weighted by frequency among 10,000 machines. */
 const machineKinds = mix.flatMap(([cpu, memory, count]) => Array<readonly [number, number]>(count).fill([cpu, memory]));
 
 function machine(random: Random): Size {
@@ -47,7 +47,7 @@ function share(random: Random, median: number, spread: number): number {
   return Math.min(0.25, median * Math.exp(spread * normal));
 }
 
-/** Jobs that ask for about `fill` of what the machines have, whatever of it is scarcer. The important ones come first, as from the queue. */
+/** Jobs that request about `fill` of the scarcer resource, ordered by priority as in the queue. */
 function work(random: Random, machines: readonly Size[], fill: number): Job[] {
   const total = (of: keyof Size) => machines.reduce((sum, each) => sum + each[of], 0) * fill;
   const left: Size = { milliCpu: total('milliCpu'), mebibytes: total('mebibytes') };
@@ -66,7 +66,7 @@ function work(random: Random, machines: readonly Size[], fill: number): Job[] {
 
 type Place = (machines: readonly Size[], jobs: readonly Job[]) => number;
 
-/** By our scheduler, as this configuration has it. Resolves to how many pods found no room. */
+/** Places pods with our scheduler in this configuration. Returns the number of unschedulable pods. */
 const scheduler =
   (configuration: SchedulerConfiguration): Place =>
   (machines, jobs) => {
@@ -123,7 +123,7 @@ const ways: Record<string, Place> = {
   'first fit': firstFit,
 };
 
-/** The smallest number of these machines, in their order, on which the jobs find room; one more than there are if they never do. */
+/** The shortest prefix of `machines` on which the jobs fit, or their count plus one if none does. */
 function compacted(place: Place, machines: readonly Size[], jobs: readonly Job[]): number {
   const picky = jobs.reduce((sum, { pods }) => sum + pods, 0) * pickyShare;
   let [low, high] = [1, machines.length + 1];

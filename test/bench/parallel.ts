@@ -1,6 +1,6 @@
 // Work done by several clients at once, timed: for benchmarks in Node and in pages.
 
-/** Of sorted milliseconds, as text. `share`: 0.99 for p99. */
+/** Formats a percentile of sorted milliseconds. `share`: 0.99 for p99. */
 export const percentile = (sorted: ArrayLike<number>, share: number): string =>
   `${(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0).toFixed(1)} ms`;
 

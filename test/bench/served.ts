@@ -1,11 +1,11 @@
-// A server for benchmarks: a process of its own (what `npm run serve` starts), and what it costs. Its clients speak HTTP over their sockets by hand
-// (test/bench/connection.ts): on a machine with two cores a client library would cost as much as the server.
+// Runs the server of `npm run serve` in its own process and measures its usage. Clients use raw HTTP
+// (test/bench/connection.ts), because on two cores a client library would cost as much as the server.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Connection } from './connection.ts';
 
-/** Of the server's Node: "--cpu-prof --cpu-prof-interval=200" shows where its time goes. */
+/** Node flags for the server, such as "--cpu-prof --cpu-prof-interval=200" to profile it. */
 const nodeFlags = (process.env['DRYDOCK_BENCH_NODE'] ?? '').split(' ').filter((flag) => flag !== '');
 
 export interface Server {
@@ -31,7 +31,7 @@ export async function startServer(flags: readonly string[], ofNode: readonly str
   throw new Error('the server did not start');
 }
 
-/** Resolves when it has ended. */
+/** Resolves when the server has exited. */
 export async function stopServer({ child, idle }: Server): Promise<void> {
   for (const connection of idle) connection.close();
   const ended = new Promise((resolve) => child.once('exit', resolve));

@@ -19,7 +19,7 @@ const skipped = wholeOption(process.argv, 'skip', 300);
 const lanes = wholeOption(process.argv, 'lanes', 1);
 const [isHurried, isHollow] = [process.argv.includes('--hurried'), process.argv.includes('--hollow')];
 
-/** What is done again and again, how many pods that makes, and what it prints when it went well. */
+/** The repeated script, the number of pods it creates, and its output on success. */
 const round = isHollow
   ? {
       pods: 50,

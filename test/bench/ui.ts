@@ -30,7 +30,7 @@ const writes = wholeOption(process.argv, 'revisions', 100_000);
 /** Printed at once: what comes later may take long on a busy machine. */
 const note = (what: string, figure: string, aim: string) => console.log(`${what}: ${figure} (aim: ${aim})`);
 
-/** Processor seconds of the page's main thread so far. */
+/** CPU seconds of the page's main thread so far. */
 async function mainThread(page: Page): Promise<() => Promise<number>> {
   const session = await page.context().newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -78,7 +78,7 @@ async function picture(browser: BrowserContext, url: string, pods: number): Prom
     `${rate.toFixed(0)} a second, longest ${longest.toFixed(0)} ms`,
     pods > 500 ? 'usable' : '60 a second',
   );
-  // a frame may take 16.7 ms: with less than that of work in each, none is late for the page's sake
+  // The frame budget is 16.7 ms. With less work than that, the page drops no frames.
   note(
     `picture, ${pods} pods, 20 replaced a second: main thread`,
     `${per.toFixed(0)} ms a second, ${(per / rate).toFixed(1)} ms a frame`,
@@ -121,7 +121,7 @@ spec: {containers: [{name: big, image: nginx, resources: {requests: {cpu: "64"}}
 /** What really happened: the events of the measured cluster. */
 let sample: readonly TraceEvent[] = [];
 
-/** A cluster of the page itself, with many revisions behind it. */
+/** A real in-page cluster with a long revision history. */
 async function answers(browser: BrowserContext, url: string): Promise<void> {
   const page = await browser.newPage();
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };
@@ -151,7 +151,7 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
     [manifest, writes] as const,
   );
 
-  // of now: in the past there is no way to mend it, and not always an answer
+  // Uses the live view: a rewound one offers no fix, and not always a diagnosis.
   await page.locator('.pod[title^="big"], .square[title^="big"]').waitFor();
   const sentences = await page.evaluate(async () => {
     const times: number[] = [];
@@ -184,7 +184,7 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
     .elementHandle();
   const track = page.getByRole('slider', { name: 'Point in time' });
   const jumps: { ms: number; revision: number }[] = [];
-  // to and fro over the whole line
+  // Scrubs back and forth over the whole track.
   for (const share of [0.5, 0.1, 0.9, 0.3, 0.7, 0.2, 0.8, 0.4, 0.6]) {
     const shown = page.evaluate(async (of) => {
       const before = of?.textContent;
@@ -209,7 +209,7 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
   await page.close();
 }
 
-/** What the log and the index of the past hold after an hour in which a hundred things a second happened. */
+/** Memory of the log and the history index after an hour at 100 events per second. */
 function memory(): void {
   setFlagsFromString('--expose_gc');
   const collect = runInNewContext('gc') as () => void;
@@ -227,7 +227,7 @@ function memory(): void {
   for (let n = 0; n < 3600 * perSecond; n += perSecond) {
     const batch = Array.from({ length: perSecond }, (_, i) => {
       const event = JSON.parse(texts[(n + i) % texts.length] as string) as TraceEvent;
-      // each round is another time, with spans and revisions of its own
+      // Each round gets its own times, spans and revisions.
       const turn = Math.floor((n + i) / texts.length).toString(16);
       event.time = ((n + i) * 1000) / perSecond;
       event.spanId = turn + event.spanId;
@@ -267,7 +267,7 @@ const server = await preview({ logLevel: 'error', build: { outDir }, preview: { 
 const url = server.resolvedUrls?.local[0] as string;
 const launched = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
 const browser = await launched.newContext({ viewport: { width: 1440, height: 900 } });
-// tsx has functions keep their names with a helper, which functions that are sent to the page do not find there
+// tsx wraps functions in its __name helper, which the page lacks.
 await browser.addInitScript('globalThis.__name = (value) => value');
 try {
   await picture(browser, url, 500);

@@ -16,7 +16,7 @@ diskSuite('IndexedDB', async () => {
 tornSuite('IndexedDB', (name) => openIndexedDbDisk(name));
 deletedSuite('IndexedDB', (name) => openIndexedDbDisk(name));
 
-test('OPFS: a log that is still held is waited for, torn tails are cut, damage is an error', async () => {
+test('OPFS: waits for a locked log, truncates torn tails and reports corruption', async () => {
   const worker = new Worker(new URL('./etcd-opfs-worker.ts', import.meta.url), { type: 'module' });
   const reports = await new Promise<TornReport[]>((resolve, reject) => {
     worker.onmessage = (event: MessageEvent<TornReport[]>) => resolve(event.data);
@@ -36,7 +36,7 @@ test('OPFS: a log that is still held is waited for, torn tails are cut, damage i
 });
 
 // The journal exists in workers only, so this runs whole members.
-test('IndexedDB with a journal: what was acknowledged survives the death of all workers', async () => {
+test('IndexedDB with a journal: acknowledged writes survive killing all workers', async () => {
   const prefix = `journal-${Math.random()}`;
   const first = new BrowserStore(prefix);
   await first.startAll();

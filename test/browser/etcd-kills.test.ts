@@ -32,7 +32,7 @@ test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, a
         const { revision } = await client.put(`w/${writer}`, String(count));
         acknowledged.push({ writer, count, revision });
       } catch (error) {
-        // not known whether it happened
+        // The outcome is unknown.
         expect(error instanceof EtcdError || error instanceof TypeError).toBe(true);
         await pause(20);
       }
@@ -44,13 +44,13 @@ test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, a
     await pause(Math.random() * 600);
     const name = names[Math.floor(Math.random() * names.length)] as string;
     cluster.kill(name);
-    // now and then a second one: the quorum is gone until one is back
+    // Occasionally kill a second member, losing quorum until one restarts.
     const second = names.find((other) => other !== name) as string;
     const both = Math.random() < 0.2;
     if (both) cluster.kill(second);
     await pause(Math.random() * 300);
     await Promise.all([cluster.start(name), both ? cluster.start(second) : undefined]);
-    // writes go on before the next kill
+    // Wait for writes to resume before the next kill.
     const before = acknowledged.length;
     const end = performance.now() + 20_000;
     while (acknowledged.length === before) {
@@ -62,7 +62,7 @@ test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, a
   await Promise.all(writers);
   expect(acknowledged.length).toBeGreaterThan(kills);
 
-  // the newest of them are in the journals alone
+  // The newest writes exist only in the journals.
   for (const name of names) cluster.kill(name);
   await cluster.startAll();
   await cluster.client.range({ key: 'ready' });
@@ -78,14 +78,14 @@ test(`${kills} random kills under load`, { timeout: 60_000 + kills * 20_000 }, a
   abort.abort();
   events.delete(last);
   for (const { writer, count, revision } of acknowledged) expect(events.get(revision)).toBe(`${writer} ${count}`);
-  // each writer's writes are there at most once, and nothing that nobody wrote
+  // No write is duplicated or invented.
   const seen = new Set<string>();
   for (const written of events.values()) {
     expect(attempts.has(written)).toBe(true);
     expect(seen.has(written)).toBe(false);
     seen.add(written);
   }
-  // acknowledged writes of one writer follow one another
+  // Each writer's acknowledged writes are in order.
   const newest = new Map<number, number>();
   for (const { writer, revision } of acknowledged) {
     expect(revision).toBeGreaterThan(newest.get(writer) ?? 0);

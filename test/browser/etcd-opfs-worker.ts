@@ -1,4 +1,5 @@
-// A worker that puts an OPFS log through what a crash can do to its file, since synchronous access handles exist in workers only. Posts what it read.
+// Simulates crash damage to an OPFS log and posts what it reads back. Runs in a worker, because synchronous access
+// handles exist only there.
 
 import { openSegmentedLog } from '../../src/env/disk-segments.ts';
 import { OpfsFolder } from '../../src/env/worker/opfs-folder.ts';
@@ -42,7 +43,7 @@ async function torn(name: string, cut: number): Promise<TornReport> {
   return report;
 }
 
-/** A log that another still has open for a while, as a worker that is being terminated may. */
+/** Opens a log that is still locked, as by a terminating worker. */
 async function held(name: string): Promise<TornReport> {
   const before = await openLog(name);
   await before.append(new TextEncoder().encode('first'));

@@ -1,4 +1,4 @@
-// A worker with one member of the store, for tests and benchmarks: no sandbox, no other component.
+// A worker with a standalone etcd member, for tests and benchmarks.
 
 import type { WorkerInit } from '../../src/env/worker/control.ts';
 import { openIndexedDbDisk } from '../../src/env/worker/indexeddb-disk.ts';
@@ -18,10 +18,10 @@ self.onmessage = async (event: MessageEvent<EtcdWorkerStart>) => {
   try {
     await startEtcdMember(env, { name: birth.name, members });
   } catch (error) {
-    // whoever waits for this worker hears of errors, not of rejections
+    // The parent is notified of errors, but not of unhandled rejections.
     reportError(error);
     return;
   }
-  // it serves; what came before was the loading of scripts
+  // The member is serving. The reported time excludes script loading.
   self.postMessage(performance.now() - begun);
 };

@@ -11,7 +11,7 @@ const folder = new URL('./snippets/', import.meta.url);
 
 export interface Snippet {
   title: string;
-  /** With the line ends of a paste. */
+  /** With line endings as pasted. */
   text: string;
   seen: string[];
 }
@@ -39,7 +39,7 @@ export function parseSnippets(text: string): Snippet[] {
 
 const plain = (line: string): string => line.trim().replace(/\s+/g, ' ');
 
-/** The first line that should have been seen and was not (or the other way round); undefined if all is well. */
+/** The first missing or forbidden line, if any. */
 export function unseen(snippet: Snippet, screen: string): string | undefined {
   const lines = screen.split('\n').map(plain);
   let from = 0;

@@ -1,4 +1,4 @@
-// The page in Chromium with its two Linux nodes, for those who type into it: DOCS_DIST and DOCS_PORT say which build and where.
+// Runs the page in Chromium with two Linux nodes. DOCS_DIST and DOCS_PORT select the build and port.
 
 import { existsSync } from 'node:fs';
 import { chromium, type Page } from '@playwright/test';
@@ -7,7 +7,7 @@ import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { saveScreenshot } from '../support/screenshot.ts';
 
-/** What a shell of the page prints, errors among the rest; one that says nothing for too long is given up. */
+/** Runs a script in the page's shell and returns stdout and stderr combined. Times out after `seconds`. */
 export async function shell(page: Page, text: string, seconds = 120): Promise<string> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
@@ -20,7 +20,7 @@ export async function shell(page: Page, text: string, seconds = 120): Promise<st
   return Promise.race([said, late]).finally(() => clearTimeout(timer));
 }
 
-/** Types a script again and again until what it prints is right; rejects with the last of it. */
+/** Reruns a script until its output matches. Rejects with the last output. */
 export async function until(
   page: Page,
   text: string,
@@ -38,7 +38,7 @@ export async function until(
 
 const dist = process.env.DOCS_DIST ?? 'dist';
 
-/** What has to be run first; undefined: there is a page, and it has Linux nodes. */
+/** The build step that is still needed, or undefined if the page and the node image exist. */
 export function notBuilt(): string | undefined {
   const missing = ['index.html', 'node/manifest.json'].find((file) => !existsSync(`${dist}/${file}`));
   return missing && `There is no ${dist}/${missing}: run \`npm run image && npm run build\` first`;
@@ -51,7 +51,7 @@ export async function nodesTakePods(page: Page): Promise<void> {
   await until(page, nodes, (said) => said.match(/Debian.* <none>$/gm)?.length === 2);
 }
 
-/** Opens the page, runs `work` when both nodes take pods, and closes everything. */
+/** Opens the page, runs `work` when both nodes are schedulable, and closes everything. */
 export async function withCluster(work: (page: Page) => Promise<void>): Promise<void> {
   const server = await preview({
     logLevel: 'error',

@@ -12,7 +12,7 @@ import { shell } from './cluster.ts';
 
 const indented = (text: string) => text.trimEnd().replace(/^/gm, '      ');
 
-/** What is wrong with what the snippet shows; undefined if nothing is. */
+/** Describes how the snippet's output differs from the expected one, if it does. */
 export async function attempt(page: Page, snippet: Snippet): Promise<string | undefined> {
   const until = /\(until(?: (\d+))?\)$/.exec(snippet.title);
   const seconds = Number(until?.[1] ?? (until ? 100 : 400));
@@ -33,7 +33,7 @@ export async function attempt(page: Page, snippet: Snippet): Promise<string | un
   }
 }
 
-/** Makes a namespace the shell's own while `work` is done, and deletes it. */
+/** Runs `work` with a namespace as the shell's default, then deletes it. */
 export async function inNamespace(page: Page, namespace: string, work: () => Promise<void>): Promise<void> {
   await shell(
     page,
@@ -48,7 +48,7 @@ export async function inNamespace(page: Page, namespace: string, work: () => Pro
   );
 }
 
-/** Types a page of the docs; resolves with the first thing that went wrong. */
+/** Runs a docs page and resolves with its first failure. */
 export async function follow(page: Page, name: string, text: string): Promise<string | undefined> {
   let wrong: string | undefined;
   await inNamespace(page, name.split('/').at(-1) as string, async () => {

@@ -1,4 +1,4 @@
-// Mistakes people make: each gets upstream's error or condition, and breaks nothing else.
+// Common mistakes: each gets upstream's error or condition, and breaks nothing else.
 
 import { apply, patiently as expect, kubectl, ok, openPage, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -18,7 +18,7 @@ ${container.replace(/^/gm, '    ')}
 test('each mistake gets its answer', async ({ page }) => {
   await openPage(page);
 
-  await test.step('the editor names each line and cause, and mends them', async () => {
+  await test.step('the editor names each line and cause, and fixes them', async () => {
     await page.evaluate(() =>
       window.drydock.files.write(
         'broken.yaml',
@@ -95,7 +95,7 @@ test('each mistake gets its answer', async ({ page }) => {
     await waitFor(page, 'logs crash', (stdout) => stdout.includes('going down'));
     expect(await ok(page, 'describe pod crash')).toMatch(/Exit Code:\s+3/);
   });
-  await test.step('a request nothing can hold', async () => {
+  await test.step('a resource request that fits no node', async () => {
     const described = await waitFor(page, 'describe pod huge', (stdout) => /FailedScheduling/.test(stdout));
     expect(described).toContain('0/2 nodes are available: 2 Insufficient cpu.');
     expect(await ok(page, 'get pod huge')).toMatch(/Pending/);

@@ -52,7 +52,7 @@ async function said(page: Page, member: string): Promise<number> {
   return Number(stdout);
 }
 
-test('what was synced is there after pods, a node and the page were lost', async ({ page }) => {
+test('synced data survives losing pods, a node and the page', async ({ page }) => {
   await openPage(page);
   await apply(page, manifest);
   await running(page);
@@ -61,7 +61,7 @@ test('what was synced is there after pods, a node and the page were lost', async
   const note = async () => {
     for (const member of members) least.set(member, await said(page, member));
   };
-  /** Every ledger is whole, and has all that was said. */
+  /** Every ledger is intact and has every acknowledged entry. */
   const check = async () => {
     await running(page);
     for (const member of members) {

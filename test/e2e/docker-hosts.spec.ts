@@ -51,7 +51,7 @@ async function logOn(node: string): Promise<string[]> {
   return (await kubectl('logs', pod.trim())).trim().split('\n');
 }
 
-/** Waits until each of these nodes hears all of them, and nothing else, in twelve answers that came from now on. */
+/** Waits until each node's next twelve responses come from exactly these nodes. */
 async function hearEachOther(nodes: string[]): Promise<void> {
   const hears = async (node: string) => {
     let before = Number.POSITIVE_INFINITY;
@@ -106,14 +106,14 @@ test('an engine is killed and started again', async () => {
   await hearEachOther(all);
 });
 
-test("a host's network is cut and mended", async () => {
+test("a host's network is disconnected and restored", async () => {
   await page.evaluate(() => window.drydock.cluster?.faults.cut('node-3', '*'));
   await hearEachOther(['node-1', 'node-4']);
   await page.evaluate(() => window.drydock.cluster?.faults.heal('node-3', '*'));
   await hearEachOther(all);
 });
 
-test('the page is loaded anew, then closed for a minute: the same containers go on', async () => {
+test('containers survive a reload and closing the page for a minute', async () => {
   const before = await runningContainers();
   expect(before).toHaveLength(2);
   await page.reload();

@@ -1,4 +1,4 @@
-// The main steps in a Firefox as people have it (WebDriver BiDi drives it; Playwright could only drive one of its own).
+// The main flows in stock Firefox, over WebDriver BiDi. Playwright otherwise drives only its patched build.
 
 import { test } from '@playwright/test';
 import { type Browser, launch, type Page } from 'puppeteer-core';
@@ -25,7 +25,7 @@ const sees = (line: string, pattern: RegExp) =>
     .poll(async () => (await kubectl(line)).stdout, { timeout: 180_000, message: `kubectl ${line}` })
     .toMatch(pattern);
 
-test('the cluster starts, and what the editor says is applied', async ({ baseURL }) => {
+test("the cluster starts, and the editor's manifest is applied", async ({ baseURL }) => {
   await page.setViewport({ width: 1440, height: 900 });
   await page.goto(baseURL ?? '');
   await page.waitForFunction(() => 'drydock' in window);

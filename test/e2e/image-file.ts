@@ -10,7 +10,7 @@ const images = join(import.meta.dirname, '..', '..', 'public', 'images');
 const json = (path: string) => JSON.parse(readFileSync(join(images, path), 'utf8'));
 const blob = (digest: string) => join('blobs', digest.replace(':', '/'));
 
-/** As `docker save` writes it: the set's busybox with a layer above it that has a program of the reader's. */
+/** A `docker save` archive: the bundled busybox plus a layer with a user's program. */
 export async function savedImage(architecture: string): Promise<Buffer> {
   const busybox = json('index.json').manifests.find((manifest: { annotations: Record<string, string> }) =>
     manifest.annotations['org.opencontainers.image.base.name']?.endsWith('/busybox'),

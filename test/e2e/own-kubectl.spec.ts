@@ -119,7 +119,7 @@ test('a real etcd holds the objects, and gives them back', async () => {
       return kvs.map(({ key }) => atob(key).split('/').at(-1));
     };
     const dialog = page.getByRole('dialog', { name: 'Sandboxes' });
-    /** Only once the page was loaded anew: a write before that may be stored and lose its answer. */
+    /** Waits for the reload: an earlier write could be stored but lose its response. */
     const moveAndCreate = async (button: string, name: string) => {
       await Promise.all([
         page.waitForEvent('load', { timeout: 120_000 }),
@@ -151,7 +151,7 @@ test('a real etcd holds the objects, and gives them back', async () => {
   }
 });
 
-test('goes on after a reload, and ends with one click', async () => {
+test('survives a reload, and disconnects with one click', async () => {
   await page.reload();
   await expect.poll(() => kubectl('get', 'pods').catch(() => ''), { timeout: 60_000 }).toContain('web');
   await page.getByRole('button', { name: 'External clients' }).click();

@@ -49,7 +49,7 @@ test('the page shows the cluster of a kubeconfig, follows it, and changes it whe
     page.getByRole('complementary', { name: 'Inspector' }).getByRole('button', { name: 'Delete' }),
   ).toBeEnabled();
   expect(await ok(page, 'exec deploy/web -- echo from inside')).toBe('from inside\n');
-  // what only a cluster of the page's own has is not there
+  // Controls that need an in-page cluster are absent.
   for (const name of ['Pause the cluster', 'Faults', 'Lessons'])
     await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0);
 

@@ -1,4 +1,5 @@
-// Requests nobody should send: always a Status (or an answer), never a 500, a rejection or a hang. Seeded; DRYDOCK_FUZZ sets how many.
+// Malformed requests get a Status or a normal response, never a 500, a rejected promise or a hang. Seeded; DRYDOCK_FUZZ
+// sets the count.
 
 import { beforeAll, expect, test } from 'vitest';
 import { type Harness, startHarness } from '../../src/apiserver/testing/harness.ts';

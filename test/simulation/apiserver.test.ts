@@ -185,7 +185,7 @@ describe('concurrent clients', () => {
       end = Number(((await last.json()) as Item).metadata.resourceVersion);
       const seen = await watchers;
 
-      // The first watcher to begin saw the most; all agree on what they share, in order, nothing twice.
+      // The earliest watcher saw the most. All agree on their common events, in order and without duplicates.
       const reference = seen[0]?.events as Change[];
       for (const { start, items, events } of seen) {
         const revisions = events.map(({ revision }) => revision);
@@ -194,7 +194,7 @@ describe('concurrent clients', () => {
         expect(events.filter(({ revision }) => revision > common)).toEqual(
           reference.filter(({ revision }) => revision > common),
         );
-        // Types fit what was there before; a counter goes up by one or starts at nought: no update was lost.
+        // Event types match the prior state, and counters start at zero and rise by one, so no update was lost.
         const state = new Map(items.map((item) => [item.metadata.name, Number(item.data.count)]));
         for (const { type, name, count } of events) {
           expect(state.has(name)).toBe(type !== 'ADDED');

@@ -1,6 +1,6 @@
-// A user who runs Deployments behind a Service: makes, scales, rolls out and deletes them.
+// Scenario: creates, scales, rolls out and deletes Deployments behind a Service.
 
-import type { Item, Read, Story } from './cluster-world.ts';
+import type { Item, Read, Scenario } from './cluster-world.ts';
 
 const container = (image: string) => ({
   name: 'main',
@@ -42,7 +42,7 @@ const expected = {
   replicaSets: 3,
 };
 
-export const deploymentStory: Story = {
+export const deploymentScenario: Scenario = {
   expected,
   state: readState,
   async user({ create, merge, remove, wait }) {

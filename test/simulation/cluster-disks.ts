@@ -1,8 +1,9 @@
-// A user whose pods have disks: a StatefulSet with a claim for each, and a single pod whose disk is made where it goes and moves with it.
+// Scenario: a StatefulSet with a PVC per pod, and a single pod whose volume is provisioned where it is scheduled and
+// moves with it.
 //
-// What may never be: a disk that is attached to two nodes; two claims for one volume.
+// Invariants: no volume is attached to two nodes or bound to two PVCs.
 
-import type { Item, Story } from './cluster-world.ts';
+import type { Item, Scenario } from './cluster-world.ts';
 
 const core = '/api/v1/namespaces/default';
 const apps = '/apis/apps/v1/namespaces/default';
@@ -30,7 +31,7 @@ const workload = (kind: string, name: string, spec: object, podSpec: object = {}
   },
 });
 
-export const diskStory: Story = {
+export const volumeScenario: Scenario = {
   async user({ create, merge, remove, wait }) {
     const later = { provisioner: 'disk.csi.drydock.dev', volumeBindingMode: 'WaitForFirstConsumer' };
     await create(`${storage}/storageclasses`, { metadata: { name: 'later' }, ...later }, 'create StorageClass later');
@@ -58,7 +59,7 @@ export const diskStory: Story = {
   expected: {
     pods: ['db-0', 'db-1', 'keeper'],
     claims: ['data-db-0 Bound 1Gi', 'data-db-1 Bound 1Gi', 'moving Bound 1Gi'],
-    // the third pod's went with its claim
+    // The third pod's volume was deleted with its PVC.
     volumes: ['default/data-db-0 Bound', 'default/data-db-1 Bound', 'default/moving Bound'],
     attached: 3,
   },

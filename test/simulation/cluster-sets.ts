@@ -1,9 +1,10 @@
-// A user who runs a daemon on every node and a database of several pods under a budget: scales them and rolls them out. A shop is scaled by its load alone.
+// Scenario: scales and rolls out a DaemonSet and a StatefulSet with a PodDisruptionBudget, next to an autoscaled
+// Deployment.
 //
-// What may never be: two containers of one ordinal at the same time, on whatever nodes; two pods of the set going at once, since they go one by one; a budget that allows more
-// than it says; more shops than the autoscaler may make.
+// Invariants: no ordinal runs twice, on any nodes; the StatefulSet's pods terminate one at a time; the budget is never
+// exceeded; the autoscaler stays within maxReplicas.
 
-import type { Item, Read, Story } from './cluster-world.ts';
+import type { Item, Read, Scenario } from './cluster-world.ts';
 
 const apps = '/apis/apps/v1/namespaces/default';
 const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
@@ -21,7 +22,7 @@ const set = (kind: string, name: string, image: string, spec: object) => ({
 });
 const image = (name: string) => ({ spec: { template: { spec: { containers: containers(name) } } } });
 
-/** Each pod uses more than it should, however many there are: so there will be as many as may be. */
+/** Each pod's usage stays above the target, so the autoscaler reaches maxReplicas. */
 const shop = set('Deployment', 'shop', 'nginx:1.14.2', {
   template: {
     metadata: { labels: { app: 'shop' }, annotations: { 'usage.drydock.dev/cpu': '90m' } },
@@ -30,7 +31,7 @@ const shop = set('Deployment', 'shop', 'nginx:1.14.2', {
 });
 const scaling = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'shop' }, maxReplicas: 3 };
 
-export const setStory: Story = {
+export const setScenario: Scenario = {
   async user({ create, merge, wait }) {
     await create(`${apps}/daemonsets`, set('DaemonSet', 'agent', 'nginx:1.14.2', {}), 'create DaemonSet agent');
     const db = set('StatefulSet', 'db', 'nginx:1.14.2', { replicas: 2, serviceName: 'db' });
@@ -67,7 +68,7 @@ export const setStory: Story = {
       'shop runs nginx:1.14.2',
       'shop runs nginx:1.14.2',
     ],
-    // How many there were depends on whether a controller was there to see each template.
+    // The number of revisions depends on whether a controller observed each template.
     madeFromNewest: { agent: true, db: true },
   },
 
@@ -132,13 +133,13 @@ export const setStory: Story = {
       );
     const { spec } = await read(`${apps}/deployments/shop`);
     if (spec.replicas > scaling.maxReplicas) found.push(`shop was scaled to ${spec.replicas}`);
-    found.push(...(await twins(read)));
+    found.push(...(await duplicateOrdinals(read)));
     return found;
   },
 };
 
 /** Ordinals that run on two nodes. A node that does not answer is not asked again. */
-async function twins(read: Read): Promise<string[]> {
+async function duplicateOrdinals(read: Read): Promise<string[]> {
   const running = await Promise.all(
     ['node-1', 'node-2'].map(async (node) => {
       const summary = await read(`/api/v1/nodes/${node}/proxy/stats/summary`).catch(() => ({ pods: [] }));

@@ -1,15 +1,17 @@
-// A whole simulated cluster with a user at work and a saboteur: what cluster.test.ts and scripts/simulate.ts run, seed by seed.
+// Runs a full simulated cluster under fault injection, one seed at a time. Used by cluster.test.ts and
+// scripts/simulate.ts.
 //
-// One run: the user does what a story says, retrying as a patient person would; meanwhile processes are killed and restarted, links are cut, clocks are skewed. Then
-// everything is healed, and the cluster must come to the state that it reaches without any fault. What may never be, not even in between, the story looks for on the way.
+// A user follows a scenario with retries while processes are killed and restarted, links are partitioned and clocks are
+// skewed. After healing, the cluster must converge to the state of a fault-free run. The scenario's invariants are
+// checked throughout.
 
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { deploymentStory } from './cluster-deployments.ts';
-import { diskStory } from './cluster-disks.ts';
-import { setStory } from './cluster-sets.ts';
+import { deploymentScenario } from './cluster-deployments.ts';
+import { volumeScenario } from './cluster-disks.ts';
+import { setScenario } from './cluster-sets.ts';
 
 export interface RunResult {
   final: unknown;
@@ -17,8 +19,8 @@ export interface RunResult {
   log: string[];
 }
 
-/** What a user can do. Each resolves when the server has said yes. */
-export interface Hands {
+/** Each action resolves once the server has accepted it. */
+export interface UserActions {
   create(path: string, object: unknown, what: string): Promise<void>;
   merge(path: string, patch: unknown, what: string): Promise<void>;
   remove(path: string, what: string): Promise<void>;
@@ -28,26 +30,26 @@ export interface Hands {
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind
 export type Item = any;
-/** The items of a list, or the parts of any JSON answer. Rejects when the server does not give them. */
+/** Reads a list or any other JSON response. Rejects if the request fails. */
 export type Read = (path: string) => Promise<Item>;
 
-export interface Story {
-  user(hands: Hands): Promise<void>;
-  /** The state that the user's work leads to, written down by hand: what must be the same whatever happened on the way. */
+export interface Scenario {
+  user(actions: UserActions): Promise<void>;
+  /** The explicitly specified final state, which must not depend on faults. */
   expected: unknown;
   state(read: Read): Promise<unknown>;
-  /** What is there and may never be; asked every few seconds, also in the middle of faults. */
+  /** Invariant violations. Polled every few seconds, even during faults. */
   violations?(read: Read): Promise<string[]>;
 }
 
-/** Of five seeds one plays with daemon sets, stateful sets and budgets, and one with disks. */
-export const storyOf = (seed: number): Story =>
-  seed % 5 === 0 ? setStory : seed % 5 === 4 ? diskStory : deploymentStory;
+/** Of every five seeds, one covers DaemonSets, StatefulSets and budgets, and one covers volumes. */
+export const scenarioOf = (seed: number): Scenario =>
+  seed % 5 === 0 ? setScenario : seed % 5 === 4 ? volumeScenario : deploymentScenario;
 
-/** Runs one seed; `faults: false` is the unperturbed run. Throws with the seed in the message when something hangs, or is that may never be. */
+/** Runs one seed; `faults: false` is the baseline. Throws with the seed on a hang or an invariant violation. */
 export async function runWorld(seed: number, options: { faults: boolean }): Promise<RunResult> {
   const log: string[] = [];
-  const story = storyOf(seed);
+  const scenario = scenarioOf(seed);
   const disks = createMemoryDisks();
   const cluster = startSimulatedCluster({
     config: defaultClusterConfig,
@@ -57,16 +59,16 @@ export async function runWorld(seed: number, options: { faults: boolean }): Prom
   const { simulation } = cluster;
   const note = (text: string) =>
     log.push(`${((simulation.now() - Date.UTC(2026, 0, 1)) / 1000).toFixed(1)} s: ${text}`);
-  const stopFaults = options.faults ? sabotage(cluster, seededRandom(seed ^ 0x5eed), note) : () => {};
+  const stopFaults = options.faults ? injectFaults(cluster, seededRandom(seed ^ 0x5eed), note) : () => {};
   const found: string[] = [];
-  const stopLooking = story.violations ? lookFor(cluster, story.violations, found) : () => {};
+  const stopLooking = scenario.violations ? pollInvariants(cluster, scenario.violations, found) : () => {};
   try {
-    await simulation.finish(story.user(handsOf(cluster, note)), 1_200_000);
+    await simulation.finish(scenario.user(userActions(cluster, note)), 1_200_000);
     stopFaults();
-    const settled = await settle(cluster, story);
+    const settled = await settle(cluster, scenario);
     note(settled ? 'settled' : 'did not settle');
     if (found.length > 0) throw new Error([...new Set(found)].join('\n'));
-    return { final: await simulation.finish(story.state(readerOf(cluster))), expected: story.expected, log };
+    return { final: await simulation.finish(scenario.state(readerOf(cluster))), expected: scenario.expected, log };
   } catch (error) {
     throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : error}\n${log.join('\n')}`);
   } finally {
@@ -83,15 +85,19 @@ const readerOf =
     return response.json();
   };
 
-/** Asks every three seconds, one question at a time; a cluster that does not answer hides nothing for long. */
-function lookFor(cluster: SimulatedCluster, violations: NonNullable<Story['violations']>, found: string[]): () => void {
+/** Checks invariants every three seconds, one check at a time, with a timeout in case the cluster does not respond. */
+function pollInvariants(
+  cluster: SimulatedCluster,
+  violations: NonNullable<Scenario['violations']>,
+  found: string[],
+): () => void {
   const { simulation } = cluster;
   let stopped = false;
   const look = () => {
     if (stopped) return;
     const answered = violations(readerOf(cluster)).then((each) => void found.push(...each));
-    const patience = new Promise<void>((resolve) => simulation.after(10_000, resolve));
-    void Promise.race([answered, patience])
+    const timeout = new Promise<void>((resolve) => simulation.after(10_000, resolve));
+    void Promise.race([answered, timeout])
       .catch(() => {})
       .then(() => simulation.after(3000, look));
   };
@@ -101,8 +107,8 @@ function lookFor(cluster: SimulatedCluster, violations: NonNullable<Story['viola
   };
 }
 
-/** A user who tries again until the server says yes. */
-function handsOf(cluster: SimulatedCluster, note: (text: string) => void): Hands {
+/** User actions that retry until they succeed. */
+function userActions(cluster: SimulatedCluster, note: (text: string) => void): UserActions {
   const { simulation } = cluster;
   const wait = (ms: number) => new Promise<void>((resolve) => simulation.after(ms, resolve));
   const insist = async (what: string, request: () => Promise<Response>, done: number[]) => {
@@ -137,8 +143,8 @@ function handsOf(cluster: SimulatedCluster, note: (text: string) => void): Hands
   };
 }
 
-/** Kills, restarts, cuts and heals at random; the returned function stops it and mends everything. */
-function sabotage(cluster: SimulatedCluster, random: Random, note: (text: string) => void): () => void {
+/** Kills, restarts, partitions and heals at random. The returned function stops and clears all faults. */
+function injectFaults(cluster: SimulatedCluster, random: Random, note: (text: string) => void): () => void {
   const { simulation } = cluster;
   const names = cluster.processes().map(({ name }) => name);
   const dead = new Set<string>();
@@ -150,7 +156,7 @@ function sabotage(cluster: SimulatedCluster, random: Random, note: (text: string
     const roll = random.next();
     if (roll < 0.45) {
       const victim = pick(random, names);
-      // never more than a minority of the store for good: acknowledged writes must survive, progress need not
+      // At most a minority of etcd stays down. Acknowledged writes must survive; progress is not required.
       if (!dead.has(victim) && !(isEtcd(victim) && deadEtcd >= 1)) {
         note(`kill ${victim}`);
         cluster.faults.kill(victim);
@@ -189,10 +195,10 @@ function sabotage(cluster: SimulatedCluster, random: Random, note: (text: string
 }
 
 /**
- * Runs until the state has been what it should be for ten seconds (a pod of a node that just came back is ready in the API for a while, although it is started
- * anew), for at most 15 minutes of virtual time.
+ * Runs until the expected state has held for ten seconds, for at most 15 virtual minutes. Pods on a recovered node
+ * briefly appear Ready in the API while they restart.
  */
-async function settle(cluster: SimulatedCluster, { state: stateOf, expected }: Story): Promise<boolean> {
+async function settle(cluster: SimulatedCluster, { state: stateOf, expected }: Scenario): Promise<boolean> {
   const { simulation } = cluster;
   let stood = false;
   for (let i = 0; i < 90; i++) {

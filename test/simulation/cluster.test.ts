@@ -3,15 +3,11 @@
 import { expect, test } from 'vitest';
 import { runWorld } from './cluster-world.ts';
 
-// One seed of each story.
-test.each([1, 4, 5])(
-  'without faults the user gets what the user asked for: seed %i',
-  { timeout: 120_000 },
-  async (seed) => {
-    const { final, expected, log } = await runWorld(seed, { faults: false });
-    expect(final, log.join('\n')).toEqual(expected);
-  },
-);
+// One seed per scenario.
+test.each([1, 4, 5])('reaches the desired state without faults: seed %i', { timeout: 120_000 }, async (seed) => {
+  const { final, expected, log } = await runWorld(seed, { faults: false });
+  expect(final, log.join('\n')).toEqual(expected);
+});
 
 test('the same seed gives the same run', { timeout: 120_000 }, async () => {
   const [first, second] = [await runWorld(1, { faults: true }), await runWorld(1, { faults: true })];

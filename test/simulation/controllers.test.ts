@@ -52,7 +52,7 @@ async function start(seed: number): Promise<ControllerCluster> {
   return cluster;
 }
 
-/** What does not depend on the order in which things happened. */
+/** The order-independent part of the state. */
 async function outcome(cluster: ControllerCluster) {
   const all = await cluster.list(pods, 'default');
   const sets = await cluster.list(replicaSets, 'default');
@@ -74,7 +74,7 @@ const wanted = {
   endpoints: 5,
 };
 
-/** A user who does not give up: scales to 5 and changes the image, reading again after each failure. */
+/** Scales to 5 and changes the image, rereading and retrying after each failure. */
 async function roll(cluster: ControllerCluster): Promise<void> {
   for (let attempt = 0; attempt < 100; attempt++) {
     try {
@@ -97,7 +97,7 @@ async function settles(cluster: ControllerCluster): Promise<void> {
 }
 
 describe('controllers under faults', () => {
-  test('undisturbed, the rollout ends as wanted', async () => {
+  test('the rollout completes without faults', async () => {
     const cluster = await start(1);
     await cluster.run(10_000);
     await roll(cluster);

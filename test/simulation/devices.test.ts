@@ -1,4 +1,5 @@
-// What a learner types from the docs about devices: a class, slices written by hand, a template, a claim that is shared, and a Job that uses both.
+// The device examples from the docs: a DeviceClass, manual ResourceSlices, a template, a shared claim, and a Job that
+// uses both.
 
 import { expect, test } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
@@ -140,7 +141,7 @@ test('a pod that asks for an extended resource gets a device of the class that o
   expect(items.filter((each: Any) => each.metadata.name === resourceClaimName)).toEqual([]);
 });
 
-test('a pod says what it waits for: its claim, its template, its class', async () => {
+test('a Pending pod reports its missing claim, template or class', async () => {
   const run = (name: string, entry: object) =>
     ask('POST', pods, {
       metadata: { name },

@@ -1,35 +1,32 @@
-// The simulation of the loops itself: its stories end as written down when nothing disturbs them, and it notices loops that are wrong.
+// Tests the controller simulation itself: scenarios pass without faults, and broken controllers are detected.
 
 import { expect, test } from 'vitest';
 import { pods } from '../../src/client/index.ts';
-import type { Story } from './loops/story.ts';
-import { runLoops, stories } from './loops/world.ts';
+import type { Scenario } from './loops/story.ts';
+import { runLoops, scenarios } from './loops/world.ts';
 
-test.each(Object.keys(stories))('undisturbed, the story "%s" ends as expected', async (name) => {
-  const story = stories[name as keyof typeof stories];
+test.each(Object.keys(scenarios))('scenario "%s" ends as expected without faults', async (name) => {
+  const story = scenarios[name as keyof typeof scenarios];
   for (const seed of [1, 2, 3]) await expect(runLoops(seed, { faults: false, story })).resolves.toBeUndefined();
 });
 
-test('a loop that is missing is noticed, with the seed and what was done to the run', async () => {
-  const story: Story = (stage) => ({ ...stories.completions(stage), controllers: ['replicaset-controller'] });
+test('reports a missing controller with the seed and the injected faults', async () => {
+  const story: Scenario = (stage) => ({ ...scenarios.completions(stage), controllers: ['replicaset-controller'] });
   await expect(runLoops(7, { story })).rejects.toThrow(/^seed 7 .*it ends as .*"enough":false.*new: Job it/s);
 });
 
-test('so is a broken invariant, though all ends well', async () => {
-  const story: Story = (stage) => {
-    // as a controller would that takes no heed of maxUnavailable
+test('reports an invariant violation even if the final state is correct', async () => {
+  const story: Scenario = (stage) => {
+    // Imitates a controller that ignores maxUnavailable.
     const hasty = async () => {
       for (const { metadata } of stage.mirror.all(pods)) await stage.client.delete(pods, metadata);
     };
-    const rollout = stories.rollout(stage);
+    const rollout = scenarios.rollout(stage);
     return { ...rollout, user: () => rollout.user().then(hasty) };
   };
   await expect(runLoops(1, { faults: false, story })).rejects.toThrow(/pods serve, with maxUnavailable/);
 });
 
-test.each([1164, 1231, 1246, 2072, 2152, 2174, 5939])(
-  'seed %i, beyond those of every run, has a rare order of events',
-  async (seed) => {
-    await expect(runLoops(seed)).resolves.toBeUndefined();
-  },
-);
+test.each([1164, 1231, 1246, 2072, 2152, 2174, 5939])('extra seed %i covers a rare order of events', async (seed) => {
+  await expect(runLoops(seed)).resolves.toBeUndefined();
+});

@@ -33,7 +33,7 @@ const configuration = (profiles: string) => ({
   },
 });
 
-test('profiles come with the ConfigMap, a mistake in it is named, and without it all is as before', async () => {
+test('loads profiles from the ConfigMap, reports its errors, and reverts when it is deleted', async () => {
   await run('early', 'packer');
   await pass(5);
   expect(await nodeOf('early')).toBeUndefined();
@@ -85,7 +85,7 @@ test('profiles come with the ConfigMap, a mistake in it is named, and without it
   expect(await nodeOf('late')).toBeDefined();
 }, 60_000);
 
-test('a pod that fits nowhere says why in the words of kube-scheduler', async () => {
+test("an unschedulable pod gets kube-scheduler's message", async () => {
   const container = { name: 'main', image: 'nginx' };
   const specs = {
     huge: { containers: [{ ...container, resources: { requests: { cpu: '999' } } }] },

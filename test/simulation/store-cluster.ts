@@ -67,7 +67,7 @@ class ClusterRun {
         snapshotBytes: 20_000,
         readMode: this.seed % 2 === 0 ? 'safe' : 'lease',
         heartbeatTicks: this.seed % 3 === 0 ? 1 : 3,
-        // as far apart as the saboteur sets clocks
+        // The largest injected clock skew.
         maxClockRatio: 4,
       }),
     );
@@ -107,7 +107,7 @@ class ClusterRun {
     return { operations: all.length, acknowledged: all.filter((op) => op.output !== undefined).length };
   }
 
-  /** All members are voters again and hold the same. */
+  /** Waits until all members are voters with the same data. */
   private async converge(): Promise<void> {
     const views = () => names.map((name) => (this.running.get(name) as RunningEtcdMember).inspect());
     const calm = () => {
@@ -156,7 +156,7 @@ class ClusterRun {
       op.output = output;
       op.end = this.simulation.now();
     } catch (error) {
-      // not known whether it happened
+      // The outcome is unknown.
       if (!(error instanceof EtcdError || error instanceof TypeError)) throw error;
     }
   }
@@ -165,7 +165,7 @@ class ClusterRun {
   private readonly gaps: [number, number][] = [];
   private watchedTo = 1;
 
-  /** Watches all keys for as long as the signal lasts, resuming where it was, listing anew where compaction passed it. */
+  /** Watches all keys until aborted, resuming after disconnections and relisting after compaction. */
   private async watch(client: EtcdClient, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -257,7 +257,7 @@ class ClusterRun {
     this.simulation.after(randomInt(this.random, 3000), () => this.simulation.network.heal(a, b));
   }
 
-  /** A disk is lost while the other two are members in good standing. */
+  /** Wipes a disk, provided that the other two members are healthy. */
   private wipe(name: string): void {
     const views = names
       .filter((other) => this.simulation.isAlive(other))

@@ -19,7 +19,7 @@ export class StoreDisk {
   snapshot: StoredSnapshot | undefined;
   /** Entry index that the newest entries of each record reach. */
   private reach: number[] = [];
-  /** Writes under way, oldest first (more than one only in builds that are broken on purpose). */
+  /** In-flight writes, oldest first. Only deliberately broken builds have more than one. */
   private pending: (() => void)[] = [];
 
   /** Begins a write; call the result when it is durable. */
@@ -40,7 +40,7 @@ export class StoreDisk {
     return write;
   }
 
-  /** The machine stops: each write under way happened or did not, none after one that did not. */
+  /** Simulates a crash: a random prefix of the in-flight writes is persisted. */
   crash(random: Random): void {
     for (const write of [...this.pending]) {
       if (random.next() < 0.5) break;

@@ -1,4 +1,5 @@
-// What the store did, revision by revision, as the first member that applied it saw it: every other member must see the same, and watch streams are held against it.
+// etcd's history, as recorded by the first member to apply each revision. Other members and watch streams are checked
+// against it.
 
 import type { Version } from '../../src/etcd/mvcc/store.ts';
 import type { State } from '../../src/etcd/server/state.ts';
@@ -9,7 +10,7 @@ export class History {
   private readonly events = new Map<number, string[]>();
   newest = 1;
 
-  /** Records whatever is applied to `state` from now on. `before` and `after` are told of each command. */
+  /** Records whatever is applied to `state` from now on. `before` and `after` are called for each command. */
   observe(id: string, state: State, after: (command: Parameters<State['apply']>[0], failed: boolean) => void): void {
     const { store } = state;
     const apply = state.apply.bind(state);
@@ -42,7 +43,7 @@ export class History {
     return out;
   }
 
-  /** The pairs there were at a revision, as "key value", in order of keys. */
+  /** The "key value" pairs at a revision, sorted by key. */
   pairsAt(revision: number): string[] {
     const pairs = new Map<string, string>();
     for (const event of this.between(1, revision)) {

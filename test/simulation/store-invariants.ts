@@ -1,5 +1,5 @@
-// Raft's promises, checked after every step of the simulation: election safety, log matching, leader completeness, state-machine safety. Incremental: only what the
-// member that just moved has new is looked at, against a record of everything ever seen.
+// Raft's safety properties, checked after every step: election safety, log matching, leader completeness and state
+// machine safety. Only the stepped member's new state is checked, against a record of everything seen.
 
 import type { Raft } from '../../src/etcd/raft/raft.ts';
 
@@ -21,7 +21,7 @@ export class Invariants {
   private maxCommitted = 0;
   private readonly checked = new Map<string, { terms: Map<number, number>; committed: number; ledTerm: number }>();
 
-  /** A member restarted: what it has in its log is looked at afresh. */
+  /** Rechecks a restarted member's log from the start. */
   forget(id: string): void {
     this.checked.delete(id);
   }
@@ -75,7 +75,7 @@ export class Invariants {
     }
   }
 
-  /** What one member takes as committed at an index, all do. */
+  /** All members commit the same entry at an index. */
   private commit(raft: Raft, index: number): void {
     const entry = raft.log.entries[index - raft.log.offset - 1];
     if (!entry) return;

@@ -1,29 +1,29 @@
-// Clients that hold leases: grant them, hang keys on them, keep them alive for a while or not. No lease may end before the time last promised to its holder,
-// as the fastest clock counts it, and none may live on for long after everybody let go.
+// Clients that grant leases, attach keys and may keep them alive. No lease may expire before its last promised deadline
+// on the fastest clock, or long outlive its last keep-alive.
 
 import { pick, type Random, randomInt } from '../../src/env/random.ts';
 import type { Command } from '../../src/etcd/server/commands.ts';
-import { maxClockRate, type Node, type World } from './store-world.ts';
+import { type EtcdSimulation, maxClockRate, type Node } from './store-world.ts';
 
 interface Held {
   id: string;
   ttl: number;
   /** Virtual time before which it must not end. */
   safeUntil: number;
-  /** The holder asked for its end. */
+  /** The holder requested revocation. */
   givenUp: boolean;
   ended: boolean;
 }
 
 export class LeaseClients {
-  private readonly world: World;
+  private readonly world: EtcdSimulation;
   private readonly random: Random;
   private readonly leases = new Map<string, Held>();
   private next = 1;
-  /** Requests under way. */
+  /** In-flight requests. */
   private pending = 0;
 
-  constructor(world: World, until: number) {
+  constructor(world: EtcdSimulation, until: number) {
     this.world = world;
     this.random = world.random;
     const turn = () => {
@@ -35,7 +35,7 @@ export class LeaseClients {
     world.after(800, turn);
   }
 
-  /** Told of every command as it is applied somewhere. */
+  /** Called for each command that any member applies. */
   applied(command: Command, failed: boolean): void {
     const lease = command.leaseRevoke?.ID === undefined ? undefined : this.leases.get(command.leaseRevoke.ID);
     if (!lease || failed || lease.ended) return;
@@ -44,7 +44,7 @@ export class LeaseClients {
       this.world.fail(`lease ${lease.id} ended ${lease.safeUntil - this.world.now} ms early`);
   }
 
-  /** Whether no lease is left, and none can come any more. */
+  /** Whether no lease exists or is being granted. */
   get allEnded(): boolean {
     const leader = this.world.leader();
     return this.pending === 0 && leader !== undefined && leader.state.lessor.list().length === 0;
@@ -96,7 +96,7 @@ export class LeaseClients {
     });
   }
 
-  /** Call the result when the promise was given: it counts from when it was asked for. */
+  /** Call the result on acknowledgement. The TTL counts from the request. */
   private promise(lease: Held): () => void {
     const until = this.world.now + (lease.ttl * 1000) / maxClockRate;
     return () => {

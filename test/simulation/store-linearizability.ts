@@ -1,11 +1,13 @@
-// Is a history of operations on one object linearizable? Wing and Gong's search with Lowe's memory of visited (done set, state) pairs, as porcupine does it.
+// Checks that a history of operations on one object is linearizable: Wing and Gong's search with Lowe's memoization of
+// (done set, state) pairs, as in Porcupine.
 //
-// An operation whose outcome is unknown (its caller got no answer) may have taken effect at any time after its call, or never. It is tried only right before one
-// that would have come out otherwise without it: anywhere else it could be left out, or done later, with the same answers to all others. And one that changes
-// nothing, and fits, is taken at once and for good: it could be moved to the front of any order that has it later.
+// An operation without a response may have taken effect at any time after its call, or never. It is tried only directly
+// before an operation whose result it changes; elsewhere it could be dropped or postponed with the same results. A
+// legal operation that changes nothing is taken without backtracking, since it can be moved to the front of any valid
+// order.
 
 export interface Operation<Input, Output> {
-  /** Time of the call; and of the answer, Infinity if there was none. */
+  /** Call and return times. `end` is Infinity without a response. */
   call: number;
   end: number;
   input: Input;
@@ -21,7 +23,7 @@ export interface Model<State, Input, Output> {
   key(state: State): string;
 }
 
-/** Whether some order of the operations, in which each takes effect between its call and its answer, explains every answer. */
+/** Whether some order, with each operation taking effect between its call and return, explains every result. */
 export function isLinearizable<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
@@ -53,7 +55,7 @@ export function isLinearizable<State, Input, Output>(
     const next = done[i] ? 'impossible' : model.step(frame.state, op.input, op.output);
     return next === 'impossible' || (frame.guess && idle(frame.guess, op, next.state)) ? undefined : next.state;
   };
-  /** An answered operation below `end` that fits and changes nothing. */
+  /** A completed operation below `end` that is legal and changes nothing. */
   const unchanging = (frame: Frame, end: number): number | undefined => {
     for (let i = 0; i < end; i++) {
       if ((ops[i] as Operation<Input, Output>).output === undefined) continue;
@@ -62,7 +64,7 @@ export function isLinearizable<State, Input, Output>(
     }
     return undefined;
   };
-  /** Goes on with operation i unless what that leads to was tried before. */
+  /** Takes operation i unless the resulting state was already visited. */
   const take = (frame: Frame, i: number, state: State): boolean => {
     const op = ops[i] as Operation<Input, Output>;
     const guess = op.output === undefined ? { op, before: frame.state } : undefined;
@@ -80,7 +82,7 @@ export function isLinearizable<State, Input, Output>(
   while (stack.length > 0) {
     if (needed === 0) return true;
     const frame = stack[stack.length - 1] as Frame;
-    // only operations called before the earliest answer still outstanding may come next
+    // Only operations called before the earliest outstanding return may come next.
     let horizon = Infinity;
     for (let i = 0; i < count; i++) if (!done[i]) horizon = Math.min(horizon, (ops[i] as Operation<Input, Output>).end);
     let end = 0;

@@ -1,10 +1,10 @@
-// Leaders that stay in office, as far as they know, while others are elected: what reads that rest on a lease must survive. The leader's clock is slow, the others'
-// fast; it is cut off at the moment at which its lease is freshest, by surprise, after members that backed it restarted, or by handing over its office.
+// Creates stale leaders, which lease-based reads must tolerate. The leader's clock is slow and the others' fast. It is
+// partitioned when its lease is freshest: abruptly, after its supporters restart, or during a leadership transfer.
 
 import { pick, randomInt, shuffled } from '../../src/env/random.ts';
-import type { Node, World } from './store-world.ts';
+import type { EtcdSimulation, Node } from './store-world.ts';
 
-export function overstay(world: World, until: number): void {
+export function overstay(world: EtcdSimulation, until: number): void {
   const { random } = world;
   const fastest = world.clockRates[0] as number;
   const slowest = world.clockRates.at(-1) as number;
@@ -17,7 +17,7 @@ export function overstay(world: World, until: number): void {
       }
   };
 
-  /** Lets a member that has not heard of a leader for long stand at once: it could have chosen this moment. */
+  /** Makes a member campaign now if its election timeout could have fired. */
   const standIfFree = (node: Node | undefined) => {
     if (!node?.alive || world.now < node.pausedUntil) return;
     const { raft } = node.replica;
@@ -45,7 +45,7 @@ export function overstay(world: World, until: number): void {
     } else if (kind < 0.7) {
       const [outsider = ''] = others;
       world.note(`${leader.id} overstays, backed by members that restart; ${outsider} has not heard of it`);
-      // nothing is written, so that the outsider's log stays as good as the others'
+      // No writes, so that the isolated member's log stays up to date.
       world.quietUntil = world.now + 1000;
       world.after(100 + 2 * world.maxDelay, () => {
         if (world.now < until) cutOff(leader.id, [outsider]);

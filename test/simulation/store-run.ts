@@ -1,17 +1,17 @@
-// A whole run: world, saboteur, clients, watchers, and the verdict.
+// A full run: cluster, fault injection, clients, watchers and verification.
 
 import { pick, type Random, randomInt } from '../../src/env/random.ts';
 import { LeaseClients } from './store-leases.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
 import { overstay } from './store-overstay.ts';
-import { sabotage } from './store-saboteur.ts';
+import { injectFaults } from './store-saboteur.ts';
 import { duel, storm } from './store-storm.ts';
 import { WatchClient } from './store-watch.ts';
-import { type Node, World, type WorldOptions } from './store-world.ts';
+import { EtcdSimulation, type Node, type SimulationOptions } from './store-world.ts';
 
 const keys = ['a', 'b', 'c'];
-/** What those put and read that try leases. */
-const doubted = 'd';
+/** The key used to test lease-based reads. */
+const leaseReadKey = 'd';
 
 export interface RunReport {
   seed: number;
@@ -21,9 +21,9 @@ export interface RunReport {
   events: number;
 }
 
-/** Runs one seed. Throws with the seed and what happened in the message. */
-export function runStore(options: WorldOptions): RunReport {
-  const world = new World(options);
+/** Runs one seed. Errors include the seed and the run's log. */
+export function runStore(options: SimulationOptions): RunReport {
+  const world = new EtcdSimulation(options);
   try {
     return run(world, options);
   } catch (error) {
@@ -32,9 +32,11 @@ export function runStore(options: WorldOptions): RunReport {
   }
 }
 
-function run(world: World, options: WorldOptions): RunReport {
+function run(world: EtcdSimulation, options: SimulationOptions): RunReport {
   const duration = options.duration ?? 8000;
-  const histories = new Map<string, Operation<RegisterInput, string>[]>([...keys, doubted].map((key) => [key, []]));
+  const histories = new Map<string, Operation<RegisterInput, string>[]>(
+    [...keys, leaseReadKey].map((key) => [key, []]),
+  );
   const writes: { call: number; end: number; revision: number }[] = [];
   const watchers = Array.from({ length: 3 }, (_, i) => new WatchClient(world, i));
   const clients = Array.from({ length: 4 }, (_, i) => new Client(world, i, histories, writes));
@@ -44,14 +46,14 @@ function run(world: World, options: WorldOptions): RunReport {
     for (const watcher of watchers) watcher.follow();
   };
   for (const client of clients) client.start(duration);
-  if (options.mode === 'lease') for (const client of clients.slice(0, 2)) client.doubt(duration);
+  if (options.mode === 'lease') for (const client of clients.slice(0, 2)) client.testLeaseReads(duration);
   let replacing = () => false;
   if (options.mode === 'storm') storm(world, duration);
   else if (options.mode === 'duel') duel(world, duration);
   else if (options.mode === 'lease') {
-    replacing = sabotage(world, duration, 2000);
+    replacing = injectFaults(world, duration, 2000);
     overstay(world, duration);
-  } else replacing = sabotage(world, duration);
+  } else replacing = injectFaults(world, duration);
   world.run(duration);
   heal(world);
   const calm = () =>
@@ -76,7 +78,7 @@ function run(world: World, options: WorldOptions): RunReport {
   };
 }
 
-function heal(world: World): void {
+function heal(world: EtcdSimulation): void {
   world.note('heal');
   world.faults = false;
   world.heal();
@@ -87,8 +89,8 @@ function heal(world: World): void {
   }
 }
 
-/** What the members that count do not agree on; undefined if they do. Strangers and removed members go. */
-function agreed(world: World): string | undefined {
+/** Describes how the current members disagree, if they do. Unknown and removed members are dropped. */
+function agreed(world: EtcdSimulation): string | undefined {
   const leader = world.leader();
   if (!leader) return 'no leader after healing';
   const { conf, log } = leader.replica.raft;
@@ -108,7 +110,7 @@ function agreed(world: World): string | undefined {
 }
 
 function verdict(
-  world: World,
+  world: EtcdSimulation,
   histories: Map<string, Operation<RegisterInput, string>[]>,
   writes: { call: number; end: number; revision: number }[],
   watchers: WatchClient[],
@@ -142,18 +144,18 @@ function show(history: Operation<RegisterInput, string>[]): string {
 }
 
 class Client {
-  private readonly world: World;
+  private readonly world: EtcdSimulation;
   private readonly random: Random;
   private readonly name: number;
   private readonly histories: Map<string, Operation<RegisterInput, string>[]>;
   private readonly writes: { call: number; end: number; revision: number }[];
   private counter = 0;
   private lastSeen = '';
-  /** Operations under way. */
+  /** In-flight operations. */
   private pending = 0;
 
   constructor(
-    world: World,
+    world: EtcdSimulation,
     name: number,
     histories: Map<string, Operation<RegisterInput, string>[]>,
     writes: { call: number; end: number; revision: number }[],
@@ -184,13 +186,16 @@ class Client {
     this.world.after(500 + randomInt(this.random, 500), next);
   }
 
-  /** Where leases are tried: writes to whoever leads, and reads from whoever leads longest, as far as they know. Waits for few answers: many do not come. */
-  doubt(until: number): void {
+  /**
+   * Tests lease-based reads: writes to the leader and reads from the oldest self-declared leader. Awaits few responses,
+   * since many never arrive.
+   */
+  testLeaseReads(until: number): void {
     const waiting = { put: 0, get: 0 };
     const ask = (node: Node, input: RegisterInput & { type: 'put' | 'get' }) => {
       if (waiting[input.type] > 3) return;
       waiting[input.type]++;
-      this.act(node, doubted, input, () => waiting[input.type]--);
+      this.act(node, leaseReadKey, input, () => waiting[input.type]--);
     };
     const next = () => {
       if (this.world.now >= until) return;

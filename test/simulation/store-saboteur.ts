@@ -1,18 +1,21 @@
-// What goes wrong in a simulated run, and how the membership changes meanwhile.
+// Random faults and membership changes for a simulated run.
 
 import { pick, randomInt, shuffled } from '../../src/env/random.ts';
 import type { ConfChange } from '../../src/etcd/raft/types.ts';
 import { StoreDisk } from './store-disk.ts';
-import type { World } from './store-world.ts';
+import type { EtcdSimulation } from './store-world.ts';
 
-/** Plans faults until `until`, one every `interval` ms in the mean. The answer says whether a member that lost its disk is still on its way back. */
-export function sabotage(world: World, until: number, interval = 600): () => boolean {
+/**
+ * Schedules faults until `until`, on average every `interval` ms. The result tells whether a member that lost its disk
+ * is still being replaced.
+ */
+export function injectFaults(world: EtcdSimulation, until: number, interval = 600): () => boolean {
   const { random } = world;
   let fresh = 0;
-  /** Set while a member whose disk was lost is on its way back: the membership has no slack then. */
+  /** Set while a member that lost its disk is being replaced, when the membership has no slack. */
   let replacing = '';
-  /** Changes that were proposed and not answered: they may be on their way, in no log yet. */
-  const underWay = new Set<ConfChange>();
+  /** Unacknowledged proposals, which may be in flight and not yet in any log. */
+  const inFlight = new Set<ConfChange>();
   const turn = () => {
     if (world.now >= until) return;
     world.after(1 + randomInt(random, 2 * interval), turn);
@@ -72,11 +75,11 @@ export function sabotage(world: World, until: number, interval = 600): () => boo
     const leader = world.leader();
     if (!leader || world.now < leader.pausedUntil) return;
     world.note(`propose ${JSON.stringify(change)} to ${leader.id}`);
-    underWay.add(change);
-    leader.replica.proposeConfChange(change, () => underWay.delete(change));
+    inFlight.add(change);
+    leader.replica.proposeConfChange(change, () => inFlight.delete(change));
   }
 
-  /** Learners in and out, voters down to learners and back, one by one or jointly; strangers in, members out for good. */
+  /** Adds, removes, promotes and demotes members and learners, singly or by joint consensus. */
   function changeMembers(): void {
     const conf = world.conf();
     if (conf.votersOutgoing.length > 0 || replacing !== '') return;
@@ -105,13 +108,13 @@ export function sabotage(world: World, until: number, interval = 600): () => boo
     else propose({ changes: [{ type: 'addLearner', id: a }], transition: pick(random, ['simple', 'joint']) });
   }
 
-  /** A disk is lost, whatever else is going on: the member comes back under a new id. Only never so that no quorum could be left. */
+  /** Loses a disk at any time, unless that could destroy quorum. The member rejoins with a new ID. */
   function loseDisk(): void {
     if (replacing !== '' || fresh >= 3) return;
     const id = pick(random, world.conf().voters);
     const node = world.nodes.get(id);
-    const confs = world.possibleConfs([...underWay]);
-    // one that may be on its way out cannot stand any more, and may have too long a log to vote for the others
+    const confs = world.possibleConfs([...inFlight]);
+    // A member being removed may be unable to campaign, yet have too long a log to vote for the others.
     const stays = (voter: string) =>
       voter !== id && world.nodes.has(voter) && confs.every(({ voters }) => voters.includes(voter));
     const keeps = (voters: string[]) => voters.length === 0 || voters.filter(stays).length > voters.length / 2;

@@ -1,10 +1,10 @@
-// Runs that aim at one thing: elections (storm) and commits (duel). Random still, but with the faults where they hurt.
+// Random runs whose faults target elections (storm) or commits (duel).
 
 import { pick, randomInt, shuffled } from '../../src/env/random.ts';
-import type { Node, World } from './store-world.ts';
+import type { EtcdSimulation, Node } from './store-world.ts';
 
-/** Elections at every turn, often two at once; whoever votes or leads may die at that moment and be back at once. */
-export function storm(world: World, until: number): void {
+/** Constant, often concurrent elections. A member may crash and restart just as it votes or wins. */
+export function storm(world: EtcdSimulation, until: number): void {
   const { random } = world;
   const bounce = (id: string) => {
     const node = world.nodes.get(id);
@@ -42,12 +42,13 @@ export function storm(world: World, until: number): void {
 }
 
 /**
- * Duels (after figure 8 of the raft paper): two rivals take turns in leading, each without the other, and often with next to nobody once it leads; at the moment
- * one commits it is likely to die, and what it just sent with it. What was committed on too little is then replaced.
+ * Figure 8 of the Raft paper: two rivals lead alternately, partitioned from each other and often from most followers. A
+ * leader is likely to crash as it commits, losing its in-flight messages, so an unsafely committed entry gets
+ * overwritten.
  */
-export function duel(world: World, until: number): void {
+export function duel(world: EtcdSimulation, until: number): void {
   const { random } = world;
-  /** Lets a member stand for election, not behind the times. */
+  /** Makes a member campaign with an up-to-date term. */
   const stand = (node: Node | undefined) => {
     if (!node?.alive) return;
     const term = Math.max(...[...world.nodes.values()].map(({ replica }) => replica.raft.term));
@@ -70,7 +71,7 @@ export function duel(world: World, until: number): void {
   const turn = () => {
     if (world.now >= until) return;
     if (rounds-- === 0) {
-      // peace, for all to be equals again; then two others
+      // Heal so that all members catch up, then pick two new rivals.
       world.heal();
       peace = true;
       stand(pick(random, [...world.nodes.values()]));
@@ -97,7 +98,7 @@ export function duel(world: World, until: number): void {
   };
   const led = new Map<string, number>();
   world.onSend = (m) => {
-    // a new leader's first word: it may reach one other, or nobody
+    // A new leader's first append may reach one member or none.
     if (m.type !== 'app' || led.get(m.from) === m.term || peace || world.now >= until) return;
     led.set(m.from, m.term);
     if (random.next() < 0.5)
@@ -110,7 +111,7 @@ export function duel(world: World, until: number): void {
       ]);
   };
   world.onCommit = (leader) => {
-    // most of all while the rest of its log is still under way
+    // Most likely while the rest of its log is still being replicated.
     const { log } = leader.replica.raft;
     if (peace || world.now >= until || random.next() > (log.committed < log.lastIndex ? 0.8 : 0.1)) return;
     isolate([leader.id]);

@@ -1,23 +1,23 @@
-// A client that watches all keys somewhere, is slow at times, goes on elsewhere when its member dies, and lists anew when compaction passed it.
+// A sometimes slow client that watches all keys, fails over when its member dies, and relists after compaction.
 
 import { pick } from '../../src/env/random.ts';
 import type { Event } from '../../src/etcd/api/types.ts';
 import type { Watcher } from '../../src/etcd/mvcc/watch-hub.ts';
-import type { Node, World } from './store-world.ts';
+import type { EtcdSimulation, Node } from './store-world.ts';
 
 const all = { key: 'a', end: 'z' };
 
 export class WatchClient {
-  private readonly world: World;
+  private readonly world: EtcdSimulation;
   private readonly seen: string[] = [];
-  /** Revisions [after, upTo] that compaction hid and a list stood in for. */
+  /** Compacted revisions [after, upTo] that a list replaced. */
   private readonly gaps: { after: number; upTo: number }[] = [];
   private next = 2;
   private lastRevision = 0;
   private room = true;
   private attached: { node: Node; watcher: Watcher } | undefined;
 
-  constructor(world: World, number: number) {
+  constructor(world: EtcdSimulation, number: number) {
     this.world = world;
     world.after(10 + number, () => this.follow());
     const mood = () => {
@@ -69,18 +69,18 @@ export class WatchClient {
     }
   }
 
-  /** The watch was cancelled: list somewhere that is far enough, and go on from there. */
+  /** The watch was cancelled: list from a member that has caught up, and resume from there. */
   private compacted(revision: number): void {
     if (revision < this.next) this.world.fail(`watch cancelled at ${revision} though it was at ${this.next} already`);
     this.attached = undefined;
-    this.world.after(5, () => this.listAnew());
+    this.world.after(5, () => this.relist());
   }
 
-  private listAnew(): void {
+  private relist(): void {
     if (this.attached) return;
     const { world } = this;
     const far = world.alive().filter((node) => node.state.store.currentRevision >= this.next);
-    // nobody yet: mood() tries the watch again
+    // No member has caught up yet. mood() retries the watch.
     if (far.length === 0) return;
     const node = pick(world.random, far);
     const { store } = node.state;
@@ -99,7 +99,7 @@ export class WatchClient {
     return this.next === newest + 1;
   }
 
-  /** Holds what was seen against what happened. */
+  /** Checks the observed events against the history. */
   verify(newest: number): void {
     const { history } = this.world;
     const expected: string[] = [];

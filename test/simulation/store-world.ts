@@ -32,15 +32,17 @@ export type Mutation =
   | 'lease outlives hand-over'
   | 'compaction before watchers';
 
-export interface WorldOptions {
+export interface SimulationOptions {
   seed: number;
   mutation?: Mutation;
   /** Virtual ms with faults. */
   duration?: number;
   /**
-   * What goes wrong: 'faults' of every kind (the default); 'storm': elections, crashes of voters and short cuts without end, which finds what is wrong with
-   * votes; 'duel': leaders of five members that are cut down at the moment they commit, which finds what is wrong with commits; 'lease': faults of every kind,
-   * and leaders that are asked for reads after others replaced them, with reads that rest on leases and clocks skewed as far as these allow.
+   * The fault mix:
+   * - 'faults' (default): every kind.
+   * - 'storm': constant elections, voter crashes and short partitions, to find voting bugs.
+   * - 'duel': leaders of five members crash as they commit, to find commit bugs.
+   * - 'lease': every kind, plus lease-based reads from deposed leaders at the maximum allowed clock skew.
    */
   mode?: 'faults' | 'storm' | 'duel' | 'lease';
 }
@@ -49,7 +51,7 @@ export interface Node {
   id: string;
   disk: StoreDisk;
   alive: boolean;
-  /** Until then nothing reaches it and no tick comes. */
+  /** It receives no messages or ticks until this time. */
   pausedUntil: number;
   /** Its clock: what it showed at virtual time `since`, and how fast it runs. */
   clock: { shown: number; since: number; rate: number };
@@ -64,11 +66,11 @@ const tick = 100;
 const electionTicks = 10;
 /** How fast, at most, a member's clock runs compared with virtual time. */
 export const maxClockRate = 2.5;
-/** How fast clocks run: any, and where leases are to be trusted: none more than 2.5 times as fast as another. */
+/** Clock rates. With lease-based reads (`close`), no clock is more than 2.5 times as fast as another. */
 const clockRates = { any: [maxClockRate, 1.4, 1, 0.66, 0.33], close: [1.5, 1.2, 1, 0.8, 0.6] };
 const maxClockRatio = 2.5;
 
-export class World {
+export class EtcdSimulation {
   readonly seed: number;
   readonly random: Random;
   readonly invariants = new Invariants();
@@ -77,13 +79,13 @@ export class World {
   /** Virtual ms. */
   now = 0;
   faults = true;
-  /** Until then clients ask for nothing. */
+  /** Clients send no requests until this time. */
   quietUntil = 0;
   steps = 0;
-  /** What happened, for whoever reads a failure. */
+  /** Included in failure messages. */
   readonly log: string[] = [];
   readonly mutation: Mutation | undefined;
-  readonly mode: NonNullable<WorldOptions['mode']>;
+  readonly mode: NonNullable<SimulationOptions['mode']>;
   /** Called when a node was (re)started or died. */
   onRestart: (node: Node) => void = () => {};
   /** Called with every message that leaves a member. */
@@ -101,7 +103,7 @@ export class World {
   private readonly maxAppendBytes: number;
   private readonly compactAfter: number;
 
-  constructor({ seed, mutation, mode = 'faults' }: WorldOptions) {
+  constructor({ seed, mutation, mode = 'faults' }: SimulationOptions) {
     this.seed = seed;
     this.mutation = mutation;
     this.mode = mode;
@@ -220,7 +222,7 @@ export class World {
       },
       { tag: `${id}-${incarnation}`, timeout: 3000 },
     );
-    // where a run waits for silence, nothing is written without need
+    // Runs that need quiet periods avoid unnecessary writes.
     const checkpoints = this.mode === 'lease' ? 20_000 : 700;
     const leases = new LeaseKeeper({ state, replica, now: () => this.clockOf(node) }, checkpoints);
     const node: Node = {
@@ -351,32 +353,32 @@ export class World {
       .sort((a, b) => b.replica.raft.term - a.replica.raft.term)[0];
   }
 
-  /** Members of the newest configuration that somebody alive applied. */
+  /** The newest configuration applied by a live member. */
   conf(): ConfState {
     const newest = this.alive().sort((a, b) => b.replica.applied - a.replica.applied)[0];
     return newest?.replica.raft.conf ?? this.founding;
   }
 
-  /** Every configuration that is in force somewhere, or may yet come to be: by changes that are in some log, or that are `underWay`. */
-  possibleConfs(underWay: readonly ConfChange[]): ConfState[] {
+  /** Every configuration that is active on some member, or could result from logged or `inFlight` changes. */
+  possibleConfs(inFlight: readonly ConfChange[]): ConfState[] {
     return [...this.nodes.values()].flatMap(({ replica: { raft } }) => {
       const confs = [raft.conf];
       const change = (by: ConfChange) => {
         try {
           confs.push(changeConf(confs[confs.length - 1] as ConfState, by));
         } catch (error) {
-          // an impossible change changes nothing
+          // An invalid change is a no-op.
           if (!(error instanceof RangeError)) throw error;
         }
       };
       for (const entry of raft.log.entries)
         if (entry.kind === 1 && entry.index > raft.log.applied) change(JSON.parse(entry.data) as ConfChange);
-      for (const by of underWay) change(by);
+      for (const by of inFlight) change(by);
       return confs;
     });
   }
 
-  /** Where every member stands. */
+  /** Describes each member's state. */
   describe(): string {
     return [...this.nodes.values()]
       .map(({ id, alive, replica: { raft, applied } }) => {
@@ -402,7 +404,10 @@ function skipWatches(hub: WatchHub, random: Random): void {
   };
 }
 
-/** Breaks a hub: watchers hear of a batch only when all of it is applied, compactions included. Call the result after each batch. */
+/**
+ * Breaks a hub: watchers are notified of a batch only when all of it is applied, compactions included. Call the result
+ * after each batch.
+ */
 function delayNotify(hub: WatchHub): () => void {
   const notify = hub.notify.bind(hub);
   let from = Infinity;

@@ -27,7 +27,7 @@ describe('the linearizability checker', () => {
     expect(isLinearizable([...chain, get(50, 51, 'c'), op(60, 61, { type: 'delete' }, 'yes')], registerModel)).toBe(
       true,
     );
-    // an unknown write that nobody read, and yet a compare-and-swap met it
+    // A write of unknown outcome that only a compare-and-swap observed.
     const miss = op(20, 30, { type: 'cas', expected: 'a', value: 'b' }, 'no');
     const other = op(15, Infinity, { type: 'put', value: 'x' });
     expect(isLinearizable([put(0, 10, 'a'), other, miss], registerModel)).toBe(true);
@@ -35,7 +35,7 @@ describe('the linearizability checker', () => {
     expect(isLinearizable([put(0, 10, 'a'), cas, get(40, 41, 'b')], registerModel)).toBe(true);
   });
 
-  test('refuses histories that are not', () => {
+  test('rejects non-linearizable histories', () => {
     // a stale read
     expect(isLinearizable([put(0, 1, 'a'), put(2, 3, 'b'), get(4, 5, 'a')], registerModel)).toBe(false);
     // a read that goes back
@@ -66,13 +66,13 @@ describe.each(Array.from({ length: 8 }, (_, i) => 1 + i * batch))('simulation, s
   });
 });
 
-describe.each(['storm', 'duel', 'lease'] as const)('simulation that aims at one thing: %s', (mode) => {
+describe.each(['storm', 'duel', 'lease'] as const)('targeted simulation: %s', (mode) => {
   test('no violation', { timeout }, () => {
     for (let seed = 1; seed <= seedCount(40); seed++) runStore({ seed, mode });
   });
 });
 
-describe('a store that is broken on purpose is caught', () => {
+describe('a deliberately broken etcd is detected', () => {
   // random seeds find each; the scripted figure 8 of src/etcd/raft/figure-8.test.ts shows the first one step by step
   const mutations: { mutation: Mutation; mode: 'faults' | 'storm' | 'duel' | 'lease' }[] = [
     { mutation: 'commit older term', mode: 'duel' },

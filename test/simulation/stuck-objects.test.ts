@@ -1,4 +1,4 @@
-// Objects that ask for what cannot be: upstream's conditions and events say so, and nobody runs in circles over them.
+// Unsatisfiable objects get upstream's conditions and Events, and cause no hot loops.
 
 import { describe, expect, test } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
@@ -36,7 +36,7 @@ async function why(kind: string, name: string): Promise<string | undefined> {
   return (await cluster.simulation.finish(explain(reader(), { kind, namespace: 'default', name })))?.sentence;
 }
 
-/** Writes in a minute, but for heartbeats and Leases. */
+/** Writes in a minute, excluding heartbeats and Leases. */
 async function writes(): Promise<number> {
   const began = cluster.clock.now();
   await pass(60);
@@ -71,8 +71,8 @@ const volume = (name: string, node: string) => ({
   },
 });
 
-describe('what cannot be', () => {
-  test('a claim that no class can serve', async () => {
+describe('unsatisfiable objects', () => {
+  test('a PVC that no StorageClass can provision', async () => {
     await ask('POST', '/apis/storage.k8s.io/v1/storageclasses', {
       metadata: { name: 'foreign' },
       provisioner: 'example.com/nobody',
@@ -93,7 +93,7 @@ describe('what cannot be', () => {
     ]);
   });
 
-  test('two claims for one volume, and a volume whose node is gone', async () => {
+  test('two PVCs for one volume, and a volume whose node is gone', async () => {
     await ask('POST', '/api/v1/persistentvolumes', volume('lost', 'node-9'));
     for (const name of ['one', 'two'])
       await ask(
@@ -115,7 +115,7 @@ describe('what cannot be', () => {
     );
   });
 
-  test('a quota that is used up in the midst of a rollout', async () => {
+  test('a quota that is exhausted during a rollout', async () => {
     await ask('POST', core('resourcequotas'), {
       metadata: { name: 'few' },
       spec: { hard: { 'count/replicasets.apps': '9' } },
@@ -155,7 +155,7 @@ describe('what cannot be', () => {
     });
   });
 
-  test('a finalizer that nobody removes holds its namespace, which says so', async () => {
+  test('an unhandled finalizer blocks namespace deletion, which is reported', async () => {
     await ask('POST', '/api/v1/namespaces', { metadata: { name: 'held' } });
     const metadata = { name: 'kept', finalizers: ['example.com/cleanup'] };
     await ask('POST', core('configmaps', '', 'held'), { metadata });
@@ -173,7 +173,7 @@ describe('what cannot be', () => {
     expect((await ask('GET', '/api/v1/namespaces/held')).code).toBe(404);
   });
 
-  test('two that own each other go together', async () => {
+  test('objects that own each other are deleted together', async () => {
     const make = async (name: string) => (await ask('POST', core('configmaps'), { metadata: { name } })).metadata.uid;
     const uids = { hen: await make('hen'), egg: await make('egg') };
     const own = (name: 'hen' | 'egg', owner: 'hen' | 'egg') =>
@@ -193,7 +193,7 @@ describe('what cannot be', () => {
     for (const name of ['hen', 'egg']) expect((await ask('GET', core('configmaps', name))).code).toBe(404);
   });
 
-  test('an autoscaler without metrics, and a pod whose scheduler nobody runs', async () => {
+  test('an autoscaler without metrics, and a pod whose scheduler is not running', async () => {
     await ask('POST', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
       metadata: { name: 'blind' },
       spec: {
@@ -222,7 +222,7 @@ describe('what cannot be', () => {
     expect(orphan.status.conditions).toBeUndefined();
   });
 
-  test('none of them keeps anybody busy', async () => {
+  test('none of them causes a hot loop', async () => {
     expect(await writes()).toBeLessThan(40);
   });
 });

@@ -46,7 +46,7 @@ const standard =
 
 const namespaceAt = async (address: string) => (address === '10.244.1.9' ? 'shop' : 'other');
 
-/** Sends a real message through the server; resolves with what comes back. */
+/** Sends an encoded query through the server and resolves with the response. */
 async function ask(name: string, type = 'A', corefile = standard, log: string[] = [], from = '10.244.1.9') {
   const around = { objects, log: (line: string) => log.push(line), ask: async () => undefined, namespaceAt };
   const servers = parseCorefile(corefile).map((block) => ({ zones: block.zones, answer: serverOf(block, around) }));
@@ -59,8 +59,8 @@ async function ask(name: string, type = 'A', corefile = standard, log: string[] 
   return { code: String(packet.rcode), data: (packet.answers ?? []).map(({ data }) => data), packet };
 }
 
-describe('the names of a cluster', () => {
-  it('a Service is its address, also in capitals', async () => {
+describe('cluster DNS names', () => {
+  it('a Service resolves to its ClusterIP, case-insensitively', async () => {
     expect(await ask('Web.shop.svc.cluster.local')).toMatchObject({ code: 'NOERROR', data: ['10.96.4.2'] });
   });
 
@@ -85,14 +85,14 @@ describe('the names of a cluster', () => {
     expect((await ask('db-9.db')).code).toBe('SERVFAIL');
   });
 
-  it('hosts are looked up before other servers are asked, wherever they stand in the Corefile', async () => {
+  it('hosts runs before forward, regardless of their order in the Corefile', async () => {
     const hosts = '  hosts {\n    10.0.0.9 printer.example.com\n    fallthrough\n  }\n}\n';
     const corefile = standard.replace(/\}\n$/, hosts);
     expect((await ask('printer.example.com', 'A', corefile)).data).toEqual(['10.0.0.9']);
     expect((await ask('web.shop.svc.cluster.local', 'A', corefile)).data).toEqual(['10.96.4.2']);
   });
 
-  it('hosts of a zone leave all other names alone', async () => {
+  it('hosts ignores names outside its zone', async () => {
     const corefile = standard.replace(
       /\}\n$/,
       '  hosts /etc/h example.com {\n    10.0.0.9 printer.example.com\n  }\n}\n',
@@ -102,7 +102,7 @@ describe('the names of a cluster', () => {
     expect((await ask('other.example.com', 'A', corefile)).code).toBe('NXDOMAIN');
   });
 
-  it('a name that exists has no records of other types; one that does not exist says so with the authority', async () => {
+  it('returns NODATA for other record types, and NXDOMAIN with the SOA for unknown names', async () => {
     expect(await ask('web.shop.svc.cluster.local', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
     const missing = await ask('nothing.shop.svc.cluster.local');
     expect(missing).toMatchObject({ code: 'NXDOMAIN', data: [] });
@@ -111,7 +111,7 @@ describe('the names of a cluster', () => {
     expect((await ask('web.shop.svc.cluster.local.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
   });
 
-  it('a headless Service is its ready pods, each with a name of its own', async () => {
+  it('a headless Service resolves to its ready pods, each with its own name', async () => {
     expect((await ask('db.shop.svc.cluster.local')).data).toEqual(['10.244.1.5', '10.244.2.7']);
     expect((await ask('db-1.db.shop.svc.cluster.local')).data).toEqual(['10.244.2.7']);
     expect((await ask('db-2.db.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
@@ -128,19 +128,19 @@ describe('the names of a cluster', () => {
     expect((await ask('_http._udp.web.shop.svc.cluster.local', 'SRV')).code).toBe('NXDOMAIN');
   });
 
-  it('an ExternalName leads on to an address of the cluster, and is a name only where there is none', async () => {
+  it('an ExternalName is followed to a cluster address, or else returns only the CNAME', async () => {
     expect((await ask('old.shop.svc.cluster.local')).data).toEqual(['web.shop.svc.cluster.local', '10.96.4.2']);
     expect((await ask('far.shop.svc.cluster.local')).data).toEqual(['db.example.com']);
   });
 
-  it('addresses lead back to names, and names of pods to addresses', async () => {
+  it('resolves PTR records and pod names', async () => {
     expect((await ask('2.4.96.10.in-addr.arpa', 'PTR')).data).toEqual(['web.shop.svc.cluster.local']);
     expect((await ask('5.1.244.10.in-addr.arpa', 'PTR')).data).toEqual(['db-0.db.shop.svc.cluster.local']);
     expect((await ask('10-244-9-9.shop.pod.cluster.local')).data).toEqual(['10.244.9.9']);
     expect((await ask('10-244-9-999.shop.pod.cluster.local')).code).toBe('NXDOMAIN');
   });
 
-  it('the world outside is not known, and the answer says why', async () => {
+  it('external names fail with a reason', async () => {
     const { code, packet } = await ask('example.com');
     expect(code).toBe('SERVFAIL');
     expect(packet.additionals?.[0]).toMatchObject({ type: 'TXT', name: 'example.com' });
@@ -150,7 +150,7 @@ describe('the names of a cluster', () => {
 });
 
 describe('the Corefile', () => {
-  it('hosts, rewrites and zones of their own', async () => {
+  it('hosts, rewrites and custom zones', async () => {
     const corefile = `example.org {
       hosts {
         10.0.0.7 api.example.org
@@ -171,14 +171,14 @@ describe('the Corefile', () => {
     expect((await ask('elsewhere.test', 'A', corefile)).code).toBe('REFUSED');
   });
 
-  it('names the line that is wrong', () => {
+  it('reports the invalid line', () => {
     expect(() => parseCorefile('.:53\n')).toThrow(new CorefileError("Corefile:1 - expected '{' after the zones"));
     expect(() => parseCorefile('. {\n  log\n')).toThrow(/Unexpected end of file/);
     expect(() => parseCorefile('}\n')).toThrow(/Corefile:1 - Unexpected '}'/);
   });
 });
 
-it('what is no query gets no answer, and what does not fit is cut', async () => {
+it('ignores invalid queries and truncates oversized responses', async () => {
   expect(readQuery(Uint8Array.of(1, 2, 3))).toBeUndefined();
   const query = readQuery(encode({ type: 'query', id: 1, questions: [{ type: 'A', name: 'a.b' }] }))!;
   const answers = Array.from({ length: 60 }, (_, i) => ({
@@ -191,7 +191,7 @@ it('what is no query gets no answer, and what does not fit is cut', async () => 
   expect(packet).toMatchObject({ flag_tc: true, answers: [] });
 });
 
-it('over TCP each query has its length before it, however the bytes come, and long answers fit', async () => {
+it('TCP queries are length-prefixed in any chunking, and long responses are not truncated', async () => {
   const answers = Array.from({ length: 60 }, (_, i) => ({
     type: 'A' as const,
     name: 'a.b',
@@ -231,7 +231,7 @@ it('reads the Corefile that -conf names', () => {
   expect(commands.map(corefileOf)).toEqual(['/Corefile', '/c/file', '/c/file']);
 });
 
-it('a question that comes back is not passed on again', async () => {
+it('a query that loops back is not forwarded again', async () => {
   const [log, passedOn]: [string[], string[]] = [[], []];
   const [block] = parseCorefile('.:53 {\n  forward . 10.96.0.10\n}\n');
   const server = serverOf(block as ServerBlock, {

@@ -21,7 +21,7 @@ export interface ServerBlock {
 
 export class CorefileError extends Error {}
 
-/** Throws CorefileError with the line that is wrong. */
+/** Throws CorefileError with the invalid line. */
 export function parseCorefile(text: string): ServerBlock[] {
   const lines = text.split('\n').map((line, i) => ({ words: wordsOf(line), number: i + 1 }));
   const blocks: ServerBlock[] = [];

@@ -1,8 +1,10 @@
-// The cluster's DNS server, as the program of a `coredns` container: it answers on port 53 of its pod what the Corefile says. It reads Services and endpoints with the
-// token of its pod, so that a learner who takes its rights away, breaks its Corefile or deletes its pods sees what that does. Upstream: coredns.io.
+// The cluster DNS server, run as the program of a `coredns` container: serves the Corefile on port 53 of its pod. It
+// reads Services and endpoints with the pod's token, so revoking its permissions, breaking its Corefile or deleting its
+// pods has the real effect. Upstream: coredns.io.
 //
-// Invariants: a Corefile that cannot be read or parsed changes nothing; a server block with the plugin `kubernetes` answers only once the objects have been listed (a
-// question that comes sooner waits for that, in the server's first five seconds), and without one the API server is not asked.
+// Invariants: an unreadable or invalid Corefile changes nothing; a server block with the `kubernetes` plugin responds
+// only after the initial list (earlier queries wait for it during the first five seconds); without such a block the API
+// server is not contacted.
 
 import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
 import type { ContainerHost, DatagramPort } from '../../cri/hosted-container.ts';
@@ -12,7 +14,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { podClient } from '../pod-client.ts';
 import { parseCorefile } from './corefile.ts';
 import { serveLookups } from './lookups.ts';
-import { type Answered, type Question, readQuery, writeAnswer } from './message.ts';
+import { type DnsResponse, type Question, readQuery, writeAnswer } from './message.ts';
 import { serverOf } from './plugins.ts';
 import { serveTcp } from './tcp.ts';
 import { Upstreams } from './upstreams.ts';
@@ -20,15 +22,15 @@ import { Upstreams } from './upstreams.ts';
 const reloadEvery = 15_000;
 const startupTimeout = 5000;
 
-const notYet: Answered = {
+const notYet: DnsResponse = {
   code: 'SERVFAIL',
   answers: [],
   words: 'waiting for the initial sync with the API server',
 };
 
-type Server = { zones: readonly string[]; answer: (question: Question) => Promise<Answered> };
+type Server = { zones: readonly string[]; answer: (question: Question) => Promise<DnsResponse> };
 
-/** What `-conf` names, else the file Corefile at the root. */
+/** The value of `-conf`, or /Corefile. */
 export function corefileOf(command: readonly string[]): string {
   const at = command.findIndex((word) => /^--?conf(=|$)/.test(word));
   const path = at < 0 ? undefined : (command[at]?.split('=')[1] ?? command[at + 1]);
@@ -38,7 +40,7 @@ export function corefileOf(command: readonly string[]): string {
 /** A headless Docker node provides these without a pod. */
 export type DnsHost = Pick<ContainerHost, 'command' | 'signal' | 'listen' | 'accept' | 'read' | 'kill' | 'log'>;
 
-/** Resolves when it listens, or has said in its log why it does not; it serves until the container ends. */
+/** Resolves once the server listens or has logged why it cannot. Serves until the container exits. */
 export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiServer: string): Promise<void> {
   const { signal } = host;
   let port: DatagramPort;
@@ -63,7 +65,7 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
     slices: informers.of(endpointSlices).lister,
   };
   const namespaceAt = async (address: string) => {
-    // a container may ask before its kubelet has told of the pod's address
+    // A container may query before its kubelet has reported the pod IP.
     for (let tries = 0; tries < 10; tries++) {
       const found = await client
         .list(pods, undefined, { fieldSelector: `status.podIP=${address}` })
@@ -144,8 +146,8 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
   serveUdp().catch(() => {}); // the machine stopped
 }
 
-/** The server block with the longest zone that fits answers. */
-export async function answer(servers: readonly Server[], question: Question): Promise<Answered> {
+/** Dispatches to the server block with the longest matching zone. */
+export async function answer(servers: readonly Server[], question: Question): Promise<DnsResponse> {
   const fits = (zone: string) => zone === '' || question.name === zone || question.name.endsWith(`.${zone}`);
   let best: Server | undefined;
   let length = -1;

@@ -14,12 +14,12 @@ import type {
   Service,
 } from '../../api/generated/types.ts';
 import type { Lister } from '../../client/index.ts';
-import type { Answered, Question, Resource } from './message.ts';
+import type { DnsResponse, Question, Resource } from './message.ts';
 
 export interface KubernetesOptions {
   /** "cluster.local". */
   zone: string;
-  /** Whether names of pods by address are answered. */
+  /** Whether IP-based pod names are resolved. */
   pods: boolean;
   ttl: number;
 }
@@ -49,7 +49,7 @@ export class KubernetesRecords {
   }
 
   /** Undefined if the name is not one of the cluster's. */
-  answer({ name, type }: Question): Answered | undefined {
+  answer({ name, type }: Question): DnsResponse | undefined {
     const { zone } = this.#options;
     if (name.endsWith('.in-addr.arpa')) return this.#reverse(name, type);
     if (name !== zone && !name.endsWith(`.${zone}`)) return undefined;
@@ -59,18 +59,18 @@ export class KubernetesRecords {
   }
 
   /**
-   * `service.namespace`, `pod.service` and `pod.service.namespace` as they are typed: newer nslookups do not look through the search domains. Undefined if there is no
-   * such Service. `namespaceOfAsker` is asked only where that matters.
+   * Resolves `service.namespace`, `pod.service` and `pod.service.namespace` as typed, because newer nslookups ignore
+   * the search domains. Undefined if there is no such Service. `clientNamespace` is called only when needed.
    */
   async answerShort(
     { name, type }: Question,
-    namespaceOfAsker: () => Promise<string | undefined>,
-  ): Promise<Answered | undefined> {
+    clientNamespace: () => Promise<string | undefined>,
+  ): Promise<DnsResponse | undefined> {
     const { services } = this.#objects;
     const labels = name.replace(/\.svc$/, '').split('.');
     const [service = '', last = ''] = labels.slice(-2);
     if (!services.get(last, service)) {
-      const own = services.list().some(({ metadata }) => metadata.name === last) && (await namespaceOfAsker());
+      const own = services.list().some(({ metadata }) => metadata.name === last) && (await clientNamespace());
       if (!own || !services.get(own, last)) return undefined;
       labels.push(own);
     }
@@ -171,10 +171,10 @@ export class KubernetesRecords {
       );
   }
 
-  #reverse(name: string, type: string): Answered | undefined {
+  #reverse(name: string, type: string): DnsResponse | undefined {
     const ip = name.slice(0, -'.in-addr.arpa'.length).split('.').reverse().join('.');
     const { zone, ttl } = this.#options;
-    const point = (target: string): Answered => ({
+    const point = (target: string): DnsResponse => ({
       code: 'NOERROR',
       answers: type === 'PTR' ? [{ name, type: 'PTR', ttl, data: target }] : [],
       zone,
@@ -199,7 +199,7 @@ export class KubernetesRecords {
 
 const hostOf = (endpoint: Endpoint, ip: string) => endpoint.hostname ?? ip.replaceAll('.', '-');
 
-/** The record that says who answers for a zone, and for how long "no such name" may be remembered. */
+/** A zone's SOA record, which also sets the negative caching TTL. */
 export function authorityOf(zone: string, ttl: number): Resource {
   const data = {
     mname: `ns.dns.${zone}`,

@@ -1,4 +1,4 @@
-// DNS messages as the plugins see them: one question, and what is answered.
+// DNS messages as plugins see them: one question and its response.
 
 import {
   type Answer,
@@ -17,18 +17,18 @@ export interface Question {
   /** Lower case, without the last dot. */
   name: string;
   type: string;
-  /** The address of who asks, where it is known. */
+  /** The client's IP address, if known. */
   from?: string;
 }
 
 export type Resource = Answer;
 
-export interface Answered {
+export interface DnsResponse {
   code: 'NOERROR' | 'NXDOMAIN' | 'SERVFAIL' | 'REFUSED' | 'FORMERR' | 'NOTIMP';
   answers: readonly Resource[];
-  /** Set if this server is the authority for it. */
+  /** Set if this server is authoritative. */
   zone?: string;
-  /** Why there is no answer, for clients that show more than the code. */
+  /** The reason for a failure, for clients that show more than the response code. */
   words?: string;
 }
 
@@ -37,15 +37,15 @@ const codes = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REF
 export interface Query {
   packet: Packet;
   question: Question;
-  /** Bytes that the client takes in one message. */
+  /** The client's maximum message size, in bytes. */
   room: number;
-  /** Whether it understands extensions (EDNS). */
+  /** Whether the client supports EDNS. */
   extended: boolean;
 }
 
-const longest = 65_535;
+const maxMessageSize = 65_535;
 
-/** Undefined for what is no query: it gets no answer. */
+/** Undefined if the message is not a query, in which case it gets no response. */
 export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query | undefined {
   const packet = attempt(() => decode(bytes));
   if (packet === undefined) return undefined;
@@ -55,13 +55,13 @@ export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query
   return {
     packet,
     question: { name: question.name.toLowerCase().replace(/\.$/, ''), type: question.type },
-    room: over === 'tcp' ? longest : Math.min(4096, Math.max(512, option?.udpPayloadSize ?? 512)),
+    room: over === 'tcp' ? maxMessageSize : Math.min(4096, Math.max(512, option?.udpPayloadSize ?? 512)),
     extended: option !== undefined,
   };
 }
 
-/** The answer to a query, cut to the room that the client has. */
-export function writeAnswer(query: Query, answered: Answered): Uint8Array {
+/** Encodes a response, truncated to the client's maximum size. */
+export function writeAnswer(query: Query, answered: DnsResponse): Uint8Array {
   const { packet } = query;
   const empty = answered.answers.length === 0;
   const additionals: Answer[] = [];

@@ -1,76 +1,93 @@
-// The plugins of a server block, asked in CoreDNS's own order until one answers. Upstream: coredns.io/plugins.
+// The plugins of a server block, called in CoreDNS's order until one answers. Upstream: coredns.io/plugins.
 
 import { wildcardDnsAddress } from '../../lib/wildcard-dns.ts';
 import type { Directive, ServerBlock } from './corefile.ts';
 import { zoneOf } from './corefile.ts';
 import { KubernetesRecords, type Objects } from './kubernetes.ts';
-import type { Answered, Question } from './message.ts';
+import type { DnsResponse, Question } from './message.ts';
 
-type Answerer = (question: Question) => Promise<Answered | undefined> | Answered | undefined;
+type Handler = (question: Question) => Promise<DnsResponse | undefined> | DnsResponse | undefined;
 
-export interface Surroundings {
+export interface PluginContext {
   objects: Objects;
   log(line: string): void;
-  /** Of the pod that has an address. */
+  /** The namespace of the pod with this IP address. */
   namespaceAt(address: string): Promise<string | undefined>;
-  /** Asks another DNS server; undefined if it does not answer in time. */
-  ask(server: string, question: Question): Promise<Answered | undefined>;
+  /** Queries another DNS server. Undefined on timeout. */
+  ask(server: string, question: Question): Promise<DnsResponse | undefined>;
 }
 
-/** Plugins that change nothing here: errors are always logged, answers are never older than the objects, and changes of the Corefile are always noticed. */
-const idle = new Set(['errors', 'health', 'ready', 'cache', 'loop', 'reload', 'loadbalance', 'prometheus', 'bind']);
+/**
+ * Plugins that are no-ops here: errors are always logged, responses are never stale, and the Corefile is always
+ * reloaded.
+ */
+const noOpPlugins = new Set([
+  'errors',
+  'health',
+  'ready',
+  'cache',
+  'loop',
+  'reload',
+  'loadbalance',
+  'prometheus',
+  'bind',
+]);
 
-const noWayOut = 'this cluster has no internet access: only Service and pod names resolve';
+const noEgress = 'this cluster has no internet access: only Service and pod names resolve';
 
-/** Who is asked first does not depend on the order in the Corefile (plugin.cfg of CoreDNS). */
+/** The plugin order is fixed by CoreDNS's plugin.cfg, not by the Corefile. */
 const order = ['hosts', 'kubernetes', 'forward'];
 
-/** What a server block answers. Says in the log which plugins there are not. */
-export function serverOf(block: ServerBlock, around: Surroundings): (question: Question) => Promise<Answered> {
-  const answerers: Answerer[] = [];
+/** Builds the handler of a server block. Logs unsupported plugins. */
+export function serverOf(block: ServerBlock, context: PluginContext): (question: Question) => Promise<DnsResponse> {
+  const handlers: Handler[] = [];
   const renames: ((name: string) => string)[] = [];
   let logs = false;
   for (const plugin of [...block.plugins].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name))) {
-    if (plugin.name === 'kubernetes') answerers.push(kubernetes(plugin, around));
-    else if (plugin.name === 'hosts') answerers.push(hosts(plugin));
-    else if (plugin.name === 'forward') answerers.push(forward(plugin, around));
+    if (plugin.name === 'kubernetes') handlers.push(kubernetes(plugin, context));
+    else if (plugin.name === 'hosts') handlers.push(hosts(plugin));
+    else if (plugin.name === 'forward') handlers.push(forward(plugin, context));
     else if (plugin.name === 'rewrite') renames.push(rewrite(plugin));
     else if (plugin.name === 'log') logs = true;
-    else if (!idle.has(plugin.name)) around.log(`[WARNING] plugin/${plugin.name}: not supported, ignored`);
+    else if (!noOpPlugins.has(plugin.name)) context.log(`[WARNING] plugin/${plugin.name}: not supported, ignored`);
   }
   return async (asked) => {
     const question = { ...asked, name: renames.reduce((name, change) => change(name), asked.name) };
-    let answered: Answered | undefined;
-    for (const answerer of answerers) {
+    let answered: DnsResponse | undefined;
+    for (const answerer of handlers) {
       answered = await answerer(question);
       if (answered) break;
     }
-    answered = await followAlias(answered ?? { code: 'REFUSED', answers: [] }, question, answerers);
+    answered = await followAlias(answered ?? { code: 'REFUSED', answers: [] }, question, handlers);
     if (question.name !== asked.name)
       answered = {
         ...answered,
         answers: answered.answers.map((each) => (each.name === question.name ? { ...each, name: asked.name } : each)),
       };
-    if (logs) around.log(`[INFO] "${asked.type} IN ${asked.name}." ${answered.code}`);
+    if (logs) context.log(`[INFO] "${asked.type} IN ${asked.name}." ${answered.code}`);
     return answered;
   };
 }
 
-/** An ExternalName leads on to the address of what it names, where that is known. */
-async function followAlias(answered: Answered, { type }: Question, answerers: readonly Answerer[]): Promise<Answered> {
+/** Follows an ExternalName's CNAME to its address, if that resolves. */
+async function followAlias(
+  answered: DnsResponse,
+  { type }: Question,
+  handlers: readonly Handler[],
+): Promise<DnsResponse> {
   const last = answered.answers.at(-1);
   if (last?.type !== 'CNAME' || type === 'CNAME' || answered.answers.length > 8) return answered;
   const question = { name: String(last.data).toLowerCase().replace(/\.$/, ''), type };
-  for (const answerer of answerers) {
+  for (const answerer of handlers) {
     const next = await answerer(question);
     if (!next) continue;
     if (next.answers.length === 0) return answered;
-    return followAlias({ ...answered, answers: [...answered.answers, ...next.answers] }, question, answerers);
+    return followAlias({ ...answered, answers: [...answered.answers, ...next.answers] }, question, handlers);
   }
   return answered;
 }
 
-function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Surroundings): Answerer {
+function kubernetes({ args, block }: Directive, { objects, namespaceAt }: PluginContext): Handler {
   const option = (name: string) => block.find(([word]) => word === name)?.[1];
   const zones = args.map(zoneOf).filter((zone) => !zone.endsWith('.arpa'));
   const records = (zones.length > 0 ? zones : ['cluster.local']).map(
@@ -92,7 +109,7 @@ function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Surrou
   };
 }
 
-function hosts({ args, block }: Directive): Answerer {
+function hosts({ args, block }: Directive): Handler {
   const ttl = 3600;
   const zones = args.slice(1).map(zoneOf); // the first is a file
   const rows = block.filter(([ip]) => /^\d+\./.test(ip ?? ''));
@@ -107,19 +124,19 @@ function hosts({ args, block }: Directive): Answerer {
   };
 }
 
-/** A question that is under way is not passed on again, but waits for the same answer: so one that comes back goes round once. */
-function forward({ args }: Directive, { ask, log }: Surroundings): Answerer {
+/** Identical in-flight queries share one response, so a forwarding loop stops after one round. */
+function forward({ args }: Directive, { ask, log }: PluginContext): Handler {
   const [from = '.', ...to] = args;
   const zone = zoneOf(from);
   const servers = to.filter((server) => /^\d+\.\d+\.\d+\.\d+(:\d+)?$/.test(server));
-  const underWay = new Map<string, Promise<Answered>>();
+  const inFlight = new Map<string, Promise<DnsResponse>>();
   const askedAgain = new Set<string>();
-  async function passOn(question: Question, key: string): Promise<Answered> {
+  async function passOn(question: Question, key: string): Promise<DnsResponse> {
     for (const server of servers) {
       const answered = await ask(server, question);
       if (answered) return answered;
     }
-    const words = servers.length > 0 ? `${servers.join(', ')} did not respond` : noWayOut;
+    const words = servers.length > 0 ? `${servers.join(', ')} did not respond` : noEgress;
     if (servers.length > 0 && askedAgain.has(key))
       log(
         `[ERROR] plugin/forward: ${words} for "${question.name}", and the same query arrived again: possible forwarding loop`,
@@ -133,15 +150,15 @@ function forward({ args }: Directive, { ask, log }: Surroundings): Answerer {
     const data = servers.length === 0 && wildcardDnsAddress(name);
     if (data) return { code: 'NOERROR', answers: type === 'A' ? [{ name, type, ttl: 30, data }] : [] };
     const key = `${question.type} ${question.name}`;
-    if (underWay.has(key)) askedAgain.add(key);
+    if (inFlight.has(key)) askedAgain.add(key);
     else {
       const answered = passOn(question, key).finally(() => {
-        underWay.delete(key);
+        inFlight.delete(key);
         askedAgain.delete(key);
       });
-      underWay.set(key, answered);
+      inFlight.set(key, answered);
     }
-    return underWay.get(key);
+    return inFlight.get(key);
   };
 }
 

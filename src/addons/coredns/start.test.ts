@@ -10,7 +10,10 @@ const items: Record<string, object[]> = {
   services: [{ metadata: { name: 'web', namespace: 'shop' }, spec: { clusterIP: '10.96.4.2' } }],
 };
 
-/** Asks a server for a Service as soon as it listens; its API server takes `listsAfter` ms. Gives what was answered, and after how many ms. */
+/**
+ * Queries a Service as soon as the server listens, with an API server that takes `listsAfter` ms. Returns the response
+ * and its latency in ms.
+ */
 async function firstAnswer(listsAfter: number) {
   const simulation = new Simulation({ seed: 1 });
   const env = simulation.env('node');
@@ -44,10 +47,10 @@ async function firstAnswer(listsAfter: number) {
   return answers;
 }
 
-it('a question that comes before the Services are listed waits for them', async () => {
+it('an early query waits until the Services are listed', async () => {
   expect(await firstAnswer(800)).toEqual([{ code: 'NOERROR', after: 800 }]);
 });
 
-it('but not for longer than five seconds', async () => {
+it('an early query waits at most five seconds', async () => {
   expect(await firstAnswer(60_000)).toEqual([{ code: 'SERVFAIL', after: 5000 }]);
 });

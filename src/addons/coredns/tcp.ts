@@ -1,10 +1,10 @@
-// DNS over TCP (RFC 7766): messages with their length before them, as many as the client likes.
+// DNS over TCP (RFC 7766): any number of length-prefixed messages per connection.
 
 import { StreamReader } from '../../lib/async/stream-reader.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import type { Duplex } from '../../lib/socket.ts';
 
-/** Answers until the client has ended. `respond` gives undefined for what is no query: the connection is then closed. */
+/** Serves until the client closes. `respond` returns undefined for an invalid query, which closes the connection. */
 export async function serveTcp(
   { readable, writable }: Duplex,
   respond: (message: Uint8Array) => Promise<Uint8Array | undefined>,

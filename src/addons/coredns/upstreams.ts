@@ -1,18 +1,18 @@
-// Questions passed on to other DNS servers in the cluster's network, over the same port that questions come in at.
+// Forwards queries to other DNS servers on the cluster network, from the listening port.
 
 import { decode, encode, RECURSION_DESIRED } from '@dnsquery/dns-packet';
 import type { DatagramPort } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { randomInt } from '../../env/random.ts';
-import type { Answered, Question } from './message.ts';
+import type { DnsResponse, Question } from './message.ts';
 
-const patience = 2000;
+const timeoutMs = 2000;
 
 export class Upstreams {
   readonly #env: Env;
   readonly #port: DatagramPort;
   /** By "address id". */
-  readonly #asked = new Map<string, (answered: Answered | undefined) => void>();
+  readonly #asked = new Map<string, (answered: DnsResponse | undefined) => void>();
 
   constructor(env: Env, port: DatagramPort) {
     this.#env = env;
@@ -20,7 +20,7 @@ export class Upstreams {
   }
 
   /** `server`: "10.0.0.5" or "10.0.0.5:5353". Undefined if it does not answer. */
-  ask(server: string, { name, type }: Question): Promise<Answered | undefined> {
+  ask(server: string, { name, type }: Question): Promise<DnsResponse | undefined> {
     const [address = '', port] = server.split(':');
     const id = randomInt(this.#env.random, 65536);
     const key = `${address} ${id}`;
@@ -31,8 +31,8 @@ export class Upstreams {
       questions: [{ name, type: type as 'A' }],
     });
     return new Promise((resolve) => {
-      const cancel = this.#env.clock.after(patience, () => done(undefined));
-      const done = (answered: Answered | undefined) => {
+      const cancel = this.#env.clock.after(timeoutMs, () => done(undefined));
+      const done = (answered: DnsResponse | undefined) => {
         cancel();
         this.#asked.delete(key);
         resolve(answered);
@@ -42,14 +42,14 @@ export class Upstreams {
     });
   }
 
-  /** Whether a datagram was the answer to a question of ours. */
+  /** Returns whether a datagram was the response to a forwarded query. */
   take(address: string, payload: Uint8Array): boolean {
     if (this.#asked.size === 0 || payload.length < 12 || ((payload[2] ?? 0) & 0x80) === 0) return false;
     const done = this.#asked.get(`${address} ${((payload[0] ?? 0) << 8) | (payload[1] ?? 0)}`);
     if (!done) return false;
     try {
       const { answers = [], rcode } = decode(payload);
-      done({ code: (rcode as unknown as Answered['code']) ?? 'SERVFAIL', answers });
+      done({ code: (rcode as unknown as DnsResponse['code']) ?? 'SERVFAIL', answers });
     } catch {
       done(undefined);
     }

@@ -38,7 +38,7 @@ const ingress = (name: string, created: number, spec: object, annotations: objec
 
 const sites = (...ingresses: Ingress[]) => sitesOf({ ingresses, services, slices });
 
-it('routes by host and path to ready pods; of two that claim a path the older has it', () => {
+it('routes by host and path to ready pods; the older Ingress wins a conflict', () => {
   const rule = (name: string) => ({ rules: [{ host: 'shop.test', http: { paths: [to('/', name)] } }] });
   const [site, ...more] = sites(ingress('late', 2, rule('api')), ingress('early', 1, rule('web')));
   expect(more).toEqual([]);
@@ -48,7 +48,7 @@ it('routes by host and path to ready pods; of two that claim a path the older ha
   });
 });
 
-it('a prefix is whole path elements, an exact path that alone, and nobody ready is 503', () => {
+it('Prefix matches whole path elements, Exact only the path, and no ready endpoint gives 503', () => {
   const text = nginxConfig(
     sites(ingress('a', 1, { rules: [{ http: { paths: [to('/shop', 'web'), to('/ping', 'api', 'Exact')] } }] })),
     new Set(),
@@ -59,14 +59,14 @@ it('a prefix is whole path elements, an exact path that alone, and nobody ready 
   expect(text).toContain('location / { return 404; }');
 });
 
-it('a path that is there exactly and as a prefix has one location for each request', () => {
+it('a path that is both Exact and Prefix gets no duplicate location', () => {
   const paths = [to('/shop', 'web'), to('/shop/', 'web'), to('/shop', 'api', 'Exact')];
   const text = nginxConfig(sites(ingress('a', 1, { rules: [{ http: { paths } }] })), new Set());
   expect(text.match(/location .* \{$/gm)).toEqual(['location = "/shop" {', 'location "/shop/" {']);
   expect(text).toMatch(/location = "\/shop" \{\n.*\n\s+return 503;/);
 });
 
-it('with a rewrite the longest path is tried first, whichever Ingress it is of', () => {
+it('with a rewrite, the longest path of any Ingress is tried first', () => {
   const rewrite = { 'nginx.ingress.kubernetes.io/rewrite-target': '/' };
   const text = nginxConfig(
     sites(
@@ -82,7 +82,7 @@ it('with a rewrite the longest path is tried first, whichever Ingress it is of',
   ]);
 });
 
-it('a path that is rewritten to itself is left as it is', () => {
+it('a path that is rewritten to itself is unchanged', () => {
   const rewrite = { 'nginx.ingress.kubernetes.io/rewrite-target': '/' };
   const text = nginxConfig(
     sites(ingress('a', 1, { rules: [{ http: { paths: [to('/', 'web')] } }] }, rewrite)),
@@ -94,7 +94,7 @@ it('a path that is rewritten to itself is left as it is', () => {
 
 const hasNginx = spawnSync('nginx', ['-v']).status === 0;
 
-skipIf(!hasNginx && 'nginx is not installed').test('nginx itself takes it, whatever people wrote into it', () => {
+skipIf(!hasNginx && 'nginx is not installed').test('nginx accepts the configuration for arbitrary user input', () => {
   const odd = 'a"; } evil { $host \\';
   const text = nginxConfig(
     sites(
@@ -129,7 +129,7 @@ skipIf(!hasNginx && 'nginx is not installed').test('nginx itself takes it, whate
 });
 
 skipIf(!hasNginx && 'nginx is not installed').test(
-  'nginx says that it is well, and lets in what the API server asks about',
+  'nginx serves its health check and allows admission reviews',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drydock-nginx-'));
     chmodSync(folder, 0o755);

@@ -1,4 +1,4 @@
-// Sites as nginx's configuration. What people wrote (hosts, paths, rewrites) stands in quotes, and stays what it is.
+// Renders sites as nginx configuration. User input (hosts, paths, rewrites) is quoted, so it stays literal.
 
 import { afterTlsPort } from '../../api/endpoints/visitor.ts';
 import { locationBody, toHttps } from './location.ts';
@@ -16,8 +16,9 @@ const admitted =
   '{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"$http_x_uid","allowed":true}}';
 
 /**
- * Health, and the webhook that the controller's own manifests register: it lets every Ingress in, for what nginx refuses is left out later. A review is answered with the
- * uid that is found in it; only what is passed on has been read, so it is passed on to the port of health.
+ * The health check, and the webhook that upstream's manifests register. It admits every Ingress, since those that nginx
+ * rejects are excluded later. The response echoes the review's uid; nginx reads a body only when proxying, so the
+ * review is proxied to the health port.
  */
 const ownServers = [
   String.raw`map $request_body $review { default ""; "~\"uid\": *\"(?<found>[0-9a-f-]+)\"" $found; }`,
@@ -42,7 +43,7 @@ const ownServers = [
   '}',
 ];
 
-/** All but the PID file. `certificates`: Secrets whose files are there. */
+/** The configuration without the PID file. `certificates`: Secrets whose files exist. */
 export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<string>): string {
   const declared = new Declarations();
   const servers = sites.map((site) => server(site, certificates, declared));
@@ -79,7 +80,7 @@ export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<st
   return ['worker_processes 1;', 'error_log stderr warn;', 'events {}', ...block('http', lines), ''].join('\n');
 }
 
-/** The star of a host stands for one label, and nginx's own for any number. */
+/** An Ingress wildcard matches one label, whereas nginx's matches any number. */
 const serverName = (host: string) => quoted(host.startsWith('*') ? `~^[^.]+${literally(host.slice(1))}$` : host);
 
 function server(site: Site, certificates: ReadonlySet<string>, declared: Declarations): string[] {
@@ -95,7 +96,7 @@ function server(site: Site, certificates: ReadonlySet<string>, declared: Declara
     : [];
   const redirect = secure && site.redirect ? [toHttps] : [];
   const heads = new Set<string>();
-  // An exact path comes before a prefix that means it too.
+  // An exact path takes precedence over a matching prefix.
   const routes = [
     ...site.routes.filter(({ kind }) => kind === 'Exact'),
     ...site.routes.filter(({ kind }) => kind !== 'Exact'),
@@ -114,8 +115,8 @@ function server(site: Site, certificates: ReadonlySet<string>, declared: Declara
 }
 
 /**
- * /shop means /shop and everything below /shop/, and not /shopping.
- * @param taken heads of locations that are there: nginx refuses a configuration that has one twice. New ones are added.
+ * /shop matches /shop and everything below /shop/, but not /shopping.
+ * @param taken existing location headers, because nginx rejects duplicates. New ones are added.
  */
 function locations(route: Route, declared: Declarations, taken: Set<string>): string[] {
   const { path, kind } = route;

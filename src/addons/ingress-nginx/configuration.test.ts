@@ -35,22 +35,22 @@ function container(simulation: Simulation, listensAt: number, refuses = /$^/) {
 const ingress = (name: string) =>
   ({ metadata: { name, namespace: 'shop' }, spec: { defaultBackend: { service: { name } } } }) as unknown as Ingress;
 
-describe('what nginx is told', () => {
-  it('is in force also when nginx was told before it listened', async () => {
+describe('the nginx configuration', () => {
+  it('takes effect even if it was sent before nginx handled signals', async () => {
     const simulation = new Simulation();
     const { nginx, served } = container(simulation, 4000);
     expect(await simulation.finish(nginx.take('events {}'))).toBe(true);
     expect(served()).toContain('events {}');
   });
 
-  it('is nothing that could end it before it runs', async () => {
+  it('cannot crash nginx at startup', async () => {
     const simulation = new Simulation();
     const { nginx } = container(simulation, 1000, /bad/);
     expect(await simulation.finish(nginx.take('bad'))).toBe(false);
     expect(await simulation.finish(nginx.take('good'))).toBe(true);
   });
 
-  it('leaves out the Ingress and the certificate that nginx refuses, by name, and serves the others', async () => {
+  it('excludes and reports the Ingress and certificate that nginx rejects, and serves the others', async () => {
     const simulation = new Simulation();
     const { host, nginx, served, lines } = container(simulation, 0, /bad/);
     const render = (ingresses: readonly Ingress[], certificates: readonly { secret: string }[]) =>
@@ -64,7 +64,7 @@ describe('what nginx is told', () => {
       'E: Secret shop/bad-pem',
     ]);
     expect(['web', 'bad'].map((name) => configuration.isLeftOut(ingress(name)))).toEqual([false, true]);
-    // one that comes later does not wait until the bad one has been refused again
+    // A later Ingress does not wait for the invalid one to be rejected again.
     const later = configuration.update(['web', 'bad', 'new'].map(ingress), []);
     await simulation.run(500);
     expect(served()).toMatch(/\nweb new$/);

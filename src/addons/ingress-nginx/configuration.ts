@@ -1,6 +1,7 @@
-// What nginx is told of people's Ingresses and certificates. nginx refuses a configuration whole; here what it refuses is found, left out and named.
+// Loads Ingresses and certificates into nginx. nginx rejects a configuration as a whole, so the offending objects are
+// isolated, excluded and reported.
 //
-// Invariant: an Ingress or a certificate that nginx refuses costs the others nothing.
+// Invariant: a rejected Ingress or certificate does not affect the others.
 
 import type { Ingress } from '../../api/generated/types.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
@@ -32,17 +33,17 @@ export class Configuration {
     this.#render = render;
   }
 
-  /** Whether nginx has refused this Ingress, as it is now. */
+  /** Whether nginx has rejected this version of the Ingress. */
   isLeftOut(ingress: Ingress): boolean {
     return this.#refused.includes(contentOf(ingress));
   }
 
-  /** Rejects if nginx takes nothing at all. */
+  /** Rejects if nginx accepts no configuration at all. */
   async update(ingresses: readonly Ingress[], certificates: readonly Certificate[]): Promise<void> {
     const wanted = JSON.stringify([this.#render(ingresses, certificates), certificates]);
     if (wanted === this.#wanted) return;
     for (const { secret, pem } of certificates) await this.#host.write(certificatePath(secret), pem);
-    // finding that nginx refuses takes seconds, for which the others need not wait
+    // Detecting a rejection takes seconds, which should not delay the others.
     const others = ingresses.filter((one) => !this.isLeftOut(one));
     if (others.length < ingresses.length) await this.#nginx.take(this.#render(others, certificates));
     if (await this.#nginx.take(this.#render(ingresses, certificates))) {
@@ -54,8 +55,8 @@ export class Configuration {
   }
 
   async #leaveOut(ingresses: readonly Ingress[], certificates: readonly Certificate[]): Promise<void> {
-    const routed = await this.#takeable(ingresses, (those) => this.#render(those, []));
-    const secured = await this.#takeable(certificates, (those) => this.#render(routed, those));
+    const routed = await this.#loadAccepted(ingresses, (those) => this.#render(those, []));
+    const secured = await this.#loadAccepted(certificates, (those) => this.#render(routed, those));
     this.#refused = ingresses.filter((one) => !routed.includes(one)).map(contentOf);
     for (const one of ingresses)
       if (!routed.includes(one))
@@ -65,8 +66,8 @@ export class Configuration {
         this.#host.log(`E: Secret ${one.secret} is skipped, its hosts have no HTTPS: nginx rejects it`);
   }
 
-  /** What nginx takes together, and has taken in the end: beginning with what it took before, the others are tried one by one. */
-  async #takeable<T extends Ingress | Certificate>(all: readonly T[], render: (those: readonly T[]) => string) {
+  /** Finds and loads a subset that nginx accepts: starts from those accepted before and adds the others one by one. */
+  async #loadAccepted<T extends Ingress | Certificate>(all: readonly T[], render: (those: readonly T[]) => string) {
     const known = (one: T) => this.#accepted.has(contentOf(one));
     const good = all.filter(known);
     for (const one of all.filter((each) => !known(each)))

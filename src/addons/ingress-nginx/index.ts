@@ -1,7 +1,7 @@
-// The ingress controller: a real nginx in a pod, whose configuration is written here. It watches Ingresses of its class, and what they name, with its pod's own token.
-// Upstream: kubernetes/ingress-nginx.
+// The ingress controller: writes the configuration of a real nginx in a pod. It watches Ingresses of its class and the
+// objects they reference, with the pod's token. Upstream: kubernetes/ingress-nginx.
 //
-// Invariants: nginx is told its configuration only when that changed; an Ingress has an address while it is routed.
+// Invariants: nginx is reloaded only when its configuration changed; an Ingress has an address while it is routed.
 
 import type { Ingress, Secret } from '../../api/generated/types.ts';
 import {
@@ -82,7 +82,8 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
     await configuration.update(own, certificates);
     const { status } = all.services.lister.get(host.namespace, 'ingress-nginx-controller') ?? {};
     const ips = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? [{ ip }] : []));
-    if (ips.length > 0) for (const one of own) await tellAddress(client, one, configuration.isLeftOut(one) ? [] : ips);
+    if (ips.length > 0)
+      for (const one of own) await publishAddress(client, one, configuration.isLeftOut(one) ? [] : ips);
   }
 
   // One sync at a time; what changes meanwhile is seen by the next.
@@ -120,7 +121,7 @@ const secretsOf = ({ metadata, spec }: Ingress) =>
 const classOf = ({ metadata, spec }: Ingress) =>
   spec?.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? '';
 
-async function tellAddress(client: RestClient, ingress: Ingress, ips: { ip: string }[]): Promise<void> {
+async function publishAddress(client: RestClient, ingress: Ingress, ips: { ip: string }[]): Promise<void> {
   if (JSON.stringify(ingress.status?.loadBalancer?.ingress ?? []) === JSON.stringify(ips)) return;
   await client.updateStatus(ingresses, {
     ...ingress,

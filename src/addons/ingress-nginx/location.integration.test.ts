@@ -1,4 +1,4 @@
-// Annotations, judged by a real nginx in front of servers that say who they are and what they were asked.
+// Tests annotations on a real nginx, in front of backends that echo their name and the request.
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

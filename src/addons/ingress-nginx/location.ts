@@ -1,4 +1,4 @@
-// What nginx does with the requests of one route, as the annotations of its Ingress say: who gets in, what is answered at once, and where the rest is passed on.
+// Renders one route's nginx location from its Ingress's annotations: access control, direct responses and proxying.
 
 import { type IngressOptions, itemsOf } from '../../api/support/ingress-annotations.ts';
 import type { Backend, Route } from './routes.ts';
@@ -97,7 +97,7 @@ function cors(options: IngressOptions, declared: Declarations): string[] {
 
 const cookieNamed = (name: string, value: string) => `(?:^|; *)${literally(name)}=${value}(?:;|$)`;
 
-/** What decides which pod a request goes to, if not its turn; and the header that gives a visitor the cookie for that. */
+/** The load balancing key, unless round robin is used, and the header that sets the affinity cookie. */
 function affinity({ path, kind, options }: Route, declared: Declarations): { key?: string; setCookie?: string } {
   const by = options['upstream-hash-by'];
   if (!options['affinity']) return by ? { key: by } : {};
@@ -112,9 +112,9 @@ function affinity({ path, kind, options }: Route, declared: Declarations): { key
   };
 }
 
-/** An upstream, or a variable that names one. With a canary a header decides, else a cookie, else the lot. */
+/** An upstream, or a variable that names one. A canary is chosen by header, then by cookie, then by weight. */
 function destination(route: Route, key: string | undefined, declared: Declarations): string {
-  // a name that stands in a variable is looked up when it is needed, and not when nginx starts
+  // A name in a variable is resolved on demand rather than at nginx startup.
   const upstream = ({ endpoints, named }: Backend) =>
     named
       ? declared.map('$host', [], named.address)

@@ -7,7 +7,10 @@ import { hostedNodeSelector, manifest, namespaceManifest, rule, serviceAccountMa
 
 const namespace = 'ingress-nginx';
 const name = 'ingress-nginx-controller';
-/** These and the probe are those of the controller's own manifests, which people apply over ours: a selector cannot change, and two kinds of probe exclude each other. */
+/**
+ * The labels and probe match upstream's manifests, which users apply over ours: a selector is immutable, and a probe
+ * can have only one handler.
+ */
 const labels = {
   'app.kubernetes.io/name': 'ingress-nginx',
   'app.kubernetes.io/instance': 'ingress-nginx',

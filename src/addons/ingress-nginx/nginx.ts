@@ -1,17 +1,17 @@
-// The container's nginx and what it is told. A signal alone proves nothing: one sent before nginx listens for signals is lost, and the container's start may
-// still write its own first configuration over this one.
+// Reloads the container's nginx. Sending a signal proves nothing: it is lost if nginx does not handle signals yet, and
+// the entrypoint may still overwrite the configuration with its initial one.
 //
-// Invariant: a configuration is in force once nginx has made the PID file that this configuration alone names. It is told none that it may refuse before it runs: one that it finds at
-// its start would end it, and with it every Ingress.
+// Invariants: a configuration is active once nginx has created the PID file unique to it. A possibly invalid
+// configuration is never written before nginx runs, since it would abort startup and take every Ingress down.
 
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 
 const hangUp = 1;
-// Until it has once answered it may not listen yet.
+// Before its first reload, nginx may not handle signals yet.
 const attempts = { first: 6, later: 2 };
-const looks = 8;
-const lookEvery = 300;
+const maxPolls = 8;
+const pollInterval = 300;
 const closed = 'events {} http { server { listen 80; return 503; } }';
 
 export class Nginx {
@@ -27,21 +27,21 @@ export class Nginx {
     this.#run = clock.now();
   }
 
-  /** Resolves with false if nginx does not take it: its log says why, and it goes on with what it had. */
+  /** Resolves with false if nginx rejects the configuration. It then logs why and keeps the previous one. */
   async take(config: string): Promise<boolean> {
-    this.#answered ||= await this.#tell(closed, attempts.first);
-    return this.#answered && this.#tell(config, attempts.later);
+    this.#answered ||= await this.#reload(closed, attempts.first);
+    return this.#answered && this.#reload(config, attempts.later);
   }
 
-  async #tell(config: string, most: number): Promise<boolean> {
+  async #reload(config: string, most: number): Promise<boolean> {
     this.#generation += 1;
     const pidFile = `/tmp/nginx-${this.#run}-${this.#generation}.pid`;
     for (let attempt = 0; attempt < most; attempt++) {
       await this.#host.write('/tmp/nginx.conf', `pid ${pidFile};\n${config}`);
       this.#host.kill(hangUp);
-      for (let look = 0; look < looks; look++) {
+      for (let look = 0; look < maxPolls; look++) {
         if ((await this.#host.read(pidFile)) !== undefined) return true;
-        await sleep(this.#clock, lookEvery, this.#host.signal);
+        await sleep(this.#clock, pollInterval, this.#host.signal);
       }
     }
     return false;

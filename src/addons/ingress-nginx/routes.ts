@@ -1,7 +1,8 @@
-// Ingresses to what a server needs to know: for each host its paths, in order, and where each leads. Upstream: networking.k8s.io/v1 and ingress-nginx's store.
+// Translates Ingresses into each host's ordered paths and backends. Upstream: networking.k8s.io/v1 and ingress-nginx's
+// store.
 //
-// Of two Ingresses that claim one path of one host, the older has it. Where one path of a host is a regular expression, prefixes are read as such too, and the longest
-// is tried first. A canary has no route of its own: it joins the one of the same host and path.
+// If two Ingresses define the same host and path, the older wins. If any path of a host is a regular expression, so are
+// its prefixes, and the longest is tried first. A canary is merged into the route with the same host and path.
 
 import type { EndpointSlice, Ingress, IngressBackend, Secret, Service } from '../../api/generated/types.ts';
 import {
@@ -15,36 +16,36 @@ import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 
 export interface Backend {
-  /** "10.244.1.5:8080"; none: nobody is ready. */
+  /** Such as "10.244.1.5:8080". Empty if no endpoint is ready. */
   endpoints: readonly string[];
-  /** Instead, for a Service of the type ExternalName: "db.shop.svc.cluster.local:80", and who is asked for that name. */
+  /** Replaces `endpoints` for an ExternalName Service: "db.shop.svc.cluster.local:80", and its DNS resolver. */
   named?: { address: string; resolver: string };
 }
 
 export interface Route extends Backend {
   path: string;
   kind: 'Exact' | 'Prefix' | 'Regex';
-  /** What the path is rewritten to ("/$2"), if it is. */
+  /** The rewrite target, such as "/$2". */
   rewrite?: string;
   /** "namespace/name". */
   ingress: string;
   /** The name of the backend's Service. */
   service: string;
   options: IngressOptions;
-  /** Somebody is to be kept out, and it cannot be told who. */
+  /** Access is restricted but the restriction cannot be evaluated, so the route fails closed. */
   shut: boolean;
   canary?: Backend & { options: IngressOptions };
 }
 
 export interface Site {
-  /** "" is every host that nobody named. */
+  /** "" is the default server. */
   host: string;
   routes: Route[];
   /** "namespace/name" of the Secret with its certificate. */
   certificate?: string;
-  /** Plain requests are sent on to HTTPS. */
+  /** Whether HTTP is redirected to HTTPS. */
   redirect: boolean;
-  /** Where who asks for / is sent. */
+  /** The redirect target for /. */
   appRoot?: string;
 }
 
@@ -57,7 +58,7 @@ export interface IngressObjects {
 
 const optionsOf = ({ metadata }: Ingress) => readIngressAnnotations(metadata.annotations).options;
 
-/** The lines of users and passwords that an Ingress asks for; undefined if there are none. */
+/** The htpasswd lines that an Ingress references, if any. */
 export function passwordsOf(ingress: Ingress, secrets: readonly Secret[]): string | undefined {
   const { namespace } = ingress.metadata;
   const options = optionsOf(ingress);
@@ -90,10 +91,10 @@ export function sitesOf(objects: IngressObjects): Site[] {
     const rewrite = options['rewrite-target'];
     for (const rule of spec?.rules ?? []) {
       const site = siteOf(rule.host ?? '');
-      // "/" would lead to itself for ever
+      // "/" would be a redirect loop.
       if (options['app-root'] && options['app-root'] !== '/') site.appRoot ??= options['app-root'];
       for (const { path = '/', pathType, backend } of rule.http?.paths ?? []) {
-        // "/" on "/" is no rewriting: it would make one page of all
+        // Rewriting "/" to "/" is ignored: it would map every path to one page.
         const rewrites = rewrite !== undefined && rewrite !== path;
         const regex = options['use-regex'] === 'true' || rewrites;
         const kind = regex && pathType !== 'Exact' ? 'Regex' : pathType === 'Exact' ? 'Exact' : 'Prefix';
@@ -122,7 +123,9 @@ export function sitesOf(objects: IngressObjects): Site[] {
   return [...sites.values()].sort((a, b) => (a.host < b.host ? -1 : 1));
 }
 
-/** nginx takes the first expression that matches, and any of them before a prefix: only in this order does / leave /api to its own. */
+/**
+ * nginx uses the first matching regex and prefers any regex to a prefix. Only this order keeps / from shadowing /api.
+ */
 const asRegex = (routes: readonly Route[]): Route[] =>
   routes
     .map((route): Route => (route.kind === 'Prefix' ? { ...route, kind: 'Regex' } : route))

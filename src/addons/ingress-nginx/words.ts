@@ -1,8 +1,8 @@
-// What nginx's configuration is made of: quoted words, blocks, and what is declared once for all servers.
+// Building blocks of nginx configuration: quoted strings, blocks, and declarations shared by all servers.
 
 export const quoted = (text: string): string => `"${text.replace(/[\r\n\0]/g, '').replace(/[\\"]/g, '\\$&')}"`;
 
-/** A text as a regular expression that matches only it. */
+/** Escapes text for a regular expression. */
 export const literally = (text: string): string => text.replace(/[^\w]/g, '\\$&');
 
 export const block = (head: string, body: readonly string[]): string[] => [
@@ -11,12 +11,12 @@ export const block = (head: string, body: readonly string[]): string[] => [
   '}',
 ];
 
-/** Upstreams, maps and zones: each gets a name, and the same one is declared once. */
+/** Names and deduplicates upstreams, maps and zones. */
 export class Declarations {
   readonly lines: string[] = [];
   readonly #names = new Map<string, string>();
 
-  /** `owner` keeps apart those that read alike and count for themselves. */
+  /** `owner` separates identical declarations that need their own state. */
   name(kind: string, declare: (name: string) => string[], owner = ''): string {
     const key = JSON.stringify([kind, owner, declare('')]);
     const name = this.#names.get(key) ?? `${kind}_${this.#names.size + 1}`;

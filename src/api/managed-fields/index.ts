@@ -98,7 +98,7 @@ function blank(type: string, apiVersion: string): object {
 }
 
 /** Merges `fields` into `object` as an apply would, ignoring ownership. */
-export const layOver = (of: Pick<Write, 'type' | 'schema'>, object: object, fields: object): unknown =>
+export const mergeIgnoringOwnership = (of: Pick<Write, 'type' | 'schema'>, object: object, fields: object): unknown =>
   merge(viewFor(of), object, fields);
 
 export const viewFor = ({ type, schema }: Pick<Write, 'type' | 'schema'>) =>

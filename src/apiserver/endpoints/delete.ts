@@ -65,7 +65,7 @@ export async function deleteOne(context: RequestContext, served: Served, admissi
 
 /** Large collections are deleted concurrently (--delete-collection-workers), so etcd can batch its disk writes. */
 const objectsPerWorker = 50;
-const mostWorkers = 64;
+const maxWorkers = 64;
 
 /**
  * Deletes each listed object, starting in list order. Skips those already deleted and stops at the first error. Returns
@@ -94,7 +94,7 @@ export async function deleteCollection(
       });
     }
   };
-  const workers = Math.min(Math.ceil(entries.length / objectsPerWorker), mostWorkers);
+  const workers = Math.min(Math.ceil(entries.length / objectsPerWorker), maxWorkers);
   const ends = await Promise.allSettled(Array.from({ length: workers }, work));
   for (const end of ends) if (end.status === 'rejected') throw end.reason;
   return result;

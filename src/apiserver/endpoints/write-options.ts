@@ -49,14 +49,14 @@ export function readWriteQuery({ url, request, info }: RequestContext, optionsKi
 }
 
 const validations = ['', 'Ignore', 'Strict', 'Warn'];
-const longestManager = 128;
+const maxManagerLength = 128;
 
 /** Upstream's ValidateFieldManager: a length limit, and printable characters only. */
 function managerErrors(manager: string): FieldErrorList {
   const at = path('fieldManager');
   const errors: FieldErrorList = [];
   const bytes = (text: string) => new TextEncoder().encode(text).length;
-  if (bytes(manager) > longestManager) errors.push(tooLong(at, longestManager));
+  if (bytes(manager) > maxManagerLength) errors.push(tooLong(at, maxManagerLength));
   let position = 0;
   for (const character of manager) {
     if (/[\p{C}\p{Z}]/u.test(character) && character !== ' ') {
@@ -71,5 +71,5 @@ function managerErrors(manager: string): FieldErrorList {
 
 /** The default field manager: the product name in the User-Agent (handlers/create.go, managerOrUserAgent). */
 function managerOf(userAgent: string): string {
-  return (userAgent.split('/')[0] ?? '').replace(/[^\x20-\x7e]/g, '').slice(0, longestManager) || 'unknown';
+  return (userAgent.split('/')[0] ?? '').replace(/[^\x20-\x7e]/g, '').slice(0, maxManagerLength) || 'unknown';
 }

@@ -17,8 +17,8 @@ type Dependencies = Pick<Core, 'env' | 'store' | 'catalog'>;
 
 const group = 'flowcontrol.apiserver.k8s.io';
 
-type Kept = FlowSchema | PriorityLevelConfiguration;
-const defaults: [plural: string, prefix: string, all: readonly Kept[]][] = [
+type FlowControlObject = FlowSchema | PriorityLevelConfiguration;
+const defaults: [plural: string, prefix: string, all: readonly FlowControlObject[]][] = [
   ['prioritylevelconfigurations', levelsPrefix, priorityLevels],
   ['flowschemas', schemasPrefix, flowSchemas],
 ];
@@ -33,7 +33,7 @@ export function keepFlowControl(core: Dependencies): { stop(): void } {
 }
 
 async function settle(core: Dependencies): Promise<void> {
-  const all = <T extends Kept>(prefix: string) => objects<T>(core.store.cache.collection(prefix), prefix);
+  const all = <T extends FlowControlObject>(prefix: string) => objects<T>(core.store.cache.collection(prefix), prefix);
   for (const [plural, prefix, wanted] of defaults) {
     const there = new Map(all(prefix).map((object) => [nameOf(object), object]));
     if (wanted.some((object) => !there.has(nameOf(object)))) await ensureFlowControl(core);
@@ -43,18 +43,18 @@ async function settle(core: Dependencies): Promise<void> {
   await Promise.all(all<FlowSchema>(schemasPrefix).map((schema) => updateStatus(core, schema, levels)));
 }
 
-const nameOf = ({ metadata }: Kept) => metadata?.name ?? '';
+const nameOf = ({ metadata }: FlowControlObject) => metadata?.name ?? '';
 
 /** Restores the default spec if auto-update is enabled. */
 async function restore(
   core: Pick<Core, 'env' | 'catalog'>,
   plural: string,
-  wanted: Kept,
-  there: Kept | undefined,
+  wanted: FlowControlObject,
+  there: FlowControlObject | undefined,
 ): Promise<void> {
   if (!there || deepEqual(there.spec, wanted.spec)) return;
   if (there.metadata?.annotations?.[autoUpdate] !== 'true') return;
-  await updateOwn(core, group, plural, nameOf(there), '', (it: Kept) => {
+  await updateOwn(core, group, plural, nameOf(there), '', (it: FlowControlObject) => {
     Object.assign(it, { spec: deepCopy(wanted.spec) });
   });
 }

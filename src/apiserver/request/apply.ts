@@ -1,7 +1,7 @@
 // Server-side apply: reads an apply configuration and merges it into the live object.
 
 import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/managed-fields/across-versions.ts';
-import { applyConfiguration, layOver, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
+import { applyConfiguration, mergeIgnoringOwnership, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
 import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
 import { tryFastParse } from '../../api/serializer/json-fast-path.ts';
@@ -91,7 +91,11 @@ export async function serverSideApply(
 /** Merges `fields` by the rules of server-side apply, without updating managedFields. Throws BadRequest. */
 export function applyFields(resource: ResourceInfo, object: KubeObject, fields: KubeObject): KubeObject {
   if (object.kind !== resource.kind)
-    return readOther(layOver({ type: otherTypes[object.kind] ?? '' }, object, fields) as KubeObject);
-  const value = layOver({ type: resource.type, ...(resource.schema && { schema: resource.schema }) }, object, fields);
+    return readOther(mergeIgnoringOwnership({ type: otherTypes[object.kind] ?? '' }, object, fields) as KubeObject);
+  const value = mergeIgnoringOwnership(
+    { type: resource.type, ...(resource.schema && { schema: resource.schema }) },
+    object,
+    fields,
+  );
   return toTypedObject(resource, { value, strictErrors: [] }, 'Ignore', new Set());
 }

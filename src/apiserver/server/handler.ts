@@ -86,14 +86,17 @@ export async function handle(core: Core, request: Request): Promise<Response> {
 }
 
 // The total character limit for warnings, and the limit for each once the total is exceeded (filters/warning.go).
-const mostWarned = 4096;
-const longestWarning = 256;
+const maxTotalWarningLength = 4096;
+const maxWarningLength = 256;
 
 /** Adds UTF-8 encoded Warning headers, dropping any with control characters (recorder.AddWarning). */
 function warn(response: Response, warnings: ReadonlySet<string>): void {
   const texts = [...warnings].filter((text) => !/\p{Cc}/u.test(text)).map((text) => [...text]);
-  const limit = texts.reduce((sum, { length }) => sum + length, 0) > mostWarned ? longestWarning : mostWarned;
-  let left = mostWarned;
+  const limit =
+    texts.reduce((sum, { length }) => sum + length, 0) > maxTotalWarningLength
+      ? maxWarningLength
+      : maxTotalWarningLength;
+  let left = maxTotalWarningLength;
   for (const text of texts) {
     if (left <= 0) return;
     const shown = text.slice(0, limit);

@@ -23,8 +23,8 @@ export interface Interest {
 }
 
 /** History is halved when it exceeds `mostEvents`, or its text exceeds both `mostText` and the live objects'. */
-const mostEvents = 8192;
-const mostText = 4 << 20;
+const maxEvents = 8192;
+const maxTextLength = 4 << 20;
 // Watchers usually read an event right away, so only recent events keep their cached encodings.
 const encodingsKept = 512;
 
@@ -98,7 +98,7 @@ export class Collection {
     this.#historyText += event.entry.value.length;
     const stale = this.#history[length - encodingsKept];
     if (stale?.encodings) stale.encodings = undefined;
-    if (length <= mostEvents && this.#historyText <= Math.max(mostText, this.#text)) return;
+    if (length <= maxEvents && this.#historyText <= Math.max(maxTextLength, this.#text)) return;
     for (const { entry, revision } of this.#history.splice(0, length >> 1)) {
       this.#historyText -= entry.value.length;
       this.#historyStart = revision;

@@ -13,15 +13,18 @@ import { requestOf } from './server.ts';
 export type WriteFault = 'kill before' | 'kill after' | 'refuse' | 'lose the answer to' | 'delay' | 'conflict with';
 
 /** Decides the fault, if any, of each write and each watch event. */
-export interface Troubles {
-  write(life: Life, method: string, path: string): WriteFault | undefined | Promise<undefined>;
-  watch(life: Life, path: string): { fault: 'stall' | 'repeat' | 'break' | 'expire'; lag: number } | undefined;
+export interface FaultPolicy {
+  write(incarnation: Incarnation, method: string, path: string): WriteFault | undefined | Promise<undefined>;
+  watch(
+    incarnation: Incarnation,
+    path: string,
+  ): { fault: 'stall' | 'repeat' | 'break' | 'expire'; lag: number } | undefined;
 }
 
-type Handler = (request: Request, life: Life) => Promise<Response>;
+type Handler = (request: Request, incarnation: Incarnation) => Promise<Response>;
 
 /** One incarnation of a process. */
-export interface Life {
+export interface Incarnation {
   name: string;
   alive: boolean;
   /** Its Lease cannot be written. */
@@ -40,57 +43,63 @@ export class Wire {
   readonly #simulation: Simulation;
   readonly #random: Random;
   readonly #handle: Handler;
-  readonly #troubles: Troubles | undefined;
+  readonly #faults: FaultPolicy | undefined;
 
-  constructor(simulation: Simulation, random: Random, handle: Handler, troubles?: Troubles) {
+  constructor(simulation: Simulation, random: Random, handle: Handler, faults?: FaultPolicy) {
     this.#simulation = simulation;
     this.#random = random;
     this.#handle = handle;
-    this.#troubles = troubles;
+    this.#faults = faults;
   }
 
-  async fetch(life: Life, url: string, init: RequestInit = {}): Promise<Response> {
+  async fetch(incarnation: Incarnation, url: string, init: RequestInit = {}): Promise<Response> {
     const { method = 'GET' } = init;
     const path = url.slice(url.indexOf('/api')).replace(/\?.*/, '');
     // Events are best effort, and no controller reads them.
     if (path.includes('/events')) return answer(201, '{}');
     await this.#wait(1);
-    if (!life.alive) return never();
-    const send = () => this.#handle(requestOf(url, init), life);
-    if (path.includes('/leases') && life.mute) return answer(503, statusOf(503, 'ServiceUnavailable'));
-    const response = await (method === 'GET' ? send() : this.#write(life, method, path, send));
+    if (!incarnation.alive) return never();
+    const send = () => this.#handle(requestOf(url, init), incarnation);
+    if (path.includes('/leases') && incarnation.mute) return answer(503, statusOf(503, 'ServiceUnavailable'));
+    const response = await (method === 'GET' ? send() : this.#write(incarnation, method, path, send));
     const source = pushSourceOf(response);
     // The watch event of a write may arrive before its response.
     await this.#wait(3 * this.#random.next());
-    if (source) return new Response(this.#watch(life, path, source));
-    return life.alive ? response : never();
+    if (source) return new Response(this.#watch(incarnation, path, source));
+    return incarnation.alive ? response : never();
   }
 
-  async #write(life: Life, method: string, path: string, send: () => Promise<Response>): Promise<Response> {
-    const decided = this.#troubles?.write(life, method, path);
+  async #write(
+    incarnation: Incarnation,
+    method: string,
+    path: string,
+    send: () => Promise<Response>,
+  ): Promise<Response> {
+    const decided = this.#faults?.write(incarnation, method, path);
     const fault = decided instanceof Promise ? await decided : decided;
     if (!fault) return send();
     if (fault === 'kill before' || fault === 'kill after') {
-      life.die();
+      incarnation.die();
       return fault === 'kill after' ? send() : never();
     }
     if (fault === 'refuse') return answer(500, statusOf(500, 'InternalError'));
     if (fault === 'conflict with') return answer(409, statusOf(409, 'Conflict'));
-    if (fault === 'delay') return this.#wait(4000 * this.#random.next()).then(() => (life.alive ? send() : never()));
+    if (fault === 'delay')
+      return this.#wait(4000 * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
     await send();
     await this.#wait(this.#random.next() < 0.5 ? 1 : 3000 * this.#random.next());
-    if (!life.alive) return never();
+    if (!incarnation.alive) return never();
     throw new TypeError('fetch failed: connection lost');
   }
 
-  #watch(life: Life, path: string, source: PushSource): ReadableStream<Uint8Array> {
+  #watch(incarnation: Incarnation, path: string, source: PushSource): ReadableStream<Uint8Array> {
     let due = 0;
     let open = true;
     let read = true;
     const later = (lag: number, work: () => void) => {
       const now = this.#simulation.now();
       due = Math.max(due + 1e-3, now + lag);
-      this.#simulation.after(due - now, () => read && life.alive && work());
+      this.#simulation.after(due - now, () => read && incarnation.alive && work());
     };
     const close = () => {
       open = false;
@@ -99,9 +108,9 @@ export class Wire {
     return new ReadableStream({
       start: (reader) => {
         const write = (piece: Uint8Array) => {
-          if (!life.alive) close();
+          if (!incarnation.alive) close();
           if (!open) return true;
-          const { fault, lag = 2 } = this.#troubles?.watch(life, path) ?? {};
+          const { fault, lag = 2 } = this.#faults?.watch(incarnation, path) ?? {};
           if (fault === 'break' || fault === 'expire') close();
           if (fault === 'break') later(lag, () => reader.error(new TypeError('connection lost')));
           else later(lag, () => reader.enqueue(fault === 'expire' ? expired : piece));

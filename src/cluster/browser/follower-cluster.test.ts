@@ -19,7 +19,7 @@ function tabs() {
   const config = { ...defaultClusterConfig, name: `followed-${next++}` };
   const follower = () => {
     const real = realNow();
-    // the reader's watch, fast
+    // An accelerated wall clock.
     const cluster = new FollowerCluster(config, new ScaledClock({ cluster: real, real, rate: 20 }));
     endings.push(() => void cluster.stop());
     return cluster;
@@ -47,7 +47,7 @@ test('a tab that follows before anything runs sees the cluster once it does, and
   expect(() => seen.faults.kill('etcd-1')).toThrow('is read-only');
 });
 
-test('the tab that runs the cluster knows how many others are looked at, and shows them its clock', async () => {
+test('the leader tab counts visible followers and shares its clock', async () => {
   const { follower, share } = tabs();
   const { cluster, watched } = share();
   const [one, two] = [follower(), follower()];
@@ -64,7 +64,7 @@ test('the tab that runs the cluster knows how many others are looked at, and sho
   await expect.poll(() => [one.clock.rate, one.clock.behind], patiently).toEqual([2, 5000]);
 });
 
-test('a follower goes on with the next tab that runs the cluster', async () => {
+test('a follower reconnects to the next leader tab', async () => {
   const { follower, share } = tabs();
   const before = share();
   const seen = follower();
@@ -79,7 +79,7 @@ test('a follower goes on with the next tab that runs the cluster', async () => {
   await expect.poll(() => seen.processes(), patiently).toEqual(after.cluster.processes());
 });
 
-test('nobody there to hand over: it says so', async () => {
+test('handover fails with a reason if there is no leader tab', async () => {
   const { follower } = tabs();
   await expect(follower().takeOver()).rejects.toThrow('the other tab is not responding');
 });

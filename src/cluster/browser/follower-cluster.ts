@@ -88,7 +88,7 @@ export class FollowerCluster implements Cluster {
       try {
         await (await this.fetch('/drydock/watching', { signal })).text();
       } catch {
-        // that tab went, or nobody looks here any more
+        // The leader tab closed, or this one is no longer visible.
       }
       await sleep(this.#real, 100);
     }
@@ -163,11 +163,11 @@ export class FollowerCluster implements Cluster {
         connected = true;
         if (response.body) for await (const line of linesOf(response.body)) this.#take(JSON.parse(line) as SharedState);
       } catch {
-        // it is not there yet, or it went
+        // The leader tab has not started yet, or has closed.
       }
       cancel();
       link.close();
-      // whoever waits for a link waits on
+      // Callers that await a link keep waiting.
       if (connected) this.#link = this.#unconnected();
       if (!this.#stopped) await sleep(this.#real, 100);
     }

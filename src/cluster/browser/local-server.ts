@@ -10,7 +10,7 @@ export const unknownRemoteKey = 4404;
 
 /** A key in this browser's storage. */
 export function storedKey(name: string) {
-  /** What the storage does not take. */
+  /** In-memory fallback for when storage rejects the write. */
   let unkept: string | null = null;
   return {
     read(): string | null {

@@ -31,14 +31,14 @@ function start(config = defaultClusterConfig, status = 200) {
   return { faults, kept, pool: nodePoolOf(cluster, (each) => kept.push(each)) };
 }
 
-test('nodes come up to the limit, and what is kept opens again', () => {
+test('adds nodes up to the limit, and reopens the stored configuration', () => {
   const { pool, kept } = start();
   expect(Array.from({ length: 6 }, pool.add).at(-1)).toBe('node-8');
   expect(pool.add).toThrow('The limit is 8 Linux nodes');
   expect(parseClusterConfig(JSON.stringify(kept.at(-1)))).toEqual({ config: kept.at(-1) });
 });
 
-test('a node offers the memory that it is given, also when what was kept opens again', () => {
+test('a node has its configured memory, also after reopening', () => {
   const { pool, kept } = start();
   expect(() => pool.add({ resources: { memory: 512 } })).toThrow(
     'resources.memory: Invalid value: 512: must be a quantity between 72Mi and 1024Mi',

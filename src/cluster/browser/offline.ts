@@ -42,7 +42,7 @@ async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<b
 
 const nodes = 'drydock nodes';
 
-/** What there is no room for is not half kept: the cluster's disks need it. */
+/** Drops a partial cache when storage is full: the cluster's disks need the space. */
 async function makeRoom(error: unknown): Promise<void> {
   reportDownload('failed');
   if ((error as Error).name === 'QuotaExceededError') await caches.delete(nodes);

@@ -8,11 +8,11 @@ import { PageBridge } from './page-bridge.ts';
 
 /** Whether the local server speaks to Docker hosts. */
 let docker = true;
-/** What it says against the one that is asked for. */
+/** The server's error for the requested host. */
 let refusal = '';
 const sockets: PageSocket[] = [];
 
-/** The page's end of a connection to a local server that says yes to everything else. */
+/** The page's end of a connection to a local server that accepts everything else. */
 class PageSocket extends EventTarget {
   onopen = () => {};
   onmessage = (_: { data: unknown }) => {};
@@ -47,7 +47,7 @@ class PageSocket extends EventTarget {
 
 const clock = new ScaledClock();
 let cluster: { config: typeof defaultClusterConfig };
-/** What was done to the node's process. */
+/** Operations on the node's process. */
 let done: string[];
 let bridge: PageBridge;
 
@@ -94,7 +94,7 @@ test('a tab reports that another took the bridge, and can take it back', async (
   expect(replaced.at(-1)).toBe(false);
 });
 
-test('a Docker host is removed once, however often that is asked for, and none is added meanwhile', async () => {
+test('repeated requests remove a Docker host once, and none is added meanwhile', async () => {
   const removed = [bridge.removeEngine(), bridge.removeEngine()];
   expect([bridge.removable, bridge.engines]).toEqual([undefined, []]);
   await Promise.all(removed);
@@ -102,7 +102,7 @@ test('a Docker host is removed once, however often that is asked for, and none i
   expect(bridge.engines).toEqual(['/a.sock', '/b.sock']);
 });
 
-test('a Docker host that is out of reach stays a node, with the reason, unless it is to go anyway', async () => {
+test('an unreachable Docker host stays a node, with the reason, unless removal is forced', async () => {
   docker = false;
   await expect(bridge.removeEngine()).rejects.toThrow(
     'the local server of this page ended the connection to Docker: it was started without --docker',

@@ -18,17 +18,17 @@ import { connectToServer, redeemInvitation, serverAddress, storedKey, unknownKey
 
 const keyName = 'drydock/bridge';
 const ownKey = storedKey(keyName);
-/** Under this the cluster of this browser is known to Docker Engines and etcds. */
+/** Identifies this browser's cluster to Docker Engines and external etcds. */
 const ownCluster = storedKey('drydock/docker/cluster');
-/** Why the server, or this page, ended the connection. */
+/** WebSocket close codes, sent by the server or this page. */
 const codes = { unknownKey, replaced: 4409, cutOff: 4410 };
-/** ms for which somebody who asked something counts as working on the cluster. */
+/** How long a client counts as active after a request, in ms. */
 const presence = 600_000;
 /** On requests of pods on Docker hosts. */
 const fromPod = 'x-drydock-from-pod';
-const longestRest = 30_000;
-/** ms between looks for what was out of reach and may be back. */
-const lookAgain = 30_000;
+const maxBackoff = 30_000;
+/** Interval between retries of unreachable hosts, in ms. */
+const retryInterval = 30_000;
 
 /** Redeems invitations in the URL (#bridge=...), now or later, and notifies the tab that runs the cluster. */
 export function acceptInvitations(): void {
@@ -52,14 +52,14 @@ export function localServer(): LocalServer | undefined {
   return { url: serverAddress(), key, cluster };
 }
 
-/** "kubectl/v1.34.1 (linux/amd64) kubernetes/93248f9" is known as "kubectl v1.34.1". */
+/** "kubectl/v1.34.1 (linux/amd64) kubernetes/93248f9" is shown as "kubectl v1.34.1". */
 const programOf = (agent: string | null) => (agent ?? '').split(' ', 1)[0]?.replace('/', ' ') || 'a program';
 
-/** What the bridge does to the cluster besides asking it. */
+/** Cluster operations that the bridge needs besides API requests. */
 interface BridgedCluster {
-  /** Told when somebody begins and ends to work on the cluster from outside. */
+  /** Called when external clients become active or idle. */
   used(inUse: boolean): void;
-  /** Tries anew what failed. */
+  /** Retries a failed process. */
   retry(process: string): void;
   addNode(node: NodeConfig): void;
   removeNode(): void;
@@ -77,8 +77,8 @@ export class PageBridge implements ClusterBridge {
   readonly #ending = new AbortController();
   #socket: WebSocket | undefined;
   #leaves: Cancel = () => {};
-  #rest = 0;
-  /** Nodes are taken out from the end: nothing may come there meanwhile. */
+  #backoff = 0;
+  /** Only the last node can be removed, so none may be added meanwhile. */
   #removing = false;
 
   /** `clock`: the wall clock. */
@@ -92,7 +92,7 @@ export class PageBridge implements ClusterBridge {
     addEventListener('storage', (event) => (event as StorageEvent).key === keyName && newKey(), { signal });
     signal.addEventListener(
       'abort',
-      every(clock, lookAgain, () => this.open && this.#wake()),
+      every(clock, retryInterval, () => this.open && this.#wake()),
     );
     this.#connect();
   }
@@ -107,7 +107,7 @@ export class PageBridge implements ClusterBridge {
   }
 
   reconnect(): void {
-    this.#rest = 0;
+    this.#backoff = 0;
     this.replaced = false;
     this.#connect();
     this.#tell();
@@ -146,7 +146,7 @@ export class PageBridge implements ClusterBridge {
       this.#cluster.faults.kill(node.name);
       await clearHost(node, server).catch((error) => {
         if (anyway) return;
-        // it stays a node, and is looked for as before
+        // It stays a node and is retried as before.
         this.#cluster.faults.start(node.name);
         throw error;
       });
@@ -158,7 +158,7 @@ export class PageBridge implements ClusterBridge {
     }
   }
 
-  /** Docker hosts, and an etcd outside, that were out of reach. */
+  /** Retries unreachable Docker hosts and the external etcd. */
   #wake(): void {
     const { config } = this.#cluster;
     const hosts = workerNodes(config).filter(({ runtime }) => runtime === 'docker');
@@ -180,12 +180,12 @@ export class PageBridge implements ClusterBridge {
     this.#socket = socket;
     const over = ({ code }: { code: number }) => this.#closed(code);
     socket.onclose = over;
-    // the server's one text says that it knows the key, and which Docker Engines it may use; from then on it asks
+    // The server's only text message accepts the key and lists the allowed Docker Engines. Requests follow.
     socket.onmessage = ({ data }) => {
       const link = new SocketLink(socket as unknown as ConstructorParameters<typeof SocketLink>[0]);
       new HttpServerLink(link, (request) => this.#answer(request));
       socket.addEventListener('close', over);
-      this.#rest = 0;
+      this.#backoff = 0;
       this.open = true;
       this.#engines = (JSON.parse(data) as { docker: string[] }).docker;
       this.#tell();
@@ -201,9 +201,9 @@ export class PageBridge implements ClusterBridge {
     this.#tell();
     if (code === codes.unknownKey) ownKey.write(undefined);
     if (this.replaced || this.#ending.signal.aborted) return;
-    // the server may be starting anew, or be gone for good
-    this.#rest = Math.min(longestRest, this.#rest * 2 + 1000);
-    sleep(this.#clock, this.#rest, this.#ending.signal).then(
+    // The server may be restarting, or gone permanently.
+    this.#backoff = Math.min(maxBackoff, this.#backoff * 2 + 1000);
+    sleep(this.#clock, this.#backoff, this.#ending.signal).then(
       () => this.#connect(),
       () => {},
     );

@@ -35,7 +35,7 @@ import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 
 export { acceptInvitations } from './page-bridge.ts';
 
-/** Trace events whose drawing leaves so much waste that it is worth collecting. */
+/** Rendering this many trace events produces enough garbage to be worth a collection. */
 const wastefulEvents = 500;
 
 export interface PageClusterOptions {
@@ -67,7 +67,7 @@ const configNow = ({ config }: PageClusterOptions): ClusterConfig => ({
   ...(!config && { name: currentSandbox.id }),
 });
 
-/** What is wrong with plain HTTP from another machine, and the ways out. */
+/** Explains why plain HTTP from another machine does not work, and the alternatives. */
 function insecure({ port, hostname }: Location): string {
   const at = port || '80';
   return (
@@ -119,7 +119,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     ...(image ? { assets: options.base } : {}),
     restrictEgress: Boolean(currentSandbox.loginNode),
     volumes: volumesOf(config.name, readSetting(volumeSetKey)),
-    // a page that was behind makes up for it by starting anew, as a machine that was off does
+    // A lagging clock catches up on reload, like that of a machine that was powered off.
     clockOffset,
     ...(wantsLinux || config.kubeadm ? { pki: certificates(config, realNow() + clockOffset) } : {}),
     rememberClockOffset: (offset) => writeSetting(clockKey, String(Math.round(offset))),

@@ -17,9 +17,9 @@ const ownKey = storedKey('drydock/window');
 const notLetIn =
   'This browser is not authorized, or drydock has restarted. Open the URL that drydock --kubeconfig=FILE prints in its terminal.';
 const gone = 'the local drydock server is not responding: is it still running?';
-const longestRest = 5000;
+const maxBackoff = 5000;
 
-/** What the server says of the cluster when it lets a page in. */
+/** The cluster information that the server sends on accepting a page. */
 interface Welcome extends RemoteClusterInfo {
   write: boolean;
 }
@@ -27,11 +27,11 @@ interface Welcome extends RemoteClusterInfo {
 interface Connection {
   welcome: Welcome;
   link: HttpClientLink;
-  /** Resolves when it is over. */
+  /** Resolves when the connection closes. */
   ended: Promise<void>;
 }
 
-/** Rejects with a sentence for the reader. */
+/** Rejects with a user-facing message. */
 function connect(key: string): Promise<Connection> {
   return new Promise((resolve, reject) => {
     const socket = connectToServer(key);
@@ -51,7 +51,7 @@ export async function startRemoteCluster(): Promise<Cluster> {
     if (key !== undefined) ownKey.write(key);
     return key;
   };
-  // a new address in the same tab changes no more than what is behind "#"
+  // Opening a new invitation in the same tab changes only the URL fragment.
   addEventListener('hashchange', () => void invited().then((key) => key !== undefined && location.reload()));
   const key = (await invited()) ?? ownKey.read();
   if (key === null) throw new Error(notLetIn);
@@ -142,7 +142,7 @@ class WindowCluster implements Cluster {
   /** Uses a connection until it ends, and then the next one. */
   async #hold(first: Connection): Promise<void> {
     let connection: Connection | undefined = first;
-    for (let rest = 500; !this.#stopped; rest = Math.min(longestRest, rest * 2)) {
+    for (let rest = 500; !this.#stopped; rest = Math.min(maxBackoff, rest * 2)) {
       if (connection) {
         rest = 500;
         this.#link = connection.link;

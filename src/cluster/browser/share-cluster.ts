@@ -96,7 +96,7 @@ function forbidden(): Response {
   return Response.json(status, { status: 403 });
 }
 
-/** A stream of JSON lines, fed until the signal aborts or the reader goes. */
+/** A stream of JSON lines, fed until the signal aborts or the reader cancels. */
 function lines<T>(signal: AbortSignal, feed: (say: (value: T) => void) => () => void): Response {
   const encoder = new TextEncoder();
   let stop = () => {};

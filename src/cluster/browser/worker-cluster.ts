@@ -248,7 +248,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   }
 
   async stop(): Promise<void> {
-    // whoever says goodbye waits for answers, on the cluster's clock
+    // Graceful shutdown waits for responses on the cluster's clock.
     this.clock.setPaused(false);
     this.clock.setHidden(false);
     const stops = [...this.entries.values()].map(async ({ instance, status }) => {
@@ -303,7 +303,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     };
     const progress = Comlink.proxy<Progress>((message, damage) => {
       const state = entry.status.state === 'failed' ? 'starting' : entry.status.state;
-      // a line to an etcd outside goes on saying how that is
+      // The external etcd's proxy keeps reporting its status.
       if (entry.instance === instance && (state === 'starting' || (state === 'running' && role === 'etcd')))
         this.update(entry, { state, ...(message ? { message } : {}), ...(damage && { damage }) });
     });

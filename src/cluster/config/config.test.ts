@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfig, withDockerHosts, withoutExternalHosts, workerNodes } from './config.ts';
 
-test('Docker hosts come after the other nodes, and only those that the reader named', () => {
+test('Docker hosts come after the other nodes, and only those that the user named', () => {
   const config = withDockerHosts(defaultClusterConfig, ['/run/docker.sock']);
   expect(workerNodes(config)).toMatchObject([
     { name: 'node-1' },

@@ -37,7 +37,7 @@ export async function connectDockerHost(
     .fetch('http://docker/open', { method: 'POST', body: JSON.stringify({ ...opening, cluster }) })
     .catch(async () => Promise.reject(await closed));
   if (!answer.ok) {
-    // what is still to be read ends with the line
+    // Closing the link would discard the unread body.
     const reason = await answer.text();
     link.close();
     throw new Error(reason);

@@ -29,7 +29,7 @@ async function etcdOf(holder: string): Promise<StandaloneEtcd> {
   return made;
 }
 
-/** A watch's lines come through until it is hung up. */
+/** Relays a watch until `hangUp` is called. */
 async function answerOf(request: Request): Promise<{ status: number; body: ReadableStream<Uint8Array> | null }> {
   const { status, body } = await etcd.handler(request);
   if (!body || !request.url.endsWith('/v3/watch')) return { status, body };
@@ -41,7 +41,7 @@ async function answerOf(request: Request): Promise<{ status: number; body: Reada
 }
 
 beforeEach(async () => {
-  // the pauses between questions are short
+  // Shortens the retry interval.
   clock = new ScaledClock({ cluster: realNow(), real: realNow(), rate: 100 });
   etcd = await etcdOf('mine');
   up = true;
@@ -68,7 +68,7 @@ afterEach(async () => {
   vi.unstubAllGlobals();
 });
 
-test('an etcd that is killed while it is used is waited for, and its line says so', async () => {
+test('the proxy reports an outage and waits when etcd is killed', async () => {
   expect((await fetch('/v3/kv/range')).status).toBe(200);
   up = false;
   const answer = await fetch('/v3/kv/range');
@@ -79,7 +79,7 @@ test('an etcd that is killed while it is used is waited for, and its line says s
   expect((await fetch('/v3/kv/range')).status).toBe(200);
 });
 
-test('one that comes back with other data gets nothing of this sandbox, and the line ends with the reason', async () => {
+test('an etcd that returns with other data gets no requests, and the proxy exits with the reason', async () => {
   up = false;
   await fetch('/v3/kv/range');
   etcd = await etcdOf('of another');
@@ -89,20 +89,20 @@ test('one that comes back with other data gets nothing of this sandbox, and the 
   expect((await etcd.client.range({ key: 'a' })).kvs).toEqual([]);
 });
 
-test('one that was away between two requests is found out when a watch begins anew', async () => {
+test('an outage between two requests is detected when a watch restarts', async () => {
   etcd = await etcdOf('of another');
   expect((await fetch('/v3/watch')).status).toBe(503);
   expect(await line.failed).toMatchObject({ message: `${endpoint} does not hold this sandbox any more` });
 });
 
-test('one that another page takes up is let go also after its watch broke off', async () => {
+test('an etcd adopted by another page is released even after the watch broke', async () => {
   await expect.poll(() => hangUp).toBeDefined();
   hangUp();
   await etcd.client.put(holderKey, 'of another');
   expect(await line.failed).toMatchObject({ message: `${endpoint} does not hold this sandbox any more` });
 });
 
-test('one that another page takes up is let go at once', async () => {
+test('an etcd adopted by another page is released immediately', async () => {
   await etcd.client.put(holderKey, 'of another');
   expect(await line.failed).toMatchObject({ message: `${endpoint} does not hold this sandbox any more` });
   expect((await fetch('/v3/kv/put')).status).toBe(503);

@@ -14,7 +14,7 @@ import { openServerConnection } from './server-connection.ts';
 
 /** The key of the ownership marker. */
 export const holderKey = 'drydock_holder';
-/** ms between two questions to one that does not answer. */
+/** Retry interval while etcd is unreachable, in ms. */
 const pause = 2000;
 
 export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
@@ -30,7 +30,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
 
   /** The revision at which it was last seen to hold this sandbox. */
   let seen = 0;
-  /** What the etcd says in place of an answer; nothing: it holds this sandbox. Rejects if it does not. */
+  /** Returns etcd's error, or '' if it holds this sandbox. Rejects if it does not hold it. */
   const checkOwner = async (): Promise<string> => {
     const answer = await post('/v3/kv/range', { key: btoa(holderKey) }).catch(async () => Promise.reject(await closed));
     const problem = await answer.text();
@@ -42,7 +42,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
     throw new Error(`${endpoint} does not hold this sandbox any more`);
   };
 
-  /** Why nothing is passed on. */
+  /** Why requests are not being forwarded. */
   let outage = '';
   const wait = async (): Promise<void> => {
     for (;;) {
@@ -60,7 +60,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   const lost = new Promise<unknown>((resolve) => {
     fail = resolve;
   });
-  /** An etcd that was away may come back with other data: it is looked at before anything more reaches it. */
+  /** After an outage etcd may have other data, so its owner is checked before forwarding resumes. */
   const suspend = (why: string): void => {
     if (outage) return;
     outage = why;
@@ -81,7 +81,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
         if (hasChanged || /"canceled": ?true/.test(line)) break;
       }
     } catch {
-      // it went away
+      // etcd became unreachable.
     }
     if (!hasChanged) await sleep(env.clock, pause, own.signal);
     if (!own.signal.aborted) suspend(`the data in ${endpoint} may have changed`);
@@ -92,7 +92,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   const server = env.network.serve(`${env.name}:2379`, async (request) => {
     const { url, init } = await toFetchArguments(request);
     const { pathname } = new URL(url);
-    // whoever watches does so anew after the etcd was away
+    // Watchers reconnect after an outage.
     if (!outage && pathname === '/v3/watch') {
       const problem = await checkOwner().catch(messageOf);
       if (problem) suspend(problem);

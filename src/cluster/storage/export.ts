@@ -4,7 +4,7 @@ import { timeoutSignal } from '../../env/clock.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { hasDatabase, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { exportEntries, type FileEntry } from '../../files/archive.ts';
-import { keptUntil } from '../../trace/history.ts';
+import { historyUntil } from '../../trace/history.ts';
 import type { WorkerCluster } from '../browser/worker-cluster.ts';
 import type { TransferOptions } from '../cluster.ts';
 import { allNodes, type ClusterConfig } from '../config/config.ts';
@@ -136,7 +136,7 @@ export async function exportAt(cluster: WorkerCluster, moment: { revision: numbe
   const sandbox = requireSandbox(cluster.config.name);
   const { kept } = await readSettings(sandbox.id);
   const history = kept['drydock/rewind'];
-  if (history) kept['drydock/rewind'] = JSON.stringify(keptUntil(JSON.parse(history), moment));
+  if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));
   const store = await backupOfCluster(cluster, moment.revision);
   return packSandbox(await withFiles(sandbox, { now: moment.time, kept, store }));
 }

@@ -100,7 +100,7 @@ test.each([
   await expect(unpackSandbox(await packSandbox({ ...recipe, ...changes } as never))).rejects.toThrow(reason);
 });
 
-test('a whole sandbox brings settings, but no cluster that cannot be, and nothing to be done unseen', async () => {
+test('a full sandbox imports settings, but no invalid cluster and no hidden pending steps', async () => {
   const kept = { 'drydock/arriving': '{}', 'drydock/file/a': '"a"' };
   expect(await unpackSandbox(await packSandbox({ ...content, kept }))).toMatchObject({
     kept: { 'drydock/file/a': '"a"' },

@@ -199,7 +199,7 @@ function readIndex(index: unknown): DataIndex {
 
 async function readContent({ now, kept, store, staticPods, data, owner }: Fields): Promise<SandboxContent> {
   if (typeof now !== 'number' || typeof store !== 'string' || !isStringMap(kept)) throw damagedSandboxError();
-  // what is still to be done to a cluster is a recipe's matter, and is said before it is opened
+  // Pending steps belong in a recipe, which shows them before it is opened.
   const { 'drydock/arriving': _, ...settings } = kept;
   const config = settings['drydock/config'];
   if (config !== undefined) await readConfig(config);

@@ -112,7 +112,7 @@ const canBe: Readonly<Record<string, (value: unknown) => boolean>> = {
   loss: (value) => isUpTo(value, 1),
 } satisfies Record<keyof ProcessFaults, (value: unknown) => boolean>;
 
-const isTrouble = (processFaults: unknown): processFaults is ProcessFaults =>
+const isProcessFaults = (processFaults: unknown): processFaults is ProcessFaults =>
   isObject(processFaults) &&
   Object.entries(processFaults).every(([how, much]) => Object.hasOwn(canBe, how) && canBe[how]?.(much));
 
@@ -120,7 +120,7 @@ function readBroken(faults: unknown, names: ReadonlySet<string>): FaultState {
   if (!isObject(faults)) throw damagedSandboxError();
   const { killed, cuts, troubles = {}, router } = faults;
   if (!Array.isArray(killed) || !Array.isArray(cuts) || !isObject(troubles)) throw damagedSandboxError();
-  if (!Object.values(troubles).every(isTrouble)) throw damagedSandboxError();
+  if (!Object.values(troubles).every(isProcessFaults)) throw damagedSandboxError();
   const known = (name: unknown): name is string => typeof name === 'string' && names.has(name);
   const isCut = (cut: unknown): cut is Cut =>
     isObject(cut) && [cut['a'], cut['b']].every((end) => end === '*' || known(end));

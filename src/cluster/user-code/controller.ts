@@ -36,7 +36,7 @@ const busyTurns = 20;
 const busySpan = 5000;
 const rest = 1000;
 
-/** The resource of a kind, as soon as the cluster has it. */
+/** Waits until the cluster serves a kind, and returns its resource. */
 async function awaited(
   kinds: Kinds,
   kind: string,
@@ -126,7 +126,7 @@ export async function runController(
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };
       const context = contextFor({ client, clock: env.clock, kinds, cache, recorder, name, about, work, print });
-      // the cache is everybody's: what the reader's code changes is its own copy
+      // The cache is shared, so user code gets a copy.
       const object = cached && (structuredClone(cached) as unknown as KubeObject);
       const answer = await options.reconcile(object, context, {
         name: place.name,

@@ -42,7 +42,7 @@ export interface ProgramOptions {
 /** A DNS label: it names a Lease and stands in events. */
 const isName = (name: unknown) => typeof name === 'string' && /^[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?$/.test(name);
 
-/** Throws a sentence for a wish that cannot be run. */
+/** Throws a user-facing error for an invalid registration. */
 function check(registration: Registration): string {
   const what = 'controller' in registration ? 'controller' : 'scheduler';
   const options = 'controller' in registration ? registration.controller : registration.scheduler;

@@ -1,4 +1,4 @@
-// The reader's code on a whole simulated cluster.
+// User code on a full simulated cluster.
 
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import type { Running } from '../../env/env.ts';
@@ -42,7 +42,7 @@ afterEach(async () => {
   said = [];
 });
 
-it('keeps what it makes as it should be, whoever changes it, and stops when told', async () => {
+it('reconciles its objects after any change, and stops on request', async () => {
   const path = '/api/v1/namespaces/team-a/configmaps/welcome';
   controller({
     name: 'welcome',
@@ -96,7 +96,7 @@ it('creates with a generated name, reads its cache, sleeps, and deletes with pre
   expect(items).toMatchObject([{ metadata: { generateName: 'made-', ownerReferences: [{ name: 'default' }] } }]);
 });
 
-it('waits for a kind of its own, writes its status, and is called again after a failure or a while', async () => {
+it('waits for its custom kind, writes status, and is requeued after a failure or a delay', async () => {
   let calls = 0;
   controller({
     name: 'tides',
@@ -136,7 +136,7 @@ it('waits for a kind of its own, writes its status, and is called again after a 
   expect(items.map(({ reason }: { reason: string }) => reason)).toContain('Rising');
 });
 
-it('is slowed down, and told so, when each of its turns brings about the next', async () => {
+it('is throttled with a warning when each reconcile triggers the next', async () => {
   controller({
     name: 'restless',
     watches: 'ServiceAccount',
@@ -185,7 +185,7 @@ it('schedules the pods that name it, and says why one finds no node', async () =
   expect(await placed('third')).toBe('node-2');
 });
 
-it('a filter that throws leaves the pod waiting, says so on it, and is asked again ever more rarely', async () => {
+it('a filter that throws leaves the pod Pending with the error, and is retried with backoff', async () => {
   const pods = '/api/v1/namespaces/default/pods';
   let calls = 0;
   scheduler({

@@ -87,7 +87,7 @@ export class WorkerPrograms implements UserPrograms {
     for (const name of this.#entries.keys()) this.stop(name);
   }
 
-  /** Asks it now and then whether it is still there: code that never returns answers nothing. */
+  /** Pings the worker periodically to detect code that never returns. */
   #watch(entry: Entry, remote: Comlink.Remote<UserCodeWorker>): void {
     const { clock } = this.#parts;
     const late = clock.after(timeoutMs, () => this.#change(entry, { state: 'hung' }));

@@ -65,7 +65,7 @@ const api: UserCodeWorker = {
   },
 };
 
-/** Called by the page's module, before the reader's code. */
+/** Called by the page's module, before user code. */
 Object.assign(self, { require: requireModule });
 for (const name of withheld) Reflect.deleteProperty(self, name);
 for (const name of withheld)

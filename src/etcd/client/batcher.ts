@@ -17,7 +17,7 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
-const maxUnderWay = 2;
+const maxInFlight = 2;
 /** ms */
 const maxWait = 5;
 const maxCalls = 512;
@@ -28,7 +28,7 @@ export class Batcher {
   private readonly clock: Clock;
   private readonly exchange: (body: string) => Promise<BatchResponse[]>;
   private queue: Waiting[] = [];
-  private underWay = 0;
+  private inFlight = 0;
   private scheduled = false;
   private timer: Cancel | undefined;
 
@@ -52,7 +52,7 @@ export class Batcher {
 
   private flush(): void {
     if (this.queue.length === 0) return;
-    if (this.underWay < maxUnderWay) this.send();
+    if (this.inFlight < maxInFlight) this.send();
     else
       this.timer ??= this.clock.after(maxWait, () => {
         this.timer = undefined;
@@ -73,7 +73,7 @@ export class Batcher {
       this.timer?.();
       this.timer = undefined;
     }
-    this.underWay++;
+    this.inFlight++;
     this.exchange(`[${batch.map(({ text }) => text).join(',')}]`)
       .then(
         (responses) => {
@@ -88,7 +88,7 @@ export class Batcher {
         },
       )
       .finally(() => {
-        this.underWay--;
+        this.inFlight--;
         this.flush();
       });
   }

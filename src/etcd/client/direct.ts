@@ -36,7 +36,7 @@ interface Waiting {
 }
 
 /** The maximum of buffered watch responses. Beyond it, the watcher catches up from MVCC history. */
-const mostWaiting = 256;
+const maxWaiting = 256;
 const never = new AbortController().signal;
 
 class DirectTransport implements Transport {
@@ -95,7 +95,7 @@ class DirectTransport implements Transport {
     let failure: unknown;
     let wake = () => {};
     const session = new WatchSession(member, {
-      hasRoom: () => waiting.length < mostWaiting,
+      hasRoom: () => waiting.length < maxWaiting,
       write: (response) => {
         waiting.push(response);
         wake();

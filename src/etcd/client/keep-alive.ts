@@ -15,7 +15,7 @@ export class KeepAlive {
   readonly #name: string;
   readonly #clock: Clock;
   readonly #ping: (signal: AbortSignal) => Promise<unknown>;
-  readonly #underWay = new Set<(reason: EtcdError) => void>();
+  readonly #inFlight = new Set<(reason: EtcdError) => void>();
   #responses = 0;
   #pinging = false;
 
@@ -33,13 +33,13 @@ export class KeepAlive {
     const silence = new Promise<never>((_, reject) => {
       giveUp = reject;
     });
-    this.#underWay.add(giveUp);
+    this.#inFlight.add(giveUp);
     try {
       const result = await Promise.race([response, silence]);
       this.#responses++;
       return result;
     } finally {
-      this.#underWay.delete(giveUp);
+      this.#inFlight.delete(giveUp);
     }
   }
 
@@ -47,14 +47,14 @@ export class KeepAlive {
     this.#pinging = true;
     for (;;) {
       await sleep(this.#clock, period);
-      if (this.#underWay.size === 0) break;
+      if (this.#inFlight.size === 0) break;
       const { signal, cancel } = timeoutSignal(this.#clock, timeout);
       const before = this.#responses;
       await abortable(this.#ping(signal), signal).catch(() => {});
       cancel();
       if (!signal.aborted || this.#responses > before) continue;
       const silent = new EtcdError(grpc.unavailable, `${this.#name} has not responded for ${timeout / 1000} s`);
-      for (const giveUp of this.#underWay) giveUp(silent);
+      for (const giveUp of this.#inFlight) giveUp(silent);
     }
     this.#pinging = false;
   }

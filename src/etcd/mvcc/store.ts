@@ -62,7 +62,7 @@ export class Store {
   private readonly pins = new Set<object>();
   private sweepTo = -1;
   /** Each key's latest compacted tombstone, needed to mask its versions in older snapshot segments. */
-  private readonly graves = new Map<string, Version>();
+  private readonly tombstones = new Map<string, Version>();
   /** Values up to revision `upTo` are substrings of snapshot chunks. Tracks their total and discarded bytes. */
   private borrowed = { upTo: 0, bytes: 0, gone: 0 };
   private changes = 0;
@@ -249,16 +249,16 @@ export class Store {
 
   /** Compacted tombstones newer than `after`, in key order. */
   *buried(after: number): Generator<Version> {
-    const keys = [...this.graves.keys()].sort();
+    const keys = [...this.tombstones.keys()].sort();
     for (const key of keys) {
-      const grave = this.graves.get(key);
-      if (grave && grave.modRevision > after) yield grave;
+      const tombstone = this.tombstones.get(key);
+      if (tombstone && tombstone.modRevision > after) yield tombstone;
     }
   }
 
   /** Drops compacted tombstones up to `revision`, once no snapshot segment has versions for them to mask. */
   forgetBuried(revision: number): void {
-    for (const [key, { modRevision }] of this.graves) if (modRevision <= revision) this.graves.delete(key);
+    for (const [key, { modRevision }] of this.tombstones) if (modRevision <= revision) this.tombstones.delete(key);
   }
 
   /**
@@ -268,7 +268,7 @@ export class Store {
   restore(currentRevision: number, compactRevision: number, versions: Iterable<Version>): void {
     this.sizeInUse = 0;
     this.pins.clear();
-    this.graves.clear();
+    this.tombstones.clear();
     this.folded = 0;
     this.sweepTo = -1;
     this.currentRevision = currentRevision;
@@ -302,7 +302,7 @@ export class Store {
       if (version.modRevision <= this.borrowed.upTo) this.borrowed.gone += cost(version);
     }
     const last = entry.versions[keep - 1] as Version;
-    if (last.version === 0) this.graves.set(last.key, last);
+    if (last.version === 0) this.tombstones.set(last.key, last);
     entry.versions = entry.versions.slice(keep);
     return bytes;
   }

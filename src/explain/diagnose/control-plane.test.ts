@@ -12,7 +12,7 @@ const plane = (...down: string[]) =>
     'kube-scheduler-2',
   ].map((name) => ({ name, role: name.replace(/-\d$/, ''), state: down.includes(name) ? 'killed' : 'running' }));
 
-it('says what the loss of processes means, the worst first', () => {
+it('explains the impact of lost processes, most severe first', () => {
   const says = (...down: string[]) => explainControlPlane(plane(...down))?.sentence;
   expect(says()).toBeUndefined();
   expect(says('etcd-1', 'kube-scheduler-1')).toBeUndefined();

@@ -86,7 +86,10 @@ async function explainKind(reader: ClusterReader, kind: string, object: KubeObje
   return byKind[kind]?.(reader, object);
 }
 
-/** Why an object is as it is; undefined if there is no such object, or nothing to say about its kind. Warnings and evidence cost requests to the node. */
+/**
+ * Diagnoses an object. Undefined if it does not exist or its kind has no diagnosis. Warnings and evidence cost requests
+ * to the node.
+ */
 export async function explain(
   reader: ClusterReader,
   key: ObjectKey,

@@ -23,7 +23,7 @@ test('the store: an election, a majority without a spare, no majority', () => {
   );
 });
 
-test('a manager that led: who takes over, and when', () => {
+test('a failed leading controller manager: which replica takes over, and when', () => {
   const processes = [1, 2].map((i) => ({
     name: `kube-controller-manager-${i}`,
     role: 'kube-controller-manager',
@@ -45,7 +45,7 @@ test('a manager that led: who takes over, and when', () => {
   );
 });
 
-test('a node: first nobody knows, then it is NotReady, then its pods are evicted', () => {
+test('a failed node: first undetected, then NotReady, then its pods are evicted', () => {
   const node = (status: string) =>
     ({
       metadata: { name: 'node-1' },
@@ -69,7 +69,7 @@ test('containers of a Docker host outlive its node', () => {
   );
 });
 
-test('a leader that is far away is slow, not dead', () => {
+test('a leader with high latency is slow, not dead', () => {
   const slow = ailing('etcd-1', 'etcd', 'slow');
   const processes = store('running', 'running', 'running');
   expect(faultImpact(slow, { processes, storeLeader: 'etcd-1' }).sentence).toContain('every write waits');

@@ -3,7 +3,7 @@ import type { KubeObject } from '../cluster-reader.ts';
 import { createClusterReader, explain } from './diagnose.ts';
 import { findStuck } from './stuck.ts';
 
-it('an Ingress whose controller is being started waits for that, and nobody is told to install one', async () => {
+it('an Ingress waits for a starting controller, without advice to install one', async () => {
   const objects: Record<string, object[]> = {
     Ingress: [{ metadata: { name: 'front', namespace: 'default' }, spec: { ingressClassName: 'nginx' } }],
     IngressClass: [{ metadata: { name: 'nginx' }, spec: { controller: 'k8s.io/ingress-nginx' } }],
@@ -25,7 +25,7 @@ it('an Ingress whose controller is being started waits for that, and nobody is t
   });
 });
 
-it('an Ingress without the Secret of its certificate says so', async () => {
+it('reports the missing TLS Secret of an Ingress', async () => {
   const metadata = { name: 'front', namespace: 'default' };
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const objects: Record<string, object[]> = {
@@ -70,14 +70,14 @@ it('a program that was started a moment ago need not listen yet; later, or at an
   expect(await say(60_000)).toBe('stuck');
 });
 
-/** Asks a cluster of these objects; of other kinds it answers with `status`. */
+/** Diagnoses against a cluster of these objects, which responds with `status` for other kinds. */
 function askAmong(objects: Record<string, object[]>, kind: string, name: string, status = 404) {
   const fetch = async () => new Response(null, { status });
   const reader = createClusterReader({ fetch, now: 0, known: (each) => objects[each] as KubeObject[] | undefined });
   return explain(reader, { kind, namespace: 'default', name });
 }
 
-it('what may not be read is not called missing', async () => {
+it('a forbidden object is not reported as missing', async () => {
   const metadata = { name: 'front', namespace: 'default' };
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const sealed = { Ingress: [{ metadata, spec: { tls: [{ secretName: 'seal' }] }, status }] };
@@ -208,7 +208,7 @@ it.each<[Record<string, string>, string, RegExp]>([
   expect(await askAmong(objects, 'Ingress', 'front')).toMatchObject({ state, sentence: expect.stringMatching(says) });
 });
 
-it('of two Ingresses with one host and path the younger is told; an ExternalName is no address', async () => {
+it('reports a host and path conflict on the newer Ingress; an ExternalName is not an address', async () => {
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const spec = { rules: [{ host: 'a.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } }] };
   const made = (name: string, day: number) => ({

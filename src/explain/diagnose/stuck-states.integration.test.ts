@@ -54,7 +54,7 @@ describe('why? on states in which learners get stuck', () => {
     if (state.fix) expect(`${why?.fix?.text} ${why?.fix?.command}`).toMatch(state.fix);
   });
 
-  it('their Events are told in sentences, each once', async () => {
+  it('their Events are summarized without duplicates', async () => {
     const reader = createClusterReader({ fetch: cluster.fetch, now: cluster.clock.now() });
     const events = await cluster.simulation.finish(reader.list<CoreV1Event>('Event'));
     const about = ({ involvedObject: { kind, namespace, name } }: CoreV1Event) => `${kind} ${namespace} ${name}`;
@@ -78,7 +78,7 @@ describe('why? on states in which learners get stuck', () => {
     );
   });
 
-  it('a node that was switched off: first nobody knows, then its pods are about to be replaced', async () => {
+  it('a powered-off node: first undetected, then its pods are about to be replaced', async () => {
     cluster.faults.kill('node-2');
     await cluster.simulation.run(5000);
     expect((await ask('Node', 'node-2'))?.sentence).toMatch(

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { CoreV1Event } from '../../api/generated/types.ts';
 import { pullsOf } from './image-pulls.ts';
 
-/** Of one pod, oldest first; they are listed in another order. */
+/** Takes one pod's Events, oldest first, and lists them in a different order. */
 function pullAfter(...said: [reason: string, message: string][]) {
   const events = said.map(([reason, message], at) => ({
     metadata: { name: `e${at}`, resourceVersion: String(at + 9) },
@@ -14,7 +14,7 @@ function pullAfter(...said: [reason: string, message: string][]) {
 }
 const pulling = (text = ''): [string, string] => ['Pulling', `Pulling image "node:22"${text}`];
 
-test('the newest word on a pull counts, also when it was combined with others', () => {
+test('uses the latest pull Event, even an aggregated one', () => {
   expect(pullAfter(pulling(), pulling(': 2.5 MB of 40 MB'), pulling(': 10 MB of 40 MB'), ['Scheduled', ''])).toEqual({
     image: 'node:22',
     text: '10 MB of 40 MB',
@@ -25,7 +25,7 @@ test('the newest word on a pull counts, also when it was combined with others', 
   expect(pullAfter(pulling(': 0.0 MB of 0.0 MB'))?.percent).toBe(0);
 });
 
-test('there is none before it has told of progress, nor once it has ended', () => {
+test('reports no pull before the first progress Event or after completion', () => {
   expect(pullAfter(pulling())).toBeUndefined();
   for (const end of ['Pulled', 'Failed']) expect(pullAfter(pulling(': 9.0 MB of 40 MB'), [end, ''])).toBeUndefined();
 });

@@ -25,7 +25,7 @@ import { formatList, pluralize } from '../explanation.ts';
 type Meaning<T> = string | ((object: T, reader: ClusterReader) => string | Promise<string>);
 type Meanings<T> = Readonly<Record<string, Meaning<T>>>;
 
-/** The answer about the object as a whole is the answer about this value. */
+/** Explains a value with the diagnosis of its object. */
 const whole = async (object: KubeObject, reader: ClusterReader) =>
   (await explain(reader, keyOf(object)))?.sentence ?? '';
 

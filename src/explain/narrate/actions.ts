@@ -48,7 +48,7 @@ const isRestart = ({ gate, will = '', saw }: UnplacedEvent): boolean =>
 
 const isNoStart = ({ will = '' }: UnplacedEvent): boolean => will.startsWith('do without container ');
 
-/** The actions that an event may be part of, the likeliest first: it joins one that is under way, else it begins the last. */
+/** The actions an event may belong to, most likely first. It joins one in progress, or else starts the last. */
 export function candidateActions(event: UnplacedEvent): readonly Way[] {
   const { gate, component, will = '', subject, saw, detail } = event;
   const { kind = '', name = '' } = subject ?? {};
@@ -121,7 +121,7 @@ const distinct = (values: readonly string[]) => [...new Set(values)];
 const podCount = (events: readonly UnplacedEvent[]) =>
   distinct(events.map(({ subject }) => `${subject?.namespace} ${subject?.name}`)).length;
 const componentsOf = (events: readonly UnplacedEvent[]) => distinct(events.map(({ component }) => component)).sort();
-/** Whom processes were cut off from, or connected to. */
+/** The peers that processes were partitioned from or reconnected to. */
 const othersOf = (events: readonly UnplacedEvent[]) =>
   distinct(events.map(({ will = '' }) => will.split(' ').at(-1) ?? '')).sort();
 /** Whether it happened to some pod more than once. */

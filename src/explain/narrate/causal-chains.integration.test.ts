@@ -23,7 +23,7 @@ const job = (command: string) => ({
   template: { spec: podSpec({ command: [command] }, { restartPolicy: 'Never' }) },
 });
 
-/** What was decided about the objects whose names begin so. */
+/** Decisions about objects with this name prefix. */
 const decisions = (name = '') =>
   cluster.trace
     .events({ gates: ['reconcile', 'schedule', 'sync pod', 'container', 'probe'], subject: { namespace: 'default' } })
@@ -53,7 +53,7 @@ beforeAll(async () => {
   await cluster.simulation.run(100_000);
 }, 120_000);
 
-it('no chain of causes ends before it has reached the reader', () => {
+it('every causal chain leads back to the user', () => {
   const all = decisions().filter(({ seq }) => seq > begun);
   expect(all.length).toBeGreaterThan(60);
   expect(told(all.filter((event) => !cluster.trace.why(event).some(isYours)))).toEqual([]);
@@ -65,7 +65,7 @@ it('a start after a back-off comes of the container’s end', () => {
   expect(ends.length).toBeGreaterThan(2);
 });
 
-it('the Job of a schedule comes of the CronJob’s making, and not of the Jobs before it', () => {
+it("a scheduled Job is caused by the CronJob's creation, not by earlier Jobs", () => {
   const made = decisions('tick').filter(({ will }) => will?.startsWith('create Job'));
   expect(made.length).toBeGreaterThan(1);
   expect(cluster.trace.why(made.at(-1)!)).not.toContain(made[0]);
@@ -74,7 +74,7 @@ it('the Job of a schedule comes of the CronJob’s making, and not of the Jobs b
   expect(cluster.trace.consequences(creation!)).toEqual(expect.arrayContaining(made));
 });
 
-it('of probes only results are told, not what is assumed of a new container', () => {
+it("narrates probe results, but not a new container's initial values", () => {
   const verdicts = [...decisions('dead'), ...decisions('slow')].filter(({ gate }) => gate === 'probe');
   expect(verdicts.length).toBeGreaterThan(4);
   expect(new Set(verdicts.map(({ will }) => will))).toEqual(

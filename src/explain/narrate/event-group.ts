@@ -10,7 +10,7 @@ export const sourceOf = ({ source, reportingComponent }: CoreV1Event): string =>
   source?.component || reportingComponent || '';
 
 const wordsOf = ({ message = '' }: CoreV1Event) => message.replace('(combined from similar events): ', '').trim();
-/** "reason: message": what patterns are held against. */
+/** "reason: message", which patterns are matched against. */
 export const lineOf = (event: CoreV1Event) => `${event.reason}: ${wordsOf(event)}`;
 export const containerOf = ({ involvedObject }: CoreV1Event) =>
   /\{(.+)\}/.exec(involvedObject.fieldPath ?? '')?.[1] ?? '';
@@ -49,7 +49,7 @@ export class EventGroup {
     return this.#events.reduce((sum, event) => sum + (line.test(lineOf(event)) ? countOf(event) : 0), 0);
   }
 
-  /** What the first group of a pattern finds in the Events, oldest first, each once. */
+  /** The distinct matches of a pattern's first group in the Events, oldest first. */
   all(line: RegExp): string[] {
     return [...new Set(this.#events.flatMap((event) => line.exec(lineOf(event))?.[1] ?? []))];
   }

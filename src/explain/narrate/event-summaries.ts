@@ -9,7 +9,7 @@ import { containerOf, EventGroup, lineOf } from './event-group.ts';
 import { type Topic, topics } from './event-topics.ts';
 
 export interface EventSummary {
-  /** The same as long as it is about the same thing. */
+  /** Stable while the subject is the same. */
   key: string;
   text: string;
   warning: boolean;

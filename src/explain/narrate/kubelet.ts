@@ -21,7 +21,7 @@ const complaints: readonly (readonly [RegExp, string])[] = [
   [/resize requires restart/, 'needs a restart to be resized'],
 ];
 
-/** Why a pod that nobody deleted has to end; undefined if it does not. */
+/** Why a pod that was not deleted must terminate, if it must. */
 export const terminationReason = ({ causes = [] }: UnplacedEvent): string | undefined =>
   causes.map((cause) => ('reason' in cause ? ownAccount[cause.reason] : undefined)).find(Boolean);
 

@@ -75,7 +75,7 @@ export function describeUser(user: Json | undefined): string {
   return known[name] ?? name.replace(/^system:(node:)?/, '');
 }
 
-/** The same at the beginning of a sentence; names stay as they are written. */
+/** Capitalized for the start of a sentence. Names are unchanged. */
 export const describeUserCapitalized = (user: Json | undefined): string =>
   describeUser(user).replace(/^(the|you|an(?= ))\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
 

@@ -116,7 +116,7 @@ test.each<[string, Partial<UnplacedEvent>]>([
   expect(narrate(event(change))).toBe(sentence);
 });
 
-describe('what a loop is about to do has happened only if it was written', () => {
+describe("a controller's planned action counts as done only once it is written", () => {
   const plan = event({
     will: 'create 2 Pods',
     subject: set,

@@ -183,7 +183,7 @@ function scheduled(event: UnplacedEvent): string {
   return describeUnschedulable(event, objectOf(event.subject));
 }
 
-/** What the scheduler's reasons mean; its own words are what `kubectl describe` shows. */
+/** Explanations of the scheduler's reasons. `kubectl describe` shows the originals. */
 const reasons: readonly (readonly [RegExp, string])[] = [
   [/^Insufficient cpu$/, 'insufficient CPU'],
   [/^Insufficient memory$/, 'insufficient memory'],

@@ -87,7 +87,7 @@ test.each<[string, Partial<UnplacedEvent>]>([
   expect(describeObserved(event(change))).toBe(sentence);
 });
 
-test('reasons that are no events are sentences, too', () => {
+test('describes causes that are not events', () => {
   expect(describeReason('timer')).toBe('A timer expired.');
   expect(describeReason('the moon is full')).toBe('the moon is full.');
 });

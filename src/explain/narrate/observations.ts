@@ -216,5 +216,5 @@ const reasons: Readonly<Record<string, string>> = {
   'released the lease': 'It released the Lease.',
 };
 
-/** Why something happened that no other event led to: what its component recorded, as a sentence. */
+/** The recorded reason for an event that no other event caused, as a sentence. */
 export const describeReason = (reason: string): string => reasons[reason] ?? `${reason.replace(/\.$/, '')}.`;

@@ -12,7 +12,7 @@ const about = (gate: UnplacedEvent['gate'], revision: number, time = 0): Unplace
   subject: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'u', resourceVersion: `${revision}` },
 });
 
-test('the copy is as old as the last news that was let through before the step', () => {
+test('the cache is as recent as the last watch event delivered before the step', () => {
   const log = new TraceLog();
   const step = about('reconcile', 7, 4000);
   log.append([about('committed', 7), about('watch event', 7), step]);

@@ -6,12 +6,12 @@ const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const { cluster, send } = useSimulatedCluster();
 let seq = 0;
 
-/** What the scenes since the last call say, with the names that are drawn by lot replaced. */
+/** The captions of the scenes since the last call, with random names replaced. */
 async function told(): Promise<string[]> {
   await cluster.simulation.run(10_000);
   const scenes = scenesOf(cluster.trace.events({ afterSeq: seq }), cluster.trace);
   seq = cluster.trace.events({}, 1)[0]!.seq;
-  // each shows a moment that is not before the one before
+  // Scenes are in chronological order.
   expect(scenes.map(({ time }) => time)).toEqual(scenes.map(({ time }) => time).sort((a, b) => a - b));
   for (const [i, { revision }] of scenes.entries())
     expect(revision).toBeGreaterThanOrEqual(scenes[i - 1]?.revision ?? 1);
@@ -26,7 +26,7 @@ beforeAll(async () => {
   seq = cluster.trace.events({}, 1)[0]!.seq;
 }, 60_000);
 
-it('tells a first Apply in about ten sentences, whatever the number of pods', async () => {
+it('narrates a first Apply in about ten sentences, for any number of pods', async () => {
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'nginx', image: 'nginx' }] } };
   const spec = { replicas: 8, selector: { matchLabels: { app: 'web' } }, template };
   await send('POST', deployments, { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec });
@@ -39,7 +39,7 @@ it('tells a first Apply in about ten sentences, whatever the number of pods', as
   ]);
 });
 
-it('tells of one pod by its name, and why it got its node', async () => {
+it('names a single pod and explains its placement', async () => {
   await send('PATCH', `${deployments}/web/scale`, { spec: { replicas: 9 } }, 'application/merge-patch+json');
   expect(await told()).toEqual([
     'You scaled Deployment web.',
@@ -50,7 +50,7 @@ it('tells of one pod by its name, and why it got its node', async () => {
   ]);
 });
 
-it('tells a rollout once in full, and then what became of the other pods', async () => {
+it('narrates one step of a rollout in full, then summarizes the other pods', async () => {
   const template = { spec: { containers: [{ name: 'nginx', image: 'nginx:2' }] } };
   await send('PATCH', `${deployments}/web`, { spec: { template } }, 'application/merge-patch+json');
   const lines = await told();
@@ -63,7 +63,7 @@ it('tells a rollout once in full, and then what became of the other pods', async
   expect(lines.at(-1)).toMatch(/^The other pods follow the same steps: \d more run now, and \d were stopped\.$/);
 });
 
-it('says what no node has room for, and what breaks', async () => {
+it('narrates unschedulable pods and failures', async () => {
   const container = { name: 'main', image: 'busybox', resources: { requests: { cpu: '64' } } };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'huge' }, spec: { containers: [container] } };
   await send('POST', '/api/v1/namespaces/default/pods', pod);

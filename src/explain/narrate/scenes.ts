@@ -29,7 +29,7 @@ const settling = 1000;
 
 interface SceneAction extends Action {
   events: TraceEvent[];
-  /** What is the same as before, only with other pods, and what it was before. */
+  /** Actions that repeat an earlier one for other pods, and that earlier action. */
   again?: SceneAction[];
   before?: SceneAction;
 }

@@ -12,7 +12,7 @@ const isPodRow = ({ object }: Row) => object?.kind === 'Pod';
 const ownerOf = ({ object }: Row) =>
   object?.kind === 'Node' || object?.kind === 'Event' ? object.kind : `${object?.namespace} ${ownerNameOf(object)}`;
 
-/** What a row says, apart from which pod, node and numbers. */
+/** A row's content, ignoring pod names, node names and numbers. */
 function shapeOf(row: Row): string {
   const [message] = row.messages;
   const { type, text = '', from, to, failed } = message ?? {};

@@ -6,7 +6,7 @@ export interface StuckState {
   name: string;
   /** Made one after the other, in the case's namespace unless the kind has none. */
   objects: Json[];
-  /** "Kind name" that is asked about; @ is the case's namespace. */
+  /** "Kind name" to diagnose; @ is the case's namespace. */
   ask: string;
   says: RegExp;
   fix?: RegExp;

@@ -48,7 +48,7 @@ export function findMistakes(text: string): Mistake[] {
 }
 
 /** Likely mistakes in an accepted text: typographic quotes that became part of a value. */
-export function findDoubts(text: string): Mistake[] {
+export function findLikelyMistakes(text: string): Mistake[] {
   return characterFindings(text)
     .filter((finding) => finding.label === 'Use plain quotes')
     .map((finding) => mistakeOf(text, finding, edited(text, finding.edits ?? [])));

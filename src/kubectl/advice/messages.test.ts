@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { editDistance } from '../../lib/edit-distance.ts';
 import { closest } from './finding.ts';
-import { plainly } from './server-errors.ts';
+import { explainFieldError } from './server-errors.ts';
 
 test("swapped letters are one edit, except in cobra's suggestions", () => {
   expect(['wbe', 'ewb', 'bd', 'bew'].map((word) => closest(word, ['web', 'db']))).toEqual([
@@ -19,5 +19,5 @@ test.each([
   ['9: spec.hull in body should be less than 5', 'cannot be `9`: it should be less than 5'],
   ['-1: must be positive', 'cannot be `-1`: it must be positive'],
 ])('rewords Invalid value: %s', (message, expected) => {
-  expect(plainly('spec.hull', `Invalid value: ${message}`)).toBe(`\`hull\` ${expected}`);
+  expect(explainFieldError('spec.hull', `Invalid value: ${message}`)).toBe(`\`hull\` ${expected}`);
 });

@@ -26,11 +26,14 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): Problem[] 
   );
   const fields = causes.length > 0 ? causes : fieldsIn(message);
   if (fields.length === 0) return [{ ...locate(text, at, 'kind'), message }];
-  return fields.map((field) => ({ ...locate(text, at, field.path), message: plainly(field.path, field.message) }));
+  return fields.map((field) => ({
+    ...locate(text, at, field.path),
+    message: explainFieldError(field.path, field.message),
+  }));
 }
 
 /** "Invalid value: -1: must be ..." of spec.replicas as "`replicas` cannot be `-1`: it must be ...". */
-export function plainly(path: string, message: string): string {
+export function explainFieldError(path: string, message: string): string {
   const field = `\`${pathSteps(path).findLast((step) => typeof step === 'string') ?? path}\``;
   const invalid = /^Invalid value: ("(?:\\.|[^"\\])*"|[^:{[]+): (.*)$/s.exec(message);
   if (invalid) {

@@ -77,7 +77,7 @@ const nameOnly = ({ apiVersion, kind, metadata }: KubeObject): KubeObject =>
   named({ apiVersion, kind, ...(metadata as Partial<ObjectReference>) });
 
 /** Diffs successive cluster states. */
-export class Changing {
+export class StateDiffer {
   #before = new Map<string, KubeObject>();
   /** Deleted and not recreated since. They may still be terminating. */
   readonly #deleted = new Set<string>();

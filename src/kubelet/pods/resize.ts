@@ -19,13 +19,13 @@ export interface ResizeProblem {
 }
 
 /** A resize Event. */
-export interface ResizeNews {
+export interface ResizeUpdate {
   type: 'Normal' | 'Warning';
   reason: 'ResizeStarted' | 'ResizeCompleted' | 'ResizeDeferred' | 'ResizeInfeasible' | 'ResizeError';
   message: string;
 }
 
-export interface Surroundings {
+export interface ResizeContext {
   node: Node | undefined;
   /** The other admitted pods. */
   others(): Pod[];
@@ -57,7 +57,7 @@ export class Allocations {
   }
 
   /** Allocates the desired resources if possible. Resolves with the Event to record, if any. */
-  async allocate(pod: Pod, { node, others, memory }: Surroundings): Promise<ResizeNews | undefined> {
+  async allocate(pod: Pod, { node, others, memory }: ResizeContext): Promise<ResizeUpdate | undefined> {
     const uid = pod.metadata.uid ?? '';
     const before = this.given(pod);
     const changed = before !== pod && !jsonEqual([...resourcesOf(pod)], [...resourcesOf(before)]);
@@ -82,7 +82,7 @@ export class Allocations {
   }
 
   /** Records that the allocation has been applied to the containers. */
-  complete(pod: Pod): ResizeNews | undefined {
+  complete(pod: Pod): ResizeUpdate | undefined {
     if (!this.#started.delete(pod.metadata.uid ?? '')) return undefined;
     return { type: 'Normal', reason: 'ResizeCompleted', message: resizeMessage(pod, 'completed') };
   }
@@ -127,7 +127,7 @@ function obstacle(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefine
 }
 
 /** A memory limit below current usage would get the container OOM-killed. */
-async function tooFull(pod: Pod, before: Pod, memory: Surroundings['memory']): Promise<ResizeProblem | undefined> {
+async function tooFull(pod: Pod, before: Pod, memory: ResizeContext['memory']): Promise<ResizeProblem | undefined> {
   const limitOf = (container: Pick<Container, 'resources'> | undefined) =>
     amountOf(container?.resources?.limits, 'memory') || Infinity;
   const lowered = partsOf(pod).filter(

@@ -4,7 +4,7 @@ import { parseLesson } from './format.ts';
 
 const read = (text: string) => parseActions({ name: 'steps.txt', text });
 
-test('reads commands, waits and what is done to processes', () => {
+test('parses commands, waits and process faults', () => {
   const text = [
     '# why',
     'kubectl apply -f a.yaml',
@@ -43,12 +43,9 @@ test('reads commands, waits and what is done to processes', () => {
   expect(actions[0]).toMatchObject({ why: 'why', text: 'kubectl apply -f a.yaml', line: 2 });
 });
 
-test.each(['rm -rf /', 'wait', 'pass soon', 'step 0', 'until done', 'kill a b'])(
-  'names the line that says "%s"',
-  (line) => {
-    expect(() => read(`kubectl version\n${line}`)).toThrow(/^steps\.txt:2: expected "kubectl \.\.\."/);
-  },
-);
+test.each(['rm -rf /', 'wait', 'pass soon', 'step 0', 'until done', 'kill a b'])('reports the line of "%s"', (line) => {
+  expect(() => read(`kubectl version\n${line}`)).toThrow(/^steps\.txt:2: expected "kubectl \.\.\."/);
+});
 
 test('actions belong to the step whose task they wait for next', () => {
   const lesson = parseLesson(

@@ -29,7 +29,7 @@ export interface Action {
   operation: Operation;
   /** The comment above it. */
   why: string;
-  /** As it is written. */
+  /** The source text. */
   text: string;
   file: string;
   line: number;

@@ -79,7 +79,7 @@ export type Condition = (
   | HomeFileCondition
   | AnswerCondition
 ) & {
-  /** As it is written. */
+  /** The source text. */
   text: string;
   /** The author's failure message. */
   otherwise: string;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { runExclusive } from './exclusive.ts';
 
-test('one after the other, also after one that failed; another cluster waits for nobody', async () => {
+test('runs serially, even after a failure, and independently per cluster', async () => {
   const [one, other] = [{}, {}] as Cluster[] as [Cluster, Cluster];
   const done: string[] = [];
   let letGo = () => {};

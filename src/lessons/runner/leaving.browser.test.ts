@@ -4,7 +4,7 @@ import type { ProcessFaults } from '../../env/process-faults.ts';
 import { lessonCatalog } from '../index.ts';
 import { progressKey, readProgress } from '../render/view.ts';
 
-/** A host whose cluster does nothing but break and be mended; notes what lessons do to it. */
+/** A host whose cluster supports only injecting and clearing faults. Records what lessons do to it. */
 function host() {
   const kept = new Map<string, unknown>();
   const done: string[] = [];
@@ -66,7 +66,7 @@ async function begin(page: ReturnType<typeof host>, id: string) {
 }
 const untaint = /taint \$node maintenance-/;
 
-test('what a lesson broke for all is mended when another one begins, and broken anew on return', async () => {
+test("a lesson's cluster-wide faults are cleared when another starts, and reinjected on return", async () => {
   const page = host();
   const first = await begin(page, bench);
   expect(page.done.some((line) => /maintenance=planned/.test(line))).toBe(true);

@@ -20,7 +20,7 @@ minutes: 1
 - [ ] \`second\` Light the other.
 `;
 
-test('a task is asked from the moment its step is looked at: what it wants may be so by chance before', async () => {
+test('a task is checked only once its step is opened, since it may pass by chance earlier', async () => {
   const kept = new Map<string, unknown>();
   const host: RunHost = {
     cluster: {

@@ -5,7 +5,7 @@ import { findKind } from '../../api/resources.ts';
 import { decodeTyped } from '../../api/serializer/decode.ts';
 import { notActedOn } from '../../api/support/warnings.ts';
 import { fieldsIn, pathSteps } from '../../kubectl/advice/locate.ts';
-import { plainly } from '../../kubectl/advice/server-errors.ts';
+import { explainFieldError } from '../../kubectl/advice/server-errors.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { FieldPath, Manifest } from '../manifest.ts';
 import { locateAdmissionError } from './admission-errors.ts';
@@ -86,7 +86,9 @@ const namesField = ({ field }: Cause) => field && !['patch', '<nil>'].includes(f
 
 function causeFindings(object: Draft, causes: Cause[], live: DryRun['live']): Finding[] {
   return causes.flatMap(({ field = '', message = '' }) =>
-    locateFieldError(object, field, message, live).map((path) => errorAt(path, plainly(field, shortened(message)))),
+    locateFieldError(object, field, message, live).map((path) =>
+      errorAt(path, explainFieldError(field, shortened(message))),
+    ),
   );
 }
 

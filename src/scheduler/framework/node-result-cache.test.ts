@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Node, Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
 import { randomInt, seededRandom } from '../../env/random.ts';
-import { node, pod, type World, world } from '../testing/world.ts';
+import { node, pod, type SchedulerFixture, world } from '../testing/world.ts';
 
 const names = ['a', 'b', 'c'];
 const image = { names: ['x:latest'], sizeBytes: 900 * 2 ** 20 };
@@ -20,7 +20,7 @@ const budget = (resourceVersion: number, disruptionsAllowed: number) =>
 const taint = { key: 'k', effect: 'NoSchedule' };
 
 /** The rejection reasons, with the scores or the preemption victims. */
-async function outcome(w: World, each: Pod) {
+async function outcome(w: SchedulerFixture, each: Pod) {
   const decision = w.decide(each);
   if ('nodeName' in decision)
     return [...[...decision.rejected].map(([name, { reasons }]) => `${name}: ${reasons}`).sort(), w.scores(each)];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
 import { randomInt, seededRandom } from '../../env/random.ts';
-import { node, type PodDraft, pod, type World, world } from '../testing/world.ts';
+import { node, type PodDraft, pod, type SchedulerFixture, world } from '../testing/world.ts';
 
 const zone = 'topology.kubernetes.io/zone';
 const app = (name: string) => ({ labelSelector: { matchLabels: { app: name } } });
@@ -24,7 +24,7 @@ const incoming = shapes.flatMap((shape, i) =>
 );
 
 /** The rejections and scores, without the random tie-break. */
-function verdict(w: World, each: Pod) {
+function verdict(w: SchedulerFixture, each: Pod) {
   const decision = w.decide(each);
   const rejected = 'nodeName' in decision ? decision.rejected : decision.diagnosis.rejected;
   return {

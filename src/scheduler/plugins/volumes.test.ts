@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CSINode, PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../api/generated/types.ts';
 import { CycleState } from '../framework/types.ts';
-import { node, type PodDraft, pod, type WorldOptions, world } from '../testing/world.ts';
+import { type FixtureOptions, node, type PodDraft, pod, world } from '../testing/world.ts';
 
 const claim = (name: string, more: { volume?: string; class?: string; modes?: string[]; size?: string } = {}) =>
   ({
@@ -62,7 +62,7 @@ const uses = (...claims: string[]): PodDraft => ({
 const zoned = (zone: string) => ({ labels: { 'topology.kubernetes.io/zone': zone } });
 
 describe('a pod with PVCs', () => {
-  const cases: { name: string; options: WorldOptions; pod: PodDraft; place: string }[] = [
+  const cases: { name: string; options: FixtureOptions; pod: PodDraft; place: string }[] = [
     {
       name: 'is scheduled to the node of its local PV',
       options: {

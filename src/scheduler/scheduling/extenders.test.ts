@@ -3,7 +3,7 @@ import { RestClient } from '../../client/index.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { readSchedulerConfiguration } from '../config/read.ts';
 import { CycleState } from '../framework/types.ts';
-import { node, pod, type WorldOptions, world } from '../testing/world.ts';
+import { type FixtureOptions, node, pod, world } from '../testing/world.ts';
 import { Extenders } from './extenders.ts';
 import { cycleRecord } from './record.ts';
 
@@ -126,7 +126,7 @@ kind: KubeSchedulerConfiguration
 extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', preemptVerb: preempt, ${extender}}]`);
     const extenders = new Extenders(configuration.extenders, client, clock);
     const pods = Object.fromEntries(nodes.map(({ metadata: { name } }) => [name, [pod(`low-${name}`, full)]]));
-    const consultExtenders: WorldOptions['consultExtenders'] = (each, ways) =>
+    const consultExtenders: FixtureOptions['consultExtenders'] = (each, ways) =>
       extenders.preempt(each, ways, (name) => pods[name] ?? []);
     const { preempt: run, evicted } = world({ nodes, pods, configuration, consultExtenders });
     return { evicted, result: run(high) };

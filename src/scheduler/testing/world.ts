@@ -62,7 +62,7 @@ export function pod(name: string, draft: PodDraft = {}): Pod {
   } as unknown as Pod;
 }
 
-export interface World {
+export interface SchedulerFixture {
   cache: SchedulerCache;
   framework: Framework;
   algorithm: Algorithm;
@@ -80,7 +80,7 @@ export interface World {
   preempt(pod: Pod): Promise<PostFilterResult>;
 }
 
-export interface WorldOptions {
+export interface FixtureOptions {
   nodes: Node[];
   /** Bound pods, by node. */
   pods?: Record<string, Pod[]>;
@@ -103,7 +103,7 @@ export interface WorldOptions {
 
 const none: readonly Pod[] = [];
 
-export function world(options: WorldOptions): World {
+export function world(options: FixtureOptions): SchedulerFixture {
   const env = new Simulation({ seed: 1 }).env('scheduler');
   const cache = new SchedulerCache(env.clock);
   const evicted: string[] = [];

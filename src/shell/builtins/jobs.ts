@@ -10,7 +10,7 @@ import { abortLine } from '../interpreter/limits.ts';
 import { shellPid } from '../interpreter/special-variables.ts';
 import type { Job, State } from '../interpreter/state.ts';
 
-/** Where process IDs begin; $$ is one less. */
+/** The first job's PID. $$ is one less. */
 const firstPid = 4243;
 const maxJobs = 1000;
 /** ms that a job has to open its port. */
@@ -48,7 +48,7 @@ export function startJob(
   return { number, pid: job.pid, done: job.done };
 }
 
-/** A job that opens a port on localhost gets the time for it before the shell goes on: in what is pasted the next line asks that port. */
+/** Waits for a job to open its localhost port, because the next pasted line usually connects to it. */
 export async function portOpened(
   text: string,
   done: Promise<number>,
@@ -74,14 +74,14 @@ function line(job: Job, jobs: readonly Job[], withPid = false): string {
   return `[${job.number}]${mark} ${pid} ${stateOf(job).padEnd(24)}${job.text}${job.code === undefined ? ' &' : ''}\n`;
 }
 
-/** Forgets the jobs that have ended; in a terminal each end is told once. */
+/** Removes finished jobs. A terminal reports each once. */
 export function reap({ machine }: State, io: KubectlIo): void {
   const { jobs } = machine;
   if (io.tty) for (const each of jobs) if (each.code !== undefined) io.stderr(line(each, jobs));
   machine.jobs = jobs.filter((each) => each.code === undefined);
 }
 
-/** The job that "%2", "%%", "%+", "%-", "%kubectl" or nothing means. */
+/** Resolves a job spec: "%2", "%%", "%+", "%-", "%kubectl" or none. */
 function jobOf(word: string | undefined, { machine: { jobs } }: State): Job | undefined {
   const name = (word ?? '%%').replace(/^%/, '');
   if (['', '%', '+'].includes(name)) return jobs.at(-1);
@@ -92,7 +92,7 @@ function jobOf(word: string | undefined, { machine: { jobs } }: State): Job | un
   );
 }
 
-/** One job for fg and bg; says so when there is none. */
+/** Resolves the job for fg and bg, or prints an error. */
 function named(command: string, args: readonly string[], run: CommandContext): Job | undefined {
   const found = jobOf(args[0], run.state);
   if (!found || found.code !== undefined) {
@@ -213,14 +213,14 @@ export const jobBuiltins: Record<string, ShellCommand> = {
         ? jobOf(word, run.state)
         : run.state.machine.jobs.find((each) => each.pid === Number(word));
       if (job && job.code === undefined) {
-        // signal 0 only asks whether it is there
+        // Signal 0 only checks that the process exists.
         if (signal !== 'EXIT') job.stop();
         continue;
       }
       err(run, `bash: kill: ${word.startsWith('%') ? `${word}: no such job` : `(${word}) - No such process`}\n`);
       code = 1;
     }
-    // it ends by itself a moment later; what follows should find it gone
+    // The job exits asynchronously, and the next command should find it gone.
     await sleep(run.io.clock, 0);
     return code;
   },

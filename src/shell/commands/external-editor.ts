@@ -17,7 +17,7 @@ export function externalEditor(run: CommandContext): KubectlIo['edit'] {
   if (pageEditors.includes(program))
     return edit && (async (text, name) => edit(text, name, await editOptions(program, run)));
   return async (text, name) => {
-    // without an ending: the page would open a new manifest for people to see
+    // No extension, or the page would open the file as a new manifest.
     const path = `/tmp/${name.replace(/\.\w+$/, '')}`;
     await files.write(path, text);
     try {

@@ -27,6 +27,6 @@ const reasons: Record<string, string> = {
   python3: 'There is no Python in this terminal.',
 };
 
-/** Why a program is not there, in one sentence. */
+/** Why a program is unavailable, in one sentence. */
 export const unsupportedReason = (name: string): string | undefined =>
   reasons[name] ?? shellAddons.map(({ unsupported }) => unsupported?.[name]).find(Boolean);

@@ -45,7 +45,7 @@ function sequence(inside: string): string[] | undefined {
   return values;
 }
 
-/** All words that a word's text stands for. */
+/** Performs brace expansion on a word. */
 export function expandBraces(text: string): string[] {
   for (let open = 0; open < text.length; open++) {
     const past = skip(text, open);

@@ -38,7 +38,7 @@ export function startCoprocess(
   inputs.set(reads, said.input);
   outputs.set(writes, told.write.bind(told));
   closers.set(writes, () => told.close());
-  // it does not outlive a script; a terminal's shell goes on
+  // A coprocess ends with its script, but persists in an interactive shell.
   if (!state.interactive) state.opened.push(async () => told.close());
   const list = name?.value ?? 'COPROC';
   state.set(list, [String(reads), String(writes)]);

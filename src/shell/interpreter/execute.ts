@@ -138,7 +138,7 @@ async function inBackground({ command, pos, end }: Statement, run: CommandContex
   await portOpened(text, done, before, run);
 }
 
-/** The words of a command whose text is not at hand. */
+/** Reconstructs a command whose source text is unavailable. */
 function textOf(command: Statement['command']): string {
   if (command.type !== 'Command') return command.type.toLowerCase();
   return [command.name?.text, ...command.args.map((word) => word.text)].join(' ');
@@ -156,7 +156,7 @@ async function runNode(node: Statement['command'], run: CommandContext): Promise
     for (const [i, operator] of node.operators.entries()) {
       run.state.lastExit = code;
       if (hasRun && !node.operators.includes('||', i)) reportExit(node.commands[i] as PipelineNode, code, run, true);
-      // it was asked, and this is the answer
+      // The status was tested, so it does not trigger errexit.
       run.state.errexitSuppressed = true;
       hasRun = (operator === '&&') === (code === 0);
       if (!hasRun) continue;

@@ -20,7 +20,7 @@ export async function runUntilExit(run: CommandContext, work: () => Promise<numb
   return code;
 }
 
-/** Ends what `exec` opened. */
+/** Closes the files that `exec` opened. */
 export async function close(state: State): Promise<void> {
   await runAll(state.opened.splice(0));
 }
@@ -50,7 +50,7 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
       return error.count;
     }
   } finally {
-    // it may have set another, or none
+    // The handler may have replaced or removed the trap.
     if (state.traps.get(signal) === meanwhile) state.traps.inherit([[signal, command]]);
   }
   state.lastExit = code;

@@ -165,7 +165,7 @@ export async function expandAssigned(word: Word, by: Expander): Promise<string> 
   return joined(all, by.state);
 }
 
-/** A word as a pattern: what was quoted stands for itself. */
+/** Expands a word as a pattern. Quoted parts are literal. */
 export async function patternOf(word: Word, by: Expander): Promise<string> {
   const extended = by.state.options.extglob && /[?*+@!]\(/.test(word.text) ? patternFrom(word.text) : word;
   // The parser leaves the wildcard of ${x#*(} as unquoted text.

@@ -2,13 +2,13 @@
 
 import { checkWordCount } from './limits.ts';
 
-/** A piece of a word: quoted ones are neither split nor taken as patterns. `next`: a new word begins after it. */
+/** Part of a word. Quoted parts are neither split nor globbed. `next`: a new word starts after it. */
 export interface Piece {
   text: string;
   quoted: boolean;
-  /** Whether * ? [ in it are meant as patterns. */
+  /** Whether * ? [ are glob characters. */
   pattern?: boolean;
-  /** Whether it is split at blanks. */
+  /** Whether it is subject to field splitting. */
   split?: boolean;
   next?: boolean;
   /** From $* or ${a[*]}, which an assignment joins with IFS. */
@@ -17,7 +17,7 @@ export interface Piece {
 
 export interface Field {
   text: string;
-  /** An empty word that stands between two characters which end words. */
+  /** Marks an empty field between two delimiters. */
   begun: boolean;
 }
 
@@ -29,7 +29,10 @@ const separators = (ifs: string): RegExp => {
   return new RegExp(other ? `${blanks}*([${other}])${blanks}*|${blanks}+` : `${blanks}+()`, 'g');
 };
 
-/** The parts of a text; the first and the last are empty where it begins or ends with a separator, and join what stands beside them. */
+/**
+ * Splits text into fields. The first and last join the adjacent text, and are empty if the text starts or ends with a
+ * separator.
+ */
 export function fieldsOf(text: string, ifs = ' \t\n'): Field[] {
   if (ifs === '') return [{ text, begun: false }];
   const fields: Field[] = [];
@@ -43,7 +46,7 @@ export function fieldsOf(text: string, ifs = ' \t\n'): Field[] {
   return fields;
 }
 
-/** The words of a line for `read`: at most `count`, the last of which keeps the rest as it is. */
+/** Splits a line for `read` into at most `count` fields. The last holds the unsplit remainder. */
 export function wordsOf(line: string, ifs = ' \t\n', count = Number.POSITIVE_INFINITY): string[] {
   if (ifs === '') return [line];
   const blanks = [...ifs].filter((char) => /[ \t\n]/.test(char));

@@ -21,12 +21,12 @@ export const plainText = (text: string): string =>
     .replace(/[\u00a0\u2007\u202f]/g, ' ')
     .replace(/[\u200b\u2060]/g, '');
 
-/** What errors say when a text ends too early. */
+/** Matches errors about incomplete input. */
 const early = /^(unterminated|expected ('do'|'done'|'then'|'fi'|'esac'|'\}'|'\)'|'\]\]'|command))/;
 
 /** The end of a here-document that is still missing, if any. */
 function openHereDocument(text: string): boolean {
-  // a stand-in for the lines to come: if it ends up in a body, the body is open
+  // A placeholder for further lines. If it lands in a here-document, that is unterminated.
   const mark = '\u0001';
   let open = false;
   const look = (value: unknown): void => {
@@ -51,7 +51,7 @@ export function isIncomplete(text: string): boolean {
   const errors = parse(text).errors ?? [];
   const last = errors.at(-1);
   if (!last) return false;
-  // an error in the middle is a mistake; one at the end, or of something begun and never ended, may still be mended by what follows
+  // An error in the middle is final. One at the end, or an unterminated construct, may be resolved by more input.
   const atEnd = last.pos >= text.trimEnd().length || errors.some((error) => error.message.startsWith('unterminated'));
   return atEnd && errors.every((error) => early.test(error.message));
 }

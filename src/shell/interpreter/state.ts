@@ -23,7 +23,7 @@ export interface Job {
   stop(): void;
 }
 
-/** A text, a list (which may have gaps), or what `declare -A` makes. */
+/** A string, a possibly sparse indexed array, or an associative array. */
 export type Value = string | string[] | Map<string, string>;
 
 /** Another name for a variable, or for one place of a list: `declare -n`. */
@@ -95,13 +95,13 @@ export class State {
   errexitSuppressed = false;
   /** The exit code of the last $(...): that of a command which only assigns. */
   substituted = 0;
-  /** Whether somebody types here; a script is not. */
+  /** False for scripts. */
   interactive = true;
   /** Runs the COMMAND of an `ssh NODE COMMAND` that was typed at a prompt. */
   typedRemotely = false;
   /** Where the input comes from since `exec < FILE`, for commands that would read `from`. */
   reads: { from: Input; to: Input } | undefined;
-  /** Where getopts is: in which argument, at which letter. */
+  /** The position of getopts: argument and letter. */
   option = { index: 1, letter: 1 };
   /** The running functions and sourced files, innermost first (call-stack.ts). */
   calls: { name: string; command: State['command']; callerFile: string | undefined }[] = [];
@@ -166,7 +166,7 @@ export class State {
     this.started = machine.now();
   }
 
-  /** What a subshell starts with: its changes stay with it. */
+  /** Copies the state for a subshell. */
   fork(): State {
     const copy = new State(this.machine);
     const entries = this.variables.size + this.functions.size + this.aliases.size;
@@ -200,7 +200,7 @@ export class State {
     return copy;
   }
 
-  /** What another program starts with: what was exported. */
+  /** The state of a child process, which inherits only exports. */
   ofScript(): State {
     const copy = new State(this.machine);
     for (const name of this.exported) copy.exported.add(name);
@@ -302,7 +302,7 @@ export class State {
     );
   }
 
-  /** What stands between words that become one, as in "$*". */
+  /** The separator for joining words, as in "$*". */
   get separator(): string {
     return (this.get('IFS') ?? ' ').slice(0, 1);
   }

@@ -7,7 +7,7 @@ import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { decodeInput, encodeValue } from './raw-bytes.ts';
 
-/** Whoever writes without end waits for what it returns, if anything: the reader is behind. */
+/** Returns a promise for backpressure when the reader is behind. Unbounded writers must await it. */
 export interface Output {
   (data: string | Uint8Array): void | Promise<void>;
   /** Set for a regular file, as it was when opened. */
@@ -16,14 +16,14 @@ export interface Output {
   flush?(): Promise<void>;
 }
 
-/** A source of bytes that is read by one command after the other. */
+/** A byte source shared by successive commands. */
 export class Input {
   readonly #pull: () => Promise<Uint8Array | undefined>;
   #next: Promise<Uint8Array | undefined> | undefined;
   #rest: Uint8Array | undefined;
-  /** Whether these are the keys of a terminal. */
+  /** Whether the input is a terminal. */
   readonly terminal: boolean;
-  /** False where there is no input at all, not even an empty one. */
+  /** False if no input is attached, as opposed to an empty one. */
   readonly given: boolean;
   isDevice = false;
   /** Set for a regular file, in which a program can seek. */
@@ -82,7 +82,7 @@ export class Input {
     const next = this.#next ?? this.#pull();
     this.#next = next;
     const chunk = await next;
-    // somebody else may have taken it meanwhile, or the one who asked is gone
+    // Another reader may have consumed the chunk, or the caller may have exited.
     if (!stillWanted()) return undefined;
     if (this.#next !== next) return this.read(stillWanted);
     this.#next = undefined;
@@ -94,7 +94,10 @@ export class Input {
     if (bytes.length > 0) this.#rest = this.#rest ? concat([bytes, this.#rest]) : bytes;
   }
 
-  /** One line without its end, or its first `most` characters; undefined at the end of the input. What follows stays. `ended`: its end was there. */
+  /**
+   * Reads one line without its delimiter, up to `most` characters. Undefined at EOF. The rest stays buffered. `ended`:
+   * the delimiter was found.
+   */
   async line({
     end = '\n',
     most = Number.POSITIVE_INFINITY,
@@ -131,7 +134,7 @@ export class Input {
     return new TextDecoder().decode(await this.bytes());
   }
 
-  /** This input as a stream for one command; `end` when the command is over. */
+  /** This input as a stream for one command. Call `end` when the command exits. */
   lend(): { stream: ReadableStream<Uint8Array>; end(): void } {
     let over = false;
     const stream = new ReadableStream<Uint8Array>(
@@ -211,7 +214,7 @@ export class Pipe {
     this.#wake?.();
   }
 
-  /** The reader is done. */
+  /** Closes the read end. */
   leave(): void {
     this.#left = true;
     this.#taken?.();

@@ -6,7 +6,7 @@ import { lockNameOf } from '../../cluster/browser/page-lock.ts';
 import { currentSandbox } from '../../cluster/storage/list.ts';
 import { choose, openPage, webDeployment } from '../testing/open-page.ts';
 
-/** What axe finds serious on the page as it stands. */
+/** Serious axe violations on the current page. */
 async function seriousProblems(): Promise<string[]> {
   const result = await axe.run(document.body, { resultTypes: ['violations'] });
   return result.violations
@@ -30,7 +30,7 @@ describe('the page', () => {
     await expect.element(screen.getByText('2 nodes ready', { exact: true })).toBeVisible();
   });
 
-  test('applies the open file by button, shows what kubectl said, and keeps what was typed', async () => {
+  test("applies the open file by button, shows kubectl's output, and keeps the text", async () => {
     const asked: unknown[] = [];
     const { screen, workspace } = await openPage({
       kubectl: async (args, io) => {
@@ -63,7 +63,7 @@ describe('the page', () => {
     expect(workspace.lists.pods.all.length).toBe(2);
   });
 
-  test('Help finds what is acted on, and what is not', async () => {
+  test('Help finds supported and unsupported features', async () => {
     const missing = kindList()
       .flatMap(({ rows }) => rows)
       .find(({ actedOn }) => !actedOn)!;
@@ -99,7 +99,7 @@ describe('the page', () => {
     await expect.element(screen.getByText('2 nodes ready', { exact: true })).toBeVisible();
   });
 
-  test('tells the truth about time, storage and what failed, with a way out of each', async () => {
+  test('reports clock, storage and failure states, each with a remedy', async () => {
     const { screen, cluster, workspace } = await openPage();
     const done: string[] = [];
     cluster.behind = 754_000;
@@ -143,7 +143,7 @@ describe('the page', () => {
     expect(done).toEqual(['taken over']);
   });
 
-  test('the timeline says what came of a decision as soon as that is known', async () => {
+  test("the timeline shows a decision's outcome as soon as it is known", async () => {
     const { screen, cluster } = await openPage();
     await screen.getByRole('tab', { name: 'Timeline' }).click();
     const at = { time: Date.now(), traceId: '1'.repeat(32) };

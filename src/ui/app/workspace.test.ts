@@ -56,7 +56,7 @@ test('breakpoints of the last visit stop the cluster of this one', () => {
   page.release();
 });
 
-test('a tab that only follows the cluster does not say that it paused it', () => {
+test('a follower tab does not claim to have paused the cluster', () => {
   const { page } = adopt(true);
   page.stepping.togglePause();
   expect(page.stepping.conductor.paused).toBe(false);
@@ -73,7 +73,7 @@ function timesShown(page: Workspace, seconds: number): number {
   return shown.size - 1;
 }
 
-test('a page that is left alone for half a minute dozes, and is up to date as soon as the reader is back', () => {
+test('the page idles after 30 s without input, and catches up when the user returns', () => {
   const { page } = adopt(false);
   expect([timesShown(page, 30), timesShown(page, 23), page.ticker.isIdle]).toEqual([30, 4, true]);
   page.ticker.wake();

@@ -11,7 +11,7 @@ async function enter(locator: { element(): Element }): Promise<void> {
   await userEvent.keyboard('{Enter}');
 }
 
-test('what takes the place of a button gets its focus, and what was opened gives it back', async () => {
+test("focus moves to a button's replacement, and returns on close", async () => {
   const { screen } = await openReady();
   const member = screen.getByRole('button', { name: /^etcd-3/ });
   await enter(member);
@@ -40,7 +40,7 @@ test('a button that is switched off for a moment has the focus again afterwards'
   }
 });
 
-test('when a button has gone, the next key writes nothing: it is still meant for the page', async () => {
+test('after a button is removed, the next key goes to the page and types nothing', async () => {
   const { screen } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   await enter(screen.getByRole('button', { name: 'Resume', exact: true }));
@@ -61,7 +61,7 @@ test('in a narrow window the focus goes along from pane to pane', async () => {
   await enter(screen.getByRole('button', { name: 'Close the inspector' }));
   await expect.element(server).toHaveFocus();
   await cluster.roll(cluster.put('deployments', webDeployment(1)));
-  // into what is loaded only then
+  // Into lazily loaded content.
   await enter(screen.getByRole('button', { name: /^manager-1/ }));
   await userEvent.keyboard('{ArrowRight}');
   await enter(screen.getByRole('button', { name: /controller created ReplicaSet/ }).first());

@@ -4,7 +4,7 @@ import { openReady, webDeployment } from '../testing/open-page.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
-test('a disaster is played from its card, says what comes next, and can be taken back', async () => {
+test('a fault is injected from its card, predicts its effect, and can be undone', async () => {
   const { screen, cluster } = await openReady();
   const open = () => screen.getByRole('button', { name: 'Faults', exact: true }).click();
   await open();
@@ -29,7 +29,7 @@ test('a split network leaves a majority, and heals whole', async () => {
   expect(cluster.faults.cuts).toEqual([]);
 });
 
-test('a bad image is shipped with kubectl, as anybody would', async () => {
+test('a bad image is deployed with kubectl', async () => {
   const asked: unknown[] = [];
   const { screen, cluster } = await openReady({
     kubectl: async (args) => {

@@ -3,7 +3,7 @@ import { cutOff } from '../state/faults.svelte.ts';
 
 const names = ['etcd-1', 'etcd-2', 'etcd-3', 'kube-apiserver-1', 'node-1'];
 
-test('cut off is who does not reach the largest group, by whatever way', () => {
+test('a process is partitioned if it has no path to the largest group', () => {
   expect([...cutOff(names, [])]).toEqual([]);
   expect([...cutOff(names, [{ a: 'node-1', b: '*' }])]).toEqual(['node-1']);
   expect([...cutOff(names, [{ a: 'etcd-1', b: 'etcd-2' }])]).toEqual([]);

@@ -1,4 +1,4 @@
-<!-- All words of the glossary, in order. -->
+<!-- All glossary terms, in order. -->
 <script lang="ts">
   import Prose from '../common/Prose.svelte';
   import { glossary } from './terms.ts';

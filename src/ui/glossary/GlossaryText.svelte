@@ -5,7 +5,7 @@
 
   interface Props {
     text: string;
-    /** Everyday words, too: for titles and labels. */
+    /** Also marks everyday words. For titles and labels. */
     all?: boolean;
   }
   let { text, all = false }: Props = $props();

@@ -4,7 +4,7 @@ import { explanationOf, glossary, piecesOf } from './terms.ts';
 const marked = (text: string, all = false) =>
   piecesOf(text, all).flatMap((each) => (each.explained ? [each.text] : []));
 
-test('words are found once each, in the plural and at the start of a sentence', () => {
+test('finds each term once, including plural and capitalized forms', () => {
   const text = 'Followers elect a leader in a new term; the leader renews its Lease.';
   expect(marked(text)).toEqual(['Followers', 'leader', 'term', 'Lease']);
   expect(
@@ -14,17 +14,17 @@ test('words are found once each, in the plural and at the start of a sentence', 
   ).toBe(text);
 });
 
-test('names are not words: neither in a path nor with a hyphen', () => {
+test('ignores terms in paths and hyphenated names', () => {
   expect(marked('kube-scheduler-1 writes default/leader and leader-1')).toEqual([]);
   expect(marked('a secret job, a lease on life')).toEqual([]);
 });
 
-test('everyday words are left alone in sentences, and explained where asked for', () => {
+test('marks everyday words only on request', () => {
   expect(marked('The pods of the node')).toEqual([]);
   expect(marked('API server', true)).toEqual(['API server']);
   expect(marked('Controller managers', true)).toEqual(['Controller managers']);
 });
 
-test('every word finds its own explanation', () => {
+test('every term resolves to its own definition', () => {
   for (const [word, text] of Object.entries(glossary)) expect(explanationOf(word)).toBe(text);
 });

@@ -180,7 +180,7 @@ const find = (words: readonly string[]) => {
 const anyWord = find(Object.keys(glossary));
 const specialWord = find(Object.keys(special));
 
-/** The explanation of a word as it stands in a text ("Leaders"), or undefined. */
+/** The definition of a term in any inflection ("Leaders"), or undefined. */
 export function explanationOf(word: string): string | undefined {
   const lower = (text: string) => (text[0] ?? '').toLowerCase() + text.slice(1);
   const forms = [word, lower(word), word.replace(/s$/, ''), lower(word.replace(/s$/, ''))];
@@ -192,7 +192,7 @@ export interface Piece {
   explained: boolean;
 }
 
-/** Cuts a text where it uses words of the glossary; each word counts once. `all`: everyday ones, too. */
+/** Splits text at the first use of each glossary term. `all` includes everyday words. */
 export function piecesOf(text: string, all = false): Piece[] {
   const pieces: Piece[] = [];
   const seen = new Set<string>();

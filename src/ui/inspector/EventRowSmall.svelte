@@ -8,7 +8,7 @@
   let { event, onopen }: { event: TraceEvent; onopen: () => void } = $props();
   const { timeline } = useFeatures();
   const text = $derived.by(() => {
-    // what came of a decision may be reported after it
+    // A decision's outcome may be reported later.
     void timeline.total;
     return withDisplayNames(narrate(event, timeline.log));
   });

@@ -28,7 +28,7 @@ function shop() {
   };
 }
 
-test('a form is posted once, and its cookie goes along to where it leads', async () => {
+test('a form is posted once, and its cookie follows the redirect', async () => {
   const { asked, open } = shop();
   expect((await open('/login?to=/home', new URLSearchParams({ name: 'a n' }))).url.pathname).toBe('/home');
   expect(asked).toEqual(['/login name=a+n localhost:8080', '/home - who=ann localhost:8080']);
@@ -44,7 +44,7 @@ test.each([
   expect(asked.filter((each) => !each.startsWith('/go '))).toEqual([]);
 });
 
-test('links and forms become wishes, with the button that was pressed', () => {
+test('links and forms become navigation requests, including the submit button', () => {
   const frame = document.body.appendChild(document.createElement('iframe'));
   const inner = frame.contentDocument as Document;
   inner.body.innerHTML = `<a href="../b?c=1"></a><a href="#top"></a><form action="find?old"><input name="action" value="x y">

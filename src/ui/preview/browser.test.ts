@@ -19,7 +19,7 @@ async function open(address: string, pageRequest: Partial<PageRequest> = {}): Pr
 
 const clock = { now: () => 0, after: () => () => {} };
 
-test('the reader opens the API at the port of kubectl proxy, and nowhere else', async () => {
+test('the user can open the API only on the port of kubectl proxy', async () => {
   expect(await open(secrets, { isTyped: true })).toBe(secrets);
   await expect(open(`https://kubernetes.default${secrets}`, { isTyped: true })).rejects.toThrow('Run kubectl proxy');
 });

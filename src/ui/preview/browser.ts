@@ -31,7 +31,7 @@ export interface PageRequest {
     | undefined;
 }
 
-const mostRedirects = 20;
+const maxRedirects = 20;
 const toServerInPod = /^\/api\/v1\/namespaces\/[\w-]+\/(pods|services)\/[\w.:-]+\/proxy(\/|$)/;
 
 export class Browser {
@@ -47,7 +47,7 @@ export class Browser {
     { url, posted, request, isTyped = false }: PageRequest,
     site: Site,
   ): Promise<{ response: Response; url: URL }> {
-    for (let redirects = 0; redirects <= mostRedirects; redirects++) {
+    for (let redirects = 0; redirects <= maxRedirects; redirects++) {
       const response = await this.#ask({ url, posted, request, isTyped: isTyped && redirects === 0 }, site);
       const to = redirectOf(response, url);
       if (!to) return { response, url };
@@ -58,7 +58,7 @@ export class Browser {
       if (request?.method === 'POST' || response.status === 303)
         request &&= { ...request, method: 'GET', body: new Uint8Array() };
     }
-    throw new Error(`Too many redirects: ${url.host} redirected more than ${mostRedirects} times.`);
+    throw new Error(`Too many redirects: ${url.host} redirected more than ${maxRedirects} times.`);
   }
 
   /** Opens a raw connection and returns the request headers to use. Rejects with a user-facing message. */

@@ -21,7 +21,7 @@ export interface FrameHostOptions {
 }
 
 /** Maximum concurrent requests and WebSockets per page. */
-const mostOpen = 64;
+const maxOpen = 64;
 
 /** Shows a page in the frame, and serves it until `signal` aborts. */
 export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: AbortSignal): void {
@@ -31,7 +31,7 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
   let open = 0;
 
   async function counted(work: () => Promise<void>): Promise<void> {
-    if (open >= mostOpen) throw new Error(`The page has more than ${mostOpen} requests open at once.`);
+    if (open >= maxOpen) throw new Error(`The page has more than ${maxOpen} requests open at once.`);
     open++;
     await work().finally(() => open--);
   }

@@ -6,7 +6,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import type { SocketMessage } from './messages.ts';
 import { type Connection, openWebSocket } from './websocket.ts';
 
-/** A client of ours, connected to a server of the library `ws`. */
+/** Connects our client to a `ws` server. */
 async function meet(serve: (socket: WebSocket) => void, path = '/chat?room=1') {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0, path: '/chat' });
   server.on('connection', serve);
@@ -29,7 +29,7 @@ async function meet(serve: (socket: WebSocket) => void, path = '/chat?room=1') {
   return { say, heard, after };
 }
 
-test('texts and bytes of every size go there and back, and both agree to close', async () => {
+test('round-trips text and binary messages of every size, and closes cleanly', async () => {
   const { say, heard, after } = await meet((socket) =>
     socket.on('message', (data, binary) => socket.send(data, { binary })),
   );
@@ -44,7 +44,7 @@ test('texts and bytes of every size go there and back, and both agree to close',
   expect(await after(8)).toEqual([...messages, { type: 'close', code: 4000, reason: 'enough' }]);
 });
 
-test('a message in pieces is one, also with a ping in between, which is answered', async () => {
+test('reassembles a fragmented message and answers an interleaved ping', async () => {
   const { after } = await meet((socket) => {
     socket.send(Buffer.from('ö').subarray(0, 1), { fin: false, binary: false });
     socket.ping('there?');

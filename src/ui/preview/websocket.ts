@@ -16,7 +16,7 @@ export type Connection = Pick<TerminalSession, 'stdin' | 'stdout' | 'close'>;
 
 const opcodes = { more: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 const largest = 16 * 2 ** 20;
-/** Codes that are never sent: none was given; the connection broke. */
+/** Reserved close codes, never sent: no status and abnormal closure. */
 const [noCode, broken] = [1005, 1006];
 
 const randomBytes = (length: number) => Uint8Array.from({ length }, () => randomInt(systemRandom, 256));

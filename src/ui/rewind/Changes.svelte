@@ -22,7 +22,7 @@
   const rewind = rewindOf(features);
   const most = 8;
 
-  /** Just before a mark, so that what it stands for is among the changes. */
+  /** Just before a mark, so that the diff includes its change. */
   const beside = ({ time, kind }: Mark) => (kind === 'bookmark' ? time : time - 1);
   /** The time to compare with, or 0 for now. In the live view it defaults to the user's last action. */
   let other = $state(initial());
@@ -37,7 +37,7 @@
     return last ? beside(last) : 0;
   }
 
-  // from the past back to now there would be nothing between the two
+  // On returning to the present, comparing with the present would show nothing.
   $effect(() => {
     if (!connection.past && untrack(() => other) === 0) other = initial();
   });

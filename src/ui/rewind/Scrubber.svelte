@@ -96,7 +96,7 @@
     border-top-color: var(--accent);
   }
 
-  /* as long now as in the past, which has more buttons: the line must not shrink under the pointer that drags along it */
+  /* Same width as when rewound, where there are more buttons: the track must not shrink during a drag. */
   .way {
     flex: 1;
     max-width: max(17em, 100% - var(--beside, 50em));
@@ -183,7 +183,7 @@
       min-width: 40px;
     }
 
-    /* one thing at a time: first the offer is answered */
+    /* Hidden until the offer is answered. */
     :global(section) + .tools {
       display: none;
     }

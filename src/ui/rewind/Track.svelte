@@ -1,4 +1,4 @@
-<!-- The last hour as a line to drag along: the newest end is now. Marks on it say where something happened. -->
+<!-- A draggable track of the last hour, ending at the present, with marks for notable events. -->
 <script lang="ts">
   import type { Mark } from '../../trace/history.ts';
   import { useFeatures } from '../state/features.ts';
@@ -14,7 +14,7 @@
   const near = 7;
 
   let width = $state(600);
-  /** Where the user drags to, before it is read. */
+  /** The drag position, before its state has loaded. */
   let dragged = $state<number | undefined>();
 
   const from = $derived(rewind.from);

@@ -4,7 +4,7 @@ import { compare } from './compare.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 
-test('says what was made, changed and taken away between two revisions', async () => {
+test('lists objects created, changed and deleted between two revisions', async () => {
   const { call, raw, server } = await startHarness();
   const moment = async () => {
     const { metadata } = (await call('GET', path)).body;

@@ -15,7 +15,7 @@ export interface ObjectChange {
 }
 
 /** Kinds that change constantly and hold no desired state. */
-const passedOver = new Set(['Event', 'Lease', 'EndpointSlice', 'Endpoints', 'ControllerRevision']);
+const ignoredKinds = new Set(['Event', 'Lease', 'EndpointSlice', 'Endpoints', 'ControllerRevision']);
 
 interface Kind {
   kind: string;
@@ -25,7 +25,7 @@ interface Kind {
 const builtIn: readonly Kind[] = [
   ...new Map(
     resources
-      .filter(({ kind, verbs }) => verbs.includes('list') && verbs.includes('watch') && !passedOver.has(kind))
+      .filter(({ kind, verbs }) => verbs.includes('list') && verbs.includes('watch') && !ignoredKinds.has(kind))
       .map(({ group, version, plural, kind }) => [
         `${group}/${plural}`,
         { kind, path: `${group ? `/apis/${group}` : '/api'}/${version}/${plural}` },
@@ -46,7 +46,7 @@ export async function compare(fetch: Fetch, before: PastMoment, after: PastMomen
   return found.flat();
 }
 
-/** What the cluster's users defined themselves. */
+/** The kinds defined by CRDs. */
 async function kindsOfDefinitions(fetch: Fetch): Promise<Kind[]> {
   interface Definition extends KubeObject {
     spec: { group: string; names: { plural: string; kind: string }; versions: { name: string; served: boolean }[] };
@@ -78,7 +78,7 @@ function changesOf(
   const changes: ObjectChange[] = [];
   for (const [key, after] of is) {
     const before = was.get(key);
-    // one that was deleted and made again is another
+    // A recreated object is a different object.
     if (!before || before.metadata.uid !== after.metadata.uid) {
       changes.push({ key: keyFor(after), how: 'made', fields: [] });
       continue;

@@ -4,7 +4,7 @@ import { fieldChanges } from './field-changes.ts';
 
 const said = (kind: string, before: object, after: object) => describeChanges(kind, fieldChanges(before, after));
 
-test('a Deployment that is scaled, and its pods as they come', () => {
+test('a scaled Deployment and its new pods', () => {
   const web = (replicas: number, there: number, ready: number) => ({
     metadata: { generation: replicas },
     spec: { replicas },
@@ -58,7 +58,7 @@ test('a pod that gets its node and runs', () => {
   ]);
 });
 
-test('what controllers note for each other is not told', () => {
+test("omits controllers' bookkeeping", () => {
   const node = (annotations: object) => ({ metadata: { annotations } });
   const attach = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
   expect(said('Node', node(attach), node({ ...attach, 'node.alpha.kubernetes.io/ttl': '0' }))).toEqual([
@@ -67,7 +67,7 @@ test('what controllers note for each other is not told', () => {
   expect(said('Node', node(attach), node({ ...attach, team: 'blue' }))).toEqual(['Its annotation team is blue now.']);
 });
 
-test('what people write themselves: images, labels, entries, fields of their own kinds', () => {
+test('user edits: images, labels, entries and custom resource fields', () => {
   const spec = (image: string) => ({ template: { spec: { containers: [{ name: 'web', image }] } } });
   expect(said('Deployment', { spec: spec('nginx:1') }, { spec: spec('nginx:2') })).toEqual([
     'Container web specifies the image nginx:2 instead of nginx:1.',
@@ -89,7 +89,7 @@ test('what people write themselves: images, labels, entries, fields of their own
   expect(said('Boat', { spec: { sails: 2 } }, { spec: {} })).toEqual(['spec.sails is not set any more. It was 2.']);
 });
 
-test('a node that falls silent and is closed', () => {
+test('a node that stops reporting and becomes unschedulable', () => {
   const node = (ready: string, unschedulable?: true) => ({
     spec: { ...(unschedulable && { unschedulable }) },
     status: { conditions: [{ type: 'Ready', status: ready, message: ready }] },
@@ -106,7 +106,7 @@ test('a node that falls silent and is closed', () => {
     ]);
 });
 
-test('there is always something to say', () => {
+test('always returns a description', () => {
   expect(said('Pod', { status: { qosClass: 'a' } }, { status: { qosClass: 'b' } })).toEqual([
     'Only system-managed fields changed.',
   ]);

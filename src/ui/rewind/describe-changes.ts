@@ -23,7 +23,7 @@ function told(kind: string, field: FieldChange): string[] {
   return [changed(field.path, field)];
 }
 
-/** What a number of a status counts, of pods. */
+/** The pod state that each status field counts. */
 const counts: Readonly<Record<string, string>> = {
   replicas: 'present',
   currentNumberScheduled: 'present',
@@ -57,7 +57,7 @@ function countsInWords(fields: readonly FieldChange[]): string[] {
     const words = countOf(field);
     if (!words) continue;
     const [before, after] = [Number(field.before ?? 0), Number(field.after ?? 0)];
-    // a status that is written for the first time also counts what there is none of
+    // The first status write also includes zero counts.
     if (before === after) continue;
     const same = alike.get(`${before} ${after}`) ?? { before, after, words: [] };
     if (!same.words.includes(words)) same.words.push(words);
@@ -72,7 +72,7 @@ function countsInWords(fields: readonly FieldChange[]): string[] {
 const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
 
-/** Entries of a list; a field that is no list is one. */
+/** The length of a list. Any other value counts as one. */
 const sizeOf = (value: unknown) => (Array.isArray(value) ? value.length : value === undefined ? 0 : 1);
 
 /** "Its label app is web instead of shop." */
@@ -96,7 +96,7 @@ const phases: Readonly<Record<string, string>> = {
   'PersistentVolumeClaim Lost': 'It has lost its volume.',
 };
 
-/** What a container does, by its `state`. */
+/** Describes a container's `state`. */
 function container(name: string, state: Fields): string {
   const [running, ended, waiting] = [state['running'], state['terminated'], state['waiting']];
   if (running) return `Container ${name} runs.`;
@@ -195,7 +195,7 @@ function condition(fields: Fields): string {
 }
 
 function entry(field: FieldChange, name: string, kind: string): string {
-  // nobody reads base64
+  // Base64 values are not worth showing.
   if (kind !== 'Secret') return changed(`Its key ${name}`, field);
   return `Its key ${name} ${field.before === undefined ? 'is new' : field.after === undefined ? 'was removed' : 'has a new value'}.`;
 }

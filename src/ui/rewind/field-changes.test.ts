@@ -4,7 +4,7 @@ import { fieldChanges, formatValue } from './field-changes.ts';
 const lines = (before: unknown, after: unknown) =>
   fieldChanges(before, after).map((each) => `${each.path}: ${formatValue(each.before)} → ${formatValue(each.after)}`);
 
-test('names the field that changed, and nothing of the bookkeeping', () => {
+test('reports the changed field and omits bookkeeping', () => {
   const web = (replicas: number, resourceVersion: string) => ({
     metadata: { name: 'web', resourceVersion, generation: replicas, managedFields: [{ time: resourceVersion }] },
     spec: { replicas },
@@ -14,7 +14,7 @@ test('names the field that changed, and nothing of the bookkeeping', () => {
   expect(lines(web(2, '5'), web(2, '9'))).toEqual([]);
 });
 
-test('tells entries of lists apart by what names them', () => {
+test('matches list entries by their identifying field', () => {
   const pod = (containers: object[], ready: string) => ({
     spec: { containers },
     status: { conditions: [{ type: 'Ready', status: ready, lastTransitionTime: ready }] },
@@ -39,7 +39,7 @@ test('tells entries of lists apart by what names them', () => {
   expect(lines({ args: ['a'] }, { args: ['a', 'b'] })).toEqual(['args: ["a"] → ["a","b"]']);
 });
 
-test('labels with dots stand in brackets, what went is said, long values are cut', () => {
+test('brackets dotted labels, reports removals and truncates long values', () => {
   expect(
     lines(
       { labels: { 'app.kubernetes.io/name': 'a', b: '' } },

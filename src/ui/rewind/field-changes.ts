@@ -1,13 +1,12 @@
-// What changed in an object between two of its versions, field by field, in the words of its YAML: "spec.replicas: 2 → 5".
-//
-// Entries of lists are described apart by what names them (a container's name, a condition's type), so that one that was added in front does not make all others differ.
+// Field-level diff of two versions of an object: "spec.replicas: 2 → 5". List entries are matched by their identifying
+// field (a container's name, a condition's type), so that an insertion does not shift the others.
 
 import { isObject } from '../../lib/is-object.ts';
 
 export interface FieldChange {
   /** "spec.template.spec.containers[nginx].image" */
   path: string;
-  /** Undefined: it was not there. */
+  /** Undefined if the field was absent. */
   before?: unknown;
   after?: unknown;
 }
@@ -41,7 +40,7 @@ function within(before: Fields, after: Fields, pathOf: (key: string) => string):
   return [...keys].flatMap((key) => fieldChanges(before[key], after[key], pathOf(key)));
 }
 
-/** A list as fields, if each entry has a name of its own. */
+/** Keys a list by name, if every entry has a unique one. */
 function byName(list: readonly unknown[]): Fields | undefined {
   if (list.length === 0) return {};
   for (const name of naming) {

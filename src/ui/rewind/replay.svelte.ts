@@ -1,6 +1,7 @@
-// Plays what happened at reading speed: scene by scene, each with its sentence, the cluster as it was then, and the traffic between the processes as it was recorded.
+// Replays history at reading speed. Each scene has a caption, the cluster state at that time and the recorded traffic
+// between processes.
 //
-// Invariant: it shows what the log and etcd hold, in their order; it invents no step and changes nothing.
+// Invariant: it shows only what the log and etcd hold, in order, and changes nothing.
 
 import { type Scene, scenesOf } from '../../explain/narrate/scenes.ts';
 import { isYours } from '../../trace/event.ts';
@@ -20,7 +21,7 @@ const minute = 60_000;
 const most = 12;
 /** Writes within this many cluster ms count as one action of the user. */
 const oneAction = 3000;
-/** What a user needs for a caption: to find it, and for each character. Real ms. */
+/** Reading time for a caption, in real ms: a fixed part and a part per character. */
 const glance = 1100;
 const perCharacter = 48;
 
@@ -33,7 +34,7 @@ export class Replay {
   speed = $state(readStored('replay-speed', 1));
   /** The user's first action is offered once. */
   offered = $state(readStored('replay-known', false));
-  /** It began by itself: it takes no focus, and ends by itself or as soon as the user turns to something else. */
+  /** Started automatically: takes no focus, and closes when done or when the user does something else. */
   automatic = $state(false);
   readonly #page: Dependencies;
   readonly #rewind: Rewind;
@@ -129,7 +130,7 @@ export class Replay {
 
   toggle(): void {
     this.playing = !this.playing;
-    // from the end it begins again
+    // Restart if at the end.
     this.go(this.playing && this.at === this.scenes.length - 1 ? 0 : this.at);
   }
 

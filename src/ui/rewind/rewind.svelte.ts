@@ -9,7 +9,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
-import { History, type KeptHistory, type Mark, span } from '../../trace/history.ts';
+import { History, type Mark, type StoredHistory, span } from '../../trace/history.ts';
 import type { Past } from '../state/connection.svelte.ts';
 import type { Features } from '../state/features.ts';
 import type { KubeObject } from '../state/kube.ts';
@@ -28,27 +28,27 @@ const pace = 2000;
 type Position = Pick<Past, 'time' | 'revision' | 'frame'>;
 
 export class Rewind {
-  /** Why a moment cannot be shown. */
+  /** Why the requested time cannot be shown. */
   errorMessage = $state('');
   marks = $state.raw<readonly Mark[]>([]);
-  /** When the causal log begins: what was before it, in an earlier visit, can be looked at and not replayed. */
+  /** The start of the causal log. Earlier visits can be viewed but not replayed. */
   told = Number.POSITIVE_INFINITY;
   /** The viewed revision is being forked into a sandbox. */
   opening = $state(false);
   history = new History();
   readonly #page: Dependencies;
-  /** Of the oldest moment that can be shown: cluster ms. */
+  /** The earliest viewable time, in cluster ms. */
   #oldest = $state<number | undefined>();
   #wanted: Position | undefined;
   #reading: Promise<void> | undefined;
-  /** Warnings that were marked already, for as long as their Events are there. */
+  /** Warnings already marked, while their Events exist. */
   #warned = new Set<string>();
   /** Killed, and not yet seen to run again. */
-  #fallen = new Set<string>();
+  #killed = new Set<string>();
 
   constructor(page: Dependencies) {
     this.#page = page;
-    // follows whatever cluster the page holds, for as long as the page is there
+    // Tracks the current cluster for the lifetime of the page.
     $effect.root(() => {
       $effect(() => {
         const { cluster } = page.connection;
@@ -62,7 +62,7 @@ export class Rewind {
     });
   }
 
-  /** What the scrubber reaches: cluster ms. */
+  /** The start of the scrubber's range, in cluster ms. */
   get from(): number {
     const now = this.#page.clock.timeNow;
     return now && Math.min(Math.max(this.#oldest ?? now, now - span), now - shortest);
@@ -71,7 +71,7 @@ export class Rewind {
   #follow(cluster: Cluster): () => void {
     const page = this.#page;
     this.now();
-    this.history = new History(readStored<Partial<KeptHistory>>('rewind', {}));
+    this.history = new History(readStored<Partial<StoredHistory>>('rewind', {}));
     this.told = Number.POSITIVE_INFINITY;
     this.#take(cluster.trace.events());
     const ends = [
@@ -102,8 +102,8 @@ export class Rewind {
 
   #readFault({ component, time, will = '' }: TraceEvent): void {
     const began = /^(starts|starting|runs|running)$/.test(will);
-    if (began && !this.#fallen.delete(component)) return;
-    if (/^(was )?killed$|^failed/.test(will)) this.#fallen.add(component);
+    if (began && !this.#killed.delete(component)) return;
+    if (/^(was )?killed$|^failed/.test(will)) this.#killed.add(component);
     // A partition cuts many links, but gets one mark per process.
     const what = began ? 'starts again' : will.replace(/^(cut off|reconnected) .*/, '$1');
     const text = withDisplayNames(`${component} ${what}`);
@@ -128,7 +128,7 @@ export class Rewind {
     }
   }
 
-  /** Lets the scrubber know what there is to go back to. */
+  /** Updates the history available to the scrubber. */
   #pulse(): void {
     const page = this.#page;
     const now = page.clock.timeNow;
@@ -175,13 +175,13 @@ export class Rewind {
     this.#keep();
   }
 
-  /** Shows the page as it was at a time; at the newest or later: as it is now. */
+  /** Shows the cluster at a time, or live if that time is not in the past. */
   look(time: number): void {
     if (time >= this.#page.clock.timeNow) this.now();
     else this.visit({ time });
   }
 
-  /** Shows the page as it was at a mark, also at one of this very second. */
+  /** Shows the cluster at a mark, even one from the current second. */
   visit({ time }: Pick<Mark, 'time'>): void {
     const moment = this.history.at(time) ?? this.history.oldest;
     if (moment) void this.show({ ...moment, time: Math.max(time, moment.time) });
@@ -248,7 +248,7 @@ export class Rewind {
     try {
       const lists: readonly LiveList<KubeObject>[] = page.lists.all as never;
       const read = await Promise.all(lists.map((list) => list.read(fetch)));
-      // the user may have gone back to now meanwhile
+      // The user may have returned to the present meanwhile.
       if (!this.#wanted || page.connection.cluster !== cluster) return;
       for (const [i, list] of lists.entries()) list.past = read[i]?.items;
       page.connection.past = this.#pastAt(wanted, cluster);

@@ -1,4 +1,4 @@
-// Times as the scrubber says them. The page's clock is UTC, as the cluster's.
+// Time formats of the scrubber. The page uses UTC, like the cluster.
 
 /** "18:04:12" */
 export function clockTime(time: number): string {

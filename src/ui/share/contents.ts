@@ -241,7 +241,7 @@ function objectsIn(manifests: string): Loose[] {
 
 const nameOf = ({ kind, metadata }: Loose): string => `${kind} ${isObject(metadata) ? metadata['name'] : ''}`;
 
-/** A List stands for what is in it. */
+/** Flattens a List into its items. */
 const withItems = (object: Loose): Loose[] =>
   String(object['kind']).endsWith('List') && Array.isArray(object['items'])
     ? object['items'].filter(isObject).flatMap(withItems)

@@ -34,7 +34,7 @@ test('a link carries a sandbox in its fragment', async () => {
   await expect(unpackSandbox(sandboxIn(new URL(link).hash.slice(0, -40))!)).rejects.toThrow(/damaged/);
 });
 
-test('what a sandbox will do is said in sentences, down to what hides in lists and templates', () => {
+test('describes what a sandbox will do, including the contents of lists and templates', () => {
   expect(contentsOf(recipe)).toEqual([
     'It starts an empty cluster with 3 etcd members and 2 nodes.',
     'It has 1 file: web.yaml.',

@@ -60,7 +60,7 @@ async function open(seed: number) {
     history,
     simulation,
     kubectl,
-    /** Each line, and time for what comes of it. */
+    /** Runs each line and waits for its effects. */
     async type(...lines: string[]) {
       for (const line of lines) {
         await kubectl(line);
@@ -84,7 +84,7 @@ async function open(seed: number) {
 
 const told = (way: RecipeSteps) => contentsOf({ note: '', config, files: {}, ...way }).slice(1);
 
-test('a rollout that is stuck half way is stuck half way there, and can be undone', async () => {
+test('a stuck rollout is reproduced, and can be undone', async () => {
   const [maker, reader] = [await open(1), await open(2)];
   await maker.type(
     'create deployment web --image=nginx:1.22 --replicas=3',
@@ -105,7 +105,7 @@ test('a rollout that is stuck half way is stuck half way there, and can be undon
   expect(await reader.kubectl('rollout status deployment/web')).toContain('successfully rolled out');
 });
 
-test('what was deleted, made again, held by a finalizer or said of nodes ends the same', async () => {
+test('reproduces deletions, recreations, finalizers and node changes', async () => {
   const [maker, reader] = [await open(1), await open(2)];
   const finalizers = (name: string, list: string) =>
     `patch configmap ${name} --type=merge -p '{"metadata":{"finalizers":${list}}}'`;
@@ -145,7 +145,7 @@ test('what was deleted, made again, held by a finalizer or said of nodes ends th
   ]);
 });
 
-test('a node that was off long enough for its pods to move has lost them there, too', async () => {
+test('reproduces the evictions from a node that was down', async () => {
   const [maker, reader] = [await open(1), await open(2)];
   await maker.type('create deployment web --image=nginx --replicas=2');
   maker.setDown('node-2');
@@ -160,7 +160,7 @@ test('a node that was off long enough for its pods to move has lost them there, 
     expect((await each.items<Pod>('pods')).map(({ spec }) => spec.nodeName)).toEqual(['node-1', 'node-1']);
 });
 
-test('what is further back than the history or a link reaches is how it begins', async () => {
+test('changes beyond the reach of the history or a link become the initial state', async () => {
   const [maker, reader] = [await open(1), await open(2)];
   for (let i = 0; i < 45; i++) {
     await maker.kubectl(`create configmap c${i}`);

@@ -6,7 +6,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
 import { type Action, type FaultState, maxActions, type RecipeSteps } from '../../cluster/storage/sandbox-recipe.ts';
-import { type Changes, Changing, stateOf } from '../../kubectl/export/changes.ts';
+import { type Changes, StateDiffer, stateOf } from '../../kubectl/export/changes.ts';
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { History, Mark } from '../../trace/history.ts';
@@ -35,18 +35,18 @@ const together = 1000;
 
 /** The final state without its history. */
 export const stateAt = (traces: HistorySource): Promise<RecipeSteps> =>
-  initialSteps(traces, traces.io.fetch, traces.until, new Changing());
+  initialSteps(traces, traces.io.fetch, traces.until, new StateDiffer());
 
 /** The steps from an empty cluster to the state that `fetch` reads, with the faults at `time`. */
 async function initialSteps(
   traces: HistorySource,
   fetch: KubectlIo['fetch'],
   time: number,
-  changing: Changing,
+  differ: StateDiffer,
 ): Promise<RecipeSteps> {
   const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node), traces.zoneOf);
   const { states, placeholders } = await addonHistory(state, fetch);
-  const [manifests = '', ...updates] = states.map((each) => textOf(changing.to(each).apply));
+  const [manifests = '', ...updates] = states.map((each) => textOf(differ.to(each).apply));
   const faults = brokenAt(traces, time);
   if (updates.length === 0) return { manifests, faults };
   const actions: Action[] = updates.map((apply) => ({ after: 0, ready: 0, apply }));
@@ -67,8 +67,8 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
   const [first] = turns;
   if (!first) return stateAt(traces);
 
-  const changing = new Changing();
-  const initial = await initialSteps(traces, before(first.time), first.time - 1, changing);
+  const differ = new StateDiffer();
+  const initial = await initialSteps(traces, before(first.time), first.time - 1, differ);
   const actions = [...(initial.actions ?? [])];
   let last = first.time;
   const add = async (time: number, fetch: KubectlIo['fetch'], action: Partial<Action>) => {
@@ -83,12 +83,12 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
     };
     const action =
       marks.length > 0
-        ? textsOf(changing.to(await state(before(turns[i + 1]?.time)), known))
+        ? textsOf(differ.to(await state(before(turns[i + 1]?.time)), known))
         : { faults: brokenAt(traces, time) };
     if (Object.keys(action).length > 0) await add(time, before(time), action);
   }
-  await add(until, io.fetch, textsOf(changing.to(await state(io.fetch))));
-  return changing.isIncomplete || actions.length > maxActions ? stateAt(traces) : { ...initial, actions };
+  await add(until, io.fetch, textsOf(differ.to(await state(io.fetch))));
+  return differ.isIncomplete || actions.length > maxActions ? stateAt(traces) : { ...initial, actions };
 }
 
 const textsOf = ({ apply, remove }: Changes): Partial<Action> => ({

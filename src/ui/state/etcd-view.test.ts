@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ProcessStatus } from '../../cluster/cluster.ts';
 import { MemberViews } from './etcd-view.ts';
 
-test('members are asked in turn, all when that is wanted, and a new one at once; one that has ended says nothing', async () => {
+test('polls members in turn, all on demand and a new one immediately; a stopped member has no status', async () => {
   const members = ['a', 'b', 'c'].map((name): ProcessStatus => ({ name, role: 'etcd', state: 'running' }));
   let asked = '';
   const views = new MemberViews({

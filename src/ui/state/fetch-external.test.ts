@@ -3,7 +3,7 @@ import { fetchExternal } from './fetch-external.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
-/** A page that may not read other sites itself; `local` answers for its server. */
+/** A page whose cross-origin requests fail. `local` responds as its server. */
 function page(local: () => Response): string[] {
   const asked: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
@@ -17,18 +17,18 @@ function page(local: () => Response): string[] {
 const said = (how: string, text: string, status = 200) =>
   new Response(text, { status, headers: { 'x-drydock-fetch': how } });
 
-test('what browsers keep from the page comes through the local server', async () => {
+test('requests that the browser blocks go through the local server', async () => {
   const asked = page(() => said('answered', 'kind: Pod'));
   expect(await (await fetchExternal('https://files.test/a b.yaml')).text()).toBe('kind: Pod');
   expect(asked).toEqual(['https://files.test/a b.yaml', './fetch?url=https%3A%2F%2Ffiles.test%2Fa%20b.yaml']);
 });
 
-test('a refusal is the local server’s own sentence, not an answer of the other side', async () => {
+test("a refusal is reported as the local server's error, not as the remote response", async () => {
   page(() => said('refused', '10.0.0.1 is not a public address\n', 403));
   await expect(fetchExternal('https://files.test/a.yaml')).rejects.toThrow(/^10\.0\.0\.1 is not a public address$/);
 });
 
-test('without a way out it is said how to bring the file', async () => {
+test('without egress, explains how to import the file', async () => {
   page(() => new Response('not found', { status: 404 }));
   await expect(fetchExternal('https://files.test/a.yaml')).rejects.toThrow(/files\.test.*drop it on the editor/);
   page(() => said('offline', 'started offline', 403));

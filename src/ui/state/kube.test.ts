@@ -23,7 +23,7 @@ test.each([
   ['Init:CrashLoopBackOff', [status('one', waits('CrashLoopBackOff')), status('two', waits('PodInitializing'))]],
   ['Init:Error', [status('one', ended(1, 'Error')), status('two', waits('PodInitializing'))]],
   ['PodInitializing', [status('one', ended(0, 'Completed')), status('two', { running: {} }, true)]],
-])('a pod says "%s" where kubectl does', (word, initContainerStatuses) => {
+])('a pod\'s status is "%s", as in kubectl', (word, initContainerStatuses) => {
   const pod = {
     metadata: { name: 'web' },
     spec: {
@@ -67,7 +67,7 @@ test.each([
   expect(summarizePod(pod)).toMatchObject({ ready: readyContainers, total: 2, restarts: 3 });
 });
 
-test('ages are those that kubectl prints', () => {
+test("ages match kubectl's", () => {
   const hour = 3_600_000;
   expect([192_000, 5.25 * hour, 52 * hour, 400 * 24 * hour].map((age) => ageOf(1, 1 + age))).toEqual([
     '3m12s',

@@ -63,7 +63,7 @@ export type PodTone = 'ready' | 'working' | 'waiting' | 'failed' | 'ended' | 'le
 
 export interface PodView {
   tone: PodTone;
-  /** As kubectl's STATUS column says it: "Running", "ContainerCreating", "CrashLoopBackOff". */
+  /** kubectl's STATUS column: "Running", "ContainerCreating", "CrashLoopBackOff". */
   word: string;
   readyContainers: number;
   containers: number;
@@ -72,7 +72,7 @@ export interface PodView {
   message?: string | undefined;
 }
 
-/** What a pod is doing, as `kubectl get pods` would put it. */
+/** A pod's status as `kubectl get pods` shows it. */
 export function viewPod(pod: Pod): PodView {
   const statuses = pod.status?.containerStatuses ?? [];
   const sidecars = pod.spec.initContainers?.filter((each) => each.restartPolicy === 'Always').map(({ name }) => name);

@@ -23,7 +23,7 @@ function pageWith(answer: () => Promise<Response>) {
   return { page, signals, load: new ServiceLoad(page as unknown as Features, 'default', 'shop', '80') };
 }
 
-test('requests that nobody answers end with the load, and the load with its Service', async () => {
+test('pending requests stop with the load, and the load stops with its Service', async () => {
   const { page, signals, load } = pageWith(() => new Promise(() => {}));
   load.set(5);
   await vi.advanceTimersByTimeAsync(900);
@@ -35,7 +35,7 @@ test('requests that nobody answers end with the load, and the load with its Serv
   expect(signals.every(({ aborted }) => aborted)).toBe(true);
 });
 
-test('why a Service has nobody who answers is what the API server says', async () => {
+test("reports the API server's error for a Service without backends", async () => {
   const message = 'no endpoints available for service "shop"';
   const { load } = pageWith(async () => Response.json({ kind: 'Status', message }, { status: 503 }));
   load.set(1);

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { batchUpdate, countTraceEvents, isThrottled, pause } from './page-time.ts';
 
-test('news is shown soon and together, and less often while it keeps coming', async () => {
-  await pause(400); // what other tests gathered
+test('updates are batched, and throttled while they keep arriving', async () => {
+  await pause(400); // Flushes updates left by other tests.
   vi.useFakeTimers();
   onTestFinished(() => void vi.runAllTimers().useRealTimers());
   const [pods, nodes] = [vi.fn(), vi.fn()];

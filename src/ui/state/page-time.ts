@@ -46,15 +46,15 @@ let isGathering = false;
  */
 export function batchUpdate(show: () => void): void {
   news.add(show);
-  if (!isGathering) later(gathering.first, showNews);
+  if (!isGathering) later(gathering.first, flushUpdates);
   isGathering = true;
 }
 
-function showNews(): void {
+function flushUpdates(): void {
   const due = [...news];
   news.clear();
   isGathering = due.length > 0;
-  if (isGathering) later(isThrottled() ? gathering.throttled : gathering.further, showNews);
+  if (isGathering) later(isThrottled() ? gathering.throttled : gathering.further, flushUpdates);
   // one that throws must not keep the others from being shown
   for (const show of due) queueMicrotask(show);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { addressOf, partsIn, viewIn } from './parts.ts';
 
-test('a page shows what its address names, and everything where that is nothing it has', () => {
+test('shows the parts named in the URL, or all if none is valid', () => {
   const all = partsIn('');
   expect(all).toContain('editor');
   expect(partsIn('?show=terminal,%20picture')).toEqual(['picture', 'terminal']);

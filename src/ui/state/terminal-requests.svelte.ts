@@ -10,7 +10,7 @@ export type TerminalRequest =
   | { kind: 'keys'; keys: string; visible?: boolean };
 
 export class TerminalRequests {
-  /** Terminals asked for and not opened yet. */
+  /** Terminals requested but not yet opened. */
   pending = $state.raw<readonly TerminalRequest[]>([]);
   readonly #layout: Layout;
 

@@ -30,7 +30,7 @@
   let shown = $state(1);
   let focus = $state(0);
 
-  /** A kubectl prompt; `keys` are typed as soon as it is there. */
+  /** A kubectl prompt; `keys` are typed as soon as it opens. */
   function kubectlTab(keys = ''): Tab {
     const id = nextId++;
     const open = (screen: Screen) => {

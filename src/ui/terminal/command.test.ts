@@ -33,7 +33,7 @@ test('lines go to stdin, echoed and editable, until Ctrl-D on an empty line', as
   expect(command.unread()).toBe('');
 });
 
-test('what a command never read is kept for the prompt after it', async () => {
+test('unread input is kept for the next prompt', async () => {
   let finish = (_code: number) => {};
   const { command, code } = start(
     () =>
@@ -65,7 +65,7 @@ test('a command that reads once leaves the rest', async () => {
   expect(command.unread()).toBe('next\r');
 });
 
-test('of several lines typed ahead a command that reads once takes one', async () => {
+test('a command that reads once takes one line of type-ahead', async () => {
   let read = () => {};
   const { command, code, shown } = start(async (io) => {
     await new Promise<void>((resolve) => {
@@ -81,7 +81,7 @@ test('of several lines typed ahead a command that reads once takes one', async (
   expect(command.unread()).toBe('get pods\rget no');
 });
 
-test('Ctrl-C aborts, ends stdin and forgets what was typed', async () => {
+test('Ctrl-C aborts, closes stdin and discards the input', async () => {
   const { command, code, shown } = start(async (io) => {
     await new Promise((resolve) => io.signal?.addEventListener('abort', resolve));
     return (await new Response(io.stdin).text()) === '' ? 130 : 0;
@@ -105,7 +105,7 @@ test('in raw mode every key is sent as it is', async () => {
   expect(shown()).toBe('"\\u0003\\u001b[A"');
 });
 
-test('Ctrl-Z says what there is instead', async () => {
+test('Ctrl-Z prints an alternative', async () => {
   const { command, code, shown } = start(readAll);
   command.input('\x1a\x04');
   expect(await code).toBe(0);

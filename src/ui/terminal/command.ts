@@ -140,7 +140,7 @@ export class Command {
     for (const callback of this.#resizes) callback(columns, rows);
   }
 
-  /** What was typed and not read, the line that was not ended included. */
+  /** Unread input, including an unfinished line. */
   unread(): string {
     return (this.#typed + this.#line).replaceAll('\n', '\r');
   }

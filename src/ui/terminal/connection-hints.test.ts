@@ -36,7 +36,7 @@ test('the remark stands between the complaint and the prompt, wherever the outpu
   }
 });
 
-test('other output is shown at once, and so is a complaint that is not a container’s', () => {
+test('other output, and errors that are not from a container, are shown immediately', () => {
   const { remarks, seen } = start(async () => 'No shop.');
   remarks.write('all is well\n');
   remarks.speaker = undefined;
@@ -44,14 +44,14 @@ test('other output is shown at once, and so is a complaint that is not a contain
   expect([seen.text, seen.calls]).toEqual([`all is well\n${failed}`, []]);
 });
 
-test('a complaint is found behind a progress meter and colours', async () => {
+test('detects an error after a progress meter and colour codes', async () => {
   const { remarks, seen } = start(async ({ clientError }) => `${clientError.of} ${clientError.host}`);
   remarks.write('\x1b[?2004l\r  0  0 --:--:--\rcurl: (6) Could not resolve host: shop\r\n');
   await remarks.shown;
   expect(seen.text).toContain('→ name shop');
 });
 
-test('a loop that complains without end gets one remark, and is soon not looked into any more', async () => {
+test('an endlessly failing loop gets one hint, and soon stops being diagnosed', async () => {
   const { remarks, seen } = start(async () => 'No shop.');
   for (let i = 0; i < 500; i++) remarks.write(failed);
   await remarks.shown;
@@ -62,7 +62,7 @@ test('a loop that complains without end gets one remark, and is soon not looked 
 test.each<[string, ExplainCall]>([
   ['fails', () => Promise.reject(new Error('no API server'))],
   ['never comes', () => new Promise(() => {})],
-])('output goes on when the answer %s', async (_, explain) => {
+])('output continues when the diagnosis %s', async (_, explain) => {
   vi.useFakeTimers();
   const { remarks, seen } = start(explain);
   remarks.write(`${failed}/ # `);

@@ -4,7 +4,7 @@
 
 import { parseClientError } from '../../explain/diagnose/network/client-errors.ts';
 import type { FailedConnection } from '../../explain/diagnose/network/connection.ts';
-import type { Speaker } from '../../kubectl/io.ts';
+import type { OutputSource } from '../../kubectl/io.ts';
 import { pause } from '../state/page-time.ts';
 
 type Output = string | Uint8Array;
@@ -13,7 +13,7 @@ export type ExplainCall = (call: FailedConnection) => Promise<string | undefined
 /** How long output waits for a hint. */
 const timeoutMs = 3000;
 /** Maximum errors to diagnose, since a loop may print them forever. */
-const mostQuestions = 50;
+const maxDiagnoses = 50;
 /** Characters of recent output kept as context. */
 const memory = 2000;
 
@@ -29,7 +29,7 @@ function plain(line: string): string {
 
 export class ConnectionHints {
   /** Whose output is being written; undefined: no container's. */
-  speaker: Speaker | undefined;
+  speaker: OutputSource | undefined;
   readonly #show: (data: Output) => void;
   readonly #explain: ExplainCall;
   readonly #decoder = new TextDecoder();
@@ -63,7 +63,7 @@ export class ConnectionHints {
 
   #callsIn(data: Output): FailedConnection[] {
     const { speaker } = this;
-    if (!speaker || this.#questions >= mostQuestions) {
+    if (!speaker || this.#questions >= maxDiagnoses) {
       this.#printed = '';
       return [];
     }
@@ -73,7 +73,7 @@ export class ConnectionHints {
     const lines = text.split('\n').slice(0, -1).map(plain);
     return lines.slice(known).flatMap((line, i) => {
       const clientError = parseClientError(line);
-      if (!clientError || this.#questions++ >= mostQuestions) return [];
+      if (!clientError || this.#questions++ >= maxDiagnoses) return [];
       const before = [speaker.command.join(' '), ...lines.slice(0, known + i).slice(-20)];
       return { namespace: speaker.namespace, pod: speaker.pod, clientError, before };
     });

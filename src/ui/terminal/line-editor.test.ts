@@ -66,7 +66,7 @@ describe('LineEditor', () => {
     expect(made.history).toEqual(['first', 'second']);
   });
 
-  test('walks through history and comes back to what was begun', () => {
+  test('navigates history and restores the unfinished line', () => {
     const { made } = editor({ history: ['one', 'two'] });
     made.input('beg');
     made.input('\x1b[A');
@@ -94,7 +94,7 @@ describe('LineEditor', () => {
     expect(ran).toEqual([]);
   });
 
-  test('Tab completes what is certain and lists what is not', async () => {
+  test('Tab completes the common prefix and lists ambiguous matches', async () => {
     const one = editor({ candidates: ['deployments'] });
     one.made.input('get dep\t');
     await settled();
@@ -128,7 +128,7 @@ describe('LineEditor', () => {
     expect(made.line).toBe('x');
   });
 
-  test('a paste may hold tabs, and says that it is one', async () => {
+  test('a paste may contain tabs, and is flagged as a paste', async () => {
     const { made, ran } = editor({ candidates: ['never'] });
     made.input('\x1b[200~a\tb\x1b[201~');
     expect(made.line).toBe('a\tb');

@@ -49,7 +49,7 @@ export class LineEditor {
   /** The paste that the line holds text of. */
   #pasted = 0;
   #tabs = 0;
-  /** Ctrl-R: what is looked for, and how far back in the history it was found; undefined while not searching. */
+  /** The Ctrl-R query and the history position of its match. Undefined unless searching. */
   #search: { text: string; at: number; before: string } | undefined;
 
   constructor(host: LineEditorHost, prompt: Prompt | (() => Prompt), history: string[] = []) {
@@ -140,7 +140,7 @@ export class LineEditor {
     this.#draw();
   }
 
-  /** What each key does, by what terminals send for it. */
+  /** Key bindings, by terminal input sequence. */
   readonly #actions: Readonly<Record<string, () => void>> = (() => {
     const enter = () => this.#enter();
     const eraseBefore = () => this.#erase(this.#cursor - 1, this.#cursor);
@@ -230,7 +230,7 @@ export class LineEditor {
     return true;
   }
 
-  /** Looks for `text` in the history from `from` backwards and shows what was found; keeps what is shown if nothing was. */
+  /** Searches the history backwards from `from` and shows the match. Keeps the line if there is none. */
   #find(text: string, from: number): void {
     let at = from;
     while (at >= 0 && !this.history[at]?.includes(text)) at--;

@@ -22,7 +22,7 @@ type Dependencies = Pick<
 
 const blue = (text: string) => `\x1b[38;5;75m${text}\x1b[0m`;
 
-/** Empties the screen and what was scrolled out of it. */
+/** Clears the screen and the scrollback. */
 const clearScreen = '\x1b[H\x1b[2J\x1b[3J';
 
 /** Bracketed paste is enabled only at the prompt. Programs enable it themselves. */

@@ -49,7 +49,7 @@ afterAll(async () => {
   console.log(`${counted.right} of ${counted.all} pasted snippets show what they must`);
 });
 
-test('a cluster in which nobody made anything has nothing to export', async () => {
+test('a fresh cluster has nothing to export', async () => {
   const io = {
     fetch: cluster.fetch,
     files: memoryFiles(),
@@ -61,7 +61,7 @@ test('a cluster in which nobody made anything has nothing to export', async () =
   expect(textOf(await userObjects(io, true))).toBe('');
 });
 
-test('what people changed of what came with the cluster is exported, whole', async () => {
+test('modified built-in objects are exported in full', async () => {
   const path = '/api/v1/namespaces/kube-system/configmaps';
   const send = (method: string, to: string, type: string, body: object) =>
     cluster.fetch(to, { method, headers: { 'content-type': type }, body: JSON.stringify(body) });

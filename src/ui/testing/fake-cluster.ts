@@ -197,7 +197,7 @@ export class FakeCluster implements Cluster {
     return spanId;
   }
 
-  /** Stores an object and tells watchers. Returns it as stored. */
+  /** Stores an object and notifies watchers. Returns it as stored. */
   put(resource: string, object: Any, by?: { component: string; spanId: string }): Any {
     const [apiVersion, kind] = kindsOf[resource] as [string, string];
     const key = `${resource}/${object.metadata.namespace ?? ''}/${object.metadata.name}`;
@@ -281,7 +281,7 @@ export class FakeCluster implements Cluster {
     return Response.json(stored, { status: 201 });
   }
 
-  /** Begins with what came after `since`, but for what is gone. */
+  /** First replays the changes after `since`, except for deleted objects. */
   #watch(resource: string, since: number, signal: AbortSignal | undefined): Response {
     const encoder = new TextEncoder();
     let watcher: { resource: string; push: (line: string) => void };

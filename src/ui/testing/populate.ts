@@ -1,4 +1,5 @@
-// Fills the stand-in cluster: every kind that the picture knows, as many pods as asked for, and a rollout that never ends. Made by counting, so that two runs are alike.
+// Populates the fake cluster deterministically: every kind in the cluster view, any number of pods, and an endless
+// rollout.
 
 import type { FakeCluster } from './fake-cluster.ts';
 
@@ -86,7 +87,7 @@ export function rollPods(cluster: FakeCluster, perSecond: number): () => void {
   return () => clearInterval(timer);
 }
 
-/** One or two of every kind that people apply. */
+/** One or two of every kind that users apply. */
 export function fillKinds(cluster: FakeCluster): void {
   const named = (name: string, rest: object = {}) => ({ metadata: { name, namespace: 'default', ...rest } });
   for (let i = 0; i < 3; i++)

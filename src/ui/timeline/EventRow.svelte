@@ -16,9 +16,9 @@
   interface Props {
     /** The newest is last. */
     events: readonly TraceEvent[];
-    /** The sentence of all of them. */
+    /** The description of all the events. */
     text: string;
-    /** How often it happened in a row. */
+    /** The number of consecutive repetitions. */
     times: number;
     /** When the chain it is part of began; absent outside chains. */
     began?: number | undefined;
@@ -38,7 +38,7 @@
   const yours = $derived(isYours(event));
   const subject = $derived(subjectOf(event));
   const causes = $derived(open ? (connection.cluster?.trace.causesOf(event) ?? []) : []);
-  /** What is the same to a user is described once. */
+  /** Deduplicates causes with the same description. */
   const because = $derived(new Map(causes.map((cause) => [withDisplayNames(narrate(cause, timeline.log)), cause])));
   const sight = $derived(open ? describeObserved(event) : '');
   const outside = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));

@@ -1,4 +1,4 @@
-<!-- A small JSON value as a user likes it: names and values, nested ones as YAML-ish text. -->
+<!-- Renders a small JSON value as names and values, with nested values as YAML-like text. -->
 <script lang="ts">
   import type { Json } from '../../env/env.ts';
   import GlossaryText from '../glossary/GlossaryText.svelte';

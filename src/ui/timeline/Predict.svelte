@@ -1,12 +1,12 @@
-<!-- Asks who acts next before the page shows it, and says whether that was right. -->
+<!-- Asks the user to predict which component acts next, then reveals the answer. -->
 <script lang="ts">
   import type { WaitingGate } from '../../trace/conductor.ts';
   import { type Actor, actorOf, actors } from './actors.ts';
 
   interface Props {
-    /** The step that waits longest. */
+    /** The longest-waiting step. */
     next: WaitingGate | undefined;
-    /** Whether the user still has to say something. */
+    /** Whether the question is still unanswered. */
     open: boolean;
   }
   let { next, open = $bindable() }: Props = $props();
@@ -20,7 +20,7 @@
     open = next !== undefined && !answered;
   });
 
-  /** The question takes the place of its answer, and of the focus. */
+  /** The question replaces the previous answer and takes its focus. */
   function take(next: HTMLElement) {
     if (document.activeElement === document.body) (next.querySelector('button') ?? next).focus();
   }

@@ -63,7 +63,7 @@
   function scrolled() {
     if (!list || timeline.asked) return;
     if (list.scrollHeight - list.scrollTop - list.clientHeight < 24) timeline.follow = true;
-    // rows that arrive or wrap move the end away, too: only a user goes up
+    // New or wrapping rows also move the end, but only the user scrolls up.
     else if (list.scrollTop < top) timeline.follow = false;
     top = list.scrollTop;
   }
@@ -85,7 +85,7 @@
     return withDisplayNames(describeAction(action, timeline.log));
   };
 
-  /** What is displayed: the chain asked for, or all that the log still has. */
+  /** Exports the selected chain, or else the whole retained log. */
   async function save(kind: 'json' | 'otlp') {
     const events = timeline.asked ? view.chain : (timeline.log?.events() ?? []);
     const data = kind === 'json' ? events : (await import('../../trace/otlp.ts')).toOtlp(events);
@@ -212,7 +212,7 @@
     display: flex;
   }
 
-  /* beside the inspector there is room for one: the steps that wait, or an answer */
+  /* Beside the inspector, either the pending steps or a chain fits, not both. */
   @media (min-width: 821px) {
     @container (max-width: 720px) {
       .paused > .log,
@@ -316,7 +316,7 @@
       flex-direction: column;
     }
 
-    /* the filter's own row: what it offers is to be read whole */
+    /* The filter gets its own row so that its text is not truncated. */
     .search {
       flex: 1 1 calc(100% - 60px);
       max-width: none;
@@ -343,7 +343,7 @@
       flex-basis: 100%;
     }
 
-    /* whoever scrolls to the end follows */
+    /* Scrolling to the end already enables following. */
     .search ~ .check {
       display: none;
     }

@@ -3,7 +3,7 @@
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { familyOf } from './components.ts';
 
-/** Each with what it does when it acts. */
+/** Each actor with a description of its action. */
 export const actors = {
   server: 'The API server stores a change',
   loop: 'A controller reconciles an object',

@@ -29,7 +29,7 @@ export const sourceName = ({ component, pod }: Source): string => pod?.split('/'
 export const withDisplayNames = (text: string): string =>
   text.replace(/kube-(?:controller-)?((?:manager|scheduler)-\d)/g, '$1');
 
-/** What each gate means, for those who meet it the first time. */
+/** A beginner's description of each gate. */
 export const gateMeaning: Readonly<Record<Gate, string>> = {
   request: 'The API server received a request',
   write: 'The API server is about to commit a new revision',

@@ -41,7 +41,7 @@ describe('wordsOf', () => {
   ] as const)('%s', (words, change) => {
     expect(describeEvent(event(change as Partial<UnplacedEvent>))).toBe(words);
   });
-  test('small print names what the words do not', () => {
+  test('details add what the description omits', () => {
     expect(detailsOf(event({ gate: 'bind', will: 'bind to node-1', subject: pod }))).toBe('Pod default/web-1');
     expect(detailsOf(event({ gate: 'committed', will: 'create Pod default/web-1', subject: pod }))).toBe('revision 7');
   });
@@ -51,12 +51,12 @@ test('sinceOf', () => {
   expect([-3, 0.4, 999, 1234, 73_900].map(sinceOf)).toEqual(['0 ms', '0 ms', '999 ms', '1.2 s', '74 s']);
 });
 
-test('isYours tells the reader from the components', () => {
+test('isYours distinguishes the user from components', () => {
   expect(isYours(event({ gate: 'committed', detail: { user: 'kubernetes-admin' } }))).toBe(true);
   expect(isYours(event({ gate: 'committed', detail: { user: 'system:kube-scheduler' } }))).toBe(false);
 });
 
-test('essenceOf keeps what changed and how it was learned, and drops the rest', () => {
+test('keyEventsOf keeps only changes and how they were observed', () => {
   const log = new TraceLog();
   log.append([
     event({ spanId: 'a', gate: 'write', component: 'api' }),

@@ -33,7 +33,7 @@ function isDetail(event: UnplacedEvent): boolean {
   const { gate, will = 'nothing', subject } = event;
   switch (gate) {
     case 'committed':
-      return !isYours(event) && !tellsMore(event) && !isPreemption(event);
+      return !isYours(event) && !needsOwnRow(event) && !isPreemption(event);
     case 'write':
     case 'dequeue':
     case 'schedule failed':
@@ -42,7 +42,7 @@ function isDetail(event: UnplacedEvent): boolean {
     case 'sync pod':
       return will === 'nothing';
     case 'reconcile':
-      // the older Endpoints repeat what the EndpointSlices say
+      // Legacy Endpoints duplicate the EndpointSlices.
       return (
         !isDecision(event) || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewcomer(event)
       );
@@ -65,7 +65,7 @@ function isNewcomer({ will = '', saw }: UnplacedEvent): boolean {
 }
 
 /** Whether a write needs its own row. Most follow from a decision that already has one. */
-function tellsMore(event: UnplacedEvent): boolean {
+function needsOwnRow(event: UnplacedEvent): boolean {
   const { user, verb } = plain(event.detail) ?? {};
   const kind = event.subject?.kind;
   if (kind === 'Event' || /^\w+ \w+\//.test(event.will ?? '')) return false;
@@ -85,7 +85,7 @@ export function backgroundKindOf(event: UnplacedEvent): BackgroundKind | undefin
 
 const changes: Record<string, string> = { ADDED: 'added', MODIFIED: 'modified', DELETED: 'deleted' };
 
-/** The event in words: what its component does about what. */
+/** Describes an event's action and subject. */
 export function describeEvent(event: UnplacedEvent): string {
   const subject = subjectOf(event);
   const will = event.will && displayIntent(event.will);
@@ -114,7 +114,7 @@ export function describeEvent(event: UnplacedEvent): string {
   }
 }
 
-/** Said in small print behind the words: the object, if they do not name it, and the revision made. */
+/** Secondary text after the description: the object, unless already named, and the resulting revision. */
 export function detailsOf(event: UnplacedEvent): string {
   const subject = event.subject;
   const parts: string[] = [];
@@ -149,7 +149,7 @@ export function lineOf(event: UnplacedEvent): string {
   return [event.component, event.gate, subjectOf(event), describeEvent(event)].filter(Boolean).join(' ');
 }
 
-/** A chain without what does not move it on: what changed or was decided, and how each component learned of it. */
+/** Reduces a chain to its changes and decisions, and how each component observed them. */
 export function keyEventsOf(
   chain: readonly TraceEvent[],
   causesOf: (event: TraceEvent) => readonly TraceEvent[],

@@ -29,7 +29,7 @@ function rowsOf(events: UnplacedEvent[], folds = true): string[] {
 const inWords = (row: Row) =>
   'key' in row ? `${row.events[0]?.subject?.name} ${row.events.length}` : describeBackground(row);
 
-test('what comes by itself is one line for each calm stretch, with a count', () => {
+test('background events collapse into one counted row per quiet period', () => {
   expect(
     rowsOf([scale(0), renewal(1), scale(2, 'api'), renewal(3), renewal(20), scale(21, 'db'), renewal(22)]),
   ).toEqual(['web 1', 'api 1', 'Background activity: 3 heartbeats.', 'db 1', 'Background activity: 1 heartbeat.']);
@@ -38,22 +38,22 @@ test('what comes by itself is one line for each calm stretch, with a count', () 
   );
 });
 
-test('what is tried again and again is told once, as it was last', () => {
+test('retries collapse into one row with the latest attempt', () => {
   expect(rowsOf([scale(0), scale(1, 'api'), scale(2), scale(3)])).toEqual(['api 1', 'web 3']);
   expect(rowsOf([scale(0), scale(1, 'api'), scale(2), scale(3)], false)).toEqual(['web 1', 'api 1', 'web 1', 'web 1']);
 });
 
-test('the reader’s own changes are never told together', () => {
+test("the user's own changes are never grouped", () => {
   const yours = (seconds: number) =>
     at(seconds, { gate: 'committed', subject: { kind: 'Pod', name: 'web' }, detail: { user: 'kubernetes-admin' } });
   expect(rowsOf([yours(0), yours(1)])).toEqual(['web 1', 'web 1']);
 });
 
-test('an effect that was reported before its cause stands after it', () => {
+test('an effect reported before its cause is ordered after it', () => {
   expect(rowsOf([scale(0), scale(2, 'api'), scale(1, 'db')])).toEqual(['web 1', 'db 1', 'api 1']);
 });
 
-test('many programs that fail again and again have a line each, and no more as time goes by', () => {
+test('crash-looping containers keep one row each', () => {
   const end = (second: number, name: string) =>
     at(second, { gate: 'container', will: 'container main ended', subject: { kind: 'Pod', name } });
   const names = Array.from({ length: 30 }, (_, i) => `pod-${i}a`);

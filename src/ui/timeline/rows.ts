@@ -21,7 +21,7 @@ export interface ActionRow extends Action {
   seq: number;
   /** The newest are last. */
   events: TraceEvent[];
-  /** How often the same was said; 1 where the sentence counts by itself. */
+  /** The repetition count, or 1 if the description includes its own. */
   times: number;
 }
 
@@ -43,9 +43,9 @@ const far = 200;
 const together = 15_000;
 /** One Apply writes many objects: cluster ms. */
 const oneApply = 1000;
-const mostEvents = 1000;
-const mostQuiet = 40;
-const mostRows = 12_000;
+const maxEvents = 1000;
+const maxBackground = 40;
+const maxRows = 12_000;
 
 export class Rows {
   #rows: Row[] = [];
@@ -63,10 +63,10 @@ export class Rows {
 
   add(events: readonly TraceEvent[]): void {
     for (const event of events) this.#add(event);
-    if (this.#rows.length > mostRows) this.#rows.splice(0, mostRows / 4);
+    if (this.#rows.length > maxRows) this.#rows.splice(0, maxRows / 4);
   }
 
-  /** The newest rows, oldest first, with what has been quiet since. */
+  /** The newest rows, oldest first, followed by the background events since. */
   newest(count: number): Row[] {
     const rows = this.#rows.slice(-count);
     if (this.#quiet.events.length > 0) rows.push({ ...this.#quiet, counts: { ...this.#quiet.counts } });
@@ -87,7 +87,7 @@ export class Rows {
     if (same) this.#take(same);
     const row = same ?? { key: candidateActions(event).at(-1)?.key ?? '', seq: event.seq, events: [], times: 0 };
     row.events.push(event);
-    if (row.events.length > mostEvents) row.events.shift();
+    if (row.events.length > maxEvents) row.events.shift();
     if (row.times === 0 || isCounted(row.key)) row.times++;
     let at = this.#rows.length;
     for (
@@ -105,7 +105,7 @@ export class Rows {
     const { counts, events } = this.#quiet;
     counts[kind] = (counts[kind] ?? 0) + 1;
     events.push(event);
-    if (events.length > mostQuiet * 2) events.splice(0, mostQuiet);
+    if (events.length > maxBackground * 2) events.splice(0, maxBackground);
   }
 
   /** Removes a row and merges the background rows around it. */
@@ -120,11 +120,14 @@ export class Rows {
     this.#rows.splice(at - 1, 2, {
       after: before.after,
       counts,
-      events: [...before.events, ...after.events].slice(-mostQuiet),
+      events: [...before.events, ...after.events].slice(-maxBackground),
     });
   }
 
-  /** The action among the last rows that an event belongs to. It is none from before the user's last change, which may have made it another. */
+  /**
+   * The recent action that an event belongs to. Actions before the user's last change are excluded, since that change
+   * may have started a new one.
+   */
   #actionOf(event: TraceEvent): ActionRow | undefined {
     if (isYours(event)) return undefined;
     const actions: ActionRow[] = [];

@@ -12,7 +12,7 @@ const event = (seq: number): TraceEvent => ({
 });
 const seqs = (search: Search) => search.newest(1000).map(({ seq }) => seq);
 
-test('finds the newest first, looks no further than it has to, and goes on when more is wanted', () => {
+test('searches newest first, stops early and resumes on demand', () => {
   let looked = 0;
   const events = Array.from({ length: 1000 }, (_, i) => event(i + 1));
   const search = new Search(events, ({ component }) => {
@@ -32,7 +32,7 @@ test('finds the newest first, looks no further than it has to, and goes on when 
   expect(search.newest(3).map(({ seq }) => seq)).toEqual([990, 1000, 1010]);
 });
 
-test('of what goes on for hours only the newest are kept, and nothing from before the gap', () => {
+test('a long-running search keeps only the newest matches, and none before the gap', () => {
   const search = new Search([event(1)], () => true);
   search.look(10, 10);
   for (let batch = 0; batch < 100; batch++)

@@ -3,8 +3,8 @@
 
 import type { TraceEvent } from '../../trace/event.ts';
 
-/** Of those that came since. */
-const most = 12_000;
+/** The limit on matches added after the search began. */
+const maxNewMatches = 12_000;
 
 export class Search {
   /** The newest first. */
@@ -12,7 +12,7 @@ export class Search {
   readonly #newer: TraceEvent[] = [];
   readonly #events: readonly TraceEvent[];
   readonly #fits: (event: TraceEvent) => boolean;
-  /** Where the events begin that were looked at. */
+  /** The index of the oldest scanned event. */
   #at: number;
 
   /** @param events what the log holds, oldest first */
@@ -22,23 +22,23 @@ export class Search {
     this.#at = events.length;
   }
 
-  /** The newest `count` of what is found, oldest first. */
+  /** The newest `count` matches, oldest first. */
   newest(count: number): readonly TraceEvent[] {
     const newer = this.#newer.slice(-count);
     return [...this.#older.slice(0, count - newer.length).reverse(), ...newer];
   }
 
-  /** Takes in what has happened since. */
+  /** Adds new events. */
   add(events: readonly TraceEvent[]): void {
     for (const event of events) if (this.#fits(event)) this.#newer.push(event);
-    if (this.#newer.length <= most) return;
-    this.#newer.splice(0, this.#newer.length - most * 0.75);
+    if (this.#newer.length <= maxNewMatches) return;
+    this.#newer.splice(0, this.#newer.length - maxNewMatches * 0.75);
     // nothing is shown from before a gap
     this.#older = [];
     this.#at = 0;
   }
 
-  /** Looks at so many older events, until `enough` are found in all. Returns whether that is done. */
+  /** Scans up to `count` older events, until there are `enough` matches in total. Returns whether it has finished. */
   look(count: number, enough: number): boolean {
     const end = Math.max(0, this.#at - count);
     const isEnough = () => this.#older.length + this.#newer.length >= enough;

@@ -1,4 +1,4 @@
-// What the timeline tells of what a course comes to after Deployments: other workloads, their failures, priorities, namespaces and volumes.
+// Timeline descriptions beyond Deployments: other workloads, their failures, priorities, namespaces and volumes.
 
 import { expect, it } from 'vitest';
 import { container, core, image, narratedCluster, pod } from './testing/narrated-cluster.ts';
@@ -18,7 +18,7 @@ const workload = (kind: string, name: string, more: object = {}) => ({
   },
 });
 
-it('a StatefulSet goes in turn, a DaemonSet by nodes', async () => {
+it('a StatefulSet proceeds in order, a DaemonSet by node', async () => {
   const sets = '/apis/apps/v1/namespaces/default/statefulsets';
   await send('POST', sets, workload('StatefulSet', 'st', { replicas: 2, serviceName: 'st' }));
   expect(await told()).toEqual(
@@ -83,7 +83,7 @@ it.each([
   await told();
 });
 
-it('a pod makes room for one of a higher priority, which is evicted then', async () => {
+it('a pod is preempted by one of higher priority, which is then evicted', async () => {
   const high = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'high' }, value: 1000 };
   await send('POST', '/apis/scheduling.k8s.io/v1/priorityclasses', high);
   const spec = {
@@ -109,13 +109,13 @@ it('a pod makes room for one of a higher priority, which is evicted then', async
   expect(await told()).toEqual(['You evicted Pod vip.', 'Pod vip was deleted and is gone: N stopped it.']);
 });
 
-it('a namespace goes with what is in it', async () => {
+it('a namespace is deleted with its contents', async () => {
   await send('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'two' }, spec: { hard: { pods: '2' } } };
   await send('POST', '/api/v1/namespaces/team/resourcequotas', quota);
   await told();
   await send('POST', '/api/v1/namespaces/team/pods', pod('last', brief(container('nginx'))));
-  // what the API server notes in the quota meanwhile is not the reader's deed
+  // The API server's quota update is not attributed to the user.
   expect((await told())[0]).toBe('You created Pod last in team.');
   await send('DELETE', '/api/v1/namespaces/team');
   expect(await told(20_000)).toContain(
@@ -123,7 +123,7 @@ it('a namespace goes with what is in it', async () => {
   );
 });
 
-it('a volume made by hand, and its claim', async () => {
+it('a static PersistentVolume and its PVC', async () => {
   const spec = { accessModes: ['ReadWriteOnce'], storageClassName: 'manual' };
   const object = (kind: string, more: object) => ({
     apiVersion: 'v1',
@@ -148,4 +148,4 @@ it('a volume made by hand, and its claim', async () => {
   ]);
 });
 
-it('all of this, step by step: what each saw and why it looked are sentences of their own', () => expectSentences());
+it('every step above has a sentence for its observation and its trigger', () => expectSentences());

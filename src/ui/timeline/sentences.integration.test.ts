@@ -1,4 +1,4 @@
-// What the timeline tells of real traces: each line is read by somebody who sees it for the first time.
+// Timeline descriptions of real traces. Each must make sense to a first-time user.
 
 import { expect, it } from 'vitest';
 import { container, core, image, narratedCluster, pod } from './testing/narrated-cluster.ts';
@@ -53,7 +53,7 @@ it('more pods, and fewer', async () => {
   expect(lines).toContain('2 pods of web were deleted and are gone: N stopped them.');
 });
 
-it('a new version, told once however many pods it goes through', async () => {
+it('a rollout is described once, for any number of pods', async () => {
   await send('PATCH', `${deployment}/web`, image('nginx:1.29'));
   const lines = await told();
   expect(lines.slice(0, 3)).toEqual([
@@ -65,7 +65,7 @@ it('a new version, told once however many pods it goes through', async () => {
   expect(lines.length).toBeLessThan(13);
 });
 
-it('an image that nobody has', async () => {
+it('a nonexistent image', async () => {
   await send('PATCH', `${deployment}/web`, image('nginx:does-not-exist'));
   const lines = await told(40_000);
   expect(lines.at(-1)).toMatch(
@@ -75,7 +75,7 @@ it('an image that nobody has', async () => {
   await told();
 });
 
-it('a program that fails again and again', async () => {
+it('a crash-looping container', async () => {
   await send(
     'POST',
     `${core}/pods`,
@@ -107,7 +107,7 @@ it('a Job', async () => {
   ]);
 });
 
-it('a container that prepares its pod, and is not started again', async () => {
+it('an init container, which is not restarted', async () => {
   const initContainers = [{ name: 'prepare', image: 'busybox', command: ['sh', '-c', 'echo done'] }];
   await send('POST', `${core}/pods`, pod('ready', { initContainers, containers: [container('nginx')] }));
   expect(await told()).toEqual([
@@ -118,7 +118,7 @@ it('a container that prepares its pod, and is not started again', async () => {
   ]);
 });
 
-it('a taint that somebody gave a node, which is well', async () => {
+it("a user's taint on a healthy node", async () => {
   await send('POST', `${core}/pods`, pod('guest', { nodeName: 'node-1', containers: [container('nginx')] }));
   await told();
   await send('PATCH', '/api/v1/nodes/node-1', { spec: { taints: [{ key: 'storm', effect: 'NoExecute' }] } });
@@ -151,7 +151,7 @@ it('more pods than a quota allows, in another namespace', async () => {
   await told();
 });
 
-it('a claim, and a pod that waits for its disk', async () => {
+it('a PVC, and a pod that waits for its volume', async () => {
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   await send('POST', `${core}/persistentvolumeclaims`, {
     apiVersion: 'v1',
@@ -162,7 +162,7 @@ it('a claim, and a pod that waits for its disk', async () => {
   const volumes = [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }];
   const volumeMounts = [{ name: 'd', mountPath: '/d' }];
   await send('POST', `${core}/pods`, pod('db', { volumes, containers: [container('nginx', { volumeMounts })] }));
-  // the scheduler may look before the disk is asked for, or after
+  // The scheduler may run before or after the volume is requested.
   expect(new Set(await told())).toEqual(
     new Set([
       'You created PersistentVolumeClaim data.',
@@ -203,4 +203,4 @@ it('the leader of the store is killed, then a node', async () => {
     ).toBeGreaterThanOrEqual(i);
 }, 60_000);
 
-it('all of this, step by step: what each saw and why it looked are sentences of their own', () => expectSentences());
+it('every step above has a sentence for its observation and its trigger', () => expectSentences());

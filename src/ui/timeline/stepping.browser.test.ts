@@ -56,14 +56,14 @@ test('runs until a condition holds, and says so when it never can', async () => 
   await expect.element(screen.getByText('error: unrecognized condition: "nonsense"')).toBeVisible();
 });
 
-test('who acts next is asked before it is shown', async () => {
+test('asks for a prediction before showing the next component', async () => {
   const { screen, cluster } = await openPage();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   await screen.getByRole('checkbox', { name: 'Predict first' }).click();
   void cluster.roll(cluster.put('deployments', webDeployment(1)));
   await expect.element(screen.getByText('Which component acts next?')).toBeVisible();
   await expect.element(screen.getByRole('button', { name: /^Step: manager-1/ })).not.toBeInTheDocument();
-  // nor does the picture tell
+  // The cluster view does not reveal it either.
   const inPicture = screen.getByText('pending step', { exact: true });
   await expect.element(inPicture).not.toBeInTheDocument();
   await expect.element(screen.getByRole('button', { name: /^Step: run/ })).toBeDisabled();
@@ -75,7 +75,7 @@ test('who acts next is asked before it is shown', async () => {
   await expect.element(screen.getByText('1 of 2 correct')).toBeVisible();
 });
 
-test('while nobody wants to act, time passes until somebody does', async () => {
+test('time advances until a step is pending', async () => {
   const { screen, cluster } = await openPage();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   await screen.getByRole('button', { name: 'Run to next step' }).click();

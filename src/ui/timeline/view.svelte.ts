@@ -1,4 +1,4 @@
-// What the timeline shows of the log: its newest rows, kept up to date as events arrive, or the chain that the user asked for.
+// The timeline's view of the log: its newest rows, updated live, or the selected causal chain.
 
 import { narrate } from '../../explain/narrate/narrate.ts';
 import type { TraceEvent } from '../../trace/event.ts';
@@ -9,12 +9,12 @@ import { keyEventsOf, lineOf, weightOf } from './describe.ts';
 import { type Row, Rows } from './rows.ts';
 import { Search } from './search.ts';
 
-/** Events that are looked at in one go: some ms. */
+/** Events scanned per slice, which takes a few ms. */
 const slice = 1000;
 
 export class TimelineView {
   rows = $state.raw<readonly Row[]>([]);
-  /** The chain asked for, causes before effects. */
+  /** The selected chain, causes before effects. */
   chain = $state.raw<readonly TraceEvent[]>([]);
   /** There may be more that matches the filter. */
   searching = $state(false);
@@ -23,14 +23,14 @@ export class TimelineView {
   #search: Search | undefined;
   #rest = () => {};
   #read = 0;
-  /** The chain asked for with everything in it, to tell whether a new event belongs to it. */
+  /** The unfiltered chain, for checking whether a new event belongs to it. */
   #whole: ReadonlySet<TraceEvent> = new Set();
 
   constructor(timeline: TimelineState) {
     this.#timeline = timeline;
   }
 
-  /** Reads the log from its beginning: after a change of the filter or of the question. */
+  /** Rereads the log after the filter or the selected chain changes. */
   begin(log: TraceLog): void {
     const { asked, text, gate, detail } = this.#timeline;
     this.#rest();
@@ -76,7 +76,7 @@ export class TimelineView {
     this.#rest();
   }
 
-  /** Takes in what has come since. */
+  /** Processes new events. */
   update(log: TraceLog): void {
     const fresh = log.events({ afterSeq: this.#read });
     this.#read = fresh.at(-1)?.seq ?? this.#read;
@@ -105,7 +105,7 @@ export class TimelineView {
     const { detail, gate } = this.#timeline;
     if (detail === 'all') return true;
     const weight = weightOf(event);
-    // whoever asks for one kind of step wants to see it
+    // Filtering by gate shows its events regardless of the detail level.
     if (gate) return weight !== 'heartbeat' || gate === 'raft' || gate === 'raft send';
     if (weight === 'own') return searched || detail === 'steps';
     return weight === 'main' || (weight === 'detail' && detail === 'steps');

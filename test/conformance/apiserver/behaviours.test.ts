@@ -1,4 +1,4 @@
-// Conformance: what is particular to one kind or to the API as such. Named as the official tests.
+// Conformance: kind-specific and API-wide behaviour. Named after the official tests.
 
 import { describe, expect, test } from 'vitest';
 import { applyPatch, jsonPatch, mergePatch, strategicPatch, useCluster, type Watching } from '../support/cluster.ts';
@@ -306,7 +306,7 @@ describe('namespaces and quota', () => {
   });
 });
 
-describe('who one is', () => {
+describe('user identity', () => {
   test('ServiceAccounts should allow opting out of API token automount', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}`;
     for (const [name, mount] of [

@@ -1,13 +1,13 @@
-// Broken manifests: the server refuses each, the line and the cause are named, and the mended text is taken.
+// Broken manifests: the server rejects each, the line and cause are reported, and the fixed text is accepted.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findDoubts, findMistakes, fixAll } from '../../../src/kubectl/advice/index.ts';
-import { startWorld, type World } from '../kubectl/our-kubectl.ts';
+import { findLikelyMistakes, findMistakes, fixAll } from '../../../src/kubectl/advice/index.ts';
+import { type KubectlFixture, startFixture } from '../kubectl/our-kubectl.ts';
 import { kinds } from './manifests/broken.ts';
 import { sound } from './manifests/sound.ts';
 
-let world: World;
-/** What the server says of a text, but for kinds that nothing acts on here. */
+let world: KubectlFixture;
+/** The server's response to a manifest, ignoring warnings about unimplemented kinds. */
 const take = async (text: string) => {
   world.files.set('it.yaml', text);
   const { code, err } = await world.ours('apply -f it.yaml --dry-run=server');
@@ -15,7 +15,7 @@ const take = async (text: string) => {
 };
 
 beforeAll(async () => {
-  world = await startWorld();
+  world = await startFixture();
   await world.ours('create serviceaccount default');
 }, 60_000);
 afterAll(async () => {
@@ -26,7 +26,7 @@ afterAll(async () => {
 
 let named = 0;
 
-test.each(Object.entries(sound))('a sound %s has no mistakes', async (_, text) => {
+test.each(Object.entries(sound))('a valid %s has no mistakes', async (_, text) => {
   expect(findMistakes(text)).toEqual([]);
   expect((await take(text)).err).toBe('');
 });
@@ -37,7 +37,9 @@ describe.each(Object.entries(kinds))('%s', (_, rows) => {
     '$number: $line',
     async ({ text, line, cause, fix, taken }) => {
       expect((await take(text)).code).toBe(taken ? 0 : 1);
-      const mistake = (taken ? findDoubts(text) : findMistakes(text)).find((each) => each.message.includes(cause));
+      const mistake = (taken ? findLikelyMistakes(text) : findMistakes(text)).find((each) =>
+        each.message.includes(cause),
+      );
       expect(text.split('\n')[(mistake?.line ?? 0) - 1]).toContain(line);
       expect(mistake?.fix !== undefined).toBe(fix);
       if (fix) expect(await take(fixAll(text))).toMatchObject({ code: 0, err: '' });

@@ -1,4 +1,4 @@
-// What is asked of ours and of the real kube-apiserver, in sessions: the requests of one build on each other.
+// Requests for our API server and the real one, grouped into sessions of dependent requests.
 
 import { cluster } from '../../../src/apiserver/testing/tables/cluster.ts';
 import { network } from '../../../src/apiserver/testing/tables/network.ts';
@@ -37,12 +37,13 @@ const remove = (path: string, body?: unknown): Call => ({
   ...(body !== undefined && { body }),
 });
 
-// Kinds that 1.34 does not serve or shows with other columns, those whose objects the servers themselves write to, and those of devices and disks of which ours
-// differs: lists deep inside that were never given, a claimRef owned as a whole, the finalizer of VolumeAttributesClasses.
+// Excluded kinds: those that 1.34 does not serve or prints with other columns, those that the servers write themselves,
+// and device and storage kinds where ours differs (unset nested lists, atomic ownership of claimRef, the
+// VolumeAttributesClass finalizer).
 const left =
   /MutatingAdmissionPolic|mutatingadmissionpolic|customresourcedefinitions|apiservices|flowschemas|servicecidrs|ingressclasses|certificatesigningrequests|resourceslices|persistentvolumes|volumeattributesclasses|csinodes|csistoragecapacities|storageversionmigrations/;
 
-/** Each kind: made, given a status, seen as a table, applied to, deleted. */
+/** For each kind: create, update status, get as a Table, apply and delete. */
 export const kinds: Session[] = [...workloads, ...network, ...cluster, ...storageKinds]
   .filter(({ path }) => !left.test(path))
   .map(({ path, object, status }) => {
@@ -52,7 +53,7 @@ export const kinds: Session[] = [...workloads, ...network, ...cluster, ...storag
       name: one,
       calls: [
         post(`${path}?fieldManager=maker`, object),
-        // of a Service that is there twice, 1.34 misses another thing first
+        // For a duplicate Service, 1.34 reports a different error first.
         ...(path.endsWith('/services') ? [] : [post(`${path}?dryRun=All`, object)]),
         ...(status ? [patch(`${one}/status?fieldManager=watcher`, merge, { status })] : []),
         get(one, table),
@@ -87,7 +88,7 @@ const pods = '/api/v1/namespaces/default/pods';
 const container = (more: object = {}) => ({ name: 'c', image: 'nginx', ...more });
 const pod = (spec: object = {}, name = 'p') => ({ metadata: { name }, spec: { containers: [container()], ...spec } });
 
-/** What is wrong with a Pod, each for itself. */
+/** Invalid Pods, one error each. */
 const wrongPods = [
   ...[{}, { name: 'Bad_', image: 'x' }, { name: 'c' }].map((one) => pod({ containers: [one] })),
   pod({ containers: [container(), container()] }),

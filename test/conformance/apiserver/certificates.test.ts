@@ -1,4 +1,5 @@
-// Signing requests, whole: made, approved, signed by the controller manager, and the certificate lets its owner in over TLS.
+// CertificateSigningRequests end to end: creation, approval, signing by the controller manager and TLS client
+// authentication.
 
 import 'reflect-metadata';
 import { webcrypto, X509Certificate } from 'node:crypto';
@@ -113,7 +114,7 @@ describe('the signers', () => {
     expect((await call('GET', '/api/v1/nodes', undefined, both)).body.message).toContain('User "jane" cannot list');
   });
 
-  test('a certificate that nobody here signed proves nothing: worse than none, unless there is a token too', async () => {
+  test('an untrusted certificate fails authentication unless a token is also sent', async () => {
     const keys = (await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as unknown as CryptoKeyPair;
     const own = await x509.X509CertificateGenerator.createSelfSigned({
       name: 'CN=evil,O=system\\:masters',

@@ -1,11 +1,11 @@
-// Kinds whose whole life is walked through: what the official conformance tests call "API operations" or "lifecycle". One row each: the official test's name, the
-// path of the collection (NS stands for a namespace), an object, and what to change.
+// Cases for the official "API operations" and "lifecycle" conformance tests. Each has the official test's name, the
+// collection path (NS stands for a namespace), an object and a change.
 
 export interface Row {
   test: string;
   path: string;
   object: Record<string, unknown>;
-  /** A merge patch of the status subresource, and what must be seen of it. */
+  /** A merge patch for the status subresource, and the expected result. */
   status?: Record<string, unknown>;
 }
 
@@ -46,7 +46,7 @@ export const rows: Row[] = [
         ],
       },
     },
-    // The server has a condition of its own, and the last word on that.
+    // The server manages one condition itself and overrides writes to it.
     status: { conditions: [condition] },
   },
   {

@@ -1,4 +1,4 @@
-// Conformance: every kind's whole life through the API. Our own tests of the same behaviours, named as the official ones.
+// Conformance: each kind's lifecycle through the API. Our own tests, named after the official ones.
 
 import { describe, expect, test } from 'vitest';
 import { mergePatch, useCluster, type Watching } from '../support/cluster.ts';
@@ -34,7 +34,7 @@ const among = (status: object) =>
     ]),
   );
 
-/** GET, change, PUT; again while another writer is faster. */
+/** GET, modify and PUT, retrying on conflict. */
 async function replace(path: string, change: (object: Any) => void): Promise<Any> {
   for (let i = 0; ; i++) {
     const object: Any = await cluster.must(200, 'GET', path);

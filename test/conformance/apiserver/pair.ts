@@ -1,5 +1,5 @@
-// Ours and the real kube-apiserver side by side: the same request goes to both, and the two answers are brought into a form in which they can be compared field by
-// field. What differs by nature (uids, times, revisions, made-up names) becomes a placeholder on both sides.
+// Sends each request to our API server and the real kube-apiserver, and normalizes the responses for comparison. UIDs,
+// timestamps, revisions and generated names become placeholders.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
@@ -39,7 +39,7 @@ const placeholders = new Set([
   'continue',
 ]);
 
-/** Texts that 1.35 and 1.36 changed, and what ours alone has to say: that nothing acts on a field. */
+/** Normalizes messages that changed in 1.35 and 1.36, and our own warnings about unimplemented fields. */
 const newer = (text: string) =>
   text
     .replace(/(must be no more than \d+) characters/g, '$1 bytes')
@@ -50,7 +50,10 @@ const generation = 'deprecated.daemonset.template.generation';
 const onlyGeneration = (annotations: unknown) =>
   Object.keys(annotations as object).every((name) => name === generation);
 
-/** Owners of fields stand in the order of their last writes, which may or may not fall into one second. A complaint may be listed once for each who had it. */
+/**
+ * Field managers are ordered by last write, which may or may not fall in the same second. An error may be repeated by
+ * each validator that found it.
+ */
 function inOrder(list: unknown[], key: string): unknown[] {
   if (key !== 'managedFields' && key !== 'causes') return list;
   const texts = new Set(list.map((item) => JSON.stringify(item, Object.keys(item as object).sort())));
@@ -64,7 +67,8 @@ function normalize(value: unknown, key = ''): unknown {
   if (value && typeof value === 'object')
     return Object.fromEntries(
       Object.entries(value)
-        // columns are described in our own words; a scale is owned since no time at all, and a table's rows lack what is made for readers of whole objects
+        // Our column descriptions differ, Scale managers have no timestamp, and Table rows lack fields computed when
+        // whole objects are read.
         .filter(([name]) => !['description', 'time', generation].includes(name))
         .filter(([name, inner]) => name !== 'annotations' || !onlyGeneration(inner))
         .map(([name, inner]) => [name, normalize(inner, name)]),
@@ -153,7 +157,7 @@ export async function startRealServer(binary: string, folder: string): Promise<R
     await ended;
     await etcd.stop();
   };
-  // it made the certificate itself, for this address
+  // The server's certificate is self-signed for this address.
   const fetched = httpsFetch(port, () => readFileSync(join(folder, 'apiserver.crt')));
   const send: Send = (call) => {
     const body = textOf(call);

@@ -1,4 +1,5 @@
-// The same requests to ours and to the real kube-apiserver, answers compared field by field. Ours is two versions ahead: what that changes is named in pair.ts.
+// Compares our responses with the real kube-apiserver's, field by field. Ours is two versions ahead; pair.ts lists the
+// resulting differences.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
@@ -17,7 +18,7 @@ skipIf(found.missing).describe('parity with kube-apiserver', () => {
   let pair: ApiServerPair;
   beforeAll(async () => {
     pair = await startApiServerPair(found.path ?? '');
-    // what a controller would have made
+    // Normally created by a controller.
     await pair.ask({
       method: 'POST',
       path: '/api/v1/namespaces/default/serviceaccounts',

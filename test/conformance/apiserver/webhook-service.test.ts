@@ -23,7 +23,7 @@ const server = 'http://kube-apiserver:6443';
 const clusterCidr = '10.244.0.0/16';
 let api: ApiServer;
 let web: Server;
-/** "address:port" that the node connected to, and "path" that the pods were asked for. */
+/** The "address:port" of each connection from the node, and each path requested from the pods. */
 const dialled: string[] = [];
 const asked: string[] = [];
 
@@ -44,7 +44,7 @@ interface Review {
   };
 }
 
-/** What the program in the pods answers at its three paths. */
+/** The webhook's responses on its three paths. */
 function answer(path: string, { apiVersion, kind, request }: Review): object {
   const { uid, object, objects = [], desiredAPIVersion } = request;
   if (path === '/convert') {
@@ -71,7 +71,7 @@ function answer(path: string, { apiVersion, kind, request }: Review): object {
   };
 }
 
-/** As an extender of the scheduler it wants nothing to do with pods whose names begin with "bad". */
+/** A scheduler extender that rejects pods whose names start with "bad". */
 function filter({ Pod: pod, NodeNames: names }: { Pod: { metadata: { name: string } }; NodeNames: string[] }): object {
   if (!pod.metadata.name.startsWith('bad')) return { NodeNames: names };
   return { NodeNames: [], FailedNodes: Object.fromEntries(names.map((name) => [name, 'not for this pod'])) };
@@ -313,7 +313,7 @@ test('converts objects of a custom resource', { timeout: 60_000 }, async () => {
   expect(asked.at(-1)).toBe('hook.default.svc/convert?timeout=30s');
 });
 
-test('has a say in where pods go', { timeout: 60_000 }, async () => {
+test('influences scheduling as an extender', { timeout: 60_000 }, async () => {
   const text = `apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 extenders: [{urlPrefix: 'http://hook.default.svc:8443/scheduler', filterVerb: filter, nodeCacheCapable: true}]`;
@@ -324,7 +324,7 @@ extenders: [{urlPrefix: 'http://hook.default.svc:8443/scheduler', filterVerb: fi
     call('POST', pods, { metadata: { name }, spec: { containers: [{ name: 'main', image: 'nginx' }] } });
   const read = async (name: string) => (await call('GET', `${pods}/${name}`)).body;
   let turn = 0;
-  // until the configuration holds, nobody is asked
+  // The extender is not called until the configuration takes effect.
   await until(async () => {
     await run(`bad-${turn}`);
     await until(async () => {

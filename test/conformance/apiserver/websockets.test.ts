@@ -42,7 +42,7 @@ interface Opened {
   close(): void;
 }
 
-/** Opens a WebSocket; rejects with the code and body of an answer in plain HTTP. */
+/** Opens a WebSocket; rejects with the code and body of a plain HTTP response. */
 function open(path: string, protocols: string[] = [], token = cluster.adminToken): Promise<Opened> {
   const socket = new WebSocket(cluster.url.replace('https', 'wss') + path, protocols, {
     ca: cluster.caBundle,
@@ -73,7 +73,7 @@ function open(path: string, protocols: string[] = [], token = cluster.adminToken
 describe('exec', () => {
   const path = (command: string) => `${namespace}/pods/talker/exec?stdout=1&stderr=1&${command}`;
 
-  test('channel.k8s.io and no protocol at all: output on channel 1, silence about success, text about failure', async () => {
+  test('channel.k8s.io or no protocol: output on channel 1, nothing on success, text on failure', async () => {
     for (const protocols of [['channel.k8s.io'], []]) {
       const good = await open(path('command=echo&command=hi'), protocols);
       expect(await good.closed).toBe(1000);
@@ -124,13 +124,13 @@ describe('logs', () => {
     }
   });
 
-  test('that cannot be had are refused in HTTP', async () => {
+  test('that are unavailable get an HTTP error', async () => {
     await expect(open(path.replace('main', 'other'))).rejects.toThrow('container other is not valid for pod talker');
   });
 });
 
 describe('watches', () => {
-  test('send an event a message, as text, until the client goes', async () => {
+  test('send one text message per event until the client disconnects', async () => {
     const watch = await open(`${namespace}/configmaps?watch=true&fieldSelector=metadata.name%3Dseen`);
     await call('POST', `${namespace}/configmaps`, { metadata: { name: 'seen' }, data: { ship: 'Größe' } });
     await call('DELETE', `${namespace}/configmaps/seen`);
@@ -150,7 +150,7 @@ describe('watches', () => {
     expect(await watch.closed).toBe(1000);
   });
 
-  test('what does not stream is answered in HTTP', async () => {
+  test('non-streaming requests get an HTTP response', async () => {
     await expect(open(`${namespace}/configmaps`)).rejects.toThrow(/^200 \{"kind":"ConfigMapList"/);
     await expect(open(`${namespace}/nothing?watch=true`)).rejects.toThrow('404');
   });

@@ -44,7 +44,7 @@ describe('typed calls in each group', () => {
       body: { metadata, spec: { replicas: 1, selector: { matchLabels: labels }, template } },
     });
     expect(made.spec?.strategy?.rollingUpdate?.maxSurge).toBe('25%');
-    // The deployment's controller writes its status meanwhile: conflicts are to be expected, and tried again.
+    // The Deployment controller writes status concurrently, so conflicts are retried.
     const scaled = await eventually(async () => {
       const scale = await apps.readNamespacedDeploymentScale({ name: 'x', namespace });
       scale.spec = { replicas: 2 };
@@ -259,7 +259,7 @@ describe('streams', () => {
         .exec(namespace, 'talker', 'main', ['sh', '-c', 'echo hi'], sink, sink, null, false, resolve)
         .then((socket) => socket.on('error', reject), reject);
     });
-    // A hollow node runs nothing: it says so, as a runtime whose container cannot be entered does.
+    // A hollow node runs nothing, and fails like a runtime that cannot exec into the container.
     if (status.status === 'Success') expect(output).toContain('hi');
     else expect(status.message).toBeTruthy();
   });

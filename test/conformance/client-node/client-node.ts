@@ -34,7 +34,7 @@ export function useOfficialClient(): OfficialClient {
 
 const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
-/** Asks until there is an answer, for 15 seconds at most. */
+/** Polls for a result for up to 15 seconds. */
 export async function eventually<T>(ask: () => Promise<T | undefined | false>): Promise<T> {
   for (let i = 0; i < 300; i++) {
     const answer = await ask();

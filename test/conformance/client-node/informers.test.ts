@@ -1,4 +1,4 @@
-// The official JavaScript client's informers: they outlive their connections, and revisions that are gone.
+// The official JavaScript client's informers survive disconnections and expired revisions.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -48,8 +48,8 @@ describe('an informer', () => {
   });
 });
 
-describe('an informer over a server that starts anew', () => {
-  test('is told that its revision is gone (410), lists again, and tells what it missed', async () => {
+describe('an informer across a server restart', () => {
+  test('gets 410 Gone, relists and reports the missed changes', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drydock-client-node-'));
     const options = { ...plain, hollowNodes: 0, controllers: false, dataDir: folder, etcdMembers: 1 };
     let server = await startHeadless(options);
@@ -72,7 +72,7 @@ describe('an informer over a server that starts anew', () => {
       informer.on('error', () => broken++);
       await informer.start();
       expect(lists).toBe(1);
-      // What it watched from is no longer the newest when the server ends.
+      // Makes the informer's revision stale before the server stops.
       await create('last');
       await eventually(async () => seen.includes('add last'));
       await core.createNamespacedSecret({ namespace, body: { metadata: { name: 'unseen' } } });

@@ -1,4 +1,4 @@
-// The official JavaScript client on a Lease: many candidates, of whom one leads.
+// Leader election over a Lease with the official JavaScript client.
 
 import * as k8s from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
@@ -18,7 +18,7 @@ describe('leader election over a Lease', () => {
       (error: { code: number }) => error.code,
     );
 
-  /** This version of the client hands times with microseconds out as it reads them: as text. */
+  /** This client version returns MicroTime values as strings. */
   const at = (time: unknown): number => Date.parse(String(time));
 
   /** The lease as a candidate would write it over the one it saw. */
@@ -39,7 +39,7 @@ describe('leader election over a Lease', () => {
   const replace = (body: k8s.V1Lease) => leases().replaceNamespacedLease({ name, namespace, body });
   const read = () => leases().readNamespacedLease({ name, namespace });
 
-  test('of many who come first one wins; of many who follow a dead leader one wins; the dead one cannot come back unseen', async () => {
+  test("one candidate wins the first election and one the failover; the old leader's stale write fails", async () => {
     const crew = ['ann', 'bob', 'cid', 'dee'];
     const now = Date.now();
     const first = await Promise.all(
@@ -51,7 +51,7 @@ describe('leader election over a Lease', () => {
     expect(held.spec).toMatchObject({ holderIdentity: leader, leaseTransitions: 0, leaseDurationSeconds });
     expect(at(held.spec?.renewTime)).toBe(now);
 
-    // The leader renews; who had seen the lease before that cannot take it.
+    // The leader renews, so a candidate with a stale Lease cannot acquire it.
     const renewed = await replace(claim(leader, now + 1000, held));
     expect(at(renewed.spec?.acquireTime)).toBe(now);
     const others = crew.filter((who) => who !== leader);
@@ -62,7 +62,7 @@ describe('leader election over a Lease', () => {
       ),
     });
 
-    // It falls silent: all others see the same old lease.
+    // The leader stops renewing, and all others see the same expired Lease.
     const late = now + 60_000;
     const second = await Promise.all(others.map((who) => codeOf(replace(claim(who, late, renewed)))));
     expect([...second].sort()).toEqual([200, 409, 409]);
@@ -70,7 +70,7 @@ describe('leader election over a Lease', () => {
     expect((await read()).spec).toMatchObject({ holderIdentity: heir, leaseTransitions: 1 });
     expect(await codeOf(replace(claim(leader, late + 1000, renewed)))).toBe(409);
 
-    // It lets go, as at the end of a program that releases on cancel, and the next takes over at once.
+    // The leader releases the Lease, as with ReleaseOnCancel, and the next takes over immediately.
     const current = await read();
     const released = claim('', late + 1500, current);
     const free = await replace(released);
@@ -80,14 +80,14 @@ describe('leader election over a Lease', () => {
     });
   });
 
-  test('leases that make no sense are refused', async () => {
+  test('invalid Leases are rejected', async () => {
     const refused = (spec: k8s.V1LeaseSpec) =>
       codeOf(leases().createNamespacedLease({ namespace, body: { metadata: { name: 'odd' }, spec } }));
     expect(await refused({ leaseDurationSeconds: 0 })).toBe(422);
     expect(await refused({ leaseTransitions: -1 })).toBe(422);
   });
 
-  test('a watch on the lease tells who leads', async () => {
+  test('a watch on the Lease reports the leader', async () => {
     const holders: string[] = [];
     const watch = new k8s.Watch(config);
     const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;

@@ -23,7 +23,7 @@ const hard = {
   'requests.ephemeral-storage': '50Gi',
 };
 
-/** A namespace with a quota; `used` resolves once the quota counts what is given, beside nothing else of it. */
+/** A namespace with a quota. `used` resolves once the quota's usage matches the given values. */
 async function quota(
   spec: object = { hard },
   name = 'quota',
@@ -39,7 +39,7 @@ async function counts(ns: string, name: string, wanted: object): Promise<void> {
   );
 }
 
-/** Made, counted, deleted, no longer counted. */
+/** Checks that an object is counted after creation and released after deletion. */
 async function lives(plural: string, object: object, resource: string, before = '0', path = core): Promise<void> {
   const { ns, used } = await quota();
   await used({ [resource]: before });
@@ -136,7 +136,7 @@ test('ResourceQuota should apply changes to a resourcequota status', async () =>
   await used({ cpu: '0' });
   const status = { hard: { cpu: '750m', memory: '1Gi' } };
   expect((await must(200, 'PATCH', `${one}/status`, { status }, mergePatch)).status.hard).toEqual(status.hard);
-  // What the specification says holds again as soon as it says something new.
+  // A spec change overwrites the status again.
   await must(200, 'PATCH', one, { spec: { hard: { cpu: '600m' } } }, mergePatch);
   await until(one, ({ body }) => body.status.hard.cpu === '600m' && body.status.hard.memory === '500Mi');
 });

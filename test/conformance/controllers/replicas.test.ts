@@ -278,7 +278,7 @@ describe('ReplicationControllers', () => {
     await must(201, 'POST', path, controller('life'));
     await until(one, ({ body }) => body.status.readyReplicas === 1);
     await must(200, 'PATCH', one, { metadata: { labels: { seen: 'yes' } } }, mergePatch);
-    // The controller counts again, as soon as it sees that somebody told it wrongly.
+    // The controller recomputes a status that was overwritten with wrong values.
     await must(200, 'PATCH', `${one}/status`, { status: { readyReplicas: 0, availableReplicas: 0 } }, mergePatch);
     await until(one, ({ body }) => body.status.readyReplicas === 1 && body.status.availableReplicas === 1);
     expect((await must(200, 'GET', '/api/v1/replicationcontrollers?labelSelector=seen%3Dyes')).items).toHaveLength(1);

@@ -68,7 +68,7 @@ describe('endpoints', () => {
       await until(slices(ns, 'empty'), (answer) => answer.body.items.length === 0);
     });
 
-  // How fast is a benchmark's matter; that each of many gets there is looked at here.
+  // Checks only that every Service gets endpoints. Benchmarks measure the latency.
   test('Service endpoints latency should not be very high', async () => {
     const ns = await cluster.namespace();
     await must(201, 'POST', core(ns, 'pods'), serving('one', 'busy', 80));

@@ -54,7 +54,7 @@ describe('daemon sets', () => {
     await must(201, 'POST', `/apis/apps/v1/namespaces/${ns}/daemonsets`, set('retry'));
     const [victim] = await podsWhen(ns, 'retry', allReady(3));
     const one = `/api/v1/namespaces/${ns}/pods/${victim.metadata.name}`;
-    // The kubelet insists on what it knows: say it again until somebody has acted on it.
+    // The kubelet restores the real status, so repeat the write until a controller reacts.
     await until(one, ({ code, body }) => {
       if (code === 200 && !body.metadata.deletionTimestamp)
         void call('PATCH', `${one}/status`, { status: { phase: 'Failed' } }, { 'content-type': mergePatch });

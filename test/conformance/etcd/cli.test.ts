@@ -71,7 +71,7 @@ test('serves the gateway on consecutive members, and answers with a length', asy
   expect(await end('SIGTERM')).toBe(0);
 }, 60_000);
 
-/** Runs the command to its end: [exit code, first line of what it complains of]. */
+/** Runs the command and returns its exit code and the first line of its error. */
 function fail(...args: string[]): Promise<[number | null, string]> {
   const child = spawn(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', ...args]);
   let said = '';
@@ -89,7 +89,7 @@ test('two processes never share a data directory; what cannot start says why and
     1,
     `etcd: --data-dir=${directory} is in use by process ${pid}`,
   ]);
-  // killed, it leaves its mark, which means nothing any more
+  // SIGKILL leaves a stale lock file.
   await end('SIGKILL');
   await start('--members=1', `--data-dir=${directory}`);
   expect(await end('SIGTERM')).toBe(0);

@@ -14,7 +14,7 @@ const add = (name: string, path: string, body: object | string, more: Partial<Pa
 
 // members
 add('put', 'kv/put', { key: b('a'), value: b('1') });
-// kept before there is a learner: the list is in the order of the ids, which are new in each run
+// Captured before a learner exists: members are sorted by ID, and IDs differ between runs.
 add('members', 'cluster/member/list', {}, { keep: { first: 'members.0.ID', address: 'members.0.peerURLs.0' } });
 for (const member of [1, 2]) add(`members by another ${member}`, 'cluster/member/list', {}, { member });
 const learner = (peerURLs: unknown, isLearner = true) => ({ peerURLs, isLearner });
@@ -73,7 +73,7 @@ add('update it to an address in use', 'cluster/member/update', { ID: '$learner',
 add('its address again', 'cluster/member/add', learner(['http://127.9.9.9:7777']), { wait: 1100 });
 add('its address as one of two', 'cluster/member/add', learner(['http://127.9.9.9:1', 'http://127.9.9.9:7777'], false));
 add('a second learner', 'cluster/member/add', learner(['http://127.9.9.9:7778']));
-// a follower would ask on about a stranger until it times out
+// A follower would keep forwarding a request about an unknown member until it times out.
 add('promote it before it has begun', 'cluster/member/promote', { ID: '$learner' }, { member: 'leader' });
 add('promote a voter', 'cluster/member/promote', { ID: '$first' }, { member: 'leader' });
 add('promote nobody', 'cluster/member/promote', {}, { member: 'leader' });
@@ -85,7 +85,7 @@ add('give it an address now', 'cluster/member/update', { ID: '$learner', peerURL
 add('members without it', 'cluster/member/list', {});
 add('remove nobody', 'cluster/member/remove', {});
 
-// who leads
+// leadership
 add('hand over to nobody', 'maintenance/transfer-leadership', {}, { member: 'leader' });
 add('hand over to a stranger', 'maintenance/transfer-leadership', { targetID: 5 }, { member: 'leader' });
 add('a follower hands over', 'maintenance/transfer-leadership', { targetID: '$first' }, { member: 'follower' });
@@ -247,7 +247,7 @@ add('authenticate', 'auth/authenticate', { name: 'root', password: 'x' });
 add('user of that name', 'auth/user/get', { name: 'root' });
 add('name of the wrong type', 'auth/user/get', { name: 5 });
 
-// leadership and members for good: n1 leads, then is alone
+// Permanent changes: n1 becomes the leader, then the only member.
 const ids = { n1: 'members.n1.ID', n2: 'members.n2.ID', n3: 'members.n3.ID' };
 const atLeader = { member: 'leader' } as const;
 add('members', 'cluster/member/list', {}, { keep: ids });

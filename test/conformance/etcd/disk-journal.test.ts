@@ -48,7 +48,7 @@ function site() {
   const [name, folder] = [`drydock/a b/${Math.random()}`, new Folder()];
   const disk = () => openIndexedDbDisk(name, folder);
   const open = () => disk().openLog('wal');
-  /** What the next process finds. */
+  /** Reads the log as a restarted process would. */
   const found = async () => (await (await open()).read()).map(({ data }) => data[0]);
   return { name, folder, disk, open, found };
 }
@@ -122,7 +122,7 @@ test('a full database refuses the newest record alone', async () => {
   expect(await found()).toEqual(upTo(128));
 });
 
-test('a torn last record is cut; damage to any record, or a missing first one, is an error', async () => {
+test('a torn last record is truncated; a corrupt record or a missing first one is an error', async () => {
   const frame = 18;
   const after = async (change: (bytes: Uint8Array) => Uint8Array) => {
     const { folder, open, found } = site();
@@ -168,7 +168,7 @@ test('a file that was deleted under a running process is given up at the next mo
   expect(await found()).toEqual(upTo(140));
 });
 
-test('the file of a disk that was wiped is not read, and goes', async () => {
+test('the journal of a wiped disk is deleted unread', async () => {
   const { folder, disk, open, found } = site();
   await write(await open(), [1, 2]);
   await disk().wipe();
@@ -176,14 +176,14 @@ test('the file of a disk that was wiped is not read, and goes', async () => {
   expect(folder.only.bytes).toHaveLength(0);
 });
 
-test('what a dying process writes while the next one waits for the file is found', async () => {
+test('writes by a terminating process are read by the successor waiting for the file', async () => {
   const { folder, open, found } = site();
   const dying = await open();
   vi.spyOn(folder, 'open').mockImplementationOnce((name) => write(dying, upTo(140)).then(() => folder.open(name)));
   expect(await found()).toEqual(upTo(140));
 });
 
-test('records are dropped exactly, wherever in their rows the borders fall', async () => {
+test('drops exactly the requested records, regardless of row boundaries', async () => {
   for (const first of upTo(9))
     for (const end of upTo(9)) {
       const { open } = site();

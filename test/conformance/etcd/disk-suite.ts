@@ -1,4 +1,4 @@
-// What every Disk must do, whatever it is made of. `open` opens the same disk again, as after the death of whoever had it open.
+// Contract tests for every Disk implementation. `open` reopens the same disk, as after a crash.
 
 import { describe, expect, test } from 'vitest';
 import { CorruptLogError, type Disk, type Log, LostDiskError } from '../../../src/env/disk.ts';
@@ -9,7 +9,7 @@ const contents = async (log: Log) => (await log.read()).map(({ index, data }) =>
 
 export function diskSuite(name: string, make: () => Promise<{ open: () => Disk; done?: () => Promise<void> }>): void {
   describe(`disk: ${name}`, () => {
-    test('appends are read back in order, under their numbers', async () => {
+    test('appends are read back in order with their sequence numbers', async () => {
       const { open, done } = await make();
       const log = await open().openLog('wal');
       expect(await log.read()).toEqual([]);
@@ -42,7 +42,7 @@ export function diskSuite(name: string, make: () => Promise<{ open: () => Disk; 
       await done?.();
     });
 
-    test('logs and blobs of one disk do not meet', async () => {
+    test('logs and blobs are independent', async () => {
       const { open, done } = await make();
       const disk = open();
       const [one, two] = await Promise.all([disk.openLog('one'), disk.openLog('two')]);
@@ -75,7 +75,7 @@ export function diskSuite(name: string, make: () => Promise<{ open: () => Disk; 
       await done?.();
     });
 
-    test('what is handed over may be changed afterwards', async () => {
+    test('buffers may be modified after a write', async () => {
       const { open, done } = await make();
       const disk = open();
       const log = await disk.openLog('wal');
@@ -125,7 +125,7 @@ export function diskSuite(name: string, make: () => Promise<{ open: () => Disk; 
       await done?.();
     });
 
-    test('wipe forgets everything', async () => {
+    test('wipe deletes everything', async () => {
       const { open, done } = await make();
       const disk = open();
       const log = await disk.openLog('wal');
@@ -142,7 +142,7 @@ export function diskSuite(name: string, make: () => Promise<{ open: () => Disk; 
   });
 }
 
-/** What a browser does to a database that is open. */
+/** Tests the browser deleting an open database. */
 export function deletedSuite(kind: string, open: (name: string) => Disk): void {
   test(`${kind}: databases that are deleted under a running process are missed, until it begins anew`, async () => {
     const name = `deleted-${Math.random()}`;

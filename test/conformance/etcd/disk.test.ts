@@ -34,7 +34,7 @@ diskSuite('IndexedDB (imitated; the real one is tested in Chromium)', async () =
 tornSuite('IndexedDB (imitated)', (name) => openIndexedDbDisk(name));
 deletedSuite('IndexedDB (imitated)', (name) => openIndexedDbDisk(name));
 
-test('IndexedDB (imitated): a connection that the browser closes is opened again, also in the middle of a write', async () => {
+test('fake IndexedDB: a connection closed by the browser is reopened, even during a write', async () => {
   const opened: IDBDatabase[] = [];
   const spy = vi.spyOn(indexedDB, 'open').mockImplementation((name, version) => {
     const request = IDBFactory.prototype.open.call(indexedDB, name, version);
@@ -77,7 +77,7 @@ describe('files after a crash', () => {
     }
   };
 
-  test('a torn tail is cut at any byte', async () => {
+  test('a torn tail is truncated at any byte', async () => {
     for (const cut of [1, 4, 5, 12, 21])
       expect(await records((bytes) => bytes.subarray(0, bytes.length - cut))).toEqual({
         read: ['first', 'second'],
@@ -85,7 +85,7 @@ describe('files after a crash', () => {
       });
   });
 
-  test('stale bytes after the last durable record are cut; the same bytes over it are an error', async () => {
+  test('stale bytes after the last durable record are truncated; the same bytes over it are an error', async () => {
     const stale = new Uint8Array(22).fill(0xa5);
     expect((await records((bytes) => Uint8Array.of(...bytes, ...stale))).read).toHaveLength(3);
     for (const over of [stale, new Uint8Array(22)])
@@ -120,7 +120,7 @@ describe('files after a crash', () => {
     expect(error.readable.map(({ index }) => index)).toEqual([1, 5 - missing]);
   });
 
-  test('zeros that a crash left at the end are cut', async () => {
+  test('zeros that a crash left at the end are truncated', async () => {
     const padded = await records((bytes) => new Uint8Array([...bytes, ...new Uint8Array(100)]));
     expect(padded).toEqual({ read: ['first', 'second', 'third'], index: 4 });
   });
@@ -148,7 +148,7 @@ describe('files after a crash', () => {
   });
 });
 
-test('memory disks lose what was not acknowledged, from some write on', async () => {
+test('memory disks lose a suffix of the unacknowledged writes', async () => {
   for (let seed = 1; seed < 30; seed++) {
     const callbacks: (() => void)[] = [];
     const disks = createMemoryDisks({ delay: (done) => void callbacks.push(done), random: seededRandom(seed) });

@@ -1,4 +1,4 @@
-// What npm run etcd says to a command that cannot work, and what it does with its data directory.
+// Errors of `npm run etcd`, and its handling of the data directory.
 
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
@@ -48,7 +48,7 @@ test.each([
   expect(() => readFlags([flag])).toThrow(message);
 });
 
-/** A port that is taken, below those that the system gives out: the one before it is nobody's, whatever other tests do. */
+/** Occupies a port below the ephemeral range, so that other tests cannot take the preceding one. */
 async function portInUse(): Promise<{ other: Server; port: number }> {
   for (let port = 20_000 + (process.pid % 10_000); ; port++) {
     const other = createServer();
@@ -60,7 +60,7 @@ async function portInUse(): Promise<{ other: Server; port: number }> {
   }
 }
 
-test('a port in use is named, whichever member wanted it, and nothing is left behind', async () => {
+test('reports a port in use for any member, and cleans up', async () => {
   const { other, port } = await portInUse();
   const inUse = `listen tcp 127.0.0.1:${port}: bind: address already in use`;
   await expect(startHeadlessEtcd(3, port, at('busy'))).rejects.toThrow(inUse);
@@ -69,18 +69,18 @@ test('a port in use is named, whichever member wanted it, and nothing is left be
   other.close();
 });
 
-test('what is no directory, or cannot be made one, is refused', async () => {
+test('rejects a path that is not a directory or cannot be created', async () => {
   await writeFile(at('file'), 'x');
   await expect(startHeadlessEtcd(1, 0, at('file'))).rejects.toThrow(`--data-dir=${at('file')}: not a directory`);
   await expect(startHeadlessEtcd(1, 0, at('file/deeper'))).rejects.toThrow('not a directory');
-  // a member's own directory is in the way
+  // A file blocks a member's directory.
   await mkdir(at('blocked'));
   await writeFile(at('blocked/etcd-1'), 'x');
   await expect(startHeadlessEtcd(1, 0, at('blocked'))).rejects.toThrow(`--data-dir=${at('blocked')}: not a directory`);
   expect(await readdir(at('blocked'))).toEqual(['etcd-1']);
 });
 
-test('a restart over the same directory has what was written; one with fewer members is refused', async () => {
+test('a restart keeps the data; a restart with fewer members is rejected', async () => {
   const post = async (endpoint: string | undefined, path: string, body: object) =>
     (await (await fetch(`${endpoint}${path}`, { method: 'POST', body: JSON.stringify(body) })).json()) as object;
   const first = await startHeadlessEtcd(3, 0, at('data'));
@@ -114,7 +114,7 @@ test('a damaged snapshot, or one for a directory that holds a cluster, is refuse
   );
 });
 
-test('the mark of a process that is gone, or that is another program, keeps nobody out', async () => {
+test('ignores a lock whose process has exited or is another program', async () => {
   for (const pid of ['4194304', '1', 'nonsense', '']) {
     await mkdir(at('marked'), { recursive: true });
     await writeFile(at('marked/pid'), pid);

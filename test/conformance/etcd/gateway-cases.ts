@@ -1,5 +1,6 @@
-// The gateway itself: paths, methods, content types, and every way in which a body can be wrong. Left out is what etcd 3.4 does not survive (a sort target or an alarm
-// action beyond the known ones) or answers by closing the connection (null in a list of messages): of ours, src/etcd/server/http.test.ts has that.
+// Gateway cases: paths, methods, content types and malformed bodies. Requests that crash etcd 3.4 (an unknown sort
+// target or alarm action) or make it close the connection (null in a list of messages) are tested only against ours, in
+// src/etcd/server/http.test.ts.
 
 import { b, type ParityCase } from './pair.ts';
 
@@ -47,7 +48,7 @@ for (const type of [
 for (const accept of ['application/json', 'text/html', 'application/x-protobuf'])
   add(`accept "${accept}"`, '/v3/kv/range', { key: b('a') }, { headers: { accept } });
 
-// bodies that are no message
+// bodies that are not messages
 const bodies = [
   '',
   ' ',

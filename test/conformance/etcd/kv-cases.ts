@@ -9,7 +9,7 @@ const add = (name: string, path: string, body: object, more: Partial<ParityCase>
 const put = (key: string, value: string, more = {}) => ({ key: b(key), value: b(value), ...more });
 const range = (key: string, end = '', more = {}) => ({ key: b(key), ...(end ? { range_end: b(end) } : {}), ...more });
 
-// what the ranges below read: keys in another order by name, creation, change, version and value, each different
+// Data for the ranges below. Sorting by key, creation, modification, version and value each gives a different order.
 add('grant', 'lease/grant', { TTL: 600, ID: 77 });
 for (const [key, value] of [
   ['c', '1'],
@@ -255,7 +255,7 @@ txn(
   Array.from({ length: 128 }, () => never),
 );
 
-// compares: each target with each result on keys that are there, are not, are many
+// compares: each target and result, on existing keys, missing keys and ranges
 const targets = { VERSION: 'version', CREATE: 'create_revision', MOD: 'mod_revision', VALUE: 'value', LEASE: 'lease' };
 for (const [target, field] of Object.entries(targets))
   for (const result of ['EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL', 0, 7])

@@ -1,5 +1,5 @@
-// What happens while a call waits: watches that see others write, contenders for a lock or an office, leases that run out. On ours and on Debian's etcd, three members
-// each, compared field by field.
+// Blocking calls: watches, contended locks and elections, and lease expiry. Compares ours with Debian's etcd field by
+// field, with three members each.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
@@ -21,7 +21,7 @@ interface Message {
   result?: { header: { revision?: string }; watch_id?: string; events?: { kv: { mod_revision: string } }[] };
 }
 
-/** Events of a stream by watch, in order: into how many messages they went is chance. */
+/** A stream's events in order per watch. Their batching into messages is nondeterministic. */
 function eventsOf({ status, body }: Shown): unknown {
   const watches: Record<string, unknown[]> = {};
   for (const { result } of body as Message[]) {
@@ -50,7 +50,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     return ours;
   };
 
-  /** Opens a stream at both, does something, and compares the events of both, which are as many as said. */
+  /** Opens a stream on both sides, makes the calls, and compares the expected number of events. */
   async function watching(requests: object[], events: number, doing: ParityCase[], member = 0): Promise<void> {
     const body = requests.map((request) => JSON.stringify(request)).join('');
     const stream = pair.ask({ ...call('watch', {}), body, lines: requests.length + events, silence: 400, member });
@@ -63,7 +63,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     create_request: { key: b(key), ...(end ? { range_end: b(end) } : {}), ...more },
   });
 
-  test.each([0, 1, 2])('a watch at member %i sees what is written elsewhere', async (member) => {
+  test.each([0, 1, 2])('a watch at member %i sees writes to other members', async (member) => {
     await watching(
       [create('w', 'x', { prev_kv: true })],
       4,
@@ -84,7 +84,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     );
   });
 
-  test('several watches of one stream, each with what it asked for', async () => {
+  test('watches on one stream each get their own events', async () => {
     await watching(
       [
         create('m', '', { watch_id: 1 }),
@@ -97,7 +97,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     );
   });
 
-  test('a watch of the future is silent until it is there', async () => {
+  test('a watch from a future revision is silent until that revision', async () => {
     const { body } = await both(put('f', '0'));
     const now = Number((body as { header: { revision: string } }[])[0]?.header.revision);
     await watching([create('f', '', { start_revision: now + 3 })], 2, [
@@ -108,7 +108,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     ]);
   });
 
-  test('keys of a lease that runs out, and of one that is revoked', async () => {
+  test('keys of an expired lease and of a revoked lease', async () => {
     await both(call('lease/grant', { TTL: 2, ID: 51 }));
     await both(call('lease/grant', { TTL: 600, ID: 52 }));
     await watching([create('l', 'm', { prev_kv: true })], 4, [
@@ -116,12 +116,12 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
       ...['l4', 'l3'].map((key) => put(key, 'x', { lease: 52 })),
       call('lease/revoke', { ID: 52 }),
     ]);
-    // the other runs out in its own time
+    // Wait for the other lease to expire.
     await moment(5000);
     await both(call('kv/range', { key: b('l'), range_end: b('m') }));
   });
 
-  /** Sends a call that waits, at both; resolves with a look at whether they still do, and their answers. */
+  /** Sends a blocking call to both sides. The result checks whether they still block, and compares their responses. */
   function waiting(parityCase: ParityCase) {
     let answered = false;
     const answers = pair.ask(parityCase).then((shown) => {
@@ -138,7 +138,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     };
   }
 
-  test('a lock goes from one to the next, whoever they asked', async () => {
+  test('a lock passes between waiters on any member', async () => {
     for (const ID of [61, 62, 63]) await both(call('lease/grant', { TTL: 600, ID }));
     await both(call('lock/lock', { name: b('lock'), lease: 61 }));
     const second = waiting(call('lock/lock', { name: b('lock'), lease: 62 }, { member: 1 }));
@@ -156,8 +156,8 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     await both(call('lock/unlock', { key: b('lock/3f') }));
   });
 
-  // etcd 3.4 hands it the lock all the same, later ones do not
-  test('one that waits for a lock and loses its lease is told', async () => {
+  // etcd 3.4 grants the lock anyway; later versions do not.
+  test('a lock waiter that loses its lease gets an error', async () => {
     for (const ID of [64, 65]) await both(call('lease/grant', { TTL: 600, ID }));
     await both(call('lock/lock', { name: b('lost'), lease: 64 }));
     const second = pair.ask(call('lock/lock', { name: b('lost'), lease: 65 }));
@@ -170,7 +170,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
     expect(ours.body).toMatchObject([{ code: 2, message: 'mutex: session is expired' }]);
   });
 
-  test('an office goes from one to the next, and who observes sees it', async () => {
+  test('leadership passes between candidates, and observers see it', async () => {
     for (const ID of [71, 72]) await both(call('lease/grant', { TTL: 600, ID }));
     const observed = pair.ask(call('election/observe', { name: b('office') }, { lines: 4, silence: 400, member: 2 }));
     await moment();

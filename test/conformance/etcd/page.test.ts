@@ -1,4 +1,4 @@
-// A real etcd that holds the objects of the page's cluster: the page's side of the local server, Debian's etcd behind it. Skipped where that is missing.
+// Stores the page's cluster in Debian's etcd, through the local server. Skipped if etcd is not installed.
 
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -53,7 +53,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('a real etcd behind t
     clock.close();
   });
 
-  /** The line of a cluster whose objects are marked so. */
+  /** The external etcd proxy of a cluster with this owner marker. */
   const line = (holder: string) => {
     const config = { ...defaultClusterConfig, etcd: { external: { endpoints: etcd.endpoints }, holder } };
     const plan: ClusterPlan = { config, credentials: [], localServer: page.server };
@@ -65,7 +65,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('a real etcd behind t
       (error: Error) => error.message,
     );
 
-  test('takes the objects in the order of their revisions, serves and streams them, and gives them back', async () => {
+  test('imports objects in revision order, serves and watches them, and exports them', async () => {
     const target = await openTarget(page.server, etcd.endpoints, 'mine');
     await target.fill(source);
     target.close();
@@ -109,7 +109,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('a real etcd behind t
     await member.stop();
   }, 120_000);
 
-  test('says whose sandbox it holds, and is refused, with the reason, where it is none or too old', async () => {
+  test('reports its owning sandbox, and is rejected with a reason if it is not etcd or too old', async () => {
     const [endpoint = ''] = etcd.endpoints;
     expect(await refusal(endpoint)).toBe('taken');
     const seenByAnother = await openTarget(page.server, [endpoint], 'of another');

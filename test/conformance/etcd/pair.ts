@@ -1,5 +1,5 @@
-// Ours and Debian's etcd side by side: the same call goes to both, and the two answers are brought into a form in which they can be compared field by field. What
-// differs by nature (ids, terms, sizes, hashes) becomes a placeholder on both sides; ids that a side made up are numbered in the order in which they show up.
+// Sends each call to our etcd and Debian's, and normalizes the responses for comparison. IDs, terms, sizes and hashes
+// become placeholders; generated IDs are numbered in order of appearance.
 
 import { LocalNetwork } from '../../../src/env/node/local-network.ts';
 import { createNodeEnv } from '../../../src/env/node/node-env.ts';
@@ -8,7 +8,7 @@ import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { type RunningEtcdMember, startEtcdMember } from '../../../src/etcd/index.ts';
 import { type RealEtcd, startRealEtcd } from '../../support/real-etcd.ts';
 
-/** One call. "$name" in a body stands for what an earlier answer kept under that name. */
+/** One call. "$name" in a body is replaced by a value captured from an earlier response. */
 export interface ParityCase {
   name: string;
   path: string;
@@ -16,19 +16,19 @@ export interface ParityCase {
   /** Default POST. */
   method?: string;
   headers?: Record<string, string>;
-  /** Lines to read of a stream; 0: the whole answer. */
+  /** The number of stream lines to read, or 0 for the whole response. */
   lines?: number;
-  /** ms without a line after which a stream is read no further, however many were expected. Default 2,500. */
+  /** Stops reading a stream after this many ms without a line. Default 2,500. */
   patience?: number;
-  /** Goes on reading the stream for so many ms after these lines, for more that should not come. */
+  /** Keeps reading for this many ms after the expected lines, to detect extra ones. */
   silence?: number;
   /** Compares a stream watch by watch: between the watches of one stream there is no order. */
   byWatch?: boolean;
   /** Which member to ask; default the first. "leader" and "follower" are looked up on each side. */
   member?: number | 'leader' | 'follower';
-  /** Keeps parts of the answer, by dotted path, under names. Elements of a list are numbered or named. */
+  /** Captures response values by dotted path. List elements are addressed by index or name. */
   keep?: Record<string, string>;
-  /** Asks again, for a while, as long as the answer is 503: a cluster refuses changes of its members until it has been whole for seconds. */
+  /** Retries on 503 for a while: etcd rejects membership changes until it has been healthy for a few seconds. */
   settle?: boolean;
   /** ms to wait before. */
   wait?: number;
@@ -63,10 +63,10 @@ const ids = new Set(['ID', 'lease', 'memberID', 'key']);
 
 type Send = (member: number, path: string, init: RequestInit) => Promise<Response>;
 
-/** Addresses that founding members have here and there. */
+/** Matches the URLs of the initial members on either side. */
 const founding = /^http:\/\/(127\.0\.0\.1|n\d):\d+$/;
 
-/** Members in the order of their names: that of their ids is chance. */
+/** Sorts members by name, since IDs are random. */
 function byName(members: unknown[]): unknown[] {
   const text = (member: unknown) => {
     const { name = '', peerURLs } = member as { name?: string; peerURLs?: string[] };
@@ -90,7 +90,7 @@ class Side {
     return (await (await this.send(member, path, { method: 'POST', body: '{}' })).json()) as Record<string, unknown>;
   }
 
-  /** Position of a member that leads, or of one that follows; members that were removed are passed over. */
+  /** The index of the leader or of a follower, skipping removed members. */
   private async find(leads: boolean): Promise<number> {
     for (let attempt = 0; attempt < 50; attempt++) {
       for (let i = 0; i < this.count; i++) {
@@ -144,7 +144,7 @@ class Side {
       if ((key === 'peerURLs' || key === 'clientURLs') && typeof value === 'string' && founding.test(value))
         return '<address>';
       if (value && typeof value === 'object' && 'grantedTTL' in value && 'TTL' in value) {
-        // the two were not granted in the same moment, nor asked
+        // The two leases were granted and queried at slightly different times.
         const { TTL, grantedTTL, ...rest } = value;
         const remains = Number(TTL) > 0 ? '<some>' : TTL;
         return { ...(walk(rest, key) as object), grantedTTL, remains };
@@ -178,7 +178,7 @@ class Side {
   }
 }
 
-/** The text of an answer; of a stream, as many lines as are asked for. */
+/** Reads a response body, or the requested number of lines of a stream. */
 async function read(response: Response, { lines = 0, silence = 0, patience = 2500 }: ParityCase): Promise<string> {
   if (lines === 0) return response.text();
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();
@@ -203,9 +203,9 @@ async function read(response: Response, { lines = 0, silence = 0, patience = 250
 export interface EtcdPair {
   /** Sends a call to both; [ours, etcd's]. */
   ask(parityCase: ParityCase): Promise<[Shown, Shown]>;
-  /** Ends a member of both at once. */
+  /** Kills a member on both sides. */
   kill(index: number): Promise<void>;
-  /** Starts a member of ours again on the disk it had. */
+  /** Restarts one of our members on its existing disk. */
   restartOurs(index: number): Promise<void>;
   stop(): Promise<void>;
 }

@@ -1,5 +1,5 @@
-// A member without a quorum: both stores give a clear timeout in the end, answer what needs no quorum meanwhile, and when the others are back the write is
-// either absent or whole.
+// A member without quorum: both implementations time out, still serve calls that need no quorum, and apply each write
+// fully or not at all after recovery.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
@@ -38,7 +38,7 @@ add('keep alive', 'lease/keepalive', stranger, { lines: 1, patience: 12_000 });
 add('members', 'cluster/member/list', {});
 add('add a member', 'cluster/member/add', { peerURLs: ['http://x:1'] });
 add('add a learner', 'cluster/member/add', { peerURLs: ['http://x:1'], isLearner: true });
-// not asked: to remove a member or to give it another address; an etcd without a quorum lets whoever asks wait for ever
+// Member removal and update are omitted: without quorum, etcd blocks on them forever.
 add('promote a stranger', 'cluster/member/promote', stranger);
 add('hand over', 'maintenance/transfer-leadership', { targetID: 5 });
 add('alarms', 'maintenance/alarm', {});
@@ -60,9 +60,9 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('without a quorum', (
     pair = await startEtcdPair(3);
     await pair.ask(put('k', 'old'));
     await Promise.all([pair.kill(1), pair.kill(2)]);
-    // until the one that is left knows
+    // Wait for the remaining member to notice.
     await new Promise((resolve) => setTimeout(resolve, 3500));
-    // most of them wait for seconds: all at once
+    // Most calls block for seconds, so send them concurrently.
     for (const call of calls) answers.set(call.name, pair.ask(call));
     await Promise.allSettled(answers.values());
   }, 90_000);
@@ -76,7 +76,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('without a quorum', (
     expect(ours).toEqual(theirs);
   });
 
-  test('then, with the others back, each write is absent or whole', { timeout: 60_000 }, async () => {
+  test('after recovery, each write is applied fully or not at all', { timeout: 60_000 }, async () => {
     await Promise.all([pair.restartOurs(1), pair.restartOurs(2)]);
     const range = { key: b('k'), range_end: b('z') };
     const [{ body }] = await pair.ask({ name: 'all', path: '/v3/kv/range', body: JSON.stringify(range) });

@@ -1,4 +1,4 @@
-// Calls made up at random, few keys and many options, so that they meet: what the lists of cases did not think of.
+// Random calls with few keys and many options, to find interactions that the listed cases miss.
 
 import type { Random } from '../../../src/env/random.ts';
 import type { ParityCase } from './pair.ts';
@@ -10,7 +10,7 @@ const leases = [0, 1, 2, 3, 4, -9];
 
 const bytes = (text: string) => Buffer.from(text, 'latin1').toString('base64');
 
-/** Makes calls up; `revision` is where the store stands. */
+/** Generates calls. `revision` is etcd's current revision. */
 export class CallMaker {
   private readonly random: Random;
   private revision = 1;
@@ -34,7 +34,7 @@ export class CallMaker {
     return { name: path, path: `/v3/${path}`, body: JSON.stringify(body) };
   }
 
-  /** A watch of what happened since a revision; there must be something. */
+  /** A watch from a past revision, which must have events. */
   watch(since: number): ParityCase {
     const body = {
       create_request: {
@@ -61,12 +61,12 @@ export class CallMaker {
     return this.chance(part) ? { [name]: value } : {};
   }
 
-  /** A few of what `make` makes. */
+  /** A short list of generated values. */
   private some<T>(most: number, make: () => T): T[] {
     return Array.from({ length: Math.floor(this.random.next() * (most + 1)) }, make);
   }
 
-  /** Mostly of the last few; now and then nonsense. */
+  /** Usually a recent revision, occasionally an invalid one. */
   private someRevision(): number {
     if (this.chance(0.1)) return this.pick(-1, 0, 1, this.revision + 1, this.revision + 50, 2 ** 40);
     return Math.max(0, this.revision - Math.floor(this.random.next() * 12));

@@ -39,7 +39,7 @@ async function runSequence(pair: EtcdPair, seed: number): Promise<void> {
     const call = maker.next(revision);
     const answer = await both(call);
     revision = Math.max(revision, revisionOf(answer));
-    // of the compacted revision itself etcd shows what is left, ours nothing (docs/etcd.md)
+    // At the compacted revision, etcd returns the surviving events and ours returns none (docs/etcd.md).
     if (call.path === '/v3/kv/compaction' && answer.status === 200)
       since = Math.max(since, (JSON.parse(call.body) as { revision: number }).revision + 1);
   }

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { runReal, startWorld, type World } from './our-kubectl.ts';
+import { type KubectlFixture, runReal, startFixture } from './our-kubectl.ts';
 import { type Step, workflowFiles, workflows } from './workflows.ts';
 
 const found = findKubectl134();
@@ -189,7 +189,7 @@ writeFileSync('edits.json', JSON.stringify(steps));
   test.each(Object.entries(stories))(
     '%s',
     async (_, steps) => {
-      const [ours, theirs]: World[] = [await startWorld(), await startWorld()];
+      const [ours, theirs]: KubectlFixture[] = [await startFixture(), await startFixture()];
       const server = await theirs!.serve();
       for (const [name, text] of Object.entries(files)) ours!.files.set(name, text);
       const seen: [string, unknown][] = [];

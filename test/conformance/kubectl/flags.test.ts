@@ -7,7 +7,7 @@ import { examples } from '../../../src/kubectl/help/examples.ts';
 import { createKubeconfig } from '../../../src/kubectl/index.ts';
 import { globalFlags, ignoredGlobalFlags } from '../../../src/kubectl/kube.ts';
 import { allCommands, argumentsOf } from '../../../src/kubectl/testing/all-commands.ts';
-import { startWorld, type World } from './our-kubectl.ts';
+import { type KubectlFixture, startFixture } from './our-kubectl.ts';
 
 const pem = (type: string) => `-----BEGIN ${type}-----\n-----END ${type}-----\n`;
 const files = {
@@ -58,9 +58,9 @@ const moreUses: Record<string, string[]> = {
 const usage = { cpu: '1m', memory: '1Mi' };
 const metrics = { items: [{ metadata: { name: 'node-1' }, usage, containers: [{ name: 'a', usage }] }] };
 
-let world: World;
+let world: KubectlFixture;
 beforeAll(async () => {
-  world = await startWorld();
+  world = await startFixture();
   for (const [name, text] of Object.entries(files)) world.files.set(name, text);
   for (const [name, lines] of Object.entries(generated)) {
     const results = await Promise.all(lines.map((line) => world.ours(`${line} --dry-run=client -o yaml`)));

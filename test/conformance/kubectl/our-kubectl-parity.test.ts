@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
 import { allCommands } from '../../../src/kubectl/testing/all-commands.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { runReal, startWorld, type World } from './our-kubectl.ts';
+import { type KubectlFixture, runReal, startFixture } from './our-kubectl.ts';
 
 const found = findKubectl134();
 const binary = found.path ?? '';
@@ -329,10 +329,10 @@ const mask = (text: string): string =>
     .replace(/ +\n/g, '\n');
 
 skipIf(found.missing).describe('the same as the real kubectl', () => {
-  let world: World;
-  let server: Awaited<ReturnType<World['serve']>>;
+  let world: KubectlFixture;
+  let server: Awaited<ReturnType<KubectlFixture['serve']>>;
   beforeAll(async () => {
-    world = await startWorld();
+    world = await startFixture();
     world.files.set('all.yaml', manifests);
     server = await world.serve();
     const applied = await world.ours('apply -f all.yaml');

@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Shell } from '../../../src/shell/shell.ts';
-import { startWorld, type World } from './our-kubectl.ts';
+import { type KubectlFixture, startFixture } from './our-kubectl.ts';
 
-let world: World;
+let world: KubectlFixture;
 const deployment = (image: string, extra = '') => `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -21,7 +21,7 @@ spec:
 `;
 
 beforeAll(async () => {
-  world = await startWorld();
+  world = await startFixture();
   world.files.set('sa.yaml', 'apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}\n');
   world.files.set('web.yaml', deployment('nginx:1.27', ', old: "1"'));
   world.files.set(

@@ -22,7 +22,7 @@ export interface Ran {
 
 const token = 'our-kubectl';
 
-export interface World {
+export interface KubectlFixture {
   files: TextFiles;
   /** Our kubectl; the line is split as a shell would. */
   ours(line: string, over?: Partial<ShellIo>): Promise<Ran>;
@@ -34,7 +34,7 @@ export interface World {
 }
 
 /** A fresh API server with in-memory etcd, in real time. */
-export async function startWorld(): Promise<World> {
+export async function startFixture(): Promise<KubectlFixture> {
   const clock = new ScaledClock();
   const base = new Simulation({ seed: 1 }).env('kube-apiserver-1');
   const env: Env = {
@@ -64,7 +64,7 @@ export async function startWorld(): Promise<World> {
   const files = new TextFiles();
   const config = createKubeconfig();
   const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
-  const io: World['io'] = (over = {}) => {
+  const io: KubectlFixture['io'] = (over = {}) => {
     const ran: Ran = { code: 0, out: '', err: '' };
     return {
       ran,
@@ -100,7 +100,7 @@ export async function startWorld(): Promise<World> {
   };
 }
 
-async function serveHttp(fetch: World['fetch']): Promise<{ url: string; close(): void }> {
+async function serveHttp(fetch: KubectlFixture['fetch']): Promise<{ url: string; close(): void }> {
   const server = http.createServer(async (request, response) => {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);

@@ -13,7 +13,7 @@ const scripts = readFileSync(new URL('../../corpus/scripts.txt', import.meta.url
   .split(/^%%\n/m)
   .filter((script) => script.trim() !== '');
 
-interface Said {
+interface ShellResult {
   out: string;
   err: string;
   code: number | null;
@@ -23,7 +23,7 @@ interface Said {
 const bare = (text: string, script: string): string =>
   text.replaceAll(`${script}: `, '').replace(/^(bash: )?(line \d+: )?/gm, '');
 
-function real(script: string): Said {
+function real(script: string): ShellResult {
   const home = mkdtempSync(join(tmpdir(), 'drydock-bash-'));
   const file = join(home, '.script');
   try {
@@ -41,7 +41,7 @@ function real(script: string): Said {
   }
 }
 
-async function ours(script: string): Promise<Said> {
+async function ours(script: string): Promise<ShellResult> {
   const { shell } = await openShell();
   const said = { out: '', err: '' };
   const into = (stream: 'out' | 'err') => (data: string | Uint8Array) => {

@@ -1,11 +1,11 @@
-// Fetch over real HTTPS to a server on loopback that proves itself by a CA of its own. Connections are kept.
+// Fetch over real HTTPS with keep-alive, to a loopback server with its own CA.
 
 import { Agent, request } from 'node:https';
 import { Readable } from 'node:stream';
 
 export type Send = (path: string, init?: RequestInit) => Promise<Response>;
 
-/** Sends to 127.0.0.1:`port`; bodies are texts. `ca` is asked for each new connection. */
+/** Sends text bodies to 127.0.0.1:`port`. `ca` is called for each new connection. */
 export function httpsFetch(port: number, ca: () => string | Buffer): Send {
   const agent = new Agent({ keepAlive: true });
   return (path, { method = 'GET', headers = {}, body, signal } = {}) =>

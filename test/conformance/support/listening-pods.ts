@@ -14,7 +14,7 @@ import {
   type Frame,
 } from '../../../src/lib/http/channel-stream.ts';
 
-/** Opens the door. The kubeconfig named `listening` in `home` leads through it. */
+/** Starts the server, and writes a kubeconfig for it named `listening` in `home`. */
 export async function openListeningPods(cluster: Headless, home: string): Promise<{ close(): Promise<void> }> {
   const clock = new ScaledClock();
   const { certificate, key } = await cluster.authority.issueServer(['localhost'], ['127.0.0.1']);
@@ -54,7 +54,7 @@ function shout(body: ReadableStream<Uint8Array>): Response {
   return new Response(answer, { headers: { 'content-type': channelStreamType } });
 }
 
-/** Sends text to a local port and hangs up; resolves with what came back. */
+/** Sends text to a local port, half-closes, and resolves with the response. */
 export function talk(port: number, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true });

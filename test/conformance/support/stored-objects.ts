@@ -1,4 +1,4 @@
-// What the fixtures of stored data hold (test/fixtures/format-*/objects.yaml), asked of whatever API server opened them.
+// Checks that an API server serves the objects of the stored-data fixtures (objects.yaml in test/fixtures/format-N).
 
 import { expect } from 'vitest';
 
@@ -40,7 +40,7 @@ export async function expectHarbour(fetch: Fetch, replicas: number, next: number
     spec: { tons: 1200 },
   });
 
-  // nothing else that was stored is unreadable either
+  // Every other stored object must be readable too.
   const groups = await json<{ groups: { preferredVersion: { groupVersion: string } }[] }>('/apis');
   for (const version of ['/api/v1', ...groups.groups.map((group) => `/apis/${group.preferredVersion.groupVersion}`)]) {
     const { resources } = await json<{ resources: { name: string; verbs: string[] }[] }>(version);

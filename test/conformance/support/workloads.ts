@@ -37,7 +37,7 @@ export const apps = (ns: string, plural: string) => `/apis/apps/v1/namespaces/${
 export const core = (ns: string, plural: string) => `/api/v1/namespaces/${ns}/${plural}`;
 
 interface Kit {
-  /** Our kubectl in a namespace; its exit code must be 0. Returns all it said. */
+  /** Our kubectl in a namespace; its exit code must be 0. Returns its output. */
   kubectl(namespace: string, line: string, files?: Record<string, string>): Promise<string>;
   /** The pods of an app, once `holds`. */
   podsWhen(namespace: string, app: string, holds: (pods: Any[]) => boolean): Promise<Any[]>;

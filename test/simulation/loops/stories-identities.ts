@@ -1,4 +1,4 @@
-// Stories of pods that are each somebody: ordinals with their disks, the daemon of a node, the indexes of a Job.
+// Scenarios for pods with identities: StatefulSet ordinals and their volumes, DaemonSet pods and Job indexes.
 
 import type { Pod } from '../../../src/api/generated/types.ts';
 import {
@@ -15,11 +15,11 @@ import {
 import { pick, randomInt } from '../../../src/env/random.ts';
 import {
   change,
+  describePods,
   inDefault,
   isServing,
   newImage,
-  podsInWords,
-  type Story,
+  type Scenario,
   selector,
   serving,
   template,
@@ -29,7 +29,7 @@ import {
 const metadata = inDefault('it');
 const claimSpec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
 
-export const ordinals: Story = (stage) => {
+export const ordinals: Scenario = (stage) => {
   const { client, mirror, random, until, violation } = stage;
   const [first, last] = pick(random, [
     [2, 2],
@@ -60,7 +60,7 @@ export const ordinals: Story = (stage) => {
     state() {
       const { readyReplicas, currentRevision, updateRevision } = mirror.get(statefulSets, 'it')?.status ?? {};
       return {
-        pods: podsInWords(stage, (pod) => pod.metadata.name),
+        pods: describePods(stage, (pod) => pod.metadata.name),
         readyReplicas,
         settled: currentRevision === updateRevision,
       };
@@ -69,7 +69,7 @@ export const ordinals: Story = (stage) => {
   };
 };
 
-export const daemons: Story = (stage) => {
+export const daemons: Scenario = (stage) => {
   const { client, mirror, random, wait } = stage;
   const rollingUpdate = pick(random, [{ maxUnavailable: 1 }, { maxSurge: 1, maxUnavailable: 0 }]);
   return {
@@ -90,7 +90,7 @@ export const daemons: Story = (stage) => {
       const { desiredNumberScheduled, updatedNumberScheduled, numberReady } =
         mirror.get(daemonSets, 'it')?.status ?? {};
       return {
-        pods: podsInWords(stage, ({ spec }) => spec.nodeName),
+        pods: describePods(stage, ({ spec }) => spec.nodeName),
         counts: [desiredNumberScheduled, updatedNumberScheduled, numberReady],
       };
     },
@@ -98,7 +98,7 @@ export const daemons: Story = (stage) => {
   };
 };
 
-export const completions: Story = (stage) => {
+export const completions: Scenario = (stage) => {
   const { client, mirror, random, violation } = stage;
   const completionMode = pick(random, ['Indexed', 'NonIndexed']);
   const wanted = 2 + randomInt(random, 2);
@@ -136,7 +136,7 @@ export const completions: Story = (stage) => {
   };
 };
 
-export const disks: Story = (stage) => {
+export const disks: Scenario = (stage) => {
   const { client, mirror, until, violation } = stage;
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'it' } }];
   mirror.on(volumeAttachments, () => {
@@ -175,7 +175,7 @@ export const disks: Story = (stage) => {
       const node = serving(stage)[0]?.spec.nodeName;
       const isThere = (name: string) => name === node;
       return {
-        pods: podsInWords(stage),
+        pods: describePods(stage),
         phases: [...mirror.all(persistentVolumeClaims), ...mirror.all(persistentVolumes)].map(
           ({ status }) => status?.phase,
         ),

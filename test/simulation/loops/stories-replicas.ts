@@ -1,4 +1,4 @@
-// Stories of pods that are all alike: a rollout within its bounds, evictions under a budget, and owners that go.
+// Scenarios for interchangeable pods: a bounded rollout, evictions under a budget, and cascading deletion.
 
 import type { ApiError } from '../../../src/api/status.ts';
 import {
@@ -10,11 +10,21 @@ import {
   services,
 } from '../../../src/client/index.ts';
 import { pick, randomInt } from '../../../src/env/random.ts';
-import { change, inDefault, newImage, podsInWords, type Story, selector, serving, template, times } from './story.ts';
+import {
+  change,
+  describePods,
+  inDefault,
+  newImage,
+  type Scenario,
+  selector,
+  serving,
+  template,
+  times,
+} from './story.ts';
 
 const metadata = inDefault('it');
 
-export const rollout: Story = (stage) => {
+export const rollout: Scenario = (stage) => {
   const { client, mirror, random, until, violation } = stage;
   const replicas = 2;
   const [maxSurge, maxUnavailable] = pick(random, [
@@ -45,7 +55,7 @@ export const rollout: Story = (stage) => {
       await change(stage, deployments, newImage);
     },
     state: () => ({
-      pods: podsInWords(stage),
+      pods: describePods(stage),
       sets: mirror.all(replicaSets).map(({ spec, status }) => [spec?.replicas, status?.readyReplicas ?? 0]),
       told: mirror
         .get(deployments, 'it')
@@ -63,7 +73,7 @@ export const rollout: Story = (stage) => {
   };
 };
 
-export const budget: Story = (stage) => {
+export const budget: Scenario = (stage) => {
   const { client, mirror, random, until, wait, violation } = stage;
   const replicas = 2 + randomInt(random, 2);
   const minAvailable = replicas - 1;
@@ -104,7 +114,7 @@ export const budget: Story = (stage) => {
         .flatMap(({ endpoints }) => (endpoints ?? []).map(({ addresses }) => addresses[0]));
       const addresses = serving(stage).map(({ status }) => status?.podIP);
       const listsThem = listed.sort().join() === addresses.sort().join();
-      return { pods: podsInWords(stage), disruptionsAllowed, currentHealthy, disruptedPods, listsThem };
+      return { pods: describePods(stage), disruptionsAllowed, currentHealthy, disruptedPods, listsThem };
     },
     expected: {
       pods: times(replicas, () => 'pod old ready'),
@@ -115,7 +125,7 @@ export const budget: Story = (stage) => {
   };
 };
 
-export const cascade: Story = (stage) => {
+export const cascade: Scenario = (stage) => {
   const { client, mirror, random, until, wait } = stage;
   const propagationPolicy = pick(random, ['Background', 'Foreground', 'Orphan']);
   const orphaned = propagationPolicy === 'Orphan';
@@ -124,14 +134,14 @@ export const cascade: Story = (stage) => {
     writes: 20,
     async user() {
       await client.create(deployments, { metadata, spec: { replicas: 2, selector, template: template('old') } });
-      // Upstream's collector, too, orphans only what it has heard of.
+      // Upstream's garbage collector also orphans only the dependents it has observed.
       await (orphaned ? until(() => serving(stage).length === 2).then(() => stage.pause(60_000)) : wait(3000));
       await client.delete(deployments, metadata, { propagationPolicy });
     },
     state: () => ({
       deployments: mirror.all(deployments).length,
       owners: mirror.all(replicaSets).map((set) => set.metadata.ownerReferences?.length ?? 0),
-      pods: podsInWords(stage),
+      pods: describePods(stage),
     }),
     expected: { deployments: 0, owners: orphaned ? [0] : [], pods: times(orphaned ? 2 : 0, () => 'pod old ready') },
   };

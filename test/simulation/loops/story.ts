@@ -1,4 +1,4 @@
-// What a story of the loops is, and the words that all of them use.
+// The type of a controller scenario, and shared helpers.
 
 import type { Pod, PodSpec } from '../../../src/api/generated/types.ts';
 import type { Mirror } from '../../../src/assignments/simulation/server.ts';
@@ -22,20 +22,20 @@ export interface Stage {
   wait(most: number): Promise<void>;
   /** Resolves at the first revision at which it holds. */
   until(condition: () => unknown): Promise<void>;
-  /** Something is that may never be. */
+  /** Reports an invariant violation. */
   violation(text: string): void;
 }
 
-/** Each is drawn anew for a seed. */
-export type Story = (stage: Stage) => {
+/** Instantiated once per seed. */
+export type Scenario = (stage: Stage) => {
   controllers: string[];
   /** About how many writes its controllers make: a kill may fall on any of them. */
   writes: number;
   user(): Promise<void>;
-  /** How a pod that runs to an end does so. */
+  /** Whether a run-to-completion pod succeeds. */
   succeeds?(pod: Pod): boolean;
   state(): unknown;
-  /** Written down by hand: what the state must come to, with faults and without. */
+  /** The explicitly specified final state, with or without faults. */
   expected: unknown;
 };
 
@@ -47,7 +47,7 @@ export const template = (image: string, spec: Partial<PodSpec> = {}) => ({
   spec: { automountServiceAccountToken: false, containers: [{ name: 'main', image }], ...spec },
 });
 
-/** Changes the spec of the story's object, which is called "it". */
+/** Changes the spec of the scenario's object, which is called "it". */
 export const change = <T extends KubernetesObject>({ client }: Stage, of: Resource<T>, spec: object) =>
   client.patch(of, inDefault('it'), 'application/merge-patch+json', { spec });
 export const newImage = { template: { spec: { containers: [{ name: 'main', image: 'new' }] } } };
@@ -55,8 +55,8 @@ export const newImage = { template: { spec: { containers: [{ name: 'main', image
 export const isServing = (pod: Pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp;
 export const serving = ({ mirror }: Stage) => mirror.all(pods).filter(isServing);
 
-/** Each pod there is, in a few words. */
-export const podsInWords = ({ mirror }: Stage, who: (pod: Pod) => string | undefined = () => 'pod') =>
+/** A short description of each pod. */
+export const describePods = ({ mirror }: Stage, who: (pod: Pod) => string | undefined = () => 'pod') =>
   mirror
     .all(pods)
     .map((pod) => `${who(pod)} ${pod.spec.containers[0]?.image} ${isServing(pod) ? 'ready' : 'not ready'}`)

@@ -1,13 +1,13 @@
 // Random faults for the built-in controllers' writes and watches. Writes to Leases are spared.
 
-import type { Life, Troubles, WriteFault } from '../../../src/assignments/simulation/wire.ts';
+import type { FaultPolicy, Incarnation, WriteFault } from '../../../src/assignments/simulation/wire.ts';
 import { pick, type Random } from '../../../src/env/random.ts';
 
 const writeFaults = ['refuse', 'lose the answer to', 'delay', 'conflict with'] as const;
 const watchFaults = ['stall', 'stall', 'repeat', 'break', 'expire'] as const;
 
-export class RandomTroubles implements Troubles {
-  /** The chances for each write and each watch event, and the numbers of the writes at which the writer dies. */
+export class RandomFaults implements FaultPolicy {
+  /** Fault probabilities per write and watch event, and the write numbers at which the writer is killed. */
   chances: { write: number; watch: number; killAt: readonly number[] } | undefined;
   /** The attempted writes. */
   readonly writes: string[] = [];
@@ -19,22 +19,22 @@ export class RandomTroubles implements Troubles {
     this.#note = note;
   }
 
-  write(life: Life, method: string, path: string): WriteFault | undefined {
+  write(incarnation: Incarnation, method: string, path: string): WriteFault | undefined {
     if (path.includes('/leases')) return undefined;
     const number = this.writes.push(`${method} ${path}`);
     let fault: WriteFault | undefined;
     if (this.chances?.killAt.includes(number)) fault = this.#chance(0.5) ? 'kill after' : 'kill before';
     else if (this.#chance(this.chances?.write)) fault = pick(this.#random, writeFaults);
     if (!fault || (fault === 'conflict with' && method !== 'PUT')) return undefined;
-    this.#note(`${fault} ${method} ${path} (${life.name})`);
+    this.#note(`${fault} ${method} ${path} (${incarnation.name})`);
     return fault;
   }
 
-  watch(life: Life, path: string) {
+  watch(incarnation: Incarnation, path: string) {
     if (!this.#chance(this.chances?.watch)) return undefined;
     const fault = pick(this.#random, watchFaults);
     const lag = fault === 'repeat' ? 2 : 6000 * this.#random.next();
-    this.#note(`${fault} the watch of ${path} (${life.name}, ${Math.round(lag)} ms)`);
+    this.#note(`${fault} the watch of ${path} (${incarnation.name}, ${Math.round(lag)} ms)`);
     return { fault, lag };
   }
 

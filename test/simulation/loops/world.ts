@@ -1,30 +1,31 @@
-// The loops alone under faults, seed by seed: the real controller manager and API server, a wire between them that fails (troubles.ts), and stand-ins for all else.
+// Runs the controllers under fault injection, one seed at a time: the real controller manager and API server, a faulty
+// connection between them (faults.ts), and fakes for the rest.
 //
-// One run: a story is played while the wire makes trouble and managers die, lose their Lease or both believe to lead. At no revision may an invariant of the story be
-// broken. When the trouble is over the state must come to what the story expects, and then nothing may be written any more.
+// A scenario runs while requests fail and managers crash, lose their Lease or both act as leader. Its invariants must
+// hold at every revision. Once the faults stop, the state must converge to the expected one and writes must cease.
 
 import { isDeepStrictEqual } from 'node:util';
 import { playNodes } from '../../../src/assignments/simulation/nodes.ts';
 import { managerToken, type Server, startServer, url, withTrace } from '../../../src/assignments/simulation/server.ts';
-import { type Life, Wire } from '../../../src/assignments/simulation/wire.ts';
+import { type Incarnation, Wire } from '../../../src/assignments/simulation/wire.ts';
 import { nodes } from '../../../src/client/index.ts';
 import { startControllerManager } from '../../../src/controllers/index.ts';
 import { pick, randomInt, seededRandom } from '../../../src/env/random.ts';
 import { Simulation } from '../../../src/env/simulated/simulation.ts';
 import { completions, daemons, disks, ordinals } from './stories-identities.ts';
 import { budget, cascade, rollout } from './stories-replicas.ts';
-import { type Stage, type Story, times } from './story.ts';
-import { RandomTroubles } from './troubles.ts';
+import { type Scenario, type Stage, times } from './story.ts';
+import { RandomFaults } from './troubles.ts';
 
-export const stories = { rollout, budget, ordinals, daemons, completions, disks, cascade };
+export const scenarios = { rollout, budget, ordinals, daemons, completions, disks, cascade };
 
-/** The collector watches every kind, and costs as much as all other stories together. */
-const turns: Story[] = [...times(5, () => [rollout, budget, ordinals, daemons, completions, disks]).flat(), cascade];
-export const storyOf = (seed: number) => turns[seed % turns.length] as Story;
+/** The garbage collector watches every kind, and costs as much as all other scenarios together. */
+const turns: Scenario[] = [...times(5, () => [rollout, budget, ordinals, daemons, completions, disks]).flat(), cascade];
+export const scenarioOf = (seed: number) => turns[seed % turns.length] as Scenario;
 
-const troubleMs = 90_000;
-/** Longer than any backoff, and than expectations live. */
-const patienceMs = 30 * 60_000;
+const faultPeriodMs = 90_000;
+/** Longer than any backoff and the expectations timeout. */
+const timeoutMs = 30 * 60_000;
 const quietMs = 100_000;
 
 function stageOf(
@@ -51,18 +52,24 @@ function stageOf(
   };
 }
 
-/** Runs a manager, and another of its name some time after each death. Returns the one that lives. */
-function runManager(stage: Stage, wire: Wire, name: string, controllers: string[], leaderElect: boolean): () => Life {
+/** Runs a manager and restarts it some time after each crash. Returns a getter for the current incarnation. */
+function runManager(
+  stage: Stage,
+  wire: Wire,
+  name: string,
+  controllers: string[],
+  leaderElect: boolean,
+): () => Incarnation {
   const { simulation } = stage;
-  let life: Life;
+  let incarnation: Incarnation;
   const start = () => {
     const die = () => {
       own.alive = false;
       simulation.kill(name);
       void stage.wait(5000).then(start);
     };
-    const own: Life = { name, alive: true, mute: false, die };
-    life = own;
+    const own: Incarnation = { name, alive: true, mute: false, die };
+    incarnation = own;
     const env = simulation.env(name);
     const network = {
       ...env.network,
@@ -70,7 +77,7 @@ function runManager(stage: Stage, wire: Wire, name: string, controllers: string[
     };
     const wired = Object.create(withTrace(env), { network: { value: network } });
     const onError = (where: string, error: unknown) => {
-      // The wire's TypeErrors speak of the connection; any other is a fault of ours.
+      // Injected TypeErrors mention the connection. Any other is a bug.
       if (error instanceof TypeError && !error.message.includes('connection'))
         stage.violation(`${where}: ${error.stack}`);
     };
@@ -82,15 +89,15 @@ function runManager(stage: Stage, wire: Wire, name: string, controllers: string[
       detectMutation: true,
       onError,
     });
-    // The host keeps whatever listens to a signal that never aborts.
+    // Listeners on a signal that never aborts would leak.
     stage.ended.addEventListener('abort', () => void running.then(({ stop }) => stop()));
   };
   start();
-  return () => life;
+  return () => incarnation;
 }
 
-/** Plays one seed. Throws with the seed and all that happened in the message. */
-export async function runLoops(seed: number, { faults = true, story = storyOf(seed) } = {}): Promise<void> {
+/** Runs one seed. Errors include the seed and the run's log. */
+export async function runLoops(seed: number, { faults = true, story = scenarioOf(seed) } = {}): Promise<void> {
   const simulation = new Simulation({ seed });
   const random = seededRandom(seed ^ 0x5eed);
   const began = simulation.now();
@@ -112,11 +119,11 @@ export async function runLoops(seed: number, { faults = true, story = storyOf(se
     if (object.kind !== 'Lease')
       note(`  ${gone ? 'gone' : old ? 'changed' : 'new'}: ${object.kind} ${object.metadata.name}`);
   });
-  const troubles = new RandomTroubles(random, note);
-  const wire = new Wire(simulation, random, server.handle, troubles);
+  const faultPolicy = new RandomFaults(random, note);
+  const wire = new Wire(simulation, random, server.handle, faultPolicy);
   if (faults) {
     const killAt = times(randomInt(random, 3), () => 1 + randomInt(random, writes));
-    troubles.chances = { write: pick(random, [0, 0.1, 0.3]), watch: pick(random, [0, 0.1, 0.3]), killAt };
+    faultPolicy.chances = { write: pick(random, [0, 0.1, 0.3]), watch: pick(random, [0, 0.1, 0.3]), killAt };
   }
   try {
     playNodes(stage, { succeeds: (pod) => pod.spec.restartPolicy === 'Always' || succeeds(pod) });
@@ -124,21 +131,21 @@ export async function runLoops(seed: number, { faults = true, story = storyOf(se
     const names = leadership === 'one' ? ['manager'] : ['manager-1', 'manager-2'];
     const managers = names.map((name) => runManager(stage, wire, name, controllers, leadership === 'flapping'));
     if (leadership === 'flapping') void flap(stage, managers, note);
-    simulation.after(troubleMs, () => {
-      troubles.chances = undefined;
+    simulation.after(faultPeriodMs, () => {
+      faultPolicy.chances = undefined;
     });
-    await simulation.finish(user(), patienceMs);
+    await simulation.finish(user(), timeoutMs);
     const stands = () => isDeepStrictEqual(JSON.parse(JSON.stringify(state())), expected);
-    for (let written = -1; written !== troubles.writes.length || !stands(); ) {
-      if (simulation.now() - began > patienceMs)
+    for (let written = -1; written !== faultPolicy.writes.length || !stands(); ) {
+      if (simulation.now() - began > timeoutMs)
         throw new Error(
-          stands() ? `it never rests: ${troubles.writes.at(-1)}` : `it ends as ${JSON.stringify(state())}`,
+          stands() ? `it never rests: ${faultPolicy.writes.at(-1)}` : `it ends as ${JSON.stringify(state())}`,
         );
-      written = troubles.writes.length;
+      written = faultPolicy.writes.length;
       await simulation.run(stands() ? quietMs : quietMs / 4);
     }
-    if (troubles.writes.length > 10 * writes && !stage.split)
-      broken.push(`${troubles.writes.length} writes, where ${writes} would do`);
+    if (faultPolicy.writes.length > 10 * writes && !stage.split)
+      broken.push(`${faultPolicy.writes.length} writes, where ${writes} would do`);
     if (broken.length > 0) throw new Error(broken[0]);
   } catch (error) {
     const message = error instanceof Error ? error.message : error;
@@ -149,14 +156,14 @@ export async function runLoops(seed: number, { faults = true, story = storyOf(se
   }
 }
 
-/** Keeps each manager in turn from its Lease, for long enough that the other takes it. */
-async function flap(stage: Stage, managers: (() => Life)[], note: (text: string) => void): Promise<void> {
+/** Blocks each manager's Lease writes in turn, long enough for the other to take over. */
+async function flap(stage: Stage, managers: (() => Incarnation)[], note: (text: string) => void): Promise<void> {
   for (const manager of managers) {
     await stage.wait(5000);
-    const life = manager();
-    note(`${life.name} cannot reach its Lease`);
-    life.mute = true;
+    const incarnation = manager();
+    note(`${incarnation.name} cannot reach its Lease`);
+    incarnation.mute = true;
     await stage.pause(22_000);
-    life.mute = false;
+    incarnation.mute = false;
   }
 }

@@ -23,7 +23,7 @@ import {
 } from './pod-security-policy.ts';
 
 const ignored = ['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status'];
-const mostPods = 3000;
+const maxPods = 3000;
 
 interface Environment {
   catalog: Catalog;
@@ -72,13 +72,13 @@ function existing({ catalog, configuration }: Environment, namespace: string, st
   const pods = entries.map(({ object }) => object as unknown as Pod);
   const all = oneOfEachFirst(pods.filter(({ spec }) => !isExemptClass(configuration, spec)));
   const found = new Map<string, string[]>();
-  for (const { metadata, spec } of all.slice(0, mostPods)) {
+  for (const { metadata, spec } of all.slice(0, maxPods)) {
     const reasons = violations(standard.level, standard.version, metadata, spec).map(({ reason }) => reason);
     if (reasons.length > 0) found.set(reasons.join(', '), [...(found.get(reasons.join(', ')) ?? []), metadata.name]);
   }
   const out: string[] = [];
-  if (all.length > mostPods)
-    out.push(`new PodSecurity enforce level only checked against the first ${mostPods} of ${all.length} existing pods`);
+  if (all.length > maxPods)
+    out.push(`new PodSecurity enforce level only checked against the first ${maxPods} of ${all.length} existing pods`);
   if (found.size > 0)
     out.push(
       `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(shown(standard))}`,

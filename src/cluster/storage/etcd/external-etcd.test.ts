@@ -29,7 +29,7 @@ vi.mock('../../../env/worker/indexeddb-disk.ts', () => ({
   },
 }));
 
-// other files have loaded it with the real databases, and will again
+// Other test files load this module with the real databases.
 vi.resetModules();
 const { PageStorage } = await import('../page-storage.ts');
 afterAll(() => void vi.resetModules());
@@ -42,7 +42,7 @@ afterEach(() => void vi.unstubAllGlobals());
 const objects = { key: '/registry/', rangeEnd: '/registry0' };
 const there = ['http://127.0.0.1:2379'];
 
-/** A page with one member of its own, or a line to an etcd outside in its place; `store` is what answers there. */
+/** A page with one built-in member, or a proxy to an external etcd. `store` serves either. */
 async function pageWith(etcd?: ClusterConfig['etcd']) {
   const settings: Record<string, string> = { 'drydock/bridge': 'key', 'drydock/rewind': '[]' };
   if (etcd) settings['drydock/etcd'] = JSON.stringify(etcd);
@@ -91,7 +91,7 @@ async function pageWith(etcd?: ClusterConfig['etcd']) {
 const valuesIn = async ({ client }: Pick<StandaloneEtcd, 'client'>) =>
   (await client.range(objects)).kvs.map(({ value }) => value);
 
-test('objects move to an etcd outside while no API server writes; one that is started meanwhile calls it off', async () => {
+test('migrates to an external etcd while no API server writes, and aborts if one starts', async () => {
   const { settings, outside, cluster, state, storage } = await pageWith();
   const { ask } = cluster;
   cluster.ask = (url, init) => {
@@ -115,7 +115,7 @@ test('objects move to an etcd outside while no API server writes; one that is st
 
 const etcd = { external: { endpoints: [...there, 'http://127.0.0.1:2380'] }, holder: 'mine' };
 
-test('a way back that breaks off leaves the objects in the etcd, and Go on without it has them, too', async () => {
+test('an interrupted migration back leaves the objects in etcd, and Go on without it has them too', async () => {
   const { settings, cluster, state, storage } = await pageWith(etcd);
   browser.full = true;
   await expect(storage.move()).rejects.toThrow('no space left on device');
@@ -138,7 +138,7 @@ test('a way back that breaks off leaves the objects in the etcd, and Go on witho
   await member.stop();
 });
 
-test('what the reader went on without is not written over, and can be taken up again', async () => {
+test('an abandoned etcd is not overwritten, and can be adopted again', async () => {
   const { settings, outside, cluster, storage } = await pageWith();
   await storage.move(there);
   const kept = settings['drydock/etcd'] ?? '';
@@ -156,14 +156,14 @@ test('what the reader went on without is not written over, and can be taken up a
   expect(JSON.parse(settings['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: there } });
   expect(await valuesIn(outside)).toEqual(['a', 'b', 'there']);
 
-  // of what was moved back nothing is asked
+  // Data that was migrated back needs no confirmation.
   delete settings['drydock/etcd'];
   cluster.faults.kill('kube-apiserver-1');
   await storage.move(there);
   expect(await valuesIn(outside)).toEqual(['a', 'b']);
 });
 
-test('a browser that lost its data takes up what its etcd holds, if the reader wants that', async () => {
+test("a browser that lost its data adopts its etcd's data if the user confirms", async () => {
   const before = await pageWith();
   await before.storage.move(there);
   const { settings, storage } = await pageWith();

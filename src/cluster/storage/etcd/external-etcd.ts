@@ -43,7 +43,7 @@ export async function moveEtcd(
             ? foreignDataMessage(target.endpoints)
             : 'that etcd still holds objects from before you disconnected it: use another, or empty that one (etcdctl del --prefix /registry/)',
         );
-      // a page that ends in between asks again
+      // If the page closes midway, the user is asked again.
       localStorage.setItem(leftBehind(holder), '');
       await target.takeUp();
     } finally {
@@ -65,7 +65,7 @@ export async function moveEtcd(
       await rebuildMembers(cluster, store);
     }
     if (target) await backupDisk(cluster).delete(returning);
-    // what it wrote since would be lost
+    // The API server's later writes would be lost.
     if (upProcesses(cluster, 'kube-apiserver').length > 0)
       throw new Error('the API server was started during the migration: move the objects again');
     useEtcd(target && { external: { endpoints: target.endpoints }, holder });

@@ -11,7 +11,7 @@ const server = { url: 'ws://127.0.0.1:4173/bridge', key: 'key', cluster: 'one' }
 const there = ['http://127.0.0.1:2379'];
 const all = { key: '/registry/', rangeEnd: '/registry0' };
 let target: StandaloneEtcd;
-/** Hears of every call before the etcd does, and may answer in its place. */
+/** Intercepts each call to etcd, and may respond instead. */
 let before: (body: string) => Response | undefined | Promise<Response | undefined>;
 
 const answer: Handler = async (request) => {
@@ -39,7 +39,7 @@ afterAll(() => {
   clock.close();
 });
 
-test('a move that breaks off midway is not taken for whole, and is made anew', async () => {
+test('an interrupted migration is not treated as complete, and is redone', async () => {
   const source = await storeWith('a', 'b', 'c');
   const key = btoa('/registry/pods/b');
   before = (body) => (body.includes(key) ? new Response('does not answer', { status: 503 }) : undefined);
@@ -55,14 +55,14 @@ test('a move that breaks off midway is not taken for whole, and is made anew', a
   expect((await target.client.range({ key: 'drydock_holder' })).kvs[0]?.value).toBe('mine');
 });
 
-test('of two sandboxes that go to the same empty etcd, the one that has arrived keeps what it has', async () => {
+test('when two sandboxes migrate to the same empty etcd, the one that finished keeps its data', async () => {
   const [first, second] = [await openTarget(server, there, 'one'), await openTarget(server, there, 'two')];
   await first.fill(await storeWith('a'));
   await expect(second.fill(await storeWith('b'))).rejects.toThrow('another sandbox was moved to that etcd meanwhile');
   expect(await namesThere()).toEqual(['a']);
 });
 
-test('what hangs on a lease that runs out on the way is left behind', async () => {
+test('skips keys whose lease expires during the migration', async () => {
   const source = await storeWith('a');
   const { id } = await source.client.leaseGrant(600);
   for (const name of ['one', 'two']) await source.client.put(`/registry/events/${name}`, name, { lease: id });
@@ -75,7 +75,7 @@ test('what hangs on a lease that runs out on the way is left behind', async () =
   expect(await namesThere()).toEqual(['a']);
 });
 
-test('a lease is asked after at any member that answers', async () => {
+test('looks up a lease at any responding member', async () => {
   const source = await storeWith('a');
   const { id } = await source.client.leaseGrant(600);
   await source.client.put('/registry/events/one', 'one', { lease: id });
@@ -87,7 +87,7 @@ test('a lease is asked after at any member that answers', async () => {
   expect(await namesThere()).toEqual(['one', 'a']);
 });
 
-test('addresses are taken as people write them, or refused with an example', async () => {
+test('accepts common address forms, and rejects others with an example', async () => {
   expect((await openTarget(server, ['http://127.0.0.1:2379/', 'http://127.0.0.1:2379'], 'mine')).endpoints).toEqual(
     there,
   );

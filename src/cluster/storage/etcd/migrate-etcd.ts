@@ -23,23 +23,23 @@ export interface EtcdAccess {
 
 interface Content {
   revision: number;
-  /** In the order of their keys. */
+  /** Sorted by key. */
   kvs: KeyValue[];
   /** Seconds, by the lease's id. */
   leases: Map<string, { granted: number; left: number }>;
 }
 
-/** What the API server keeps there besides objects is about the store itself. */
+/** The API server's other keys describe the etcd instance itself. */
 const objects = { key: '/registry/', rangeEnd: prefixRangeEnd('/registry/') };
 const historyNotes = 'history_notes';
 const page = 500;
 
-/** The mark of an etcd that is being filled. */
+/** The owner marker during a migration. */
 const arriving = (holder: string) => `${holder}#arrives`;
 /** The prefix shared by all ownership markers of one sandbox. */
 export const sandboxOf = (mark: string) => mark.split('#', 1)[0];
 
-/** Lets `work` ask a store. What falls silent is given up. */
+/** Runs `work` against an etcd, giving up if it stops responding. */
 async function ask<T>(store: EtcdAccess, work: (client: EtcdClient, calls: Transport) => Promise<T>): Promise<T> {
   const clock = new ScaledClock();
   try {
@@ -71,7 +71,7 @@ async function read(store: EtcdAccess, at?: number): Promise<Content> {
     }
     return revision;
   });
-  // whatever hung on a lease that ran out is gone
+  // Keys attached to an expired lease are gone.
   return { revision, leases, kvs: kvs.filter(({ lease }) => lease === '0' || leases.has(lease)) };
 }
 
@@ -100,11 +100,11 @@ export async function openTarget(server: LocalServer, addresses: readonly string
   });
   return {
     endpoints,
-    /** The mark of all that an earlier move brought there, of this sandbox or another; nothing if there is none. */
+    /** The owner marker of an earlier complete migration, by this sandbox or another, if any. */
     holds,
-    /** Leaves everything there, and from whoever held it until now. */
+    /** Takes ownership from the previous holder and keeps the data. */
     takeUp: () => ask(target, (client) => writeIf(client, markedAt(revision), mark(holder))),
-    /** Puts what a store has in the place of what this one has. */
+    /** Replaces the target's data with the source's. */
     async fill(source: EtcdAccess): Promise<void> {
       const content = await read(source);
       await Promise.race([
@@ -121,7 +121,7 @@ function endpointOf(text: string): string {
   throw new Error(`${JSON.stringify(text)} is not an etcd URL, such as http://127.0.0.1:2379`);
 }
 
-/** Returns the revision of the mark that it has, 0 for none, and the mark itself where it stands for objects. */
+/** Returns the owner marker's revision (0 if absent), and the marker itself if the etcd holds its objects. */
 async function check(target: EtcdAccess, holder: string): Promise<{ revision: number; holds: string }> {
   const clusters = new Set<string | undefined>();
   for (const endpoint of target.endpoints) {
@@ -145,7 +145,7 @@ export const foreignDataMessage = ([endpoint]: readonly string[]): string =>
 
 const mark = (value: string): Op => ({ type: 'put', key: holderKey, value });
 
-/** What an etcd is marked with since a revision, or not at all (0). */
+/** Checks that the owner marker is unchanged since a revision, or absent (0). */
 const markedAt = (value: number): Compare => ({ target: 'modRevision', key: holderKey, result: 'equal', value });
 
 async function writeIf(client: EtcdClient, compare: Compare, ...success: Op[]): Promise<void> {
@@ -167,7 +167,7 @@ async function write(client: EtcdClient, { kvs, leases }: Content, holder: strin
     if (old && !granted.has(lease)) granted.set(lease, (await client.leaseGrant(old.left)).id);
     const own = granted.get(lease);
     await when(isOurs, { type: 'put', key, value, ...(own ? { lease: own } : {}) }).catch((error) => {
-      // it ran out on the way, and what hung on it is gone
+      // The lease expired during the migration, along with its keys.
       if (!own || !(error instanceof EtcdError) || error.code !== grpc.notFound) throw error;
     });
   }

@@ -44,7 +44,7 @@ function passwordCommand(secret: string, exists: boolean, key: string | undefine
 export async function explainRouting(reader: ClusterReader, ingress: Ingress): Promise<Explanation | undefined> {
   const { namespace, annotations } = ingress.metadata;
   const { options, ignored, deniedBy } = readIngressAnnotations(annotations);
-  // a real cluster's controller knows more of them than ours
+  // A real cluster's controller supports more annotations than ours.
   const isOurs = (await reader.list<Node>('Node')).some(isEmulatedNode);
   if (isCanary(ingress)) {
     const routes = routesOf(ingress);

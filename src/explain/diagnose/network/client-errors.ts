@@ -4,7 +4,7 @@
 export interface ClientError {
   /** What failed: a DNS lookup, one nslookup attempt, a connection (refused, reset or timed out), or a ping. */
   of: 'name' | 'nxdomain' | 'refusal' | 'reset' | 'silence' | 'ping';
-  /** Where the line says so. */
+  /** Set if the line includes it. */
   host?: string | undefined;
   port?: number | undefined;
 }
@@ -14,7 +14,7 @@ const patterns: readonly (readonly [ClientError['of'], RegExp])[] = [
   ['name', /^curl: \(6\) Could not resolve host: (?<host>[\w.-]+)/],
   ['name', /^ping: (?<host>[\w.-]+): (?:Temporary failure in name resolution|Name or service not known)/],
   ['name', /^nc: getaddrinfo for host "(?<host>[\w.-]+)"/],
-  // nslookup says NXDOMAIN of each search domain that it tries, also on its way to an answer
+  // nslookup prints NXDOMAIN for each search domain it tries, even if a later one resolves.
   ['nxdomain', /^\*\* server can't find (?<host>[\w.-]+): NXDOMAIN/],
   ['name', /^\*\* server can't find (?<host>[\w-]+(?:\.[\w-]+)+)\.?: SERVFAIL/],
   ['name', /^Host (?<host>[\w.-]+) not found/],

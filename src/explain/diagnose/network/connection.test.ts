@@ -110,7 +110,7 @@ test.each<[string[], string, RegExp]>([
   expect(await why(before, line)).toMatch(said);
 });
 
-test('whom a pod called may stand in its own command', async () => {
+test("takes the destination from the pod's command", async () => {
   expect(await why([''], timedOut, 'once')).toMatch(denied);
 });
 
@@ -122,10 +122,10 @@ test.each<[string, string[], string, string?]>([
   ['nothing is in the way', ['wget web'], timedOut],
   ['the node may have a way out', ['wget 8.8.8.8'], timedOut, 'abroad'],
   ['the pod is gone', ['wget db'], timedOut, 'deleted'],
-])('nothing is said where %s', async (_, before, line, from) => {
+])('gives no diagnosis when %s', async (_, before, line, from) => {
   expect(await why(before, line, from)).toBeUndefined();
 });
 
-test.each(['echo "wget: bad address \'x\'"', 'nc: web (10.96.0.2:80) open'])('no complaint: %s', (line) =>
+test.each(['echo "wget: bad address \'x\'"', 'nc: web (10.96.0.2:80) open'])('not a connection error: %s', (line) =>
   expect(parseClientError(line)).toBeUndefined(),
 );

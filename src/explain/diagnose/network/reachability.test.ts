@@ -59,20 +59,20 @@ const onlyApi = policy('db-for-api', {
   ingress: [{ from: [{ podSelector: { matchLabels: { app: 'api' } } }] }],
 });
 
-test('a policy lets in others only', async () => {
+test('a policy that allows only other clients', async () => {
   expect(await reach('web', 'Pod db', [onlyApi])).toBe(
     'The NetworkPolicy `db-for-api` allows ingress to db only from pods with `app=api` in the namespace default; web in default has the labels `app=web`.',
   );
   expect(await reach('api', 'Service db', [onlyApi])).toBe('No NetworkPolicy blocks its connections to db.');
 });
 
-test('a policy that closes everything', async () => {
+test('a deny-all policy', async () => {
   expect(await reach('web', 'Pod db', [policy('deny-all', { podSelector: {}, policyTypes: ['Ingress'] })])).toMatch(
     /^The NetworkPolicy `deny-all` allows no ingress to db/,
   );
 });
 
-test('one may go out to the database, and not to DNS', async () => {
+test('egress is allowed to the database but not to DNS', async () => {
   const egress = policy('out', {
     podSelector: { matchLabels: { app: 'web' } },
     policyTypes: ['Egress'],
@@ -86,11 +86,11 @@ test('one may go out to the database, and not to DNS', async () => {
   );
 });
 
-test('a Service that answers nobody is the reason itself', async () => {
+test('a Service that serves no client is itself the cause', async () => {
   expect(await reach('web', 'Service gone', [])).toMatch(/^Service gone: Its selector `app=gone` matches 0 of/);
 });
 
-test('one may ask DNS and nobody else; a port that is open is open', async () => {
+test('egress is allowed only to DNS; an allowed port is reachable', async () => {
   const only = (port: number, protocol: string) =>
     policy('some-ports', {
       podSelector: { matchLabels: { app: 'web' } },
@@ -103,7 +103,7 @@ test('one may ask DNS and nobody else; a port that is open is open', async () =>
   expect(await reach('web', 'Service db', [only(5432, 'TCP')])).toMatch(/^No NetworkPolicy blocks/);
 });
 
-test('who lets everybody in and nobody out is told of the way out', async () => {
+test('reports egress when all ingress is allowed and all egress is denied', async () => {
   const egress = policy('stay', { podSelector: {}, policyTypes: ['Ingress', 'Egress'], ingress: [{}] });
   expect(await reach('web', 'Pod db', [egress])).toMatch(/^The NetworkPolicy `stay` allows no egress from web/);
 });

@@ -67,7 +67,7 @@ it.each([
   expect(await whyAfter(exitCode, killing, minute)).toContain(says);
 });
 
-it('a hook that has just failed is told with what it said', async () => {
+it('reports a recently failed hook with its output', async () => {
   expect(await whyAfter(0, 'FailedPostStartHook', 1, 'PostStartHookError')).toBe(
     'It was killed, because its postStart hook fails: no ink.',
   );

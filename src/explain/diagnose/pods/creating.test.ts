@@ -32,7 +32,7 @@ async function why(...events: object[]) {
   return [answer?.state, answer?.sentence];
 }
 
-it('that no node could take a pod at first does not say why its containers are not there yet', async () => {
+it('an earlier scheduling failure is not blamed for containers that are not created yet', async () => {
   const early = warning('FailedScheduling', '0/2 nodes are available: 2 node(s) had untolerated taint(s).', 1);
   expect(await why(early)).toEqual(['waiting', 'node-1 is starting its containers.']);
   expect(await why(early, warning('FailedMount', 'the disk is on fire', 2))).toEqual([

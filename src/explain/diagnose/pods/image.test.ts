@@ -73,12 +73,12 @@ it.each([
     'available images: nginx and more; this',
     'it is not a bundled image, and this page cannot reach its registry.',
   ],
-])('what a Linux node knows of %s is the cause', async (image, advice, cause) => {
+])("a Linux node's information about %s is the cause", async (image, advice, cause) => {
   const message = `failed to resolve reference "${image}": ${image}: not found (${advice} page cannot reach its registry: it is offline (by a flag))`;
   expect(await why(image, message)).toBe(`Its image \`${image}\` cannot be pulled: ${cause}`);
 });
 
-it('a registry that wants a password is not answered with an image of the page', async () => {
+it('suggests no bundled image when a registry requires credentials', async () => {
   const message = 'failed to resolve reference "acme/nginx": pull access denied (this cluster has it as nginx)';
   expect(await why('acme/nginx', message)).toMatch(/requires credentials, or has no such image\.$/);
 });

@@ -34,7 +34,7 @@ test.each([
   expect(`${meaning?.text} ${meaning?.fix.text}`).toMatch(means);
 });
 
-test('a pod on a Docker host is not told that there is no way out', async () => {
+test('does not report missing egress for a pod on a Docker host', async () => {
   expect(
     await explainLogError(withKernel('6.8.0'), pod, spec, "ModuleNotFoundError: No module named 'flask'"),
   ).toBeUndefined();

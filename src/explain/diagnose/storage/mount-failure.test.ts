@@ -33,6 +33,6 @@ test.each([
   expect(why?.facts).toEqual([message]);
 });
 
-test('what it does not know it leaves to others', () => {
+test('leaves unknown failures to other diagnoses', () => {
   expect(mountFailure(pod, 'the disk is on fire')).toBeUndefined();
 });

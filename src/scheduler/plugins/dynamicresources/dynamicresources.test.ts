@@ -12,7 +12,7 @@ import type {
   ResourceV1ResourceClaim,
 } from '../../../api/generated/types.ts';
 import { CycleState } from '../../framework/types.ts';
-import { node, pod, type WorldOptions, world } from '../../testing/world.ts';
+import { type FixtureOptions, node, pod, world } from '../../testing/world.ts';
 import { readiness } from './claims.ts';
 import { loadAllocator } from './index.ts';
 
@@ -55,7 +55,7 @@ const uses = (...names: string[]) => ({
 });
 
 /** Schedules a pod with one claim. Returns the node and devices, or the rejection reasons. */
-function outcome(devices: ResourceClaimSpec['devices'], slices: ResourceSlice[], more: Partial<WorldOptions> = {}) {
+function outcome(devices: ResourceClaimSpec['devices'], slices: ResourceSlice[], more: Partial<FixtureOptions> = {}) {
   const w = world({
     nodes: [node('a'), node('b')],
     deviceClasses: [gpus],
@@ -75,7 +75,7 @@ function outcome(devices: ResourceClaimSpec['devices'], slices: ResourceSlice[],
 }
 
 describe('a claim gets', () => {
-  const cases: [string, ResourceClaimSpec['devices'], ResourceSlice[], string, Partial<WorldOptions>?][] = [
+  const cases: [string, ResourceClaimSpec['devices'], ResourceSlice[], string, Partial<FixtureOptions>?][] = [
     ['a device on the node that has one', { requests: [wants()] }, [slice('b', [gpu('0')])], 'b: r=0'],
     [
       'the requested number of devices',
@@ -304,7 +304,7 @@ describe('a claim gets', () => {
 });
 
 describe('a pod with claims', () => {
-  const options = (...resourceClaims: ResourceV1ResourceClaim[]): WorldOptions => ({
+  const options = (...resourceClaims: ResourceV1ResourceClaim[]): FixtureOptions => ({
     nodes: [node('a'), node('b')],
     deviceClasses: [gpus],
     slices: [slice('a', [gpu('0')])],

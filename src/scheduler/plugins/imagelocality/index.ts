@@ -6,7 +6,7 @@ import { type Handle, maxNodeScore, type Plugin } from '../../framework/types.ts
 
 const mebibyte = 1024 * 1024;
 const least = 23 * mebibyte;
-const mostPerContainer = 1000 * mebibyte;
+const maxContainerThreshold = 1000 * mebibyte;
 const stateKey = 'ImageLocality';
 
 export function imageLocality(handle: Handle): Plugin {
@@ -32,8 +32,8 @@ export function imageLocality(handle: Handle): Plugin {
 function scoreOf(spread: readonly [string, number][], pod: Pod, node: NodeInfo): number {
   let sum = 0;
   for (const [image, share] of spread) sum += Math.floor((node.images.get(image) ?? 0) * share);
-  const most = mostPerContainer * ((pod.spec.initContainers?.length ?? 0) + pod.spec.containers.length);
-  return Math.floor((maxNodeScore * (Math.min(Math.max(sum, least), most) - least)) / (most - least));
+  const maxThreshold = maxContainerThreshold * ((pod.spec.initContainers?.length ?? 0) + pod.spec.containers.length);
+  return Math.floor((maxNodeScore * (Math.min(Math.max(sum, least), maxThreshold) - least)) / (maxThreshold - least));
 }
 
 /** Image names as nodes report them: with a tag. */

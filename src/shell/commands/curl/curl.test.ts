@@ -67,7 +67,7 @@ test('curl follows redirects with -L, and only then', async () => {
   expect(await run('wget -qO- 10.96.0.9')).toBe('at /login\n');
 });
 
-test('a host of an Ingress that has no address yet is not looked for in the world outside', async () => {
+test('the host of an Ingress without an address is not looked up on the internet', async () => {
   const gate = { metadata: { name: 'gate' }, spec: { rules: [{ host: 'market.example' }] } };
   const { io, seen } = podsTerminal(async (path) => Response.json({ items: /ingresses/.test(path) ? [gate] : [] }));
   const { shell } = await openShell({ help: () => '', history: () => '' });
@@ -75,7 +75,7 @@ test('a host of an Ingress that has no address yet is not looked for in the worl
   expect(seen.err).toContain('(6) Could not resolve host: market.example\nThe Ingress gate has no address yet.');
 });
 
-test('a server is told the host, user and cookies that curl was given', async () => {
+test('sends the given host, user and cookies', async () => {
   const { run } = await blog();
   expect(await run('curl -H "Host: blog.example" -u a:b -b c=d 10.96.0.9/who')).toBe(
     'authorization,Basic YTpi cookie,c=d host,blog.example',
@@ -86,7 +86,7 @@ test('a server is told the host, user and cookies that curl was given', async ()
   expect(await run('curl -c - 10.96.0.9/enter | curl -b - 10.96.0.9/who')).toBe('cookie,a=1 host,10.96.0.9');
 });
 
-test('what is posted is encoded as the option says', async () => {
+test('encodes the request body according to the option', async () => {
   const { run } = await blog();
   expect(await run("curl --data-urlencode 'to=a&b@c' --data-raw @d 10.96.0.9/form")).toBe('to=a%26b%40c&@d');
   expect(await run('echo hi | curl -F a=1 -F f=@- 10.96.0.9/form')).toMatch(

@@ -69,7 +69,7 @@ export async function send(
   if (body !== undefined && !request.headers.has('content-type'))
     request.headers.set('content-type', 'application/x-www-form-urlencoded');
   if (!request.headers.has('accept')) request.headers.set('accept', '*/*');
-  // servers answer a person in lines
+  // Servers format their responses for a terminal when the client is curl.
   if (!request.headers.has('user-agent')) request.headers.set('user-agent', 'curl/8.14.1');
   const nodeRouting = run.io.node && (await loadModule(() => import('./node-routing.ts')));
   const named = overridden(overridden(url, request.connectTo), request.resolve);
@@ -112,7 +112,7 @@ export async function send(
     return { response: await run.io.web(url.href, init), url };
   }
   if (route.direct) await addCertificateProof(headers, url, request, run);
-  // who names no user is nobody: the administrator's token is not curl's
+  // Without credentials the request is anonymous: curl does not get the admin token.
   if (route.direct && !headers.has('authorization') && !route.proxied) headers.set('authorization', 'None');
   addProxyCredentials(headers, route.proxied);
   const { tlsPath } = route;
@@ -223,7 +223,7 @@ export const curl: ShellCommand = async (args, run) => {
     for (let to = redirectOf(response, url); request.follow && to; to = redirectOf(response, url)) {
       if (values.num_redirects++ === 50) throw new Error('(47) Maximum (50) redirects followed');
       await response.body?.cancel();
-      // what was posted is posted again only where the server insists
+      // Only 307 and 308 resend the body.
       if (response.status < 307) {
         request.data = [];
         request.form = undefined;

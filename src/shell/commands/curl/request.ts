@@ -15,7 +15,7 @@ export function sendRequest(fetch: KubectlIo['fetch'], path: string, url: URL, i
 /** The values of its Set-Cookie headers. */
 export const cookiesOf = (response: Response): string[] => unwrap(response.headers).map(([, value]) => value);
 
-/** Where a response sends the client that follows. */
+/** A response's redirect target. */
 export function redirectOf(response: Response, from: URL): string | undefined {
   const to = [301, 302, 303, 307, 308].includes(response.status) ? response.headers.get('location') : null;
   return to !== null && URL.canParse(to, from.href) ? new URL(to, from).href : undefined;

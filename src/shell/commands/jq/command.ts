@@ -101,7 +101,7 @@ export const jq: ShellCommand = async (args, run) => {
     if (text === undefined) return missing(`file ${name}`);
     texts.push(text);
   }
-  // it looks at no input unless it is told to: the keyboard is left alone
+  // With -n, stdin is read only if the filter uses `input` or `inputs`.
   const asks = !has(flags, '-n') || /\binputs?\b/.test(filter);
   if (names.length === 0 && asks) texts.push(new TextDecoder().decode(await run.input.bytes()));
 

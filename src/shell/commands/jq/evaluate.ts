@@ -3,7 +3,7 @@
 import { type Jq, loadJq } from 'jq-wasm';
 
 export interface JqRequest {
-  /** JSON texts, one after the other. */
+  /** Concatenated JSON texts. */
   input: string;
   filter: string;
   flags: string[];

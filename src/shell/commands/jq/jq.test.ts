@@ -34,7 +34,7 @@ async function run(line: string): Promise<{ stdout: string; stderr: string; code
 }
 
 test.each([
-  // a field below one that is not there
+  // A field whose parent is missing.
   [`echo '{}' | jq -c '.metadata.labels.app = "web"'`, '{"metadata":{"labels":{"app":"web"}}}\n'],
   [`jq -r '.items[].name' pods.json`, 'a\nb\n'],
   [`jq -r -f names.jq pods.json`, 'a\nb\n'],

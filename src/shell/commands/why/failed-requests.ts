@@ -1,7 +1,7 @@
 // Records the shell's last failed request, which a bare `why` explains. It loads with the shell, so it must stay small.
 
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
-import type { KubectlIo, Speaker } from '../../../kubectl/io.ts';
+import type { KubectlIo, OutputSource } from '../../../kubectl/io.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
 import type { CommandContext } from '../../command.ts';
 import type { Attempt } from '../curl/curl.ts';
@@ -10,10 +10,10 @@ import type { Request } from '../curl/options.ts';
 /** `args` are kubectl's. */
 type Source =
   | { from: 'curl'; request: Request; last: Attempt; node: CommandContext['io']['node'] }
-  | { from: 'pod'; args: string[]; speaker: Speaker; output: string }
+  | { from: 'pod'; args: string[]; speaker: OutputSource; output: string }
   | { from: 'api'; args: string[]; message: string }
   // A failed kubectl command that reported no failed request. It supersedes older requests.
-  | { from: 'command'; args: string[]; speaker: Speaker | undefined };
+  | { from: 'command'; args: string[]; speaker: OutputSource | undefined };
 
 export type FailedRequest = Source & { time: number };
 
@@ -62,7 +62,7 @@ export const isFailureLine = (line: string): boolean =>
   (parseClientError(line)?.of ?? 'nxdomain') !== 'nxdomain';
 
 export async function runRecordedKubectl(args: string[], io: KubectlIo, run: CommandContext): Promise<number> {
-  let speaker: Speaker | undefined;
+  let speaker: OutputSource | undefined;
   let output = '';
   const tee = (stream: 'stdout' | 'stderr') => (data: string | Uint8Array) => {
     if (speaker || stream === 'stderr') {

@@ -15,7 +15,7 @@ script: |
 done: null
 `;
 
-test('the pieces joined are the text', () => {
+test('the tokens concatenate to the input', () => {
   expect(
     highlightYaml(text)
       .map((piece) => piece.text)
@@ -23,7 +23,7 @@ test('the pieces joined are the text', () => {
   ).toBe(text);
 });
 
-test('tells keys, numbers and strings apart, and leaves block text alone', () => {
+test('distinguishes keys, numbers and strings, and ignores block scalars', () => {
   const of = (kind: string) =>
     highlightYaml(text)
       .filter((piece) => piece.kind === kind)

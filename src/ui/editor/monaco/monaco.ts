@@ -76,7 +76,7 @@ export function openEditor(
     guides: { indentation: true },
     // a small editor needs its lines for the text
     stickyScroll: { enabled: false },
-    // Enter ends a line that needs no completing; words of the text are no suggestions where there is a schema
+    // Enter inserts a newline unless a completion changes the text. The schema replaces word-based suggestions.
     acceptSuggestionOnEnter: 'smart',
     wordBasedSuggestions: 'off',
     quickSuggestions: { strings: true, other: true, comments: false },

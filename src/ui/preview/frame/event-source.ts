@@ -35,7 +35,7 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
         }
       }
 
-      /** Reads one response. Whether it was a stream of events. */
+      /** Reads one response. Returns whether it was an event stream. */
       async #read(): Promise<boolean> {
         const headers = { accept: 'text/event-stream', ...(this.#lastId && { 'last-event-id': this.#lastId }) };
         const response = await fetch(this.url, { headers, signal: this.#closed.signal });

@@ -14,7 +14,7 @@ export const webSocketOver = (line: Line) =>
       protocol = '';
       binaryType: BinaryType = 'blob';
       readonly #port: MessagePort;
-      /** A Blob is read first, and what is sent after it waits. */
+      /** Preserves send order while a Blob is read. */
       #sent: Promise<unknown> = Promise.resolve();
 
       constructor(url: string | URL, protocols: string | string[] = []) {

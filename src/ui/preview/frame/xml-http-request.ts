@@ -16,7 +16,7 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
       timeout = 0;
       withCredentials = false;
       readonly upload = new EventTarget();
-      // libraries look for these to know what they may rely on
+      // Libraries use these for feature detection.
       onload = null;
       onloadend = null;
       onabort = null;

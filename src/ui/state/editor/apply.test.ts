@@ -3,7 +3,7 @@ import { applyOrDelete } from './apply.ts';
 
 const file = { name: 'web.yaml', text: 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nspec:\n  containers: []\n' };
 
-test('says what kubectl said when it went well', async () => {
+test("returns kubectl's output on success", async () => {
   const outcome = await applyOrDelete(
     'apply',
     file,
@@ -13,7 +13,7 @@ test('says what kubectl said when it went well', async () => {
   expect(outcome).toEqual({ ok: true, done: ['pod/web created'], failed: [], problems: [] });
 });
 
-test('puts a Status at the field it is about', async () => {
+test('locates a Status error at its field', async () => {
   const status = {
     kind: 'Status',
     message: 'Pod "web" is invalid: spec.containers: Required value',
@@ -38,7 +38,7 @@ test('puts a Status at the field it is about', async () => {
   ]);
 });
 
-test('names the line of a mistake and mends it', async () => {
+test('reports the line of a mistake and fixes it', async () => {
   const text = file.text.replace('containers: []', 'containers:\n  - nmae: a\n    image: b');
   const outcome = await applyOrDelete(
     'apply',
@@ -55,7 +55,7 @@ test('names the line of a mistake and mends it', async () => {
   ]);
 });
 
-test('has doubts about what the server took', async () => {
+test('warns about likely mistakes in an accepted manifest', async () => {
   const text = file.text.replace('containers: []', 'containers:\n  - name: a\n    image: “b”');
   const taken = await applyOrDelete(
     'apply',
@@ -66,7 +66,7 @@ test('has doubts about what the server took', async () => {
   expect(taken.problems[0]?.message).toContain('typographic quotes');
 });
 
-test('does not bother kubectl with an empty file', async () => {
+test('does not run kubectl for an empty file', async () => {
   const never = () => Promise.reject(new Error('asked'));
   expect((await applyOrDelete('apply', { name: 'a.yaml', text: '# nothing\n' }, never, never)).failed[0]).toContain(
     'no object',

@@ -22,7 +22,7 @@ export interface Outcome {
 }
 
 /** Typographic quotes, which YAML treats as part of the value. */
-const doubtful = /[“”„‟‘’«»]/;
+const typographicQuotes = /[“”„‟‘’«»]/;
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 type Kubectl = (args: string[], fetch: Fetch) => Promise<KubectlResult>;
@@ -88,5 +88,7 @@ async function problemsOf(
   refusals: { refusal: Refusal; body: string }[],
 ): Promise<Mistake[]> {
   if (!taken) return (await import('../../../kubectl/advice/advise.ts')).advise(text, refusals);
-  return doubtful.test(text) ? (await import('../../../kubectl/advice/index.ts')).findDoubts(text) : [];
+  return typographicQuotes.test(text)
+    ? (await import('../../../kubectl/advice/index.ts')).findLikelyMistakes(text)
+    : [];
 }

@@ -20,11 +20,11 @@ export class Breakpoints {
     what: '',
     when: '',
   });
-  /** What the cluster runs to, in words; '' while it runs to nothing. */
+  /** A description of the run-until target, or '' if there is none. */
   until = $state('');
-  /** Why it cannot run to what was asked for. */
+  /** Why the target cannot be reached. */
   errorMessage = $state('');
-  /** What is wrong with the expression of a breakpoint. */
+  /** The error in a breakpoint's expression. */
   expressionError = $state('');
   #conditions = new Map<string, (event: UnplacedEvent) => boolean>();
   #once: Stop | undefined;
@@ -35,7 +35,7 @@ export class Breakpoints {
     this.#page = page;
   }
 
-  /** Tells the cluster where to stop. */
+  /** Sends the breakpoints to the cluster. */
   apply(): void {
     const stops = [...this.all, ...(this.#once ? [this.#once] : [])];
     const fits = (stop: Stop, event: UnplacedEvent) =>
@@ -43,11 +43,11 @@ export class Breakpoints {
     this.#page.connection.cluster?.conductor.stopAt(
       stops.length > 0 ? (event) => stops.some((stop) => fits(stop, event)) : undefined,
     );
-    // those of the last visit
+    // Compiles expressions restored from the last visit.
     for (const { when } of stops) if (when !== undefined) void this.#understand(when);
   }
 
-  /** Resolves with whether it was added: an expression may be wrong. */
+  /** Resolves with false if the expression is invalid. */
   async add(stop: Stop): Promise<boolean> {
     if (stop.when !== undefined && !(await this.#understand(stop.when))) return false;
     this.#keep([...this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);

@@ -18,7 +18,7 @@ interface Asked {
 }
 
 export class TimelineState {
-  /** Free text: matched against what a row says and what its event holds. */
+  /** Free text, matched against a row's description and its event's data. */
   text = $state('');
   gate = $state<Gate | ''>('');
   detail = $state<Detail>('main');

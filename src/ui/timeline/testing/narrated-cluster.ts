@@ -1,4 +1,4 @@
-// A simulated cluster for the tests of one file, and what its timeline tells.
+// A simulated cluster shared by one test file, with its timeline rows.
 
 import { beforeAll, expect } from 'vitest';
 import { useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
@@ -17,7 +17,7 @@ export function narratedCluster() {
   const { cluster, send } = useSimulatedCluster();
   let seq = 0;
 
-  /** The rows since the last call, without what is quiet. Names drawn by lot are "new", "old" and "x", nodes are N. */
+  /** The rows since the last call, without background events. Random names become "new", "old" and "x", and nodes N. */
   async function told(milliseconds = 10_000): Promise<string[]> {
     await cluster.simulation.run(milliseconds);
     const events = cluster.trace.events({ afterSeq: seq });
@@ -41,7 +41,7 @@ export function narratedCluster() {
 
   beforeAll(() => told(0));
 
-  /** Of all that has happened, what each saw and why it looked are sentences of their own. */
+  /** Asserts that every event's observation and trigger are complete sentences. */
   function expectSentences(): void {
     const events = cluster.trace.events();
     const reasons = events.flatMap(({ causes = [] }) =>

@@ -48,7 +48,7 @@ function sendDot(): Element {
   return box.firstElementChild as Element;
 }
 
-test('a dot that has arrived is not seen, and has no animation left that would keep it in memory', async () => {
+test('a finished dot is hidden, and no animation retains it in memory', async () => {
   const dot = sendDot();
   const seen = () => [dot.getAnimations().length, dot.getBoundingClientRect().width > 0];
   expect(seen()).toEqual([1, true]);

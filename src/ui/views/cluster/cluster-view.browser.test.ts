@@ -5,7 +5,7 @@ import { fillKinds, fillPods } from '../../testing/populate.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
-test('every kind that people apply stands on a shelf, can be found and opened', async () => {
+test('every commonly applied kind is listed, searchable and can be opened', async () => {
   const { screen, cluster } = await openReady();
   fillKinds(cluster);
   for (const name of [/^sts db 1\/1/, /^cj backup/, /^ing shop shop.example to web/, /^pvc data-db-0 1Gi Bound/])
@@ -17,7 +17,7 @@ test('every kind that people apply stands on a shelf, can be found and opened', 
   await expect.element(screen.getByRole('heading', { name: 'shop' })).toBeVisible();
 });
 
-test('opening the inspector moves nothing in the picture', async () => {
+test('opening the inspector moves nothing in the cluster view', async () => {
   const { screen, cluster } = await openReady();
   fillKinds(cluster);
   const pod = screen.getByRole('button', { name: /^Pod db 0/ });
@@ -30,7 +30,7 @@ test('opening the inspector moves nothing in the picture', async () => {
   expect(pod.element().getBoundingClientRect()).toEqual(before);
 });
 
-test('a pod that waits for its image shows how much of it is there', async () => {
+test('a pod shows its image pull progress', async () => {
   const { screen, cluster } = await openReady();
   const metadata = { name: 'slow', namespace: 'default', uid: 'uid-slow' };
   const spec = { nodeName: 'node-1', containers: [{ name: 'main', image: 'node' }] };
@@ -52,7 +52,7 @@ test('many pods are squares under their owners, thousands a heat map', async () 
   await expect.poll(() => document.querySelectorAll('canvas').length).toBeGreaterThan(0);
 });
 
-test('as text it tells what changes, and opens what it names', async () => {
+test('the text view announces changes and opens the objects it names', async () => {
   const { screen, cluster } = await openReady();
   await choose('Options', 'Show as text');
   const news = screen.getByRole('log', { name: 'Recent changes' });

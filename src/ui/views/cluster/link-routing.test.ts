@@ -15,7 +15,7 @@ function crosses(points: readonly (readonly [number, number])[], { x, y, width, 
 }
 
 describe('wayUp', () => {
-  test('goes straight where nothing stands in between', () => {
+  test('routes straight when there is no obstacle', () => {
     expect(routeUpward([50, 300], [50, 40], [box(200, 100)])).toEqual([
       [50, 300],
       [50, 40],
@@ -29,7 +29,7 @@ describe('wayUp', () => {
     expect(rows.filter((each) => crosses(way, each))).toEqual([]);
   });
 
-  test('crosses over below a label that stands as high as the pod it goes to', () => {
+  test('crosses below a label that is level with the target pod', () => {
     const label = box(200, 110, 200, 14);
     expect(crosses(routeUpward([500, 200], [50, 110], [label]), label)).toBe(false);
   });

@@ -12,7 +12,7 @@ const pod = (change: Partial<Pod> & { name?: string } = {}): Pod => ({
   status: { phase: 'Pending', ...change.status },
 });
 
-describe('viewPod says what kubectl would', () => {
+describe('viewPod matches kubectl', () => {
   const container = (state: object, ready = false) => ({
     name: 'a',
     image: '',
@@ -46,7 +46,7 @@ describe('viewPod says what kubectl would', () => {
   });
 });
 
-test('blockOf splits a pod of a Deployment into what it is and which one', () => {
+test("blockOf splits a Deployment pod's name into base and suffix", () => {
   const block = blockOf(
     pod({
       metadata: {

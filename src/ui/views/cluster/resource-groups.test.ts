@@ -97,7 +97,7 @@ test('shelves list every object in view that is no pod, with its fact and its po
   ]);
 });
 
-test('a NetworkPolicy keeps apart whom it does not let in', () => {
+test('a NetworkPolicy separates the clients it denies', () => {
   expect(isolatedPairs(policy, [policy], pods, [])).toEqual([
     { from: 'default/hello-29960304-abcde', to: 'default/db-0' },
   ]);
@@ -114,7 +114,7 @@ test('a NetworkPolicy keeps apart whom it does not let in', () => {
 });
 
 describe('Places', () => {
-  test('pods stand by node, under the name of what the reader made', () => {
+  test("pods are grouped by node, under the name of the user's workload", () => {
     const places = new Places(pods);
     expect(places.at('node-1').groups.map(({ owner }) => owner)).toEqual(['db-0']);
     expect(places.at('').groups.map(({ owner }) => owner)).toEqual(['hello', 'web']);
@@ -126,7 +126,7 @@ describe('Places', () => {
   });
 });
 
-test('search finds by any words, all of them', () => {
+test('search requires all words to match', () => {
   const find = (text: string) => pods.filter((each) => searchFor(text)?.pod(each)).map(({ metadata }) => metadata.name);
   expect(find('app=db node-1')).toEqual(['db-0']);
   expect(find('BUSYBOX hello')).toEqual(['hello-29960304-abcde']);

@@ -30,7 +30,7 @@ export interface Line {
   open?: () => void;
 }
 
-const mostNews = 4;
+const maxAnnouncements = 4;
 
 /** '' if nothing has changed. */
 export function changesBetween(before: readonly Line[], now: readonly Line[]): string {
@@ -41,7 +41,7 @@ export function changesBetween(before: readonly Line[], now: readonly Line[]): s
     return was === state ? [] : `${name}${was === undefined ? ' was added' : ''}${state && `: ${state}`}.`;
   });
   for (const name of left.keys()) news.push(`${name} was removed.`);
-  const more = news.splice(mostNews).length;
+  const more = news.splice(maxAnnouncements).length;
   return news.join(' ') + (more > 0 ? ` And ${counted(more, 'more change')}.` : '');
 }
 

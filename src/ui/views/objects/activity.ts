@@ -1,4 +1,4 @@
-// Who acts in a step, what they read and what they write, from the trace.
+// A step's actor, reads and writes, from the trace.
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { ObjectReference } from '../../../env/trace.ts';

@@ -7,7 +7,7 @@ import { readSchedulerConfiguration } from '../../../scheduler/config/read.ts';
 import { CycleState } from '../../../scheduler/framework/types.ts';
 import { preemptionRecord } from '../../../scheduler/plugins/defaultpreemption/record.ts';
 import { cycleRecord } from '../../../scheduler/scheduling/record.ts';
-import { node, pod, type World, world } from '../../../scheduler/testing/world.ts';
+import { node, pod, type SchedulerFixture, world } from '../../../scheduler/testing/world.ts';
 import { TraceLog } from '../../../trace/log.ts';
 import { attemptLabel, attemptsOf, isSchedulingEvent } from './attempts.ts';
 import { listPods, podState, searchPods } from './pods.ts';
@@ -28,7 +28,7 @@ function traced(...spans: TraceRecord[][]) {
   return { events, attempts: attemptsOf(events, log) };
 }
 
-async function schedule(cluster: World, incoming: Pod) {
+async function schedule(cluster: SchedulerFixture, incoming: Pod) {
   const state = new CycleState();
   const decision = cluster.decide(incoming, state);
   const { detail } = cycleRecord(cluster, state, incoming, decision);

@@ -1,19 +1,19 @@
-// Ten of each kind of mistake that people make in manifests: what is changed in a sound one, the line that must be named, words of the cause, and
-// whether a mend must be offered.
+// Ten cases of each common manifest mistake: the edit to a valid manifest, the expected line and cause, and whether a
+// fix must be offered.
 
 import { configMap, cronJob, deployment, ingress, pod, service } from './sound.ts';
 
 export interface Broken {
   text: string;
-  /** What stands on the line that must be named. */
+  /** The text of the line that must be reported. */
   line: string;
   cause: string;
   fix: boolean;
-  /** The server takes it all the same, and somebody will wonder later. */
+  /** The server accepts the manifest despite the mistake. */
   taken?: boolean;
 }
 
-/** Changes one place of a sound manifest. */
+/** Makes one replacement in a valid manifest. */
 const broken = (
   sound: string,
   from: string,

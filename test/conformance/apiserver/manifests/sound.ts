@@ -1,4 +1,4 @@
-// Manifests that the server takes, for tests that break them.
+// Valid manifests, for tests that break them.
 
 export const deployment = `apiVersion: apps/v1
 kind: Deployment

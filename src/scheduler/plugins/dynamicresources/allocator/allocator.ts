@@ -18,7 +18,7 @@ import { type Option, Search, SearchTimeout } from './search.ts';
 import { selects } from './selectors.ts';
 import { Usage } from './usage.ts';
 
-export interface AllocatorWorld {
+export interface AllocatorContext {
   slices: readonly ResourceSlice[];
   /** Claims with a stored or in-flight allocation. */
   allocated: readonly ResourceV1ResourceClaim[];
@@ -36,17 +36,17 @@ export interface Allocated {
 }
 
 /** Upstream's FirstAvailableDeviceRequestMaxSize. */
-const mostAlternatives = 8;
+const maxAlternatives = 8;
 
 /** Rejects a node, with upstream's message. */
 class Refusal extends Error {}
 
 export class Allocator {
-  readonly #world: AllocatorWorld;
+  readonly #world: AllocatorContext;
   readonly #generations: ReturnType<typeof newestGenerations>;
   readonly #usage: Usage;
 
-  constructor(world: AllocatorWorld) {
+  constructor(world: AllocatorContext) {
     this.#world = world;
     this.#generations = newestGenerations(world.slices);
     this.#usage = new Usage(world.allocated);
@@ -66,7 +66,7 @@ export class Allocator {
           allocationOf(claims[i] as ResourceV1ResourceClaim, choices, node, this.#world.random),
         );
         const ranked = new Set(found.flat().flatMap(({ option }) => (option.name.includes('/') ? [option] : [])));
-        return { allocations, score: [...ranked].reduce((sum, { rank }) => sum + mostAlternatives - rank, 0) };
+        return { allocations, score: [...ranked].reduce((sum, { rank }) => sum + maxAlternatives - rank, 0) };
       }
     } catch (error) {
       if (error instanceof Refusal || error instanceof SearchTimeout) return error.message;

@@ -41,7 +41,7 @@ export interface Choice {
 }
 
 /** Per claim. */
-const mostDevices = 32;
+const maxDevices = 32;
 /** The search is exponential. Its timeout is counted in steps, so that it is deterministic. */
 const stepsInMs = 5;
 
@@ -83,7 +83,7 @@ export class Search {
     return options.some((option) => {
       const all = option.request.allocationMode === 'All';
       const count = all ? option.devices.length : (option.request.count ?? 1);
-      const room = (this.#choices[claim]?.length ?? 0) + count <= mostDevices;
+      const room = (this.#choices[claim]?.length ?? 0) + count <= maxDevices;
       return count > 0 && room && this.#choose(claim, request, option, count, 0);
     });
   }
