@@ -39,8 +39,6 @@ jobs:
           path: ~/.cache/drydock
           key: debian-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
           restore-keys: debian-
-      - if: inputs.release
-        run: apt-get -qq update && apt-get -qq install --no-install-recommends docker.io busybox-static nftables iproute2
       - name: Resume from the previous attempt
         if: inputs.release
         uses: actions/cache/restore@v4
