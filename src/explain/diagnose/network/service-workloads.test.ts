@@ -45,10 +45,12 @@ test.each([
   ['b', /^warning: .*separate PVCs \(`a` and `b`\)/],
   ['a', /^ok:/],
 ])('a Service for two workloads with one image, and the PVCs a and %s', async (claim, expected) => {
-  const database = (name: string, claimName: string) =>
-    deployment(name, 'redis', {
-      ...serving,
-      spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] },
-    });
-  expect(await diagnose([...service('shop'), ...database('one', 'a'), ...database('two', claim)])).toMatch(expected);
+  const database = (name: string, claimName: string, revision?: string) => {
+    const spec = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] };
+    return deployment(name, 'redis', { ...serving, spec }, {}, revision);
+  };
+  const fixtures = [...service('shop'), ...database('one', 'a'), ...database('two', claim)];
+  expect(await diagnose(fixtures)).toMatch(expected);
+  const [, ...secondReplica] = database('one', 'a', 'one-2');
+  expect(await diagnose([...fixtures, ...secondReplica])).toMatch(expected);
 });

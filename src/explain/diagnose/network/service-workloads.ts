@@ -14,12 +14,13 @@ export interface ClosedEndpoint {
 }
 
 /** "the Deployment `web`", or the pod itself if it has no controller. */
+async function workloadOf(reader: ClusterReader, pod: Pod): Promise<string> {
+  const owner = (await ownersOf(reader, pod)).at(-1);
+  return `the ${owner?.kind ?? 'pod'} ${code((owner ?? pod).metadata.name)}`;
+}
+
 async function workloadsOf(reader: ClusterReader, pods: readonly Pod[]): Promise<string[]> {
-  const names = pods.map(async (pod) => {
-    const owner = (await ownersOf(reader, pod)).at(-1);
-    return `the ${owner?.kind ?? 'pod'} ${code((owner ?? pod).metadata.name)}`;
-  });
-  return [...new Set(await Promise.all(names))];
+  return [...new Set(await Promise.all(pods.map((pod) => workloadOf(reader, pod))))];
 }
 
 export const describeSelection = async (reader: ClusterReader, { spec }: Service, pods: readonly Pod[]) =>
@@ -48,7 +49,13 @@ async function separateData(
   service: Service,
   pods: readonly Pod[],
 ): Promise<Finding | undefined> {
-  const claims = pods.map(writableClaims);
+  // The replicas of one workload may share a PVC.
+  const byWorkload = new Map<string, string[]>();
+  for (const pod of pods) {
+    const workload = await workloadOf(reader, pod);
+    byWorkload.set(workload, [...new Set([...(byWorkload.get(workload) ?? []), ...writableClaims(pod)])]);
+  }
+  const claims = [...byWorkload.values()];
   const names = claims.flat();
   const areSeparate = claims.every((each) => each.length > 0) && new Set(names).size === names.length;
   if (!areSeparate || service.spec.clusterIP === 'None') return undefined;
