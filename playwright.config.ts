@@ -2,17 +2,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from '@playwright/test';
 import { chromiumArgs, headlessChromiumPath } from './scripts/lib/browsers.ts';
+import { freePort } from './src/lib/testing/free-port.ts';
+import { isReleaseTier } from './test/e2e/tier.ts';
 
-// two runs at once need two ports and two builds
-const port = process.env.E2E_PORT ?? '4174';
-// a build of one's own is served from where it is; that in dist/ as a package, installed where test/e2e/package.spec.ts looks
-const dist = process.env.E2E_DIST;
+// Each run has its own port and output folder. Workers load this file again, and inherit the port.
+process.env.E2E_PORT ??= String(await freePort());
+const port = process.env.E2E_PORT;
+// Unless a build is named, the release tier packs dist/ and tests the installed package.
+const dist = process.env.E2E_DIST || (isReleaseTier ? undefined : 'dist');
 process.env.E2E_PACKAGE = dist ? '' : join(tmpdir(), `drydock-package-${port}`);
 
 export default defineConfig({
   testDir: 'test/e2e',
   globalSetup: './scripts/test/isolate-state.ts',
   testMatch: '**/*.spec.ts',
+  outputDir: `test-results/${port}`,
   workers: 1,
   timeout: 120_000,
   // a starting cluster can occupy the page for longer than the default of 5 s
@@ -23,7 +27,10 @@ export default defineConfig({
     headless: true,
     viewport: { width: 1440, height: 900 },
     // a missing element must not use up a test's ten minutes
-    actionTimeout: 180_000,
+    actionTimeout: 60_000,
+    // DOM snapshots and a screencast would slow down every passing test.
+    trace: { mode: 'retain-on-failure', snapshots: false, screenshots: false },
+    screenshot: 'only-on-failure',
     // These four save CPU on every page. `fullBrowser` in test/e2e/options.ts undoes them.
     launchOptions: { executablePath: headlessChromiumPath, args: chromiumArgs },
     serviceWorkers: 'block',

@@ -2,9 +2,9 @@
 
 import { apply, choose, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 const route = `apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

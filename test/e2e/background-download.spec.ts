@@ -28,7 +28,9 @@ spec:
   volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
 `;
 
-test('pods run before the download ends, survive an outage, and run offline afterwards', async ({ page }) => {
+test('pods run before the download ends, survive an outage, and run offline afterwards', { tag: '@release' }, async ({
+  page,
+}) => {
   test.setTimeout(400_000);
   const files = staticMiddleware({ dir: process.env['E2E_DIST'] ?? 'dist', compress: false });
   let outage = false;

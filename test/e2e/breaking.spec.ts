@@ -3,7 +3,9 @@
 import type { Locator, Page } from '@playwright/test';
 import { apply, count, patiently as expect, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { linuxInRelease } from './options.ts';
 
+test.use(linuxInRelease);
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
 
@@ -20,10 +22,12 @@ test.afterAll(() => page.close());
 
 const inspector = () => page.getByRole('complementary', { name: 'Inspector' });
 const press = (name: string) => inspector().getByRole('button', { name, exact: true }).click();
+const fastForward = (ms: number) => page.evaluate((time) => window.drydock.cluster?.clock.fastForward(time), ms);
+const leaseDuration = 15_000;
 
 /** The array form retries while both the old and the new leader are shown. */
 const expectNewLeader = (leader: Locator, former: string) =>
-  expect(leader).toHaveText([new RegExp(`^(?!.*${former})`, 's')], { timeout: 180_000 });
+  expect(leader).toHaveText([new RegExp(`^(?!.*${former})`, 's')]);
 
 /** A write to a failing member may be committed without being acknowledged. */
 const write = (name: string) =>
@@ -42,7 +46,7 @@ test('killing the etcd leader elects another, and writes continue', async () => 
   await write('after');
   expect(await ok(page, 'get configmaps -o name')).toMatch(/configmap\/after.*configmap\/kept/s);
   await press('Start');
-  await expect(page.getByRole('button', { name: new RegExp(`^${before} follower`) })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByRole('button', { name: new RegExp(`^${before} follower`) })).toBeVisible();
 });
 
 test('each fault scenario is reported and can be undone', async () => {
@@ -67,8 +71,8 @@ test('each fault scenario is reported and can be undone', async () => {
   await expect(broken).toContainText(/etcd-\d has a full disk/);
   await write('written');
   await play(/Full disk/);
-  await expect(broken).toHaveCount(0, { timeout: 180_000 });
-  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(broken).toHaveCount(0);
+  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
   expect(await ok(page, 'get configmaps -o name')).toContain('configmap/written');
 
   await play(/^Break web/);
@@ -87,6 +91,7 @@ test('the leading controller manager: the standby takes over', async () => {
   const before = ((await leader.textContent()) ?? '').trim().slice(0, 9);
   await leader.click();
   await press('Kill');
+  await fastForward(leaseDuration);
   await expectNewLeader(leader, before);
   await ok(page, 'create deployment later --image=busybox:1.36 -- sleep 3600');
   await waitFor(page, 'get deployment later', (stdout) => /\s1\/1\s/.test(stdout), 240_000);
@@ -107,7 +112,9 @@ test('a cut network: the node is not heard of any more, and comes back', async (
   await waitFor(page, 'get nodes', (stdout) => count(stdout, /\sReady\s/) === 2, 240_000);
 });
 
-test('a lost node: after six minutes its pods run on the other, whose own stayed ready all the time', async () => {
+test('a lost node: after six minutes its pods run on the other, whose own stayed ready all the time', {
+  tag: '@release',
+}, async () => {
   await waitFor(page, 'get deployment web', (stdout) => /\s2\/2\s/.test(stdout), 240_000);
   const before = await ok(page, 'get pods -l app=web -o wide --no-headers');
   const stays = before
@@ -149,7 +156,7 @@ test('a lost node: after six minutes its pods run on the other, whose own stayed
   await waitFor(page, 'get pods -l app=web --no-headers', (stdout) => count(stdout, /\sRunning\s/) === 2, 240_000);
 });
 
-test('load on a Service makes its pods work, and the autoscaler sees it', async () => {
+test('load on a Service makes its pods work, and the autoscaler sees it', { tag: '@release' }, async () => {
   await ok(page, 'autoscale deployment web --min=2 --max=3 --cpu=10%');
   await page.getByRole('button', { name: /^svc web/ }).click();
   await inspector().getByRole('slider', { name: 'Load' }).press('End');

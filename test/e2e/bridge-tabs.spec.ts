@@ -8,7 +8,7 @@ test.setTimeout(300_000);
 const { kubectl, ...server } = bridged();
 test.afterAll(() => server.close());
 
-test('the tab that lost the bridge says so and takes it back', async ({ page, context }) => {
+test('the tab that lost the bridge says so and takes it back', { tag: '@release' }, async ({ page, context }) => {
   await context.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
   const configMaps = () => kubectl('get', 'configmaps', '-o', 'name').catch(() => '');
   await server.open(page, []);

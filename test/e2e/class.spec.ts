@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { choose, patiently as expect, ok } from './drydock.ts';
+import { patiently as expect, ok, shareLink } from './drydock.ts';
 import { test } from './fixtures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-class-'));
@@ -66,10 +66,7 @@ test('the teacher sees who is there and each task as it is passed; a student see
   expect(await student.evaluate(async () => (await fetch('./class')).status)).toBe(403);
 
   // a sandbox link keeps the progress and the membership
-  await choose(student, 'Menu', 'Share this cluster');
-  const field = student.getByLabel('Link', { exact: true });
-  await expect(field).toHaveValue(/#sandbox=/);
-  const shared = await field.inputValue();
+  const shared = await shareLink(student);
   await student.goto('about:blank');
   await student.goto(shared);
   let reloaded = false;

@@ -12,30 +12,31 @@ const scratchFiles = (page: Page) =>
     return names;
   });
 
-test('each node has one file, and runs what is in it, also when the site was cleared meanwhile', async ({
-  playwright,
-  launchOptions,
-}, info) => {
-  test.setTimeout(300_000);
-  const context = await playwright.chromium.launchPersistentContext(info.outputPath('profile'), launchOptions);
-  checkStoresOnClose(context);
-  const page = await context.newPage();
-  await page.goto('/node/manifest.json');
-  await page.evaluate(async () => {
-    const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle('scratch', { create: true });
-    await folder.getFileHandle('of an earlier visit', { create: true });
-  });
-  await openPage(page, { readyNodes: 2 });
-  const own = expect.stringMatching(/^[\da-f-]+$/);
-  await expect.poll(() => scratchFiles(page)).toEqual([own, own]);
-  await ok(page, 'run web --image=nginx:1.22');
-  await ok(page, 'wait --for=condition=Ready pod/web --timeout=90s');
+test(
+  'each node has one file, and runs what is in it, also when the site was cleared meanwhile',
+  { tag: '@release' },
+  async ({ playwright, launchOptions }, info) => {
+    test.setTimeout(300_000);
+    const context = await playwright.chromium.launchPersistentContext(info.outputPath('profile'), launchOptions);
+    checkStoresOnClose(context);
+    const page = await context.newPage();
+    await page.goto('/node/manifest.json');
+    await page.evaluate(async () => {
+      const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle('scratch', { create: true });
+      await folder.getFileHandle('of an earlier visit', { create: true });
+    });
+    await openPage(page, { readyNodes: 2 });
+    const own = expect.stringMatching(/^[\da-f-]+$/);
+    await expect.poll(() => scratchFiles(page)).toEqual([own, own]);
+    await ok(page, 'run web --image=nginx:1.22');
+    await ok(page, 'wait --for=condition=Ready pod/web --timeout=90s');
 
-  const devtools = await context.newCDPSession(page);
-  await devtools.send('Storage.clearDataForOrigin', {
-    origin: new URL(page.url()).origin,
-    storageTypes: 'file_systems',
-  });
-  await waitFor(page, 'exec web -- bash -c "curl -s localhost"', (stdout) => stdout.includes('Welcome to nginx'));
-  await context.close();
-});
+    const devtools = await context.newCDPSession(page);
+    await devtools.send('Storage.clearDataForOrigin', {
+      origin: new URL(page.url()).origin,
+      storageTypes: 'file_systems',
+    });
+    await waitFor(page, 'exec web -- bash -c "curl -s localhost"', (stdout) => stdout.includes('Welcome to nginx'));
+    await context.close();
+  },
+);

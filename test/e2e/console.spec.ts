@@ -1,7 +1,7 @@
 // The released members of window.drydock (docs/console.md). They are strings so that a rename in the source fails here.
 
 import { expect } from '@playwright/test';
-import { version } from '../../src/lib/version.ts';
+import manifest from '../../package.json' with { type: 'json' };
 import { openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
@@ -33,14 +33,14 @@ test('window.drydock keeps its released members, and Help copies diagnostics', a
   const fault = { frozen: true, delay: 10, loss: 0.5, skew: 1000, diskFull: true };
   await page.evaluate(`drydock.cluster.faults.setTrouble('etcd-1', ${JSON.stringify(fault)})`);
   expect(await page.evaluate(`drydock.cluster.faults.troubles.get('etcd-1')`)).toEqual(fault);
-  expect(await page.evaluate('drydock.version')).toBe(version);
+  expect(await page.evaluate('drydock.version')).toBe(manifest.version);
 
   await page.getByRole('button', { name: 'Menu', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Help' }).click();
   const help = page.getByRole('dialog');
   const copy = help.getByRole('button', { name: 'Copy diagnostics' });
   const report = help.getByRole('textbox', { name: 'Diagnostics' });
-  await expect(help).toContainText(`Drydock ${version}`);
+  await expect(help).toContainText(`Drydock ${manifest.version}`);
 
   await context.grantPermissions([]); // Denies all permissions.
   await copy.click();

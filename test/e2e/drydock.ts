@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Browser, expect, type Page } from '@playwright/test';
-import type {} from '../../src/ui/automation.ts';
+import type {} from '../../src/ui/app/automation.ts';
 
 export interface KubectlResult {
   stdout: string;
@@ -147,7 +147,7 @@ spec:
 export async function seriousProblems(page: Page): Promise<string[]> {
   const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
   // evaluated by the debugger, not by the page: its CSP forbids inline scripts
-  await page.evaluate(axe);
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
   return page.evaluate(async () => {
     // colours that are still fading are nobody's last word
     const fading = document.getAnimations().filter((animation) => animation instanceof CSSTransition);
@@ -191,6 +191,14 @@ export async function openFile(page: Page, name: string): Promise<void> {
 export async function choose(page: Page, menu: string, item: string): Promise<void> {
   await page.getByRole('button', { name: menu, exact: true }).click();
   await page.getByRole('menu', { name: menu }).getByText(item, { exact: true }).click();
+}
+
+/** Opens the share dialog and returns its link, once that has been generated. */
+export async function shareLink(page: Page): Promise<string> {
+  await choose(page, 'Menu', 'Share this cluster');
+  const field = page.getByLabel('Link', { exact: true });
+  await patiently(field).toHaveValue(/#sandbox=/);
+  return field.inputValue();
 }
 
 /** Switches to a sandbox through the list. */

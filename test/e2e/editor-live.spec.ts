@@ -2,9 +2,9 @@
 
 import { patiently as expect, ok, openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('a document follows the cluster, and a kustomization is rendered', async ({ page }) => {
   await openPage(page, { readyNodes: 1 });

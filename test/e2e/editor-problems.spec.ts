@@ -2,9 +2,9 @@
 
 import { openPage, patiently } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('a mistake is listed once and can be fixed, and an oversized file gets a note', async ({ page }) => {
   const valid = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\nimmutable: true\n';

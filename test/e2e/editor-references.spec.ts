@@ -3,9 +3,9 @@
 import { expect } from '@playwright/test';
 import { ok, openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 const settings = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  colour: red\n';
 const manifest = `apiVersion: v1

@@ -2,9 +2,9 @@
 
 import { patiently as expect, ok, openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 const description = '**Size** <b>of</b> [it](https://example.com) $(zap) &amp;';
 const crd = (field: string) => `apiVersion: apiextensions.k8s.io/v1

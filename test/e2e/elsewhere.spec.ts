@@ -9,7 +9,8 @@ import { waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
 
-test.use(fullBrowser);
+// A narrow window gets hollow nodes.
+test.use({ ...fullBrowser, viewport: { width: 800, height: 900 } });
 
 const home = mkdtempSync(join(tmpdir(), 'drydock-elsewhere-'));
 const site = process.env['E2E_DIST'] ?? 'dist';

@@ -38,7 +38,10 @@ test('has Linux nodes, container images and all licences, and is never overwritt
   expect(exportSite).toThrow(/is not empty/);
 });
 
-test('runs a Linux pod and opens a lesson without a request outside the sub-path', async ({ page, context }) => {
+test('runs a Linux pod and opens a lesson without a request outside the sub-path', { tag: '@release' }, async ({
+  page,
+  context,
+}) => {
   test.setTimeout(300_000);
   // the server sees the requests of every worker, and the browser those to other origins
   const requests: string[] = [];

@@ -6,7 +6,7 @@ import { packTar } from 'modern-tar';
 import { choose, ok, openFile, patiently, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { drop } from './image-file.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
 const read = (page: Page, name: string) => page.evaluate((file) => window.drydock.files.read(file), name);
 const write = (page: Page, name: string, text: string) =>
@@ -159,7 +159,7 @@ test.describe('without a cluster', () => {
     expect(await read(page, 'web.yaml')).toBe('mine');
   });
 
-  test('each of 5,000 files can be opened', async ({ page }) => {
+  test('each of 5,000 files can be opened', { tag: '@release' }, async ({ page }) => {
     await page.evaluate(() => {
       for (let i = 0; i < 5000; i++) window.drydock.files.write(`many/${i}.txt`, `file ${i}`);
     });
@@ -172,7 +172,7 @@ test.describe('without a cluster', () => {
 });
 
 test.describe('with the shell', () => {
-  test.use(hollowNodes);
+  test.use(smallCluster);
   test.beforeEach(({ page }) => page.goto('/'));
 
   test('a 6 MB file, an empty folder, a mode and a symbolic link survive a reload', async ({ page }) => {

@@ -34,8 +34,8 @@ test('while nodes boot, the page says what happens and the file can be read', { 
   );
   await expect(page.getByText(/A whole Kubernetes cluster is starting in this tab|Press Apply below it/)).toBeVisible();
   await expect(page.getByRole('tab', { name: 'web.yaml' })).toHaveAttribute('aria-selected', 'true');
-  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible({ timeout: 180_000 });
-  await expect(editor()).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
+  await expect(editor()).toBeVisible();
 });
 
 test('Ctrl-Enter applies; the guide follows to the page that two containers serve', { tag: '@smoke' }, async () => {
@@ -43,15 +43,15 @@ test('Ctrl-Enter applies; the guide follows to the page that two containers serv
   await page.keyboard.press('Control+Enter');
   await expect(page.getByText('deployment.apps/web created')).toBeVisible();
   await expect(page.getByText('service/web created')).toBeVisible();
-  await expect(page.getByText('2 of 2 pods are ready')).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText('2 of 2 pods are ready')).toBeVisible();
   // who only watches is shown it again, until they turn to something else
   const replay = page.getByRole('region', { name: 'Replay' });
-  await expect(replay).toContainText('so the ReplicaSet controller created 2', { timeout: 180_000 });
+  await expect(replay).toContainText('so the ReplicaSet controller created 2');
   await expect(page.getByRole('button', { name: 'Objects', exact: true })).toHaveAttribute('aria-pressed', 'true');
   await expect(editor().locator(':focus')).toHaveCount(1);
   await page.getByRole('button', { name: 'Open the page' }).click();
   await expect(replay).toHaveCount(0);
-  await expect(page.frameLocator('iframe').getByText('Welcome to nginx!')).toBeVisible({ timeout: 180_000 });
+  await expect(page.frameLocator('iframe').getByText('Welcome to nginx!')).toBeVisible();
   await expect(page.getByText('It works.')).toBeVisible();
   expect(await seriousProblems(page)).toEqual([]);
 });
@@ -59,10 +59,10 @@ test('Ctrl-Enter applies; the guide follows to the page that two containers serv
 test('the preview is a browser: paths, errors, and the Service without pods', async () => {
   await page.getByRole('textbox', { name: 'Path' }).fill('/nothing-here');
   await page.keyboard.press('Enter');
-  await expect(page.frameLocator('iframe').getByText('404 Not Found').first()).toBeVisible({ timeout: 180_000 });
+  await expect(page.frameLocator('iframe').getByText('404 Not Found').first()).toBeVisible();
   await page.getByRole('textbox', { name: 'Path' }).fill('/');
   await page.keyboard.press('Enter');
-  await expect(page.frameLocator('iframe').getByText('It was served by')).toBeVisible({ timeout: 180_000 });
+  await expect(page.frameLocator('iframe').getByText('It was served by')).toBeVisible();
 });
 
 const hover = () => page.locator('.monaco-hover:visible');
@@ -77,17 +77,19 @@ async function seeOverWord(word: RegExp, text: string): Promise<void> {
   }).toPass({ timeout: 180_000 });
 }
 
-test('the editor completes fields and values, explains them, and marks what is wrong', async () => {
+test('the editor completes fields and values, explains them, and marks what is wrong', {
+  tag: '@release',
+}, async () => {
   await write('apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: x\nspec:\n  replicas: 1\n  ');
   await page.keyboard.type('sel', { delay: 60 });
-  await expect(page.locator('.suggest-widget.visible').getByText('selector').first()).toBeVisible({ timeout: 180_000 });
+  await expect(page.locator('.suggest-widget.visible').getByText('selector').first()).toBeVisible();
   await page.keyboard.press('Enter');
   await expect.poll(() => page.evaluate(() => window.drydock.files.read('try.yaml'))).toContain('  selector:');
   await page.keyboard.press('Escape');
 
   await write('apiVersion: v1\nkind: Pod\nmetadata:\n  name: x\nspec:\n  restartPolicy: ');
   await page.keyboard.press('Control+Space');
-  await expect(page.locator('.suggest-widget.visible').getByText('OnFailure')).toBeVisible({ timeout: 180_000 });
+  await expect(page.locator('.suggest-widget.visible').getByText('OnFailure')).toBeVisible();
   await page.keyboard.press('Escape');
 
   // a value that is complete is left alone by Enter
@@ -98,7 +100,7 @@ test('the editor completes fields and values, explains them, and marks what is w
     .toContain('apiVersion: apps/v1\nkind: Deployment\n');
 
   await write('apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: x\nspec:\n  replicas: many\n  replica: 3\n');
-  await expect(page.locator('.squiggly-error')).not.toHaveCount(0, { timeout: 180_000 });
+  await expect(page.locator('.squiggly-error')).not.toHaveCount(0);
   await seeOverWord(/^many$/, 'Incorrect type. Expected "integer"');
   await expect(hover().getByText('Number of desired pods').first()).toBeVisible();
   await seeOverWord(/^replica$/, 'Unknown field "replica".');
@@ -164,7 +166,7 @@ test('in the dark nothing is lost', async () => {
   await page.getByRole('button', { name: 'Menu', exact: true }).click();
   await page.getByRole('menuitemradio', { name: 'Dark' }).click();
   await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
-  await expect(editor()).toBeVisible({ timeout: 180_000 });
+  await expect(editor()).toBeVisible();
   await expect(editor()).toHaveCSS('background-color', /rgb\(\d{1,2}, \d{1,2}, \d{1,2}\)/);
   for (const tab of ['Terminal', 'Timeline', 'Preview']) {
     await page.getByRole('tab', { name: tab, exact: true }).click();

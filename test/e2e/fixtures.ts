@@ -4,6 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BrowserContext, test as base, expect, type Page } from '@playwright/test';
 import { storedNames, unlistedMessage, unlistedNames } from './stored-names.ts';
+import { isReleaseTier } from './tier.ts';
 
 /** A page that has crashed, is navigating or does not respond within this many ms is skipped. */
 const readTimeout = 10_000;
@@ -27,7 +28,19 @@ export function checkStoresOnClose(context: BrowserContext): void {
   };
 }
 
-export const test = base.extend<{ listedStores: undefined }>({
+/** Skips tests tagged @release in the other tiers, before their page opens. Launches no browser. */
+export const tieredTest = base.extend<{ tier: undefined }>({
+  tier: [
+    // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern
+    async ({}, use, info) => {
+      info.skip(info.tags.includes('@release') && !isReleaseTier, 'runs in npm run test:release');
+      await use(undefined);
+    },
+    { auto: true },
+  ],
+});
+
+export const test = tieredTest.extend<{ listedStores: undefined }>({
   browser: async ({ browser }, use) => {
     browser.on('context', checkStoresOnClose);
     await use(browser);

@@ -2,9 +2,9 @@
 
 import { patiently as expect, openFile, openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('a chart is installed and rolled back, and an endless template changes nothing', async ({ page }) => {
   test.setTimeout(400_000);

@@ -2,6 +2,10 @@
 
 import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { smallCluster } from './options.ts';
+
+// The scenario's own sandbox has Linux nodes.
+test.use(smallCluster);
 
 test('a scenario runs after consent, in its own sandbox', async ({ page }) => {
   test.setTimeout(480_000);

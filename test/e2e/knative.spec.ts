@@ -1,9 +1,11 @@
-// Knative Serving and Gateway API in the page, on Linux nodes: the chart, stepping, the preview, a fix and a reload.
+// Knative Serving and Gateway API in the page: the chart, stepping, the preview, a fix and a reload.
 
 import type { Page } from '@playwright/test';
 import { apply, choose, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { linuxInRelease } from './options.ts';
 
+test.use(linuxInRelease);
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
 
 const service = `apiVersion: serving.knative.dev/v1
@@ -132,8 +134,7 @@ test('one click has a Gateway of class nginx served', async () => {
   await button('Close the inspector').click();
 });
 
-test('after a reload, the preview reaches the Gateway and the Knative Service', async () => {
-  await openPage(page);
+async function expectPreviews(): Promise<void> {
   for (const each of ['http://web.example.com', url])
     await expect.poll(() => shell(`curl -fsS -m 5 ${each}`), { timeout: 180_000 }).toMatchObject({ exitCode: 0 });
   await page.getByRole('tab', { name: 'Preview' }).click();
@@ -144,4 +145,11 @@ test('after a reload, the preview reaches the Gateway and the Knative Service', 
   await preview.getByRole('textbox').fill('/?sleep=1');
   await page.keyboard.press('Enter');
   await expect(preview).toContainText('Slept for');
+}
+
+test('the preview reaches the Gateway and the Knative Service', expectPreviews);
+
+test('both are reachable after a reload', { tag: '@release' }, async () => {
+  await openPage(page);
+  await expectPreviews();
 });

@@ -2,7 +2,7 @@
 
 import { expect, type Page } from '@playwright/test';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { choose, ok, openPage, patiently, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
+import { ok, openPage, patiently, seeOnScreen, seriousProblems, shareLink, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -24,7 +24,9 @@ const click = (page: Page, name: string) => page.getByRole('button', { name, exa
 
 const prints = (page: Page, line: string, pattern: RegExp) => waitFor(page, line, (stdout) => pattern.test(stdout));
 
-test('the control plane follows its static pods, across reloads and in a saved file', async ({ page }) => {
+test('the control plane follows its static pods, across reloads and in a saved file', { tag: '@release' }, async ({
+  page,
+}) => {
   test.setTimeout(600_000);
   await page.addInitScript(
     (config) => localStorage.setItem('drydock/config', config),
@@ -126,8 +128,7 @@ test('ssh offers the preset, which can be forked and shared without changing the
   expect(await configMaps()).toBeNull();
 
   await ok(page, 'create configmap early');
-  await choose(page, 'Menu', 'Share this cluster');
-  const link = await page.getByLabel('Link', { exact: true }).inputValue();
+  const link = await shareLink(page);
   await page.keyboard.press('Escape');
 
   // Once the pod is shown, rewind has changes after the ConfigMap.

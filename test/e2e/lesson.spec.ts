@@ -6,7 +6,9 @@ import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { linuxInRelease } from './options.ts';
 
+test.use(linuxInRelease);
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
 
@@ -15,7 +17,7 @@ let page: Page;
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(600_000);
   page = await browser.newPage({ viewport: { width: 1366, height: 680 } });
-  page.setDefaultTimeout(90_000);
+  page.on('dialog', (dialog) => void dialog.accept());
   await openPage(page);
 });
 test.afterAll(() => page.close());
@@ -35,7 +37,7 @@ test('a lesson is found by a key term, and opens with its text, files and hints'
   const card = button(/^2\. Your first Deployment/);
   await expect(card.locator('mark')).toHaveText(['Pod template']);
   await card.click();
-  await expect(page.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible();
   await expect(page.getByRole('tab', { name: 'greeter.yaml' })).toHaveAttribute('aria-selected', 'true');
   await expect(task(/Apply greeter.yaml/)).toContainText('(open)');
   await task(/Apply greeter.yaml/)
@@ -88,13 +90,13 @@ test('panes are maximised, restored and resized with the keyboard', async () => 
 
 test('tasks pass when the cluster or the answer is correct', async () => {
   await page.getByRole('button', { name: /^Apply/ }).click();
-  await expect(task(/Apply greeter.yaml/)).toContainText('(passed)', { timeout: 180_000 });
+  await expect(task(/Apply greeter.yaml/)).toContainText('(passed)');
   await page.getByRole('button', { name: 'Next', exact: true }).click();
   await expect(page.getByRole('heading', { name: '2. Deployment, ReplicaSet, Pod' })).toBeVisible();
   const name = await ok(page, 'get replicasets -l app=greeter -o jsonpath={.items[0].metadata.name}');
   await page.getByLabel('ReplicaSet name').fill(name);
   await button('Check').click();
-  await expect(task(/Which ReplicaSet/)).toContainText('(passed)', { timeout: 180_000 });
+  await expect(task(/Which ReplicaSet/)).toContainText('(passed)');
 });
 
 test('a manifest is fixed in the editor', async () => {
@@ -104,15 +106,17 @@ test('a manifest is fixed in the editor', async () => {
     window.drydock.files.write('greeter.yaml', text.replace('cpu: "64"', 'cpu: 50m'));
   });
   await page.getByRole('button', { name: /^Apply/ }).click();
-  await expect(task(/Lower the CPU request/)).toContainText('(passed)', { timeout: 180_000 });
+  await expect(task(/Lower the CPU request/)).toContainText('(passed)');
   await ok(page, 'rollout status deployment/greeter --timeout=90s');
-  // the lesson's command must work on a Linux node
+});
+
+test("the lesson's command works on a Linux node", { tag: '@release' }, async () => {
   expect(await ok(page, 'exec deploy/greeter -- cat /proc/1/comm')).toBe('nginx\n');
 });
 
 test('progress survives a reload', async () => {
   await page.reload();
-  await expect(page.getByRole('heading', { name: '3. Why is the pod Pending?' })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByRole('heading', { name: '3. Why is the pod Pending?' })).toBeVisible();
   await expect(task(/Lower the CPU request/)).toContainText('(passed)');
   await expect(page.getByRole('button', { name: 'Step 1: Declare the desired state (done)' })).toBeVisible();
   expect((await sizeOf('Lesson')).width).toBe(384);
@@ -132,17 +136,18 @@ test('a command of the text runs in the terminal; a step has its own URL', async
 });
 
 test('Reset clears progress; Show me solves steps, fills in answers and lists its commands', async () => {
-  page.on('dialog', (dialog) => void dialog.accept());
-  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible({ timeout: 180_000 });
-  await page.getByRole('button', { name: 'Reset' }).click();
-  await expect(page.getByText('The cluster is being prepared for this lesson.')).toBeVisible();
-  await expect(page.getByRole('button', { name: 'Show me' })).toBeDisabled();
-  await expect(task(/Apply greeter.yaml/)).toContainText('(open)', { timeout: 180_000 });
+  await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
+  // The preparation can be brief, so both of its signs are awaited together, on every frame.
+  const isPreparing = () =>
+    document.body.innerText.includes('The cluster is being prepared for this lesson.') &&
+    [...document.querySelectorAll('button:disabled')].some(({ textContent }) => textContent === 'Show me');
+  await Promise.all([page.waitForFunction(isPreparing), page.getByRole('button', { name: 'Reset' }).click()]);
+  await expect(task(/Apply greeter.yaml/)).toContainText('(open)');
   await expect.poll(() => page.evaluate(() => window.drydock.files.read('greeter.yaml'))).toContain('cpu: "64"');
   await page.getByRole('button', { name: /^Step 3/ }).click();
   await page.getByRole('button', { name: 'Show me' }).click();
-  await expect(task(/Lower the CPU request/)).toContainText('(passed)', { timeout: 180_000 });
-  await expect(page.getByText('Solution:', { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(task(/Lower the CPU request/)).toContainText('(passed)');
+  await expect(page.getByText('Solution:', { exact: true })).toBeVisible();
   await expect(page.getByRole('button', { name: /^Step 1.*done/ })).toBeVisible();
   await expect(page.getByRole('button', { name: /^Step 4: [^(]*$/ })).toBeVisible();
   await button(/^Step 2/).click();
@@ -187,7 +192,7 @@ test('a Markdown-only lesson is imported from a folder, wraps its commands and c
   await (await chooser).setFiles(folder);
   await expect(page.getByText(/course\/02-invalid\/lesson.md:9: .*=/)).toBeVisible();
   await button(/Feature flags/).click();
-  await expect(task('Set the flag')).toContainText('(open)', { timeout: 180_000 });
+  await expect(task('Set the flag')).toContainText('(open)');
   expect(
     await region('Lesson text')
       .locator('pre')
@@ -220,7 +225,7 @@ test('an answer gets a verdict and survives a reload; completion leads through t
   await field.press('Enter');
   await expect(task('Which team')).toContainText('(passed)');
   await page.reload();
-  await expect(field).toHaveValue('payments', { timeout: 180_000 });
+  await expect(field).toHaveValue('payments');
   await expect(task('Set the flag')).toContainText('(passed)');
   await expect(button('Step 2: Recap')).toBeVisible();
   await button('Continue: Recap').click();
@@ -239,7 +244,6 @@ test('a second import adds a lesson with the same ID, which is removed separatel
   await button('Open a folder').click();
   await (await chooser).setFiles(folder);
   await expect(button(/^Week 2/)).not.toContainText('completed');
-  page.once('dialog', (dialog) => dialog.accept());
   await page.getByRole('list', { name: 'From week-2' }).getByRole('button', { name: 'Remove' }).click();
   await expect(button(/^Week 2/)).toBeHidden();
   await expect(button(/^Feature flags/)).toContainText('completed');
@@ -256,7 +260,7 @@ test('a former URL opens the renamed lesson, with the progress and layout that a
   );
   await page.goto('about:blank');
   await page.goto('/#lesson/06-the-majority/2');
-  await expect(page).toHaveURL(/#lesson\/etcd-and-raft\/losing-quorum$/, { timeout: 180_000 });
+  await expect(page).toHaveURL(/#lesson\/etcd-and-raft\/losing-quorum$/);
   await expect(button(/^Step 1: .*\(done\)$/)).toBeVisible();
   await expect(button(/^Step 2: [^(]*$/)).toHaveAttribute('aria-current', 'step');
   await expect(button('Show me')).toBeEnabled();

@@ -16,6 +16,15 @@ test('the local server redirects /docs and /docs/PAGE to the manual', async ({ p
   await expect(page.locator('h1#istio')).toBeVisible();
 });
 
+test('a moved section opens at its new place, on load and after a hash change', async ({ page }) => {
+  await page.goto('/docs/#/etcd?id=leases');
+  await expect(page.getByRole('heading', { name: 'Leases' })).toBeInViewport();
+  await page.goto('/docs/#/images.md?id=github-pages');
+  await expect(page.getByRole('heading', { name: 'GitHub Pages' })).toBeInViewport();
+  await page.goBack();
+  await expect(page).toHaveURL(/etcd-internals\?id=leases$/);
+});
+
 test('answers the first query, and ranks the relevant section first', async ({ page }) => {
   await page.goto('/docs/');
   await page.getByRole('heading', { name: 'Teaching' }).press('/');
@@ -61,7 +70,7 @@ test('search results have unique anchors that match the rendered headings', asyn
   }
 });
 
-test('an edited hash scrolls to its target, and Back restores the position', async ({ page }) => {
+test('an edited hash scrolls to its target, and Back restores the position', { tag: '@release' }, async ({ page }) => {
   for (const [route, name] of [
     ['helm?id=differences', 'Differences'],
     ['user-guide', 'User guide'],

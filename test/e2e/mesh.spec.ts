@@ -1,10 +1,12 @@
-// The service mesh in the page, on Linux nodes: the graph, a trace, the explanation of a denial, and a reload.
+// The service mesh in the page: the graph, a trace, the explanation of a denial, and a reload.
 
 import type { Page } from '@playwright/test';
 import { shopService } from '../addons/istio/support.ts';
 import { apply, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { linuxInRelease } from './options.ts';
 
+test.use(linuxInRelease);
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
 
 const routing = `apiVersion: networking.istio.io/v1
@@ -108,7 +110,7 @@ test('a denied request links to the rule that denied it', async () => {
   expect(await seriousProblems(page)).toEqual([]);
 });
 
-test('after a reload, the mesh serves traffic and enforces its policy again', async () => {
+test('after a reload, the mesh serves traffic and enforces its policy again', { tag: '@release' }, async () => {
   await openPage(page);
   await button('Mesh').click();
   await sendUntilGraphed();

@@ -154,7 +154,7 @@ test("a Service's rules are told beside it, and it is found by name in each mode
   await page.keyboard.press('Escape');
 });
 
-test('a node that is added is in the same network, and goes again', async () => {
+test('a node that is added is in the same network, and goes again', { tag: '@release' }, async () => {
   await page.getByRole('button', { name: 'Options', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Add a node' }).click();
   await ok(page, `run late -n shop --image=nginx --expose --port=80 --overrides='{"spec":{"nodeName":"node-3"}}'`);
@@ -165,7 +165,9 @@ test('a node that is added is in the same network, and goes again', async () => 
   await patiently(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
 });
 
-test('pods are clients of the API server: their account says what they may, and watches stream', async () => {
+test('pods are clients of the API server: their account says what they may, and watches stream', {
+  tag: '@release',
+}, async () => {
   await apply(page, greeter);
   await waitFor(page, 'get pods -n shop -l run=greeter', (stdout) => /1\/1/.test(stdout));
   const inGreeter = async (command: string) =>

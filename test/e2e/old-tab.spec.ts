@@ -39,14 +39,14 @@ test.beforeEach(async ({ page }) => {
   await page.goto(server.url ?? '');
   await waitFor(page, 'get nodes', (stdout) => /\sReady\s/.test(stdout));
 });
-test.afterEach(() => server.close(true));
+test.afterEach(() => server?.close(true));
 
 const shell = (page: Page, line: string) => page.evaluate((text) => window.drydock.shell(text), line);
 /** This takes chunks of both the controller manager's worker and a node's. */
 const gatewayControllerRuns = (page: Page) => waitFor(page, 'get gatewayclass', (stdout) => /\sTrue\s/.test(stdout));
 
 test.describe('with the offline cache', () => {
-  test('an old tab enables an add-on two releases later', async ({ page }) => {
+  test('an old tab enables an add-on two releases later', { tag: '@release' }, async ({ page }) => {
     await expect.poll(() => page.evaluate(() => !!navigator.serviceWorker.controller)).toBe(true);
     const cached = async () => (await page.evaluate(() => caches.keys())).join().match(/release-\d/g);
     while (release < 3) {

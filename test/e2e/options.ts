@@ -2,8 +2,9 @@
 
 import type { test } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/persistence/stored-config.ts';
+import { defaultClusterConfig, replicasOfEach } from '../../src/cluster/config/config.ts';
+import { configKey } from '../../src/cluster/storage/stored-config.ts';
+import { isReleaseTier } from './tier.ts';
 
 type Options = Parameters<typeof test.use>[0];
 
@@ -18,9 +19,17 @@ export const fullBrowser: Options = {
 const nodes = defaultClusterConfig.nodes.map((node) =>
   node.role === 'worker' ? { ...node, runtime: 'hollow' } : node,
 );
-const localStorage = [{ name: configKey, value: JSON.stringify({ ...defaultClusterConfig, nodes }) }];
+
+function hollowCluster(controlPlane = defaultClusterConfig.controlPlane): Options {
+  const localStorage = [{ name: configKey, value: JSON.stringify({ ...defaultClusterConfig, nodes, controlPlane }) }];
+  return { storageState: ({ baseURL }, use) => use({ cookies: [], origins: [{ origin: baseURL!, localStorage }] }) };
+}
 
 /** Boots no Linux, for specs that run no process in a container. */
-export const hollowNodes: Options = {
-  storageState: ({ baseURL }, use) => use({ cookies: [], origins: [{ origin: baseURL!, localStorage }] }),
-};
+export const hollowNodes = hollowCluster();
+
+/** Hollow nodes and one replica of each control plane component, for specs that are not about the cluster. */
+export const smallCluster = hollowCluster(replicasOfEach(1));
+
+/** Hollow nodes, except in the release tier, which runs a serial spec whole if one of its tests is tagged for it. */
+export const linuxInRelease: Options = isReleaseTier ? {} : hollowNodes;

@@ -3,9 +3,9 @@
 import { expect } from '@playwright/test';
 import { ok, openPage, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 test.setTimeout(240_000);
 
 test('a controller from the editor does its work, and one that never returns is named', async ({ page }) => {

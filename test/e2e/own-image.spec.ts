@@ -6,9 +6,9 @@ import { drop, savedImage } from './image-file.ts';
 
 test.setTimeout(600_000);
 
-test('an image that is dropped on the page runs on every node; one for other machines says how to get another', async ({
-  page,
-}) => {
+test('an image that is dropped on the page runs on every node; one for other machines says how to get another', {
+  tag: '@release',
+}, async ({ page }) => {
   await openPage(page);
   await drop(page, 'argo-arm.tar', await savedImage('arm64'));
   await expect(page.getByText('--platform linux/386')).toBeVisible();

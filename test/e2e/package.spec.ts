@@ -1,22 +1,23 @@
-// The package that all these tests run on (serve-package.mjs): what is in it, and what installing it brings along.
+// The contents and dependencies of the package that serve-package.mjs installs.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { test } from './fixtures.ts';
+import { isReleaseTier } from './tier.ts';
 
 const folder = process.env['E2E_PACKAGE'] ?? '';
 const modules = join(folder, 'user', 'node_modules');
 
-test.skip(folder === '', 'a build of your own is served as it is');
+test.skip(isReleaseTier && folder === '', 'E2E_DIST is served without packing');
 
-test('is under 220 MB, and alone: whoever installs it gets no other package', () => {
+test('is under 220 MB, and alone: whoever installs it gets no other package', { tag: '@release' }, () => {
   const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));
   expect(statSync(join(folder, tarball)).size).toBeLessThan(220e6);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);
 });
 
-test('has every image of the recipes, with all of its layers', () => {
+test('has every image of the recipes, with all of its layers', { tag: '@release' }, () => {
   const json = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
   const layout = join(modules, 'drydock', 'dist', 'images');
   const blob = (digest: string) => join(layout, 'blobs', ...digest.split(':'));

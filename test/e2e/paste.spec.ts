@@ -1,9 +1,9 @@
 // Snippets of the corpus pasted into the real terminal, and what only a terminal shows: streams in pipes and loops, continuation lines, the editor's files.
 //
-//   npm run test:corpus     pastes the whole corpus, and says how many of how many show what they must
+//   npm run test:corpus     pastes the whole corpus
 
 import type { Page } from '@playwright/test';
-import { readSnippets, snippetFiles, unseen } from '../corpus/snippets.ts';
+import { readSnippets, type Snippet, snippetFiles, unseen } from '../corpus/snippets.ts';
 import { patiently as expect, ok, openPage, screenOf, seeOnScreen, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
@@ -24,7 +24,7 @@ test.beforeEach(async () => {
   await page.locator('section.terminal:not(.hidden) .xterm').click();
   await page.keyboard.press('Control+c');
   await page.keyboard.press('Control+l');
-  await seeOnScreen(page, /^\$$/);
+  await seeOnScreen(page, /^(\S+ )?\$$/);
 });
 
 const paste = (text: string) =>
@@ -47,44 +47,18 @@ async function whenDone(): Promise<string> {
   }
 }
 
-const whole = process.env.npm_lifecycle_event === 'test:corpus';
-const slice: Record<string, number> = whole
-  ? Object.fromEntries(snippetFiles().map((file) => [file, Number.POSITIVE_INFINITY]))
-  : {
-      '01-configuration.txt': 16,
-      '04-services.txt': 4,
-      '05-shell.txt': 40,
-      '06-text.txt': 12,
-      '08-access.txt': 9,
-    };
-
-test('pasted snippets show what they must', async () => {
-  test.setTimeout(whole ? 7_200_000 : 600_000);
-  const wrong: string[] = [];
-  let all = 0;
-  for (const [file, count] of Object.entries(slice)) {
-    if (whole) {
-      // a sitting counts its own pods
-      const namespace = `sitting-${file.slice(0, 2)}`;
-      await paste(
-        `cd; kubectl create ns ${namespace}; kubectl config set-context --current --namespace=${namespace}\n`,
-      );
-      await whenDone();
-    }
-    for (const snippet of readSnippets(file).slice(0, count)) {
-      await page.keyboard.press('Control+l');
-      await seeOnScreen(page, /^(\S+ )?\$$/);
-      await paste(snippet.text);
-      const screen = await whenDone();
-      const missing = unseen(snippet, screen);
-      all++;
-      if (missing !== undefined) wrong.push(`${file}: ${snippet.title}\n  wanted: ${missing}\n${screen}`);
-    }
-    console.log(`${file}: ${all - wrong.length} of ${all} so far`);
+async function checkSnippets(snippets: Snippet[]): Promise<void> {
+  for (const snippet of snippets) {
+    await page.keyboard.press('Control+l');
+    await seeOnScreen(page, /^(\S+ )?\$$/);
+    await paste(snippet.text);
+    const screen = await whenDone();
+    expect.soft(unseen(snippet, screen), `${snippet.title}\n${screen}`).toBeUndefined();
   }
-  console.log(`${all - wrong.length} of ${all} pasted snippets show what they must`);
-  expect(wrong.join('\n\n')).toBe('');
-});
+}
+
+test('a paste can have continuation lines, prompts, here-documents and CRLF', () =>
+  checkSnippets(readSnippets('01-configuration.txt').slice(0, 16)));
 
 test('lines that follow wait behind "> ", and Ctrl-C gives them up', async () => {
   await page.keyboard.type('cat <<EOF\rone\r');
@@ -126,7 +100,7 @@ test('exec -it within a loop takes keys, one shell after the other', async () =>
   await seeOnScreen(page, /left 2\n\$$/);
 });
 
-test('short-lived pods lose no output', async () => {
+test('short-lived pods lose no output', { tag: '@release' }, async () => {
   for (let i = 0; i < 4; i++) {
     await page.keyboard.press('Control+l');
     await page.keyboard.type(
@@ -198,3 +172,12 @@ test('drydock.shell runs a script and remembers', async () => {
   expect(result).toEqual({ stdout: 'kept\nnamespace/default\n', stderr: '', exitCode: 1 });
   expect(await screenOf(page)).not.toContain('kept');
 });
+
+for (const file of snippetFiles())
+  test(`pasted snippets of ${file} print their expected output`, { tag: '@release' }, async () => {
+    // Snippets count pods, so each file has its own namespace.
+    const namespace = `sitting-${file.slice(0, 2)}`;
+    await paste(`cd; kubectl create ns ${namespace}; kubectl config set-context --current --namespace=${namespace}\n`);
+    await whenDone();
+    await checkSnippets(readSnippets(file));
+  });

@@ -3,7 +3,9 @@
 import { expect } from '@playwright/test';
 import { openPage } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { hollowNodes } from './options.ts';
 
+test.use(hollowNodes);
 test.setTimeout(600_000);
 
 const script = (name: string) => `exec 2>&1

@@ -114,7 +114,7 @@ test('terminal, preview and lesson fit', async () => {
   await fits('preview');
   await pane(/^Lesson/).tap();
   await page.getByRole('button', { name: /^2\. Your first Deployment/ }).tap();
-  await expect(page.getByRole('heading', { name: /Declare the desired state/ })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByRole('heading', { name: /Declare the desired state/ })).toBeVisible();
   await fits('lesson');
   expect.soft(await seriousProblems(page)).toEqual([]);
 });

@@ -3,9 +3,9 @@
 import { expect } from '@playwright/test';
 import { openFile } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('a cloned repository is rearranged, searched and restored', async ({ page }) => {
   const tree = ['api.yaml', 'db.yaml', 'web.yaml'].map((path) => ({ path, type: 'blob', mode: '100644' }));

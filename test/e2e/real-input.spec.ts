@@ -6,7 +6,7 @@ import { test } from './fixtures.ts';
 
 test.setTimeout(600_000);
 
-test('a web server as the docs write it', async ({ page }) => {
+test('a web server as the docs write it', { tag: '@release' }, async ({ page }) => {
   await openPage(page);
   expect(await ok(page, 'get nodes -o wide')).toMatch(/crun/);
 

@@ -41,7 +41,7 @@ test('one goes on from a past moment, and comes back to what was left', async ({
   await open.click();
   const dialog = page.getByRole('dialog', { name: 'Open this cluster?' });
   await expect(dialog).toContainText('Volumes start empty');
-  await dialog.getByRole('button', { name: 'Open cluster' }).click();
+  await Promise.all([page.waitForEvent('load'), dialog.getByRole('button', { name: 'Open cluster' }).click()]);
 
   await waitFor(page, read, (text) => text === 'first');
   expect((await kubectl(page, 'get configmap later')).stderr).toContain('not found');

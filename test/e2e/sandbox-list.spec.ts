@@ -3,10 +3,10 @@
 import { openAsBlob } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { packSandbox, unpackSandbox } from '../../src/cluster/persistence/sandbox-file.ts';
-import type { SandboxRecipe } from '../../src/cluster/persistence/sandbox-recipe.ts';
+import { packSandbox, unpackSandbox } from '../../src/cluster/storage/sandbox-file.ts';
+import type { SandboxRecipe } from '../../src/cluster/storage/sandbox-recipe.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
-import { choose, patiently as expect, openSandbox, seriousProblems, waitFor } from './drydock.ts';
+import { choose, patiently as expect, openSandbox, seriousProblems, shareLink, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
 test.setTimeout(300_000);
@@ -65,7 +65,9 @@ test('sandboxes are renamed, duplicated, created and deleted, and a second tab f
   expect(await page.evaluate(() => window.drydock.files.read('notes.txt'))).toBe('mine');
 });
 
-test('a link survives reloads before and during its replay, and makes one sandbox', async ({ page }) => {
+test('a link survives reloads before and during its replay, and makes one sandbox', { tag: '@release' }, async ({
+  page,
+}) => {
   const apply = '{apiVersion: v1, kind: ConfigMap, metadata: {name: last}}';
   const waits = Array.from({ length: 3 }, () => ({ after: 2000, ready: 0 }));
   const faults = { killed: ['etcd-3'], cuts: [] };
@@ -91,15 +93,14 @@ test('a link carries binary files, folders, modes and symbolic links', async ({ 
   await page.goto('/');
   await prints(page, 'get configmaps', 'root-ca');
   await shell('echo AP+A | base64 -d > data; chmod 750 data; ln -s data alias; mkdir empty');
-  await choose(page, 'Menu', 'Share this cluster');
-  const link = await page.getByLabel('Link', { exact: true }).inputValue();
+  const link = await shareLink(page);
   await page.goto(link);
   await navigate(page, 'Open cluster');
   await prints(page, 'get configmaps', 'root-ca');
   expect(await shell('base64 data; stat -c %a data; readlink alias; ls -d empty')).toBe('AP+A\n750\ndata\nempty\n');
 });
 
-test('an embedded link returns to its sandbox, and leaves the default alone', async ({ page }) => {
+test('an embedded link returns to its sandbox, and leaves the default alone', { tag: '@release' }, async ({ page }) => {
   const body = `<iframe src="${await linkWith({}, '/?show=bar,terminal')}" width="1000" height="700"></iframe>`;
   await page.route('**/course.html', (route) => route.fulfill({ contentType: 'text/html', body }));
   const frame = page.frameLocator('iframe');

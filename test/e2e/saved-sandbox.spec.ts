@@ -64,7 +64,8 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await first.close();
 
   const second = await browser.newPage();
-  await openPage(second);
+  await openPage(second, { readyNodes: 0 });
+  await waitFor(second, 'get namespace default', (text) => text.includes('Active'));
   await ok(second, 'create configmap mine');
   await chooseFile(second, { name: 'cut.sandbox', mimeType: '', buffer: readFileSync(file).subarray(0, -100) });
   await button(second, 'Open cluster').click();

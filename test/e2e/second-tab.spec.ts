@@ -35,15 +35,15 @@ test('the second tab follows read-only, and the cluster runs as long as one of t
   second = await context.newPage();
   await second.setViewportSize({ width: 1280, height: 900 });
   await second.goto('/');
-  await expect(second.getByText('This tab is read-only.')).toBeVisible({ timeout: 180_000 });
+  await expect(second.getByText('This tab is read-only.')).toBeVisible();
   await waitFor(second, kept, (stdout) => stdout === '1');
   await setHidden(first, true);
-  await expect(second.getByText('2 nodes ready', { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(second.getByText('2 nodes ready', { exact: true })).toBeVisible();
   expect([await isPaused(first), await isPaused(second)]).toEqual([false, false]);
 
   // it shows what happens in the first
   await ok(first, 'create deployment seen --image=busybox:1.36 --replicas=1 -- sleep 3600');
-  await expect(second.getByRole('button', { name: /^Pod seen \w+ Running 1\/1/ })).toBeVisible({ timeout: 180_000 });
+  await expect(second.getByRole('button', { name: /^Pod seen \w+ Running 1\/1/ })).toBeVisible();
   // and changes nothing
   expect((await kubectl(second, 'delete configmap kept')).stderr).toContain('this tab is read-only');
   for (const name of [/^Apply/, /^Delete/, 'Pause the cluster'])

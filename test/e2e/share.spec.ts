@@ -1,7 +1,17 @@
 // A cluster travels in a link: opened in another browser it is the same one, broken where it was broken, and the cluster that was there comes back.
 
 import type { Page } from '@playwright/test';
-import { apply, choose, patiently as expect, kubectl, ok, openPage, openSandbox, waitFor } from './drydock.ts';
+import {
+  apply,
+  choose,
+  patiently as expect,
+  kubectl,
+  ok,
+  openPage,
+  openSandbox,
+  shareLink,
+  waitFor,
+} from './drydock.ts';
 import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
@@ -77,8 +87,7 @@ test('a link does again what was done: a stuck rollout, with the same names and 
   const all =
     'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
   const made = await ok(maker, all);
-  await choose(maker, 'Menu', 'Share this cluster');
-  const link = await maker.getByLabel('Link', { exact: true }).inputValue();
+  const link = await shareLink(maker);
   await maker.context().close();
 
   const page = await open();

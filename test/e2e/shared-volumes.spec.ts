@@ -46,7 +46,8 @@ test('a shared volume is seen by two nodes, after a reload and in another browse
   await first.close();
 
   const second = await browser.newPage();
-  await openPage(second);
+  await openPage(second, { readyNodes: 0 });
+  await waitFor(second, 'get namespace default', (text) => text.includes('Active'));
   await choose(second, 'Menu', 'Sandboxes');
   await second.getByLabel('Sandbox to open').setInputFiles(file);
   await Promise.all([second.waitForEvent('load'), button(second, 'Open cluster').click()]);

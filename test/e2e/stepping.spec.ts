@@ -185,7 +185,7 @@ test('the inspector asks the same question of a pod, and shows it whole', async 
     /^You \w+ Deployment crew.*Scheduled, default-scheduler: Successfully assigned/s,
   );
   await inspector.getByRole('tab', { name: 'Describe' }).click();
-  await expect(inspector.getByText(/Controlled By: +ReplicaSet\/crew-/)).toBeVisible({ timeout: 180_000 });
+  await expect(inspector.getByText(/Controlled By: +ReplicaSet\/crew-/)).toBeVisible();
   expect(await seriousProblems(page)).toEqual([]);
   await page.keyboard.press('Escape');
   await expect(inspector).toBeHidden();

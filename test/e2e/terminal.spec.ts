@@ -117,7 +117,7 @@ test('exec -it: a shell with its size, Ctrl-C within, exit', async () => {
       async () => {
         await enter('stty size');
         await page.waitForTimeout(500);
-        return [...(await screenOf(page)).matchAll(/^\d+ (\d+)$/gm)].at(-1)?.[1];
+        return [...(await screenOf(page)).matchAll(/^\d+ (\d+)$/gm)].at(-1)?.[1] ?? before;
       },
       { timeout: 180_000 },
     )

@@ -2,10 +2,10 @@
 
 import { patiently as expect, ok, openPage, seeOnScreen } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { fullBrowser, hollowNodes } from './options.ts';
+import { fullBrowser, smallCluster } from './options.ts';
 
 test.use(fullBrowser);
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('utilities load offline, stream, and are interrupted without affecting other jobs', async ({ page, context }) => {
   test.setTimeout(300_000);

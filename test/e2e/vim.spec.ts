@@ -1,8 +1,8 @@
 import { patiently as expect, ok, openPage, seeOnScreen } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { smallCluster } from './options.ts';
 
-test.use(hollowNodes);
+test.use(smallCluster);
 
 test('vi and kubectl edit use Vim keys, on a buffer that survives a reload', async ({ page }) => {
   const status = page.getByRole('status', { name: 'Editor status' });

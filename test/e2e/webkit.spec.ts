@@ -1,9 +1,9 @@
 // The main tasks in WebKitGTK, which shares its web and JavaScript engines with Safari.
 
 import { writeFileSync } from 'node:fs';
-import { test } from '@playwright/test';
 import { webKitDriverPath } from '../../scripts/lib/browsers.ts';
 import { patiently as expect, webManifest } from './drydock.ts';
+import { tieredTest as test } from './fixtures.ts';
 import { launchWebKit, type WebKit } from './webkit-driver.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
@@ -62,7 +62,7 @@ test('a saved sandbox opens with its objects and files', async () => {
   await prints('cat note; kubectl get configmap last -o jsonpath={.data.note}', /^saved\nsaved\n$/);
 });
 
-test('a lesson checks its tasks, and its progress survives a reload', async () => {
+test('a lesson checks its tasks, and its progress survives a reload', { tag: '@release' }, async () => {
   await page.evaluate(() => {
     location.hash = '#lesson/first-deployment/1';
   });
