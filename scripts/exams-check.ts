@@ -1,4 +1,4 @@
-// npm run exams:check: verifies the exam tasks, or whole papers. Usage is in docs/exams.md.
+// npm run exams:check: verifies the exam tasks, or whole papers. See docs/course-maintenance.md.
 
 import { memoryFiles } from '../src/files/memory-files.ts';
 import { curricula, type ExamName, examNames } from '../src/lessons/exams/curricula.ts';

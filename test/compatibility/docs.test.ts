@@ -6,6 +6,7 @@ import { marked, type Token } from 'marked';
 import { describe, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { buildManual } from '../../scripts/lib/manual.ts';
+import { redirectFor } from '../../src/ui/manual/redirects.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const manual = readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : []));
@@ -69,6 +70,17 @@ test('the built manual lists every page in its sidebar, and has every file that 
   expect(paths.filter((path) => path !== '' && path !== '../' && !files.has(path))).toEqual([]);
   // Unlike GitHub, Docsify puts an underscore before an anchor that starts with a digit.
   expect(links.filter((href) => /#\d/.test(href))).toEqual([]);
+});
+
+// Each line has a page and the anchors that it had in a release.
+const released = read('test/compatibility/released-manual.txt').trim().split(/\r?\n/);
+
+test.each(released.map((line) => line.split(' ')))('released URLs of the page %s resolve', (page, ...anchors) => {
+  const broken = [`#/${page}`, ...anchors.map((anchor) => `#/${page}?id=${anchor}`)].filter((hash) => {
+    const [name, anchor = ''] = (redirectFor(hash) ?? hash).slice(2).split('?id=');
+    return !resolves('README.md', `${name === 'CONTRIBUTING' ? '' : 'docs/'}${name}.md#${anchor}`);
+  });
+  expect(broken).toEqual([]);
 });
 
 test('links from help, hints and errors resolve', () => {

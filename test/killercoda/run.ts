@@ -1,6 +1,6 @@
 // Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's shell,
 // without internet access.
-// Usage is in docs/killercoda.md.
+// Usage is in docs/evaluation.md.
 
 import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -87,7 +87,7 @@ function list(lesson: Lesson, available: Available): void {
 }
 
 async function main([source, ...names]: string[]): Promise<void> {
-  if (!source) throw new Error('Usage: npm run test:killercoda -- FOLDER [NAME...]. See docs/killercoda.md.');
+  if (!source) throw new Error('Usage: npm run test:killercoda -- FOLDER [NAME...]. See docs/evaluation.md.');
   const { lessons, errors } = await load(resolve(source));
   for (const error of errors) console.error(error);
   const chosen = lessons

@@ -1,0 +1,53 @@
+// Keeps the manual's released URLs working. Add a row when a heading is moved, renamed or removed.
+
+/** Former route to current route. */
+const redirects = new Map([
+  ['addons?id=writing-an-add-on', 'writing-addons'],
+  ['assignments?id=submission-files', 'compatibility?id=submissions'],
+  ['building-images?id=implementation', 'internals?id=docker-commands'],
+  ['diagnoses?id=accuracy', 'evaluation?id=diagnoses'],
+  ['docker-hosts?id=what-was-tested', 'evaluation?id=docker-hosts'],
+  ['etcd?id=browser-storage', 'etcd-internals?id=browser-storage'],
+  ['etcd?id=implementation', 'etcd-internals'],
+  ['etcd?id=leases', 'etcd-internals?id=leases'],
+  ['etcd?id=linearizable-reads', 'etcd-internals?id=linearizable-reads'],
+  ['etcd?id=snapshots-and-restarts', 'etcd-internals?id=snapshots-and-restarts'],
+  ['etcd?id=source-map', 'etcd-internals?id=source-map'],
+  ['etcd?id=torn-or-damaged', 'etcd-internals?id=torn-or-damaged'],
+  ['etcd?id=write-path', 'etcd-internals?id=write-path'],
+  ['exams?id=stored-data', 'compatibility?id=exams'],
+  ['exams?id=testing-tasks', 'course-maintenance?id=exam-tasks'],
+  ['files?id=storage-format-1', 'compatibility?id=file-system'],
+  ['gateway-api?id=source-and-tests', 'internals?id=gateways-and-the-mesh'],
+  ['helm?id=comparison-with-real-helm', 'evaluation?id=helm-and-other-tools'],
+  ['helm?id=the-template-engine', 'internals?id=helm-templates'],
+  ['images?id=changing-an-image', 'image-builds?id=changing-an-image'],
+  ['images?id=committed-binaries', 'image-builds?id=committed-binaries'],
+  ['images?id=corresponding-source', 'hosting?id=corresponding-source'],
+  ['images?id=github-pages', 'hosting?id=github-pages'],
+  ['images?id=the-terminals-utilities', 'image-builds?id=the-terminals-utilities'],
+  ['killercoda?id=results', 'evaluation?id=killercoda-scenarios'],
+  ['killercoda?id=scenarios-that-drydock-was-built-against', 'evaluation?id=killercoda-scenarios'],
+  ['killercoda?id=testing-scenarios', 'evaluation?id=testing-scenarios'],
+  ['killercoda?id=unseen-scenarios', 'evaluation?id=killercoda-scenarios'],
+  ['knative?id=conformance', 'evaluation?id=add-on-conformance'],
+  ['lessons?id=former-ids', 'course-maintenance?id=former-ids'],
+  ['lessons?id=in-class', 'classes'],
+  ['lessons?id=lessons', 'lessons'],
+  ['lessons?id=live-board', 'classes?id=live-board'],
+  ['lessons?id=testing-a-lesson', 'course-maintenance?id=testing-a-lesson'],
+  ['lessons?id=the-bundled-course', 'course-maintenance?id=the-bundled-course'],
+  ['lessons?id=typescript-checks', 'course-maintenance?id=typescript-checks'],
+  ['network-trace?id=source', 'internals?id=connection-traces'],
+  ['nodes?id=public-cka-exercises', 'evaluation?id=public-cka-exercises'],
+  ['performance?id=causes-of-the-misses', 'performance?id=sources-of-overhead'],
+  ['shared-volumes?id=internals', 'internals?id=shared-volumes'],
+  ['terminal?id=how-they-run', 'internals?id=files-and-utilities'],
+  ['testing?id=nodes-and-examples', 'testing?id=release-tier'],
+]);
+
+/** The current location of a hash such as `#/etcd?id=leases`, or undefined if it has not moved. */
+export function redirectFor(hash: string): string | undefined {
+  const route = redirects.get(hash.replace(/^#\/?/, '').replace('.md?', '?'));
+  return route && `#/${route}`;
+}
