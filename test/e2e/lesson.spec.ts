@@ -139,8 +139,9 @@ test('Reset clears progress; Show me solves steps, fills in answers and lists it
   await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
   // The preparation can be brief, so both of its signs are awaited together, on every frame.
   const isPreparing = () =>
-    document.body.innerText.includes('The cluster is being prepared for this lesson.') &&
-    [...document.querySelectorAll('button:disabled')].some(({ textContent }) => textContent === 'Show me');
+    [...document.querySelectorAll('[role=status]')].some(
+      (status) => status.checkVisibility() && status.textContent === 'The cluster is being prepared for this lesson.',
+    ) && [...document.querySelectorAll('button:disabled')].some(({ textContent }) => textContent === 'Show me');
   await Promise.all([page.waitForFunction(isPreparing), page.getByRole('button', { name: 'Reset' }).click()]);
   await expect(task(/Apply greeter.yaml/)).toContainText('(open)');
   await expect.poll(() => page.evaluate(() => window.drydock.files.read('greeter.yaml'))).toContain('cpu: "64"');
