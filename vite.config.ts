@@ -40,7 +40,8 @@ export default defineConfig({
   plugins: [svelte(), chunks('page'), licences.write, previewFrame(), manual(), offline(), uncachedGlobs],
   resolve: {
     alias: [
-      // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js'; monaco-worker-manager (under monaco-yaml) still asks for the old path
+      // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js';
+      // monaco-worker-manager (under monaco-yaml) still asks for the old path
       { find: /^monaco-editor\/esm\/vs\/(.+)$/, replacement: 'monaco-editor/$1' },
     ],
   },

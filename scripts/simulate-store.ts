@@ -1,4 +1,8 @@
-// Runs the store's simulation over many seeds (mode cluster: whole members behind HTTP, far slower): npm run simulate -- --store --seeds=N --from=S [--mode=faults|storm|duel|lease|cluster] [--verbose]. Exits 1 at the first seed that fails, printing it.
+// Runs the etcd simulation over many seeds. Prints the first failing seed and exits with 1.
+//
+//   npm run simulate -- --store --seeds=N --from=S [--mode=faults|storm|duel|lease|cluster] [--verbose]
+//
+// The much slower `cluster` mode runs complete members behind HTTP.
 
 import { parseArgs } from 'node:util';
 import { runCluster } from '../test/simulation/store-cluster.ts';

@@ -17,7 +17,9 @@ export async function podsByRole(look: Look, query = ''): Promise<{ app: Pod[]; 
   return { app, others: pods.filter((pod) => !app.includes(pod)) };
 }
 
-/** The database's pods at a past time: the ready pods outside the Service, and of those the ones with storage, if any. */
+/**
+ * The database's pods at a past time: the ready pods outside the Service, and of those the ones with storage, if any.
+ */
 export async function databasesAt(look: Look, time: number): Promise<Pod[]> {
   const commit = look.trace
     .events({ gates: ['committed'] })

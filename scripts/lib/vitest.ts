@@ -4,7 +4,9 @@ import { readFileSync } from 'node:fs';
 import type { Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** A glob import depends on other files. Vitest excludes it from the module cache, but not if it has a type argument. */
+/**
+ * A glob import depends on other files. Vitest excludes it from the module cache, but not if it has a type argument.
+ */
 export const uncachedGlobs: Plugin = {
   name: 'uncached-globs',
   configureVitest({ experimental_defineCacheKeyGenerator }) {

@@ -1,6 +1,9 @@
 // Numbers on the command lines of our own tools.
 
-/** The value of --name=N among `args`, or `otherwise` if it is not there. Throws an Error if it is no whole number from `least` on: a check of nothing would pass. */
+/**
+ * The value of --name=N in `args`, or `otherwise` if absent. Throws unless it is an integer of at least `least`, since
+ * a check with no cases would pass.
+ */
 export function wholeOption(args: readonly string[], name: string, otherwise: number, least = 1): number {
   const given = args.find((each) => each === `--${name}` || each.startsWith(`--${name}=`));
   if (given === undefined) return otherwise;

@@ -8,7 +8,10 @@ import * as utilities from '../../src/shell/wasm/programs/manifest.ts';
 import { inputsHash } from '../build-node-image/inputs.ts';
 import { type Inventory, type PackageVersion, parseBuiltUsing } from './resolve.ts';
 
-/** Throws unless the site's images were built from this checkout, whose scripts and records would otherwise not correspond to them. */
+/**
+ * Throws unless the site's images were built from this checkout, whose scripts and records would otherwise not
+ * correspond to them.
+ */
 export function inventoryOf(site: string): Inventory {
   const read = (path: string) => readFileSync(join(site, path), 'utf8');
   const rebuild = 'run npm run image && npm run build';

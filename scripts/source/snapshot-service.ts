@@ -1,5 +1,6 @@
-// Looks up a source package by version at snapshot.debian.org. Debian's suites retain the sources named in Built-Using, but not those in Static-Built-Using,
-// so no signed index may list them. The .dsc is trusted because it comes over HTTPS; it has the SHA-256 of the other files.
+// Looks up a source package by version at snapshot.debian.org. Debian's suites retain the sources named in Built-Using,
+// but not those in Static-Built-Using, so no signed index may list them. The .dsc is trusted because it comes over
+// HTTPS; it has the SHA-256 of the other files.
 
 import { createHash } from 'node:crypto';
 import { sha256 } from '../build-node-image/context.mjs';

@@ -71,7 +71,9 @@ export interface Addon {
   fieldManagers?: readonly string[];
   /** The finalizers that its controllers set. Disabling it removes them from its custom resources. */
   finalizers?: readonly string[];
-  /** The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with. */
+  /**
+   * The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with.
+   */
   manifests(context: ManifestContext, values?: object): Promise<Manifest[]>;
   /** For links: the `values` that also reproduce the user's edits of its settings. */
   currentValues?(client: RestClient, values?: object): Promise<object | undefined>;

@@ -30,7 +30,9 @@ export interface Installer {
   isFallback?: boolean;
 }
 
-/** Matches whole URLs. The patterns are regular expressions, except that `.` is literal and `*` is a Git ref or version. */
+/**
+ * Matches whole URLs. The patterns are regular expressions, except that `.` is literal and `*` is a Git ref or version.
+ */
 export const oneOf = (...patterns: string[]): RegExp =>
   new RegExp(`^(${patterns.join('|').replaceAll('.', '\\.').replaceAll('*', '.+')})$`);
 

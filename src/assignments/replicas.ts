@@ -5,12 +5,12 @@ import { libraryFor, type Registration, startProgram } from '../cluster/user-cod
 import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { LibraryExtension } from './assignment.ts';
+import { faultPolicyFrom } from './fault-policy.ts';
 import { ProgramError } from './sandbox/engine.ts';
 import { Sandbox } from './sandbox/sandbox.ts';
 import { forbid } from './simulation/permissions.ts';
 import { url } from './simulation/server.ts';
 import type { Incarnation, Wire } from './simulation/wire.ts';
-import { faultPolicyFrom } from './troubles.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** One incarnation. `die` crashes it, and it restarts within 5 s. */

@@ -14,7 +14,7 @@ test('a fast-forward runs its cluster time and returns to the rate before', asyn
   clock.close();
 });
 
-test('a fast-forward runs no faster than the store answers', async () => {
+test("a fast-forward is limited by etcd's latency", async () => {
   const rates: number[] = [];
   const clock = new AdjustableClock({ broadcast: ({ rate }) => rates.push(rate), roundTrip: () => wait(250) });
   await clock.fastForward(12_000);
@@ -23,7 +23,7 @@ test('a fast-forward runs no faster than the store answers', async () => {
   clock.close();
 });
 
-test('a store that does not answer slows time down to its own pace', async () => {
+test('an unresponsive etcd slows the clock down', async () => {
   const rates: number[] = [];
   const clock = new AdjustableClock({
     broadcast: ({ rate }) => rates.push(rate),

@@ -112,7 +112,7 @@ export class AdjustableClock implements ClusterClock {
     if (!roundTrip) return;
     while (this.#fastForward?.target === target) {
       const began = realNow();
-      // an answer that is overdue slows time down before it comes
+      // An overdue response slows the clock before it arrives.
       let cancel: Cancel = () => {};
       const watch = () => {
         cancel = this.#clock.after(roundTripBudget * 2, () => {

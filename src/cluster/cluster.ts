@@ -79,7 +79,10 @@ export interface Faults {
   setTrouble?(process: string, processFaults: ProcessFaults): void;
   /** The injected faults, by process. */
   readonly troubles?: ReadonlyMap<string, ProcessFaults>;
-  /** Replaces the faults of the router between racks; `{}` clears them. Throws if they are invalid or there is no router. */
+  /**
+   * Replaces the faults of the router between racks; `{}` clears them. Throws if they are invalid or there is no
+   * router.
+   */
   setRouter(faults: RouterFaults): void;
   readonly router: RouterFaults;
 }
@@ -196,7 +199,10 @@ export interface ClusterBridge {
 export interface NodePool {
   /** The error that `add` or `remove` would throw now, if any. */
   whyNot(change: 'add' | 'remove', rack?: string): string | undefined;
-  /** Starts a node and returns its name. Throws for invalid resources, naming the field. `rack` defaults to the emptiest one. */
+  /**
+   * Starts a node and returns its name. Throws for invalid resources, naming the field. `rack` defaults to the emptiest
+   * one.
+   */
   add(node?: { resources?: NodeResources; rack?: string }): string;
   /** Stops the last node, deletes its Node and resolves with its name. If deletion fails, restarts it and rejects. */
   remove(): Promise<string>;

@@ -18,7 +18,10 @@ export class Partitions {
   #withdrawn: Cut[] = [];
   #applied = new Map<string, [string, string]>();
 
-  /** `apply` is called for each pair of processes whose link changes. `hosted` lists those behind a node's or a rack's link. */
+  /**
+   * `apply` is called for each pair of processes whose link changes. `hosted` lists those behind a node's or a rack's
+   * link.
+   */
   constructor(
     processes: readonly string[],
     apply: (a: string, b: string, cut: boolean) => void,

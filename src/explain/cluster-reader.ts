@@ -53,7 +53,9 @@ export interface ClusterReader {
   readonly unread?: ReadonlySet<string>;
   /** The last non-empty log lines of a container or its `previous` instance; undefined if they cannot be read. */
   logTail(pod: Pod, container: string, previous?: boolean): Promise<string[] | undefined>;
-  /** Evidence from the node's kernel; undefined unless the pod is on one of the page's Linux nodes and that responds. */
+  /**
+   * Evidence from the node's kernel; undefined unless the pod is on one of the page's Linux nodes and that responds.
+   */
   inspect(pod: Pod): Promise<PodInspection | undefined>;
   storage(pod: Pod): Promise<ContainerStorage[] | undefined>;
   connections(pod: Pod): Promise<ConnectionAttempt[] | undefined>;

@@ -37,7 +37,7 @@ export type ReportedEvidence = Pick<Evidence, 'source' | 'text'> & {
 export interface Fix {
   /** What to do: "Make the selector match the pods' labels." */
   text: string;
-  /** A command line that does it or leads to it. */
+  /** A command that applies the fix or leads to it. */
   command?: string;
   /** A process that has to be started again. */
   start?: string;

@@ -188,7 +188,9 @@ export class FileTree {
     return this.#volume.hold(this.#writable(path)[0]);
   }
 
-  /** Reports changed paths synchronously, including rollbacks and other tabs' changes; none if only the trash changed. */
+  /**
+   * Reports changed paths synchronously, including rollbacks and other tabs' changes; none if only the trash changed.
+   */
   subscribe(listener: (paths: readonly string[]) => void): () => void {
     this.#volume.listeners.add(listener);
     return () => this.#volume.listeners.delete(listener);

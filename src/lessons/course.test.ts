@@ -31,14 +31,14 @@ test('parts are in course order, and lessons follow their predecessors', () => {
   ]);
 });
 
-test('a search finds all its words, anywhere', () => {
+test('a search matches all its words, in any field', () => {
   const one = lesson('01', 'Network');
   expect(matches(one, '')).toBe(true);
   expect(matches(one, 'probes HANGS network')).toBe(true);
   expect(matches(one, 'probes etcd')).toBe(false);
 });
 
-test('the next lesson builds on none that is still to do', () => {
+test('the next lesson has no unfinished prerequisite', () => {
   const lessons = [lesson('01', 'Workloads'), lesson('09', 'Fundamentals', ['01']), lesson('11', 'Network', ['09'])];
   const after = (...done: string[]) => nextLesson(lessons, ({ id }) => done.includes(id))?.id;
   expect([after(), after('01'), after('01', '09'), after('01', '09', '11')]).toEqual(['01', '09', '11', undefined]);

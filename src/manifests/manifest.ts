@@ -7,7 +7,9 @@ export type FieldPath = readonly (string | number)[];
 
 /** A document without syntax errors, or an item of a List, that has an apiVersion and a kind. */
 export interface Manifest {
-  /** `metadata` is an object. Any other field may be missing or of the wrong type. Reused while the text is unchanged. */
+  /**
+   * `metadata` is an object. Any other field may be missing or of the wrong type. Reused while the text is unchanged.
+   */
   readonly object: KubeObject & { apiVersion: string; kind: string };
   /** The line of the first field, from 1. */
   readonly line: number;

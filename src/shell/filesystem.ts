@@ -1,4 +1,5 @@
-// The files as a command sees them: relative to the working directory, with programs, /dev/null and process substitutions.
+// The files as a command sees them: relative to the working directory, with programs, /dev/null and process
+// substitutions.
 
 import { FileError, type Stats } from '../files/file-system.ts';
 import { absolute, dirname, standardDirectories } from '../files/path.ts';

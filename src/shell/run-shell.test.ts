@@ -118,13 +118,13 @@ describe('lines', () => {
     expect(shown.out).toBe('f:a 1\ng:a 3\nf:1\ng:1\n');
   });
 
-  test('output goes into files, and is added to them', async () => {
+  test('output is redirected and appended to files', async () => {
     const { io, files } = terminal();
     expect(await runShell('echo a > x; echo b >> x', io)).toBe(0);
     expect(files.get('x')).toBe('a\nb\n');
   });
 
-  test('exit codes: of the last command, of unknown ones, of broken lines', async () => {
+  test('exit codes of the last command, unknown commands and syntax errors', async () => {
     const { io, shown } = terminal();
     expect(await runShell('echo $?', io, 7)).toBe(0);
     expect(shown.out).toBe('7\n');

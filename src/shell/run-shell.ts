@@ -3,7 +3,7 @@
 import { loadModule } from '../env/load-module.ts';
 import type { ShellIo } from './command.ts';
 
-/** Runs a line in a shell of its own. `lastExit` is what `$?` stands for; the result is the exit code of the last command. */
+/** Runs a line in a new shell and returns its exit code. `lastExit` is the initial `$?`. */
 export async function runShell(line: string, io: ShellIo, lastExit = 0): Promise<number> {
   const { Shell } = await loadModule(() => import('./shell.ts'));
   const shell = new Shell();

@@ -1,8 +1,9 @@
-// npm run bench:apiserver: create, get, patch and delete by 16 clients over loopback HTTPS, a list of 10,000 pods, 1,000 watchers of 500 events/s, and the memory
-// of many objects; first with the store in memory, then with three durable members; then beside the real kube-apiserver; then in Chromium over ports. Printed, never
-// asserted. `-- verbs list watch memory durable real chromium` chooses.
+// npm run bench:apiserver: create, get, patch and delete by 16 clients over loopback HTTPS, a list of 10,000 pods,
+// 1,000 watchers at 500 events/s, and memory use. Runs with in-memory etcd, with three durable members, against the
+// real kube-apiserver, and in Chromium over ports. Printed, never asserted.
 //
-// The server is a process of its own (test/bench/served.ts); this one is the clients. DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
+// `-- verbs list watch memory durable real chromium` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the load. The
+// server runs in a separate process (test/bench/served.ts).
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -45,7 +46,10 @@ async function verbs(server: Server): Promise<void> {
   for (const [verb, request] of requests) await measure(server, verb, writes, (i) => request(server, i));
 }
 
-/** Each verb on our server and then on the real one; twice, because the first round includes JIT compilation. The real server's CPU time excludes its etcd. */
+/**
+ * Each verb on our server and then on the real one; twice, because the first round includes JIT compilation. The real
+ * server's CPU time excludes its etcd.
+ */
 async function besideReal(ours: Server, folder: string): Promise<void> {
   const found = hasRealEtcd() ? findApiServer() : { missing: 'there is no etcd (Debian package etcd-server)' };
   if (found.missing !== undefined) return console.log(`skipped: ${found.missing}`);
@@ -76,7 +80,10 @@ async function listPods(server: Server): Promise<void> {
   }
 }
 
-/** Opens the watchers, then writes 500 times a second for ten seconds. All see the same events in one order, so that only the first needs to be read to know which is which. */
+/**
+ * Opens the watchers, then writes 500 times a second for ten seconds. All see the same events in one order, so that
+ * only the first needs to be read to know which is which.
+ */
 async function watch(server: Server): Promise<void> {
   const list = JSON.parse((await call(server, 'GET', `${configMaps}?limit=1`)).text) as {
     metadata: { resourceVersion: string };

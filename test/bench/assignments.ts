@@ -1,4 +1,5 @@
-// npm run bench:assignments -- [DIST] [ID]: each stage's default run with a correct program, in the page and under Node.
+// npm run bench:assignments -- [DIST] [ID]: each stage's default run with a correct program, in the page and under
+// Node.
 
 import { chromium } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';

@@ -1,7 +1,8 @@
-// npm run bench:bridge: a pod on a Docker host beside the engine alone, TCP between pods of one host and of two, and the way through the page's local server beside the
-// direct one: kubectl, and a watch of 500 events a second. Printed, never asserted. `-- pods tcp kubectl watch` chooses; DRYDOCK_BENCH_SCALE=0.1 makes the watch a tenth.
+// npm run bench:bridge: pod startup on a Docker host against the engine alone, TCP between pods on one and two hosts,
+// and the bridge against a direct connection (kubectl, and a watch at 500 events/s). Printed, never asserted.
 //
-// All servers are this process, which also plays the page: its browser's part is not in the figures. The engines are the tests' own; without them their lines are left out.
+// `-- pods tcp kubectl watch` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the watch. This process runs all servers
+// and acts as the page, so browser overhead is excluded. Docker rows are skipped without the test engines.
 
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,11 +1,11 @@
-// npm run bench:e2e, or bench:node: how fast the product feels, in Chromium on this machine, printed and never asserted.
+// npm run bench:e2e, or bench:node: user-visible latencies in Chromium. Printed, never asserted.
 //
 //   npm run bench:e2e [-- --rounds=3]
 //   npm run bench:node -- download     only the first visit's download
 //   npm run bench:node -- preset       only the kubeadm-style preset against the default cluster
 //
-// Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens a browser that no test driver watches, warms the cache with one visit, then
-// measures. The only peer is the empty browser: aims are those of the issue that asked for them.
+// Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens an uninstrumented browser,
+// warms the cache with one visit, then measures. The only baseline is an empty browser.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -24,7 +24,9 @@ const kubectl = (page: BareBrowser, line: string) => page.evaluate((text) => win
 
 const median = (values: number[]) => [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
-/** Polls in the page until kubectl's output satisfies `test`; resolves with the milliseconds since `from` (page time). */
+/**
+ * Polls in the page until kubectl's output satisfies `test`; resolves with the milliseconds since `from` (page time).
+ */
 async function until(
   page: BareBrowser,
   line: string,

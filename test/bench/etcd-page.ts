@@ -1,4 +1,4 @@
-// The page in which the benchmark measures our store: three workers, strict durability.
+// The page in which the benchmark measures our etcd: three workers, strict durability.
 
 import { deleteIndexedDbDisks } from '../../src/env/worker/indexeddb-disk.ts';
 import { BrowserStore } from '../browser/etcd-harness.ts';
@@ -20,7 +20,10 @@ export interface GrowthFigures {
   /** put/s of 100 clients with 1,000 keys in the store, and with all of them. */
   early: number;
   late: number;
-  /** ms from starting three members on what the disks hold until all have read them (without the loading of scripts), and until the first linearizable read. */
+  /**
+   * Time in ms from restarting three members until all have loaded their data (excluding script loading), and until the
+   * first linearizable read.
+   */
   loaded: number;
   restart: number;
 }

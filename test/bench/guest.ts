@@ -1,5 +1,5 @@
-// npm run bench:guest: how fast a node does short work, which is interpreted, with our interpreter and with v86's own. One machine under Node; they take turns.
-// Printed, never asserted. Run `npm run image` first.
+// npm run bench:guest: compares our interpreter with v86's on short workloads that the JIT does not compile,
+// alternating on one machine under Node. Printed, never asserted. Run `npm run image` first.
 
 import { slot } from '../../src/machine/interpreter/index.ts';
 import { Machine } from '../../src/machine/machine.ts';

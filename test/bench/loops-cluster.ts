@@ -1,4 +1,4 @@
-// A cluster with hollow nodes, and the Deployments that benchmarks of the loops give it.
+// A cluster with hollow nodes, and Deployments for the controller benchmarks.
 
 import { call, startServer, stopServer, usage } from './served.ts';
 

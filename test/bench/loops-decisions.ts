@@ -1,4 +1,5 @@
-// What a decision of the scheduler costs by itself, on the nodes and pods of loops-scheduling.ts: no API server, no watches, no queue.
+// The cost of a scheduling decision alone, without API server, watches or queue. Uses the nodes and pods of
+// loops-scheduling.ts.
 
 import type { Node, Pod } from '../../src/api/generated/types.ts';
 import { world } from '../../src/scheduler/testing/world.ts';

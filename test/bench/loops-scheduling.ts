@@ -1,5 +1,5 @@
-// The scheduler alone, on 5,000 nodes: pods that wait when it starts, from the first binding to the last. API server and store are in this process; there is no
-// controller and no kubelet. The shapes are those of upstream's scheduler_perf.
+// Scheduler throughput on 5,000 nodes, from the first binding of a pending pod to the last. The API server and etcd run
+// in this process, without controllers or kubelets. Workloads follow upstream's scheduler_perf.
 
 import { startScheduler } from '../../src/scheduler/index.ts';
 import { type Inside, server, startInside } from './inside.ts';

@@ -1,8 +1,9 @@
-// npm run bench:loops: how fast the loops are, with hollow nodes. Printed beside the aims, never asserted.
-// `-- rollout growth decisions scheduling namespace failover` chooses, and `-- limit` is the largest cluster, which takes an hour at most and 16 GiB.
-// `-- --chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first) instead of headless.
-// `-- ratio [--rounds=3]` alternates the rollout between headless and the page (also from dist/), and compares them.
-// DRYDOCK_BENCH_SCALE=0.1 makes everything a tenth.
+// npm run bench:loops: controller and scheduler performance on hollow nodes. Printed with targets, never asserted.
+// - `-- rollout growth decisions scheduling namespace failover` selects sections.
+// - `-- limit` runs the largest cluster, which takes up to an hour and 16 GiB.
+// - `-- --chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first).
+// - `-- ratio [--rounds=3]` alternates the rollout between headless and the page (also from dist/), and compares them.
+// - DRYDOCK_BENCH_SCALE=0.1 scales the load.
 
 import { loadavg } from 'node:os';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
@@ -179,7 +180,10 @@ async function namespace(): Promise<void> {
   await server.stop();
 }
 
-/** Kills the controller manager that leads, in the midst of a Deployment's pods; the other has to finish them, and make none twice. */
+/**
+ * Kills the leading controller manager while it creates a Deployment's pods. The standby must finish without
+ * duplicates.
+ */
 async function failover(): Promise<void> {
   const pods = scaled(200);
   const inside = await startInside();

@@ -1,9 +1,9 @@
-// npm run bench:packing: how small a cell each way of placing pods needs for the same work. Smaller is better; printed, never asserted.
-// `-- 400` sets the machines of the whole cell (200); `-- 400 5` also how many cells are drawn (3).
+// npm run bench:packing: the smallest cell that each placement policy needs for a workload. Printed, never asserted.
+// `-- 400` sets the number of machines (default 200); `-- 400 5` also sets the number of random cells (default 3).
 //
-// The measure is cell compaction: machines are taken away in random order until the work no longer fits (up to 0.2 % of the pods may wait: a few are too picky).
-// The machines' mix is that of the Google cluster whose trace of 2011 was published. Its jobs are drawn, not replayed: most ask for little, a few for much, and all
-// pods of a job are alike.
+// The metric is cell compaction: machines are removed in random order until the workload no longer fits, allowing 0.2 %
+// of the pods to stay pending because a few are hard to place. The machine mix follows Google's 2011 cluster trace.
+// Jobs are generated, not replayed: most are small, a few are large, and a job's pods are identical.
 
 import type { Node, Pod } from '../../src/api/generated/types.ts';
 import { pick, type Random, randomInt, seededRandom, shuffled } from '../../src/env/random.ts';

@@ -1,11 +1,11 @@
-// npm run bench:soak: whether a page that stays open and busy grows. Pods are made, asked and deleted on its two Linux nodes all the time; every minute the least and
-// the most memory that the whole browser and the page's process (and of that, machine code) had after a round are printed. Nothing is asserted.
+// npm run bench:soak: checks a busy page for memory growth. Pods are continuously created, queried and deleted on two
+// Linux nodes. Each minute it prints the minimum and maximum memory after a round, for the browser, the page's process
+// and its machine code. Nothing is asserted. Run `npm run image && npm run build` first.
 //
-//   npm run image && npm run build                    what it opens
-//   npm run bench:soak -- --minutes=480
-//   npm run bench:soak -- --minutes=480 --hurried     with the clock put forward by five minutes (or --skip=SECONDS) after each round: log and history fill and expire in far less time
-//   npm run bench:soak -- --minutes=60 --lanes=12     so many rounds side by side, each in a namespace of its own: the nodes are never at rest
-//   npm run bench:soak -- --minutes=480 --hurried --hollow     on hollow nodes, with as many pods as those minutes would have
+//   --minutes=480   the duration
+//   --hurried       skips five minutes (or --skip=SECONDS) per round, so the log and history fill and expire sooner
+//   --lanes=12      concurrent rounds, each in its own namespace, so that the nodes are never idle
+//   --hollow        with --hurried: uses hollow nodes, with as many pods as those minutes would have
 
 import { preview } from 'vite';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';

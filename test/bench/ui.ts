@@ -1,11 +1,11 @@
-// npm run bench:ui: how the page keeps up with a busy cluster, in Chromium on this machine, printed and never asserted.
+// npm run bench:ui: UI performance with a busy cluster, in Chromium. Printed, never asserted.
 //
 //   npm run bench:ui [-- --seconds=8 --revisions=100000]
-//   npm run bench:ui -- views [--seconds=8 --cores=N]    compares the views instead (from dist/: `npm run build` first)
-//   npm run bench:ui -- editor [--against=OLDER_DIST --dist=dist --rounds=3]    measures typing instead
+//   npm run bench:ui -- views [--seconds=8 --cores=N]    compares the views (from dist/: `npm run build` first)
+//   npm run bench:ui -- editor [--against=OLDER_DIST --dist=dist --rounds=3]    measures typing
 //
-// The picture is measured over the stand-in cluster (src/ui/testing), so that nothing but the page works; rewinding and answers over a real cluster with hollow nodes.
-// Main-thread time is the processor's, not the clock's: what else runs on the machine does not count. Aims are those of the issue that asked for them.
+// The cluster view is measured on the fake cluster (src/ui/testing), to isolate the page's work. Rewinding and
+// diagnoses use a real cluster with hollow nodes. Main-thread time is CPU time, so other processes do not affect it.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -40,7 +40,7 @@ async function mainThread(page: Page): Promise<() => Promise<number>> {
   };
 }
 
-/** Frames of so many seconds: how many a second, and the longest time between two, in ms. */
+/** Measures the frame rate and the longest frame interval, in ms. */
 const frames = (page: Page, milliseconds: number) =>
   page.evaluate(
     (length) =>

@@ -1,5 +1,5 @@
-// Workers of the store are terminated at random instants under load, on real disks: nothing acknowledged may be lost or change its place.
-// VITE_ETCD_KILLS sets how many kills (scripts/etcd-kills.ts runs the long sweep).
+// Terminates etcd workers at random under load, on real storage. No acknowledged write may be lost or reordered.
+// VITE_ETCD_KILLS sets the number of kills (scripts/etcd-kills.ts runs the long sweep).
 
 import { afterEach, expect, test } from 'vitest';
 import { deleteIndexedDbDisks } from '../../src/env/worker/indexeddb-disk.ts';

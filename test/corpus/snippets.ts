@@ -1,9 +1,10 @@
-// Reads test/corpus/snippets: what learners paste, and what must be seen then. One file is one sitting at a terminal: snippets build on those before.
+// Parses test/corpus/snippets: text that learners paste, and its expected output. Each file is one terminal session, so
+// snippets depend on earlier ones.
 //
-//   %% what it shows            begins a snippet; "(crlf)" at the end: it is pasted with Windows line ends
-//   ...                         the text, as it is pasted
-//   %%%                         then the lines that must be seen, in this order, with others between them
-//   some… line                  … stands for anything, blanks for any blanks; "! line" must not be seen
+//   %% title       starts a snippet; a trailing "(crlf)" pastes it with Windows line endings
+//   ...            the pasted text
+//   %%%            starts the expected lines, in order; other lines may come between them
+//   some… line     … matches anything, and spaces match any whitespace; "! line" must not appear
 
 import { readdirSync, readFileSync } from 'node:fs';
 

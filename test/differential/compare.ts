@@ -19,7 +19,9 @@ const lastCreated = [
 /** Milliseconds for the controllers to react. */
 const settleTime = 400;
 
-/** Lists the objects without an owner, with the desired state and field managers of those that kubectl or Helm wrote. */
+/**
+ * Lists the objects without an owner, with the desired state and field managers of those that kubectl or Helm wrote.
+ */
 async function objectsOf(cluster: Headless): Promise<string> {
   const get = async (path: string) => (await cluster.fetch(path)).json();
   const roots = ['/api/v1'];
@@ -58,7 +60,10 @@ async function inNewCluster(run: (cluster: Headless) => Promise<Outcome>): Promi
   }
 }
 
-/** Logging changes what BASH_COMMAND and `declare -f` show, so a script also runs unchanged, unless that takes a cluster. */
+/**
+ * Logging changes what BASH_COMMAND and `declare -f` show, so a script also runs unchanged, unless that takes a
+ * cluster.
+ */
 async function outcomeOf(script: string, run: typeof runOurs): Promise<Outcome> {
   const logged = withExitLog(script);
   const outcome = /^# needs: cluster$/m.test(script)

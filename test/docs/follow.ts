@@ -1,10 +1,10 @@
-// Types a page of the docs and looks at what is printed. Pages are written as test/corpus/snippets.ts says, and a title may end in
+// Runs a docs page and checks its output. Pages use the format of test/corpus/snippets.ts, and a title may end in:
 //
-//   (until)      asked again and again until that is seen, as a reader does; for 100 seconds
+//   (until)      retries until the output matches, for up to 100 seconds
 //   (until 600)  the same, for 600 seconds
-//   (clean up)   runs even if a snippet before it went wrong; it alone goes on after that
+//   (clean up)   runs even after an earlier snippet has failed
 //
-// Each page has a namespace of its own, which kubectl uses by default, and is over with its first snippet that shows something else.
+// Each page gets its own default namespace, and stops at its first failing snippet.
 
 import type { Page } from '@playwright/test';
 import { parseSnippets, type Snippet, unseen } from '../corpus/snippets.ts';

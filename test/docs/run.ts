@@ -1,14 +1,14 @@
-// npm run test:docs: does the page do what the Kubernetes docs teach? Types examples in the style of their Tasks and Tutorials into the page, in Chromium on Linux
-// nodes, one after another into one cluster, and looks at what is printed.
+// npm run test:docs: runs examples modelled on the Kubernetes Tasks and Tutorials and checks their output. They run
+// sequentially in one cluster, in Chromium on Linux nodes.
 //
-//   npm run image && npm run build     what it opens
-//   npm run test:docs                  all
-//   npm run test:docs -- configmap job/    those whose path contains one of these words
-//   npm run test:docs -- --part=2/6    every sixth, beginning with the second
-//   DOCS_DIST=/tmp/dist                another build than dist/
+//   npm run image && npm run build         prerequisite
+//   npm run test:docs                      all pages
+//   npm run test:docs -- configmap job/    pages whose path contains one of these words
+//   npm run test:docs -- --part=2/6        every sixth page, starting with the second
+//   DOCS_DIST=/tmp/dist                    a build other than dist/
 //
-// pages/ mirrors the docs: pages/tasks/job/indexed-parallel-processing-static.txt stands for kubernetes.io/docs/tasks/job/indexed-parallel-processing-static/. follow.ts
-// says how they are written: with the images and commands of the docs, and manifests of our own. left-out.md names the pages that have none.
+// pages/PATH.txt corresponds to kubernetes.io/docs/PATH/, with the docs' images and commands and our own manifests.
+// follow.ts describes the format, and left-out.md lists the pages that are not covered.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -15,7 +15,7 @@ spec:
 ${container.replace(/^/gm, '    ')}
 `;
 
-test('each mistake gets its answer', async ({ page }) => {
+test('each mistake gets its error', async ({ page }) => {
   await openPage(page);
 
   await test.step('the editor names each line and cause, and fixes them', async () => {

@@ -1,4 +1,4 @@
-// The page behind a local server of the test's own, with the real kubectl pointed at it by a kubeconfig in a folder of its own.
+// Serves the page from a dedicated local server, and points the real kubectl at it with a separate kubeconfig.
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

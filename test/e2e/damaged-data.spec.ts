@@ -8,7 +8,9 @@ import { test } from './fixtures.ts';
 test.use({ viewport: { width: 390, height: 780 } });
 test.setTimeout(300_000);
 
-/** Runs in the browser. Flips a bit of `text` wherever the member has stored it, and resolves with the number of places. */
+/**
+ * Runs in the browser. Flips a bit of `text` wherever the member has stored it, and resolves with the number of places.
+ */
 async function flip([member, text]: readonly [string, string]): Promise<number> {
   let flipped = 0;
   const flipIn = (bytes: Uint8Array) => {

@@ -1,5 +1,5 @@
-// Disks that outlive pods, nodes and reloads: each pod of a StatefulSet writes a ledger and says a line only when it is synced. Pods, a node and the page itself go
-// while it writes; no line that was said is missing afterwards.
+// Volumes outlive pods, nodes and reloads. Each StatefulSet pod appends to a ledger and logs a line only after syncing
+// it. Pods, a node and the page are killed during writes, and no logged line may be lost.
 
 import { expect, type Page } from '@playwright/test';
 import { apply, count, kubectl, ok, openPage, waitFor } from './drydock.ts';

@@ -1,4 +1,5 @@
-// One Deployment on an emulated node and two Docker hosts. Each pod asks their Service without a pause and logs who answered, while engines, wires and the page fail.
+// One Deployment on an emulated node and two Docker hosts. Each pod continuously calls the Service and logs the
+// responder, while engines, networks and the page fail.
 
 import type { Page } from '@playwright/test';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
@@ -88,7 +89,7 @@ test.afterAll(async () => {
   await Promise.all(hosts.map((host) => host.stop()));
 });
 
-test('pods on each kind of node are answered from each', async () => {
+test('pods on each kind of node reach each other', async () => {
   for (const { socketPath } of hosts) {
     await page.getByRole('button', { name: 'External clients' }).click();
     await page.getByRole('menuitem', { name: `Docker Engine at ${socketPath}` }).click();

@@ -58,7 +58,7 @@ test('streams go both ways: exec, a shell on the node, the preview', async () =>
   expect(answer).toContain('nginx');
 });
 
-test('after a reload everything is there', async () => {
+test('state survives a reload', async () => {
   await sees('create configmap last', /created/);
   await page.reload();
   await page.waitForFunction(() => 'drydock' in window);

@@ -1,4 +1,5 @@
-// The reader's own kubectl on the cluster in the tab, through the local server: the real program, against Linux nodes, a Docker host and a real etcd.
+// The user's real kubectl on the in-page cluster, through the local server, with Linux nodes, a Docker host and a real
+// etcd.
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -59,7 +60,7 @@ test('applies, waits, runs commands, copies files and forwards ports', async () 
   expect(readFileSync(join(folder, 'hostname'), 'utf8')).toBe('web\n');
 });
 
-test('a Docker host becomes a node, in reach of the others and they of it', async () => {
+test('a Docker host becomes a node, with connectivity to and from the others', async () => {
   test.skip(noEngine !== undefined, noEngine);
   await page.getByRole('button', { name: 'External clients' }).click();
   await expect(page.getByRole('menuitem', { name: /Add a Docker host/ })).toHaveCount(2);
@@ -104,7 +105,7 @@ test('a Docker host becomes a node, in reach of the others and they of it', asyn
   await expect.poll(containers, { timeout: 60_000 }).toBe(0);
 });
 
-test('a real etcd holds the objects, and gives them back', async () => {
+test('objects migrate to a real etcd and back', async () => {
   test.skip(!hasRealEtcd(), 'there is no etcd on this machine');
   const etcd = await startRealEtcd();
   try {

@@ -1,4 +1,4 @@
-// A browser in which the first release was used opens the page of today: its cluster, its files and the open one are there.
+// The current page opens data stored by the first release: its cluster, its files and the open file.
 
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';

@@ -1,4 +1,5 @@
-// A window on a cluster outside the browser: a headless one of our own stands for a real one, as its API is what kubectl takes for Kubernetes.
+// The page as a viewer of an external cluster. Our headless cluster serves the Kubernetes API, so it substitutes for a
+// real one.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';

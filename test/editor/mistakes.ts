@@ -1,5 +1,5 @@
-// Seeds one mistake into a manifest. It works on lines of text, and knows neither the schema nor the editor's checks, so
-// some mistakes leave a valid manifest.
+// Seeds one mistake into a manifest. It works on lines of text, and knows neither the schema nor the editor's checks,
+// so some mistakes leave a valid manifest.
 
 import { isScalar, LineCounter, type Pair, parseAllDocuments, visit } from 'yaml';
 import { pick, type Random, randomInt } from '../../src/env/random.ts';

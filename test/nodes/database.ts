@@ -1,7 +1,7 @@
-// npm run test:database: three Redis servers of a StatefulSet, each on a claim of its own, count as fast as they can while pods and nodes are killed and the page is
-// loaded anew. No number that a server acknowledged may be missing afterwards.
+// npm run test:database: three Redis servers in a StatefulSet, each with a PVC, increment counters while pods and nodes
+// are killed and the page is reloaded. No acknowledged increment may be lost.
 //
-//   npm run image && npm run build                         what it opens
+//   npm run image && npm run build                         prerequisite
 //   npm run test:database -- --rounds=12 --seed=1
 
 import type { Page } from '@playwright/test';
@@ -44,8 +44,8 @@ const lastNumber = (said: string) => Number(said.match(/^\d+(?=\r?\n)/gm)?.at(-1
 const count = async (page: Page, server: string, times = -1) =>
   lastNumber(await shell(page, `kubectl exec ${server} -- redis-cli -r ${times} -i 0.01 incr n`));
 
-/** Each ends the server while it counts, and resolves with what it had acknowledged. */
-const blows: Record<string, (page: Page, server: string) => Promise<number>> = {
+/** Each kills the server during writes, and resolves with its last acknowledged value. */
+const faults: Record<string, (page: Page, server: string) => Promise<number>> = {
   async 'its pod is killed, and moves to the other node'(page, server) {
     const node = await nodeOf(page, server);
     const counted = count(page, server);
@@ -91,7 +91,7 @@ await withCluster(async (page) => {
     lastNumber(await until(page, `kubectl exec ${server} -- redis-cli incrby n 0`, (said) => /^\d+\n$/.test(said)));
   await shell(page, `kubectl apply -f - <<'END'${manifest}\nEND`);
   for (const server of servers) await stored(server);
-  const kinds = shuffled(random, Object.entries(blows));
+  const kinds = shuffled(random, Object.entries(faults));
   for (let round = 0; round < rounds; round++) {
     const [[what, strike], victim] = [kinds[round % kinds.length]!, pick(random, servers)];
     const [before = 0, counted] = [acknowledged.get(victim), await strike(page, victim)];

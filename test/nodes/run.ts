@@ -1,9 +1,11 @@
-// npm run test:nodes: what Kubernetes' conformance suite asks of containers and of the network, on the page's Linux nodes in Chromium.
+// npm run test:nodes: the container and network behaviours of the Kubernetes conformance suite, on Linux nodes in
+// Chromium.
 //
-//   npm run image && npm run build     what it opens
-//   npm run test:nodes -- dns          the files of behaviours/ whose names contain one of these words; without any, all
+//   npm run image && npm run build     prerequisite
+//   npm run test:nodes -- dns          files in behaviours/ whose names contain one of these words (default: all)
 //
-// Files are written as test/docs/follow.ts says, with the functions of kit.sh. A snippet that fails does not end its file. checklist.tsv says which official test each stands for.
+// Files use the format of test/docs/follow.ts and the functions of kit.sh. A failing snippet does not stop its file.
+// checklist.tsv maps each to its official test.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { Tally } from '../../scripts/lib/tally.ts';

@@ -264,7 +264,7 @@ test(`${count} malformed requests are all answered decently`, { timeout: 300_000
       await response.body?.cancel();
     } else {
       const text = await response.text();
-      // Nothing listens on a kubelet's port here: what is meant for one may fail with 500 as upstream's "error dialing backend".
+      // No kubelet listens here, so requests for one may fail with upstream's 500 "error dialing backend".
       if (response.status >= 500 && !/error dialing backend/.test(text))
         expect.fail(`${what}\n${response.status} ${text.slice(0, 600)}`);
       if (response.status >= 400 && /json/.test(response.headers.get('content-type') ?? '') && text !== '')

@@ -1,5 +1,6 @@
-// Random concurrent clients against two API servers over one store: no update is lost, no watch event is missed, doubled or out of order, every list is
-// what the store held at its resourceVersion, also when it is read in pages and while watches break off and resume. A failure prints its seed.
+// Random concurrent clients against two API servers on one etcd. No update is lost; no watch event is missed,
+// duplicated or reordered, even across reconnects; every list, paginated or not, matches etcd at its resourceVersion. A
+// failure prints its seed.
 
 import { describe, expect, test } from 'vitest';
 import { type ApiServer, createApiServer } from '../../src/apiserver/index.ts';
@@ -97,7 +98,10 @@ async function writer(call: ReturnType<typeof client>, random: Random, acknowled
   }
 }
 
-/** Lists, then watches, resuming after random disconnections, until told to stop; returns the events in the order of arrival. */
+/**
+ * Lists, then watches, resuming after random disconnections, until told to stop; returns the events in the order of
+ * arrival.
+ */
 async function watcher(call: ReturnType<typeof client>, random: Random, until: () => number) {
   const list = (await (await call('GET', '')).json()) as { metadata: { resourceVersion: string }; items: Item[] };
   const start = Number(list.metadata.resourceVersion);

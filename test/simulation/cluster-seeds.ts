@@ -14,7 +14,7 @@ const batch = 5;
 
 /** Defines the tests of one quarter (0 to 3): every fourth batch of seeds. */
 export function seedsUnderFaults(quarter: number): void {
-  describe('whatever is killed, cut and skewed, the cluster comes to the same state as undisturbed', () => {
+  describe('converges to the fault-free state despite kills, partitions and clock skew', () => {
     for (let first = from + quarter * batch; first < from + seeds; first += 4 * batch) {
       const last = Math.min(first + batch, from + seeds) - 1;
       testBatch((first - from) / batch)(`seeds ${first} to ${last}`, { timeout: 600_000 }, async () => {

@@ -1,4 +1,5 @@
-// The whole control plane in virtual time: what the user asked for comes true, and a seed always gives the same run. Runs under faults: cluster-seeds.ts.
+// The whole control plane in virtual time: it reaches the desired state, and runs are deterministic per seed.
+// cluster-seeds.ts adds faults.
 
 import { expect, test } from 'vitest';
 import { runWorld } from './cluster-world.ts';

@@ -1,5 +1,5 @@
-// The controllers in the simulated host, over the real API server: two controller-managers of which one leads, killed and replaced in the middle of their work,
-// with API servers that restart and stale caches. Whatever happens, the end is that of an undisturbed run.
+// Simulates two controller managers with leader election on the real API server. They are killed mid-reconcile, API
+// servers restart and caches go stale. The final state must match a fault-free run.
 
 import { describe, expect, test, vi } from 'vitest';
 import type { Deployment } from '../../src/api/generated/types.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { pods } from '../../src/client/index.ts';
-import type { Scenario } from './loops/story.ts';
+import type { Scenario } from './loops/scenario.ts';
 import { runLoops, scenarios } from './loops/world.ts';
 
 test.each(Object.keys(scenarios))('scenario "%s" ends as expected without faults', async (name) => {

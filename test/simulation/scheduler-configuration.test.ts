@@ -1,4 +1,4 @@
-// A cluster whose learner writes, breaks and deletes the configuration of its scheduler.
+// Creates, breaks and deletes the scheduler's configuration in a running cluster.
 
 import { expect, test } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';

@@ -1,5 +1,6 @@
-// Whole members (disk, identity, peers, services, HTTP) in the simulated host, with clients that speak HTTP to them: what store-world.ts leaves out. Members are
-// killed, cut off, paused, run on slow and fast clocks and lose their disks while clients write, read, watch and compact. Slower by far than store-world.ts.
+// Simulates complete members (disk, identity, peers, services, HTTP) with HTTP clients, which the much faster
+// store-world.ts omits. Members are killed, partitioned, paused, skewed and wiped while clients write, read, watch and
+// compact.
 
 import { pick, randomInt } from '../../src/env/random.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';

@@ -1,4 +1,4 @@
-// The disk of one simulated member: log records and one snapshot, with writes that take time and crashes that catch them half way.
+// A simulated member's disk: log records and one snapshot. Writes take time, and crashes can interrupt them.
 
 import type { Random } from '../../src/env/random.ts';
 import type { RaftLog } from '../../src/etcd/raft/log.ts';
@@ -17,7 +17,7 @@ export interface StoredSnapshot {
 export class StoreDisk {
   records: Uint8Array[] = [];
   snapshot: StoredSnapshot | undefined;
-  /** Entry index that the newest entries of each record reach. */
+  /** The last entry index of each record. */
   private reach: number[] = [];
   /** In-flight writes, oldest first. Only deliberately broken builds have more than one. */
   private pending: (() => void)[] = [];

@@ -26,7 +26,7 @@ export class Invariants {
     this.checked.delete(id);
   }
 
-  /** Checks a member that just moved. Returns whether its commit index is news. */
+  /** Checks a member after its step. Returns whether it committed a new index. */
   check(raft: Raft): boolean {
     let own = this.checked.get(raft.id);
     if (!own) {
@@ -58,7 +58,10 @@ export class Invariants {
     }
   }
 
-  /** At most one leader a term, and it has every entry that was committed in an earlier one (elected late, it may lack what newer terms committed meanwhile). */
+  /**
+   * At most one leader a term, and it has every entry that was committed in an earlier one (elected late, it may lack
+   * what newer terms committed meanwhile).
+   */
   private election(raft: Raft, own: { ledTerm: number }): void {
     const known = this.leaders.get(raft.term);
     if (known !== undefined && known !== raft.id)

@@ -114,7 +114,9 @@ export type RegisterInput =
   | { type: 'cas'; expected: string; value: string }
   | { type: 'get' };
 
-/** One key of the store; '' is its absence. Answers: the value for get, 'yes' or 'no' for cas and delete, 'ok' for put. */
+/**
+ * A register for one key; '' means absent. Results: the value for get, 'yes' or 'no' for cas and delete, 'ok' for put.
+ */
 export const registerModel: Model<string, RegisterInput, string> = {
   initial: '',
   key: (state) => state,

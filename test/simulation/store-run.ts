@@ -1,10 +1,10 @@
 // A full run: cluster, fault injection, clients, watchers and verification.
 
 import { pick, type Random, randomInt } from '../../src/env/random.ts';
+import { injectFaults } from './store-faults.ts';
 import { LeaseClients } from './store-leases.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
-import { overstay } from './store-overstay.ts';
-import { injectFaults } from './store-saboteur.ts';
+import { createStaleLeaders } from './store-stale-leaders.ts';
 import { duel, storm } from './store-storm.ts';
 import { WatchClient } from './store-watch.ts';
 import { EtcdSimulation, type Node, type SimulationOptions } from './store-world.ts';
@@ -52,7 +52,7 @@ function run(world: EtcdSimulation, options: SimulationOptions): RunReport {
   else if (options.mode === 'duel') duel(world, duration);
   else if (options.mode === 'lease') {
     replacing = injectFaults(world, duration, 2000);
-    overstay(world, duration);
+    createStaleLeaders(world, duration);
   } else replacing = injectFaults(world, duration);
   world.run(duration);
   heal(world);
@@ -187,8 +187,8 @@ class Client {
   }
 
   /**
-   * Tests lease-based reads: writes to the leader and reads from the oldest self-declared leader. Awaits few responses,
-   * since many never arrive.
+   * Tests lease-based reads: writes to the leader and reads from the oldest self-declared leader. Limits pending calls,
+   * since many never return.
    */
   testLeaseReads(until: number): void {
     const waiting = { put: 0, get: 0 };

@@ -1,9 +1,9 @@
-// One seeded run of the store: members (the real replica, raft core, state and watch hub) on simulated disks and wires, clients that write and read, watchers, and
-// faults: loss, duplication, reordering, partitions, crashes between write and acknowledgement, lost disks, skewed clocks, pauses, changes of the membership,
-// compactions.
+// One deterministic, seeded etcd run: members (the real replica, Raft core, state and watch hub) on simulated disks and
+// links, with readers, writers and watchers. Faults: loss, duplication, reordering, partitions, crashes between write
+// and acknowledgement, lost disks, clock skew, pauses, membership changes and compactions.
 //
-// After every event the invariants of the member that moved are checked; at the end all is healed, members must agree, histories must be linearizable, watch
-// streams complete, and leases at an end. Everything follows from the seed. The whole member with its HTTP side is simulated in store-cluster.ts.
+// Invariants are checked after every event. After healing, members must agree, histories must be linearizable, watch
+// streams complete and leases expired. store-cluster.ts simulates complete members with HTTP.
 
 import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
 import { TimerHeap } from '../../src/env/timer-heap.ts';
@@ -128,7 +128,7 @@ export class EtcdSimulation {
     this.log.push(`${(this.now / 1000).toFixed(2)} ${text}`);
   }
 
-  /** Runs until `condition` holds, asked every 100 ms, or until virtual time `until`. Returns whether it held. */
+  /** Runs until `condition` holds, checked every 100 ms, or until virtual time `until`. Returns whether it held. */
   runUntil(condition: () => boolean, until: number): boolean {
     while (!condition()) {
       if (this.now >= until) return false;
@@ -255,7 +255,7 @@ export class EtcdSimulation {
     return node;
   }
 
-  /** How long, by a leader's clock, it trusts a quorum's answer. */
+  /** The duration of a leader lease, on the leader's clock. */
   private get lease(): number {
     if (this.mutation === 'lease without end') return Infinity;
     return ((electionTicks - 1) * tick) / (this.mutation === 'lease that ignores skew' ? 1 : maxClockRatio);

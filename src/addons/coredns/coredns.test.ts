@@ -77,7 +77,7 @@ describe('cluster DNS names', () => {
     expect((await ask('web.elsewhere')).code).toBe('SERVFAIL');
   });
 
-  it("so is a pod of a headless Service: without a namespace, in the asker's", async () => {
+  it("a headless Service's pod is found by short name, by default in the client's namespace", async () => {
     const { data } = await ask('db-0.db.shop.svc.cluster.local');
     expect(data).toHaveLength(1);
     for (const name of ['db-0.db', 'db-0.db.shop', 'db-0.db.shop.svc']) expect((await ask(name)).data).toEqual(data);

@@ -1,4 +1,5 @@
-// The Corefile: server blocks with zones, and plugins with arguments and blocks of their own. Upstream: coredns/caddy's caddyfile, coredns.io/manual.
+// The Corefile: server blocks with zones, and plugins with arguments and blocks of their own. Upstream: coredns/caddy's
+// caddyfile, coredns.io/manual.
 //
 //   .:53 {
 //     kubernetes cluster.local {

@@ -1,7 +1,7 @@
-// Names of Services and pods, as Kubernetes' DNS specification gives them. Upstream: coredns plugin/kubernetes.
+// Service and pod records, per the Kubernetes DNS specification. Upstream: coredns plugin/kubernetes.
 //
-//   my-svc.my-namespace.svc.cluster.local            A: the cluster IP; of a headless Service, its ready pods
-//   web-0.my-svc.my-namespace.svc.cluster.local      A: one pod of a headless Service, by hostname or by its address with dashes
+//   my-svc.my-namespace.svc.cluster.local            A: the cluster IP, or a headless Service's ready pods
+//   web-0.my-svc.my-namespace.svc.cluster.local      A: a headless Service's pod, by hostname or dashed IP
 //   _http._tcp.my-svc.my-namespace.svc.cluster.local SRV
 //   10-244-1-5.my-namespace.pod.cluster.local        A: the address in the name
 //   5.1.244.10.in-addr.arpa                          PTR

@@ -5,7 +5,10 @@ import { Simulation } from '../../env/simulated/simulation.ts';
 import { Configuration } from './configuration.ts';
 import { Nginx } from './nginx.ts';
 
-/** A container whose nginx listens for signals some time after its start, and until then may have its configuration overwritten. */
+/**
+ * A container whose nginx listens for signals some time after its start, and until then may have its configuration
+ * overwritten.
+ */
 function container(simulation: Simulation, listensAt: number, refuses = /$^/) {
   const { clock } = simulation.env('node');
   const files = new Map<string, string>();

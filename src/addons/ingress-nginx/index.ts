@@ -56,7 +56,7 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
     return nginxConfig(sites, new Set(certificates.map(({ secret }) => secret)));
   });
 
-  /** nginx reads these files at each request, as a user without rights. */
+  /** nginx reads these files at each request, as an unprivileged user. */
   const written = new Map<string, string>();
   async function writePasswords(ingress: Ingress): Promise<void> {
     const path = passwordsPath(`${ingress.metadata.namespace}/${ingress.metadata.name}`);

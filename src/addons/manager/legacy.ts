@@ -20,8 +20,8 @@ export async function otherInstaller(
 }
 
 /**
- * The manifests to upgrade from. Any difference from the current ones is kept as if it were the user's edit, except that
- * the earliest releases had no node selector: a pod template that was never edited gets it.
+ * The manifests to upgrade from. Any difference from the current ones is kept as if it were the user's edit, except
+ * that the earliest releases had no node selector: a pod template that was never edited gets it.
  */
 export function legacyManifests(client: RestClient, manifests: readonly Manifest[]): Promise<Manifest[]> {
   return Promise.all(

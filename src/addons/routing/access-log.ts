@@ -1,4 +1,5 @@
-// Formats access log lines with Envoy's command operators. An operator without a value here prints "-", or null in JSON.
+// Formats access log lines with Envoy's command operators. An operator without a value here prints "-", or null in
+// JSON.
 
 import { formatAddress } from '../../lib/http/client.ts';
 import type { HttpHeaders } from '../../lib/http/message.ts';

@@ -55,7 +55,9 @@ export interface AddonContext {
   controller(name: string, reconcile: Reconcile, options?: ControllerOptions): ControllerHandle;
   /** Registers other work for the leader, which must end when the signal aborts. */
   whileLeading(run: (signal: AbortSignal) => Promise<void>): void;
-  /** Registers a step for every replica, after the caches have synced and before the pod is ready: opening a port, say. */
+  /**
+   * Registers a step for every replica, after the caches have synced and before the pod is ready: opening a port, say.
+   */
   beforeReady(step: () => Promise<unknown>): void;
 }
 

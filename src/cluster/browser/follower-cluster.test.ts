@@ -14,7 +14,7 @@ afterEach(() => {
 const patiently = { timeout: 20_000 };
 let next = 0;
 
-/** A name of its own for each test, since all channels of a process hear each other. */
+/** Each test uses a unique name, because broadcast channels are shared within a process. */
 function tabs() {
   const config = { ...defaultClusterConfig, name: `followed-${next++}` };
   const follower = () => {
@@ -35,7 +35,7 @@ function tabs() {
   return { follower, share };
 }
 
-test('a tab that follows before anything runs sees the cluster once it does, and only looks', async () => {
+test('a follower opened early sees the cluster once it starts, read-only', async () => {
   const { follower, share } = tabs();
   const seen = follower();
   const early = seen.fetch('/api/v1/namespaces');

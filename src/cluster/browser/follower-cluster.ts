@@ -16,7 +16,7 @@ import type { Cluster, ClusterClock, Faults, ProcessStatus, TerminalSession } fr
 import type { ClusterConfig } from '../config/config.ts';
 import { channelName, readOnlyMessage, type SharedState } from './share-cluster.ts';
 
-/** ms for which the other tab may take to answer. */
+/** Timeout for the leader tab's responses. */
 const timeoutMs = 5000;
 const handOverTimeoutMs = 10_000;
 
@@ -33,7 +33,7 @@ export class FollowerCluster implements Cluster {
   #link: Promise<HttpClientLink>;
   #connected!: (link: HttpClientLink) => void;
   #processes: readonly ProcessStatus[] = [];
-  /** The leader's clock, as it was at `at` of ours. */
+  /** The leader's clock at our local time `at`. */
   #time = { now: 0, at: 0, rate: 1, paused: false, behind: 0 };
   #watching: AbortController | undefined;
   #stopped = false;

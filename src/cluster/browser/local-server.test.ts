@@ -3,7 +3,7 @@ import { storedKey } from './local-server.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
-test('a key for which the storage has no room lasts as long as the page', () => {
+test('a key that does not fit in storage is kept in memory', () => {
   vi.stubGlobal('localStorage', {
     getItem: () => null,
     removeItem: () => {},

@@ -48,7 +48,7 @@ test('a node has its configured memory, also after reopening', () => {
   expect(parseClusterConfig(JSON.stringify(kept.at(-1)))).toEqual({ config: kept.at(-1) });
 });
 
-test('they go one at a time, down to one', async () => {
+test('nodes are removed one at a time, down to one', async () => {
   const { pool } = start();
   const removing = pool.remove();
   expect(pool.add).toThrow('node-2 is being removed');

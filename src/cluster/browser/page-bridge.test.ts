@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster.ts';
 import { defaultClusterConfig, withDockerHosts } from '../config/config.ts';
 import { PageBridge } from './page-bridge.ts';
 
-/** Whether the local server speaks to Docker hosts. */
+/** Whether the local server supports Docker hosts. */
 let docker = true;
 /** The server's error for the requested host. */
 let refusal = '';

@@ -48,7 +48,7 @@ export interface PageClusterOptions {
   replace: (cluster: Cluster) => void;
 }
 
-/** Real ms between looks for a node image that is still being built. */
+/** Polling interval for a node image that is still being built, in real ms. */
 const imagePollInterval = 4000;
 
 /** Starts or follows the cluster. Rejects with advice if the browser lacks a required feature. */
@@ -60,7 +60,7 @@ export async function startPageCluster(options: PageClusterOptions): Promise<Clu
   return 'now' in lock ? run(options, lock.now) : follow(config, options, lock.later);
 }
 
-/** The description as this browser keeps it now: the tab that runs the cluster may change it. */
+/** The currently stored configuration, which the leader tab may change. */
 const configNow = ({ config }: PageClusterOptions): ClusterConfig => ({
   ...withDockerHosts(config ?? storedConfig(readSetting), JSON.parse(readSetting(dockerHostsKey) ?? '[]')),
   ...storedExternalEtcd(readSetting),
@@ -215,7 +215,7 @@ async function adoptImageWhenBuilt(cluster: WorkerCluster, base: string): Promis
   cluster.adoptAssets(base);
 }
 
-/** Those that the cluster had in the last visit, so that what was signed then still holds. */
+/** Reuses the last visit's certificates, so that earlier signatures stay valid. */
 async function certificates(config: ClusterConfig, now: number): Promise<ClusterPki> {
   const key = `drydock/pki/${config.name}/${config.networking.serviceSubnet}`;
   const kept: ClusterPki | null = JSON.parse(readSetting(key) ?? 'null');

@@ -71,7 +71,7 @@ interface Instance {
   emulator?: Worker;
 }
 
-/** Real ms within which an API server is there if all is well. */
+/** The time in which an API server normally starts, in real ms. */
 const firstStartMs = 5000;
 /** The same for a static pod, whose node may have to download its image. */
 const staticPodStartMs = 60_000;
@@ -231,7 +231,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       const isHollow = status.role === 'node' && (status.runtime === 'hollow' || status.state === 'starting');
       if (!installs && !isHollow) continue;
       this.faults.kill(status.name);
-      // it is no rival of the one before, and keeps its Lease
+      // The new process replaces its predecessor and keeps the Lease.
       this.#started.delete(status.name);
       this.powerOn(status.name);
     }

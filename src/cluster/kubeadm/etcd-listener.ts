@@ -1,4 +1,5 @@
-// What etcdctl finds at an address in a kubeadm-style cluster, according to etcd's manifest and certificates on that node.
+// What etcdctl finds at an address in a kubeadm-style cluster, according to etcd's manifest and certificates on that
+// node.
 
 import type { NodeFiles } from '../../cri/node-files.ts';
 import type { Env } from '../../env/env.ts';
@@ -67,7 +68,9 @@ export const withNodeAddresses =
     });
   };
 
-/** For etcd's container. A node cannot read another's files, so its own settings stand in for those of other members. */
+/**
+ * For etcd's container. A node cannot read another's files, so its own settings stand in for those of other members.
+ */
 export const dialFromNode =
   (env: Env, config: ClusterConfig, files: NodeFiles): EtcdctlIo['dial'] =>
   async (host, port) => {

@@ -1,7 +1,8 @@
 // Ties the control-plane processes of a kubeadm-style cluster to their containers. A container's program (programs.ts)
 // starts its process here and follows its log.
 //
-// Invariant: a process is alive only while its container and its node are, and the container exits when the process does.
+// Invariant: a process is alive only while its container and its node are, and the container exits when the process
+// does.
 
 import type { TraceEvent } from '../../trace/event.ts';
 import { etcdDataReplaced } from '../../trace/history.ts';

@@ -8,7 +8,7 @@ import { nodeOfProcess, type ProcessRole, processes } from '../config/config.ts'
 import { advertiseAddress } from '../config/pki.ts';
 import { onKill, type StartProcess } from './process.ts';
 
-/** What the page's scrubber reaches. Each member of the store holds as much in memory and on disk. */
+/** The history available for rewinding. Each etcd member retains this much in memory and on disk. */
 const history = { age: 3_600_000, bytes: 64 * 1024 ** 2 };
 
 /** Pass `start` to adjust the server's configuration or to get hold of the server. */

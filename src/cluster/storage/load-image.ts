@@ -16,7 +16,10 @@ export async function loadedImages(): Promise<string[]> {
   return (await new BlobCache(openIndexedDbDisk(imageDisk)).loaded()).map(({ name }) => name);
 }
 
-/** Resolves with a notice that tells how to use the images. Rejects if the file is not an image, is too large, or is for another platform. */
+/**
+ * Resolves with a notice that tells how to use the images. Rejects if the file is not an image, is too large, or is for
+ * another platform.
+ */
 export async function loadImage(
   file: File,
   openDisk = openIndexedDbDisk,

@@ -1,5 +1,5 @@
-// A sandbox's files in localStorage, as in storage format 1. They are used there while IndexedDB is full or unavailable.
-// Only the contents of regular files are stored.
+// A sandbox's files in localStorage, as in storage format 1. They are used there while IndexedDB is full or
+// unavailable. Only the contents of regular files are stored.
 
 import { FileError } from '../../files/file-system.ts';
 import { FileTree } from '../../files/file-tree.ts';

@@ -32,7 +32,9 @@ function removeMigrated(id: string, settings: Record<string, string>): void {
   if (localStorage.getItem(order) === null) localStorage.setItem(order, '[]');
 }
 
-/** Rejects only if nothing was removed from localStorage. Trees that are open see the files as another tab's changes. */
+/**
+ * Rejects only if nothing was removed from localStorage. Trees that are open see the files as another tab's changes.
+ */
 export async function migrateFiles(id: string): Promise<void> {
   await navigator.locks.request(`migrate ${filesDatabaseOf(id)}`, async () => {
     const settings = fileSettings(id);

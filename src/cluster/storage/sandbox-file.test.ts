@@ -13,7 +13,7 @@ const content = {
 const pack = async (value: unknown) =>
   new Blob([await collect(streamOf(toBytes(JSON.stringify(value))).pipeThrough(new CompressionStream('gzip')))]);
 
-test('a file gives back what went into it, byte for byte', async () => {
+test('a file round-trips byte for byte', async () => {
   expect(await unpackSandbox(await packSandbox(content))).toEqual(content);
 });
 
@@ -49,7 +49,7 @@ const recipe: SandboxRecipe = {
   faults: { killed: ['etcd-2'], cuts: [{ a: 'node-1', b: '*' }] },
 };
 
-test('a recipe gives back what went into it', async () => {
+test('a recipe round-trips', async () => {
   expect(await unpackSandbox(await packSandbox(recipe))).toEqual(recipe);
 });
 

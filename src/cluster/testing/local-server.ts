@@ -28,7 +28,7 @@ export function socketTo(handler: Handler): new (url: string) => EventTarget {
       });
     }
 
-    /** The first thing that is said is the page's key. */
+    /** The first message is the page's key. */
     send(data: string | Uint8Array): void {
       if (typeof data !== 'string') this.#server.onmessage({ data: data.buffer });
     }

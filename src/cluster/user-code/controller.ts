@@ -29,15 +29,15 @@ export interface ControllerDependencies {
   print: (text: string) => void;
 }
 
-/** ms between looks for a kind that the cluster does not have yet. */
+/** Polling interval for a kind that is not served yet. */
 const kindTimeoutMs = 2000;
-/** An object that had so many turns within `busySpan` ms has to rest before the next. */
-const busyTurns = 20;
+/** An object that is reconciled this often within `busySpan` ms is throttled. */
+const maxReconciles = 20;
 const busySpan = 5000;
-const rest = 1000;
+const throttleMs = 1000;
 
 /** Waits until the cluster serves a kind, and returns its resource. */
-async function awaited(
+async function waitForKind(
   kinds: Kinds,
   kind: string,
   { env, print }: ControllerDependencies,
@@ -79,19 +79,19 @@ export async function runController(
   });
   const recorder = newEventRecorder(env, client, { component: name });
   const queue = new WorkQueue({ clock: env.clock });
-  const watched = await awaited(kinds, options.watches, parts, signal);
+  const watched = await waitForKind(kinds, options.watches, parts, signal);
   const informer = informers.of(watched);
   const turns = new Map<string, number[]>();
   let told = false;
   const add = (key: string, cause: Cause) => {
-    const [oldest = 0] = turns.get(key)?.slice(-busyTurns, 1 - busyTurns) ?? [];
+    const [oldest = 0] = turns.get(key)?.slice(-maxReconciles, 1 - maxReconciles) ?? [];
     if (env.clock.now() - oldest > busySpan) return queue.add(key, cause);
     if (!told)
       print(
         `${name}: ${key}: each reconcile makes a change that triggers another. Write only when the current state differs from the desired state.`,
       );
     told = true;
-    queue.addAfter(key, rest);
+    queue.addAfter(key, throttleMs);
   };
   const enqueue = (object: KubernetesObject) => add(keyOf(object), causeOf(object));
   informer.addHandler({ onAnyEvent: enqueue });
@@ -107,7 +107,7 @@ export async function runController(
       if (controller?.kind !== watched.kind) return;
       add(namespacedKey(watched.namespaced ? object.metadata.namespace : '', controller.name), causeOf(object));
     };
-    const owned = await awaited(kinds, kind, parts, signal);
+    const owned = await waitForKind(kinds, kind, parts, signal);
     cachedKinds.push(owned);
     informers.of(owned).addHandler({ onAnyEvent: owner });
   }
@@ -121,7 +121,7 @@ export async function runController(
     queue,
     onError: errorPrinter(name, queue, print),
     async reconcile(key, work) {
-      turns.set(key, [...(turns.get(key) ?? []), env.clock.now()].slice(-busyTurns));
+      turns.set(key, [...(turns.get(key) ?? []), env.clock.now()].slice(-maxReconciles));
       const place = splitKey(key);
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };

@@ -66,7 +66,9 @@ export interface Context {
   update(object: KubeObject): Promise<KubeObject>;
   /** Deletes an object. Succeeds if it is already gone. Fails with a conflict if it does not match `preconditions`. */
   delete(object: KubeObject, options?: { preconditions?: { uid?: string; resourceVersion?: string } }): Promise<void>;
-  /** Assigns a pod to a node. Fails with a conflict if it already has one. The API server does not check that it fits. */
+  /**
+   * Assigns a pod to a node. Fails with a conflict if it already has one. The API server does not check that it fits.
+   */
   bind(pod: KubeObject, node: string): Promise<void>;
   /** The cluster's time in ms since 1970. It stops while the cluster is paused. */
   now(): number;
@@ -122,7 +124,9 @@ export declare function controller(options: ControllerOptions): void;
 /** Starts a scheduler of your own beside the cluster's. */
 export declare function scheduler(options: SchedulerOptions): void;
 
-/** The name of this replica, which stays the same after a restart. Only under Test, in the leader election assignment. */
+/**
+ * The name of this replica, which stays the same after a restart. Only under Test, in the leader election assignment.
+ */
 export declare function identity(): string;
 
 /** A store outside the cluster. Only under Test, in the leader election assignment. */

@@ -17,7 +17,10 @@ import {
 /** The data source is invalid or not ready yet. */
 export class SourceError extends Error {}
 
-/** The name of the disk or snapshot that `driver` should copy, or undefined for an empty volume. Rejects with SourceError. */
+/**
+ * The name of the disk or snapshot that `driver` should copy, or undefined for an empty volume. Rejects with
+ * SourceError.
+ */
 export async function sourceOf(
   client: RestClient,
   claim: PersistentVolumeClaim,

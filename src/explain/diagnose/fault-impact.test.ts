@@ -11,7 +11,7 @@ const ailing = (name: string, role: string, how: FaultyProcess['how']): FaultyPr
   since: 1_000_000,
 });
 
-test('the store: an election, a majority without a spare, no majority', () => {
+test('etcd: an election, quorum without redundancy, and quorum loss', () => {
   const off = ailing('etcd-1', 'etcd', 'off');
   const two = store('killed', 'running', 'running');
   expect(faultImpact(off, { processes: two, storeLeader: 'etcd-1' }).sentence).toContain('The other 2 members elect');

@@ -41,7 +41,7 @@ it('reports the missing TLS Secret of an Ingress', async () => {
   expect((await ask())?.state).toBe('ok');
 });
 
-it('a program that was started a moment ago need not listen yet; later, or at another port, it is stuck', async () => {
+it('a container that just started need not listen yet; later, or on another port, it is stuck', async () => {
   const metadata = { name: 'web', namespace: 'default', uid: 'web-1' };
   const say = async (now: number, port = 80) => {
     const container = { name: 'web', ports: [{ containerPort: 80 }], readinessProbe: { httpGet: { port } } };
@@ -97,7 +97,7 @@ const readyPod = (container: object) => ({
   status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
 });
 
-it('a StatefulSet says so if the Service is missing that gives its pods their names', async () => {
+it("reports a StatefulSet's missing governing Service", async () => {
   const metadata = { name: 'db', namespace: 'default', uid: 'db' };
   const objects = {
     StatefulSet: [{ metadata, spec: { replicas: 1, serviceName: 'db' }, status: { readyReplicas: 1 } }],
@@ -168,7 +168,7 @@ it.each([
   ['HTTP probe failed with statuscode: 503', 'returns status 503;'],
   ['', 'the kubelet recorded no output.'],
   ['cat: /tmp/ready: No such file', 'fails: cat: /tmp/ready: No such file.'],
-])('a probe of which the kubelet says %s', async (said, says) => {
+])('a probe for which the kubelet reports %s', async (said, says) => {
   const state = { running: { startedAt: new Date(-60_000).toISOString() } };
   const objects = {
     Pod: [{ ...readyPod({}), status: { phase: 'Running', containerStatuses: [{ name: 'main', state }] } }],

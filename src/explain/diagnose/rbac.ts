@@ -88,7 +88,10 @@ export async function forbiddenIn(reader: ClusterReader, line: string): Promise<
   };
 }
 
-/** How a rule about the requested resource falls short: empty if it allows the request, undefined if it is about something else. */
+/**
+ * How a rule about the requested resource falls short: empty if it allows the request, undefined if it is about
+ * something else.
+ */
 export function ruleGap(
   { apiGroups, resources = [], verbs, resourceNames }: PolicyRule,
   { group, resource, verb }: Pick<DeniedRequest, 'group' | 'resource' | 'verb'>,

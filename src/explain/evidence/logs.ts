@@ -44,7 +44,8 @@ async function errorOf(
   [spec, status]: [Container, ContainerStatus, string],
   all: readonly Line[],
 ): Promise<Evidence[]> {
-  // A later successful request or reload shows that the program has recovered, unless rules find that the error still applies.
+  // A later successful request or reload shows that the program has recovered, unless rules find that the error still
+  // applies.
   const success = all.findLastIndex(({ text }) => served.test(text) || reloaded.test(text));
   const lines = all.filter(({ text }, i) => i > success || (isCheckable(text) && !isServedIn(all.slice(i + 1), text)));
   const texts = lines.map(({ text }) => text);

@@ -1,5 +1,5 @@
-// Evidence from the kubelet's Events: probes that keep failing although the pod is ready. The diagnosis of a pod that is
-// not ready explains its probe itself.
+// Evidence from the kubelet's Events: probes that keep failing although the pod is ready. The diagnosis of a pod that
+// is not ready explains its probe itself.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { type ClusterReader, eventsAbout, timeOfEvent } from '../cluster-reader.ts';

@@ -5,8 +5,8 @@ import type { TraceLog } from '../../trace/log.ts';
 import { formatDuration, type ObjectKey } from '../explanation.ts';
 import { asRecord } from '../narrate/names.ts';
 
-/** Revisions that are read for one answer. */
-const most = 100;
+/** The maximum number of revisions read per lookup. */
+const maxRevisions = 100;
 
 export interface LastChange {
   sentence: string;
@@ -34,7 +34,7 @@ export async function lastChange(
     .events({ gates: ['committed'], subject: { kind, name, ...(namespace ? { namespace } : {}) } })
     .filter((event) => revisionOf(event) <= revision)
     .sort((a, b) => revisionOf(b) - revisionOf(a))
-    .slice(0, most);
+    .slice(0, maxRevisions);
   let since: number | undefined;
   for (const event of writes) {
     const ago = `${formatDuration(now - event.time)} ago`;

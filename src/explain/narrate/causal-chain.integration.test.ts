@@ -5,7 +5,7 @@ import { causalChain } from './causal-chain.ts';
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const { cluster, send } = useSimulatedCluster();
 
-/** The story of the newest change of any pod. */
+/** The causal chain of the latest change to any pod. */
 function story(): string[] {
   const event = cluster.trace.events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' } }, 1)[0]!;
   return causalChain(cluster.trace, event).map(({ text }) => text.replace(/web-\w+(-\w{5})?/g, 'web-x'));

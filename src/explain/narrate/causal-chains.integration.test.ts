@@ -59,7 +59,7 @@ it('every causal chain leads back to the user', () => {
   expect(told(all.filter((event) => !cluster.trace.why(event).some(isYours)))).toEqual([]);
 });
 
-it('a start after a back-off comes of the container’s end', () => {
+it("a restart after a back-off is caused by the container's exit", () => {
   const start = decisions('crash').findLast(({ gate }) => gate === 'container')!;
   const ends = cluster.trace.why(start).filter(({ gate, will }) => gate === 'container' && !will?.endsWith('runs'));
   expect(ends.length).toBeGreaterThan(2);

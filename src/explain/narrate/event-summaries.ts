@@ -30,7 +30,7 @@ export function summarizeEvents(events: readonly CoreV1Event[]): EventSummary[] 
     const key = `${which} ${containerOf(event)}`;
     const group = groups.get(key) ?? { topic, events: [] };
     group.events.push(event);
-    // to the end: it is the newest now
+    // Move the group to the end, as the newest.
     groups.delete(key);
     groups.set(key, group);
   }

@@ -24,7 +24,10 @@ export function objectOf(subject: ObjectReference | undefined): string {
   return `${kind === 'Node' ? '' : `${kind} `}${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`.trim();
 }
 
-/** What pods are named after: "web-7d4b9c6f5" for its pod "web-7d4b9c6f5-x7k2p", "db" for "db-0"; the name of anything else. */
+/**
+ * What pods are named after: "web-7d4b9c6f5" for its pod "web-7d4b9c6f5-x7k2p", "db" for "db-0"; the name of anything
+ * else.
+ */
 export const ownerNameOf = (subject: ObjectReference | undefined): string =>
   (subject?.kind === 'Pod' ? subject.name.replace(/-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$/, '') : subject?.name) ??
   '';

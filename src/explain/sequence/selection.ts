@@ -140,7 +140,8 @@ export class Selection {
       if (tag !== 'competing write' || isInteractive(request))
         this.#addRead(request, client, tag === 'retry' ? 'read again' : 'read');
       this.#addRequest(request, tag, client);
-      // A reconcile keeps the version that was cached when it started, which explains a stale write after a newer event.
+      // A reconcile keeps the version that was cached when it started, which explains a stale write after a newer
+      // event.
       const [start] = index.senderOf(request);
       if (start?.gate === 'dequeue' && tag !== 'competing write') this.#addNote(start);
     };

@@ -4,7 +4,7 @@ export type Json = Record<string, unknown>;
 
 export interface StuckState {
   name: string;
-  /** Made one after the other, in the case's namespace unless the kind has none. */
+  /** Created in order, in the case's namespace unless cluster-scoped. */
   objects: Json[];
   /** "Kind name" to diagnose; @ is the case's namespace. */
   ask: string;

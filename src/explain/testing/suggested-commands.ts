@@ -1,4 +1,5 @@
-// Enumerates the commands in the diagnoses' source, and separates those that change the cluster from those that inspect it.
+// Enumerates the commands in the diagnoses' source, and separates those that change the cluster from those that inspect
+// it.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';

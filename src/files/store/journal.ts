@@ -101,7 +101,10 @@ export async function replayJournals(database: string, volume: StoredVolume): Pr
   }
 }
 
-/** Keeps a journal from a keystroke, or when the page is hidden or unloaded, until the edits are stored or `signal` aborts. */
+/**
+ * Keeps a journal from a keystroke, or when the page is hidden or unloaded, until the edits are stored or `signal`
+ * aborts.
+ */
 export function keepJournal(database: string, volume: StoredVolume, signal: AbortSignal): void {
   const key = `${prefixOf(database)}${volume.newId()}`;
   let isUnloading = false;

@@ -1,5 +1,5 @@
-// In a scenario, a well-known chart is replaced by Drydock's equivalent. Its release is recorded even if it has no objects,
-// so that later commands such as list, get values and rollback work.
+// In a scenario, a well-known chart is replaced by Drydock's equivalent. Its release is recorded even if it has no
+// objects, so that later commands such as list, get values and rollback work.
 
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import type { Chart } from '../chart/load.ts';

@@ -79,8 +79,6 @@ export interface BuildOptions {
   fromFiles?: boolean;
   /** --local: like `fromFiles`, but also without discovery or a default namespace. */
   local?: boolean;
-  /** For the error when no resources are given. */
-  verb?: string;
 }
 
 const noResourcesMessage = `You must provide one or more resources by argument or filename.

@@ -78,7 +78,10 @@ function* oldPostgresLayout(subject: Subject): Generator<string> {
     yield `Image "${subject.config.image}" is PostgreSQL 18 or later on a real cluster, which keeps its data elsewhere and exits if a volume is mounted at ${postgresData} ("unused mount/volume"). Use postgres:17, or set mountPath to ${postgresHome}.`;
 }
 
-/** By image, the variables whose trailing newline only the bundled entrypoint drops. initdb drops that of a password too. */
+/**
+ * By image, the variables whose trailing newline only the bundled entrypoint drops. initdb drops that of a password
+ * too.
+ */
 const trimmedVariables: Record<string, RegExp> = {
   postgres: /^POSTGRES_(?:USER|DB)$/,
   mysql: /^MYSQL_(?:USER|DATABASE|(?:ROOT_)?PASSWORD)$/,

@@ -1,5 +1,6 @@
-// Configures the node's pod CIDR and routes to the other nodes' pod CIDRs, as kubenet or kindnet does.
-// With `disableDefaultCNI` the routes are an add-on's job, and the network is ready once it has installed its CNI configuration.
+// Configures the node's pod CIDR and routes to the other nodes' pod CIDRs, as kubenet or kindnet does. With
+// `disableDefaultCNI` the routes are an add-on's job, and the network is ready once it has installed its CNI
+// configuration.
 // Invariant: the machine is reconfigured only when the configuration changes.
 
 import type { Node } from '../../api/generated/types.ts';

@@ -1,5 +1,6 @@
-// The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats, metrics and health endpoints,
-// plus /dial, which opens a TCP connection from the node for the API server's proxy. Upstream: pkg/kubelet/server.
+// The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats, metrics and health
+// endpoints, plus /dial, which opens a TCP connection from the node for the API server's proxy. Upstream:
+// pkg/kubelet/server.
 // Invariants: errors are plain text with upstream's status codes; requests are not authenticated, because only the API
 // server and the sandbox can reach the port.
 
@@ -99,7 +100,9 @@ function json(body: unknown): Response {
   return new Response(JSON.stringify(body), { headers: { 'Content-Type': 'application/json' } });
 }
 
-/** /inspect/connections and /inspect/NAMESPACE/POD[/connections|/storage], which upstream lacks: evidence for diagnoses. */
+/**
+ * /inspect/connections and /inspect/NAMESPACE/POD[/connections|/storage], which upstream lacks: evidence for diagnoses.
+ */
 async function inspect(
   parts: ServerParts,
   dials: DialLog,

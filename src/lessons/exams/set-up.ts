@@ -1,4 +1,5 @@
-// Sets up the tasks of a paper in a new cluster. It is not idempotent: after an interruption, start with another cluster.
+// Sets up the tasks of a paper in a new cluster. It is not idempotent: after an interruption, start with another
+// cluster.
 
 import type { Node } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';

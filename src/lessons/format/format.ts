@@ -44,7 +44,8 @@ export function outline(source: string): { yaml: string; intro: SourceLine[]; se
   if (!header)
     throw new LessonError('lesson.md', 1, 'expected front matter: title, summary and minutes between two "---" lines');
   const lines = sourceLines(text.slice(header.length), header.split('\n').length);
-  // Progress is stored by step index. In a lesson with "## " steps, underlined and indented headings have never been steps.
+  // Progress is stored by step index. In a lesson with "## " steps, underlined and indented headings have never been
+  // steps.
   const hasHashes = ({ heading, text }: SourceLine) => heading?.depth === 2 && text.startsWith('##');
   const usesHashes = lines.some(hasHashes);
   const intro: SourceLine[] = [];

@@ -1,6 +1,6 @@
 // Parses imported lessons. Each folder with a lesson.md is one lesson, and an invalid one does not affect the others.
-// Their IDs start with "~", so they cannot shadow a bundled lesson. Their checks are conditions: none of their code runs.
-// A folder with an index.json is a Killercoda scenario, whose scripts run only after consent (cluster-plan.ts).
+// Their IDs start with "~", so they cannot shadow a bundled lesson. Their checks are conditions: none of their code
+// runs. A folder with an index.json is a Killercoda scenario, whose scripts run only after consent (cluster-plan.ts).
 
 import { type ImportedLesson, splitLessons, type Texts } from '../../cluster/storage/learner/imported-record.ts';
 import { messageOf } from '../../lib/errors.ts';

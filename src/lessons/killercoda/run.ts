@@ -1,5 +1,5 @@
-// The scripts of a scenario in progress. Each step's set-up runs once, in order, when that step or a later one is opened.
-// Verification runs only on request, because it may change the cluster, and never during set-up.
+// The scripts of a scenario in progress. Each step's set-up runs once, in order, when that step or a later one is
+// opened. Verification runs only on request, because it may change the cluster, and never during set-up.
 
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';

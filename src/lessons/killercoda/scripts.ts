@@ -23,7 +23,10 @@ export interface ScriptResult {
 const maxOutput = 16_000;
 const uploadSeconds = 60;
 
-/** Runs a line in the learner's terminal, and resolves when it ends, with its exit code if known. `hangup` must end it and its jobs. */
+/**
+ * Runs a line in the learner's terminal, and resolves when it ends, with its exit code if known. `hangup` must end it
+ * and its jobs.
+ */
 export type TypeLine = (line: string, hangup: AbortSignal) => Promise<unknown>;
 
 /** Resolves to why `work` failed, or ''. */
@@ -81,7 +84,9 @@ export async function runForeground(script: Script, io: ScriptIo, type: TypeLine
   return { problem: problem && `${script.name} ${problem}.`, output: '' };
 }
 
-/** Repeats in the terminal what `work` noted about installers, because scripts hide their output or clear the screen. */
+/**
+ * Repeats in the terminal what `work` noted about installers, because scripts hide their output or clear the screen.
+ */
 export async function showingNotices(io: ScriptIo, type: TypeLine, work: () => Promise<unknown>): Promise<void> {
   await runLimited(`rm -f ${noticesFile}`, io, uploadSeconds);
   await work();

@@ -17,7 +17,7 @@ const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => 
 });
 const lessons = [lesson('01-a', 'A, or "a"', [['x'], ['y', 'z']]), lesson('02-b', 'B', [['x']])];
 
-test('what a student saves is what a teacher reads', () => {
+test("a student's file round-trips to the teacher", () => {
   const progress = { ...readProgress(undefined), started: true, passed: ['x', 'y'], helped: ['y'], began: 60_000 };
   const text = writeProgress('Ada', new Date(0), lessons, (id) =>
     id === '01-a' ? { ...progress, ended: 360_000 } : readProgress(undefined),
@@ -36,7 +36,7 @@ test('what a student saves is what a teacher reads', () => {
   );
 });
 
-test('other files are refused, and nonsense in one counts for nothing', () => {
+test('rejects other files and ignores invalid entries', () => {
   for (const text of ['', '[]', '{"drydock":"sandbox"}', '{"drydock":"progress","lessons":[]}'])
     expect(() => readStudent(text, lessons)).toThrow('is not a progress file');
   const strange = {

@@ -106,7 +106,9 @@ function answersIn(stored: unknown, { questions = [] }: LessonSummary): Pick<Res
   return valid.length > 0 ? { answers: Object.fromEntries(valid) } : {};
 }
 
-/** Renames entries to the reader's IDs. Those of imported lessons with one folder name depend on the order of import. */
+/**
+ * Renames entries to the reader's IDs. Those of imported lessons with one folder name depend on the order of import.
+ */
 function byLocalId(entries: Record<string, unknown>, lessons: readonly LessonSummary[]): Map<string, unknown> {
   const pairs = Object.entries(entries).flatMap(([key, entry]) => {
     const { title, source } = isObject(entry) ? entry : ({} as Record<string, unknown>);
@@ -220,8 +222,8 @@ export function formatCsv(rows: readonly (readonly (string | number)[])[]): stri
 }
 
 /**
- * The table for a spreadsheet: per lesson how many tasks passed, how many of them with help, and the minutes, followed by
- * a column per answered question.
+ * The table for a spreadsheet: per lesson how many tasks passed, how many of them with help, and the minutes, followed
+ * by a column per answered question.
  */
 export function toCsv(students: readonly Student[], lessons: readonly LessonSummary[]): string {
   const asked = lessons.flatMap(({ id, title, questions = [] }) =>

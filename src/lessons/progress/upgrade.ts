@@ -1,4 +1,5 @@
-// Continues a bundled lesson from progress format 1. The lesson then had the same tasks, but its objects had other names.
+// Continues a bundled lesson from progress format 1. The lesson then had the same tasks, but its objects had other
+// names.
 
 import type { LessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
@@ -31,7 +32,10 @@ export async function leaveFormerLesson(id: string, player: Player): Promise<voi
 
 const taskTimeout = 180_000;
 
-/** Replays the solution of the tasks that have passed, because later tasks build on their objects. Skips those `present` in the cluster. */
+/**
+ * Replays the solution of the tasks that have passed, because later tasks build on their objects. Skips those `present`
+ * in the cluster.
+ */
 export async function replayPassed(
   { lesson, checks }: { lesson: Lesson; checks: Record<string, Check> },
   passedBefore: readonly string[],

@@ -21,7 +21,10 @@ function byTask(actions: readonly Action[]): Action[][] {
   return groups;
 }
 
-/** `kill leader` and `cut leader` are not idempotent: they are done if as many members are affected as the script intends. */
+/**
+ * `kill leader` and `cut leader` are not idempotent: they are done if as many members are affected as the script
+ * intends.
+ */
 function isFaultInjected(action: Action, script: readonly Action[], { cluster }: Player): boolean {
   const [, verb] = /^(kill|cut)\s+leader$/.exec(action.text) ?? [];
   if (!verb) return false;

@@ -1,5 +1,6 @@
-// Plans the scenarios that test a lesson (verify.ts runs them). Each goes from the first step to the last. Together they
-// cover the solution, every alternative, every mistake, and "Show me" from every half-finished state of every step.
+// Plans the scenarios that test a lesson (verify.ts runs them). Each goes from the first step to the last. Together
+// they cover the solution, every alternative, every mistake, and "Show me" from every half-finished state of every
+// step.
 
 import type { Check } from '../check.ts';
 import { type Action, actionsByStep, parseActions, taskOf } from '../format/actions.ts';

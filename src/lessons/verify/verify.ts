@@ -1,5 +1,5 @@
-// Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint, and
-// a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
+// Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint,
+// and a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
 
 import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';

@@ -136,7 +136,9 @@ export class Resolver {
     return all.filter(({ content }) => content && (reference.where?.(content) ?? true));
   }
 
-  /** The targets that can supply a key or a port. Those in the same file are applied with it, so they replace the rest. */
+  /**
+   * The targets that can supply a key or a port. Those in the same file are applied with it, so they replace the rest.
+   */
   suppliers(usage: Usage): Entry[] {
     const targets = this.targets(usage);
     const local = targets.filter(({ source }) => source?.file === usage.from.source.file);

@@ -55,7 +55,9 @@ function typeLabel(node: SchemaNode | undefined): string {
 const descriptionOf = (node: SchemaNode | undefined) =>
   (node?.description() || node?.items()?.description() || '').slice(0, 10_000);
 
-/** The kinds of the object's apiVersion, or the apiVersions of its kind. All of them if the other field matches none. */
+/**
+ * The kinds of the object's apiVersion, or the apiVersions of its kind. All of them if the other field matches none.
+ */
 function typeValues(key: 'apiVersion' | 'kind', field: Field, { definitions }: AssistRequest): string[] {
   const all = [
     ...resources

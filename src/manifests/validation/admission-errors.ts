@@ -50,7 +50,10 @@ function podSecurity(pod: unknown, message: string): Finding[] {
   );
 }
 
-/** The amount of a resource, such as `limits.cpu`, in each container or in a PVC. A missing request defaults to the limit. */
+/**
+ * The amount of a resource, such as `limits.cpu`, in each container or in a PVC. A missing request defaults to the
+ * limit.
+ */
 function amounts(object: unknown, resource: string, containers = containersOf(object)): Field[] {
   const [, bound = 'requests', name = ''] = /^(?:(?:.*\/)?(requests|limits)\.)?(.*)/.exec(resource) ?? [];
   return (containers.length > 0 ? containers : [{ path: ['spec'] }]).map((owner) => {

@@ -34,7 +34,10 @@ export function missingIn(message = ''): Missing | undefined {
   return undefined;
 }
 
-/** The result of a dry run, without what differs from run to run, and with the status that a quota's controller would set. */
+/**
+ * The result of a dry run, without what differs from run to run, and with the status that a quota's controller would
+ * set.
+ */
 export function asPrerequisite(result: KubeObject): KubeObject {
   const { name, namespace, labels } = result.metadata;
   const object = { ...result, metadata: { name, namespace, labels } } as KubeObject;

@@ -1,4 +1,5 @@
-// Validates a file by dry runs, one object after the other. A verdict is cached until its object or the cluster changes.
+// Validates a file by dry runs, one object after the other. A verdict is cached until its object or the cluster
+// changes.
 
 import type { Diagnostic } from '../diagnostic.ts';
 import type { Manifest, ManifestFile } from '../manifest.ts';

@@ -24,7 +24,7 @@ import { echo, printf } from './printf.ts';
 import { readBuiltins } from './read.ts';
 import { set, shopt, umask } from './set.ts';
 
-/** Commands for the end of a shell (EXIT), of a function (RETURN), for Ctrl-C (INT) and for failures (ERR). Others are kept, and never come. */
+/** Sets handlers for EXIT, RETURN, INT (Ctrl-C) and ERR. Other signals are accepted but never delivered. */
 async function trap(args: string[], run: CommandContext): Promise<number> {
   const { traps } = run.state;
   const rest = args[0] === '--' || args[0] === '-p' ? args.slice(1) : args;
@@ -175,7 +175,7 @@ export const builtins: Record<string, ShellCommand> = {
   exec: async (args, run) => {
     if (args.length === 0) return 0;
     const code = await run.words(args, run);
-    // the command takes the place of a script; who types `exec bash` has a shell again
+    // The command replaces a script, but an interactive shell survives, as after `exec bash`.
     if (run.state.interactive) return code;
     run.state.traps.clear();
     throw new ControlFlow('exit', code);

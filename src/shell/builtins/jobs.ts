@@ -13,8 +13,8 @@ import type { Job, State } from '../interpreter/state.ts';
 /** The first job's PID. $$ is one less. */
 const firstPid = 4243;
 const maxJobs = 1000;
-/** ms that a job has to open its port. */
-const opening = 10_000;
+/** Timeout for a job to open its port, in ms. */
+const portTimeoutMs = 10_000;
 
 export function startJob(
   run: CommandContext,
@@ -61,7 +61,7 @@ export async function portOpened(
   void done.then(() => {
     ended = true;
   });
-  const until = clock.now() + opening;
+  const until = clock.now() + portTimeoutMs;
   while (!ended && ports.size === before && clock.now() < until && !run.signal?.aborted) await sleep(clock, 20);
 }
 

@@ -1,4 +1,5 @@
-// Failures and long-running commands. test/conformance/etcd/etcdctl.test.ts compares the output with the real program's.
+// Failures and long-running commands. test/conformance/etcd/etcdctl.test.ts compares the output with the real
+// program's.
 
 import { beforeEach, expect, test } from 'vitest';
 import { startEtcdTerminal } from '../../../test/support/etcd-terminal.ts';

@@ -14,7 +14,10 @@ import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { Input } from '../interpreter/streams.ts';
 
-/** The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP addresses. */
+/**
+ * The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP
+ * addresses.
+ */
 function network(cluster: Cluster | undefined, from: string | undefined): Pick<EtcdctlIo, 'dial' | 'endpoints'> {
   const fetchEtcd = cluster?.fetchEtcd?.bind(cluster);
   if (!cluster || !fetchEtcd)

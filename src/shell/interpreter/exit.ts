@@ -5,7 +5,7 @@ import { type CommandContext, ControlFlow } from '../command.ts';
 import { runAll } from './output-file.ts';
 import type { State } from './state.ts';
 
-/** Runs what a shell of its own runs, to its end: however it leaves, it does what it left to do (`trap ... EXIT`). Resolves with its exit code. */
+/** Runs `work` as a separate shell, then its EXIT trap however it ends. Resolves with the exit code. */
 export async function runUntilExit(run: CommandContext, work: () => Promise<number>): Promise<number> {
   let code: number;
   try {
@@ -25,7 +25,7 @@ export async function close(state: State): Promise<void> {
   await runAll(state.opened.splice(0));
 }
 
-/** Runs what `trap` set for a signal; resolves with the exit code that the shell ends with. */
+/** Runs a signal's trap and resolves with the shell's exit code. */
 export async function runTrap(signal: string, code: number, run: CommandContext): Promise<number> {
   const { state } = run;
   const command = state.traps.get(signal);

@@ -63,12 +63,12 @@ export function wordsOf(line: string, ifs = ' \t\n', count = Number.POSITIVE_INF
     from = found.index + found[0].length;
   }
   const rest = text.slice(from);
-  // one separator at the very end closes the last word
+  // A single trailing separator terminates the last field.
   if (rest !== '' || words.length === 0) words.push(words.length === count - 1 ? closed(rest, ifs) : rest);
   return words;
 }
 
-/** Without a single separator at its end: "a:" is the word "a". */
+/** Strips a single trailing separator: "a:" becomes "a". */
 function closed(rest: string, ifs: string): string {
   const last = rest.at(-1) ?? '';
   return ifs.includes(last) && ![...rest.slice(0, -1)].some((char) => ifs.includes(char)) ? rest.slice(0, -1) : rest;

@@ -7,13 +7,13 @@ import { parse, type Statement } from 'unbash';
 const prompt =
   /^[ \t]*(?:\$|%|➜|❯|PS [A-Za-z]:[^>\n]*>|[\w.-]+@[\w.-]+[: ]?[\w~./-]*[ ]?[$#%]|[\w.-]+ ~?[ ]?[$➜]|(?:controlplane|node\d+):[\w~./-]*[$#])[ \t]+(?=\S)/;
 
-/** The line without a prompt copied along; undefined if there was none. */
+/** Strips a pasted prompt. Undefined if the line has none. */
 export function withoutPrompt(line: string): string | undefined {
   const found = prompt.exec(line);
   return found ? line.slice(found[0].length) : undefined;
 }
 
-/** Line ends and spaces as a shell expects them. */
+/** Normalizes line endings and spaces. */
 export const plainText = (text: string): string =>
   text
     .replace(/^\uFEFF/, '')
@@ -24,7 +24,7 @@ export const plainText = (text: string): string =>
 /** Matches errors about incomplete input. */
 const early = /^(unterminated|expected ('do'|'done'|'then'|'fi'|'esac'|'\}'|'\)'|'\]\]'|command))/;
 
-/** The end of a here-document that is still missing, if any. */
+/** Whether a here-document is unterminated. */
 function openHereDocument(text: string): boolean {
   // A placeholder for further lines. If it lands in a here-document, that is unterminated.
   const mark = '\u0001';
@@ -56,7 +56,9 @@ export function isIncomplete(text: string): boolean {
   return atEnd && errors.every((error) => early.test(error.message));
 }
 
-/** With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`. */
+/**
+ * With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`.
+ */
 export function parseScript(text: string): { commands: Statement[]; error?: string } {
   const { commands, errors: [first] = [] } = parse(text);
   if (!first) return { commands: [...commands] };

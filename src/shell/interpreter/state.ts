@@ -124,7 +124,7 @@ export class State {
     pause?: Promise<void> | undefined;
     seed: number;
     passing: Map<string, Uint8Array<ArrayBuffer>>;
-    /** How many files of <(...) and >(...) there were. */
+    /** The number of process substitutions so far. */
     passed: number;
     /** ms, of the terminal's clock. */
     now(): number;

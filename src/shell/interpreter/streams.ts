@@ -160,7 +160,7 @@ export class Input {
   }
 }
 
-/** Pieces in a pipe from which on a writer that can should wait. */
+/** The number of buffered chunks at which a pipe applies backpressure. */
 const full = 16;
 
 /** A pipe between two commands. `broken` is called on a write after the reader has left or fallen too far behind. */

@@ -1,5 +1,5 @@
-// Where the terminal deliberately differs from the real programs: it protects the home directory, and accepts input that
-// earlier releases accepted.
+// Where the terminal deliberately differs from the real programs: it protects the home directory, and accepts input
+// that earlier releases accepted.
 
 import { Flags, flagList } from '../../command/flags.ts';
 import { absolute, home } from '../../files/path.ts';

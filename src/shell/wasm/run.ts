@@ -25,7 +25,9 @@ import { timeZoneFor } from './time-zone.ts';
 /** By shell, so that one simulation does not influence the next. */
 const shells = new WeakMap<object, { usage: Usage; slots: Slots }>();
 
-/** The terminal's files have wall-clock times, which `ls`, `find` and `tar` must not compare with a paused cluster's. */
+/**
+ * The terminal's files have wall-clock times, which `ls`, `find` and `tar` must not compare with a paused cluster's.
+ */
 const clockOf = (name: string, { io }: CommandContext): (() => number) =>
   /^(date|g?awk)$/.test(name) || io.node || isCryptoOrdered() ? () => io.clock.now() : Date.now;
 

@@ -12,7 +12,10 @@ const maxIdleWorkers = 6;
 /** A worker that has used more is not reused, because an idle one may not collect its garbage. */
 const maxIdleMemory = 32 * 2 ** 20;
 const callsPerTurn = 512;
-/** These run scripts or patterns, and may compute indefinitely. Under Node.js, the others do without a worker, which is faster. */
+/**
+ * These run scripts or patterns, and may compute indefinitely. Under Node.js, the others do without a worker, which is
+ * faster.
+ */
 const unboundedPrograms = /^(g?awk|bc|csplit|diff|expr|find|[ef]?grep|nl|sed|tac|tar)$/;
 const idle: Thread[] = [];
 

@@ -1,5 +1,7 @@
-<!-- Arranges the panes. The side column holds the editor, or the lesson; in a lesson the editor and the cluster view share the upper area.
-     All layouts use one grid, so that switching between them never remounts a terminal. -->
+<!--
+  Arranges the panes. The side column holds the editor, or the lesson; in a lesson the editor and the cluster view share
+  the upper area. All layouts use one grid, so that switching between them never remounts a terminal.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import Splitter from '../common/Splitter.svelte';

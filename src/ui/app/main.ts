@@ -25,7 +25,9 @@ export interface PageOptions {
   lessons: LessonCatalog;
 }
 
-/** Delays the window's load event until the returned function is called: it waits for a frame whose document is open. */
+/**
+ * Delays the window's load event until the returned function is called: it waits for a frame whose document is open.
+ */
 function delayLoadEvent(): () => void {
   const frame = document.createElement('iframe');
   frame.hidden = true;

@@ -20,7 +20,7 @@ afterEach(() => {
 });
 
 describe('the page', () => {
-  test('shows the cluster: control plane with the leader, nodes with what they are', async () => {
+  test('shows the control plane with its leader, and the nodes with their types', async () => {
     const { screen } = await openPage();
     await expect.element(screen.getByRole('button', { name: /etcd-1 leader · term 2/ })).toBeVisible();
     await expect.element(screen.getByRole('button', { name: /^manager-2 standby/ })).toBeVisible();
@@ -76,7 +76,7 @@ describe('the page', () => {
     await expect.element(screen.getByText('Deployment', { exact: true })).not.toBeInTheDocument();
   });
 
-  test('pauses, lists what waits, steps one at a time', async () => {
+  test('pauses, lists pending steps and single-steps', async () => {
     const { screen, cluster } = await openPage();
     await screen.getByRole('button', { name: 'Pause the cluster' }).click();
     const deployment = cluster.put('deployments', webDeployment(1));
@@ -159,7 +159,7 @@ describe('the page', () => {
     await expect.element(screen.getByText('The ReplicaSet controller created 1 pod for ReplicaSet web.')).toBeVisible();
   });
 
-  test('makes, renames and deletes files', async () => {
+  test('creates, renames and deletes files', async () => {
     const { screen, workspace } = await openPage();
     await choose('Files', 'New file');
     await screen.getByRole('textbox', { name: 'File name' }).fill('mine.yaml');

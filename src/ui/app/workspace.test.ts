@@ -85,7 +85,7 @@ test.each<[string, (page: Workspace) => unknown]>([
   ['the cluster works', ({ traffic }) => Object.assign(traffic, { active: new Map([['node-1', 'start a pod']]) })],
   ['a wire is cut', ({ faults }) => Object.assign(faults, { cuts: [{ a: 'etcd-1', b: 'etcd-2' }] })],
   ['something is selected', (page) => page.selection.select({ type: 'process', name: 'etcd-1' })],
-])('it does not doze while %s', (_, begin) => {
+])('the page does not idle while %s', (_, begin) => {
   const { page } = adopt(false);
   vi.advanceTimersByTime(40_000);
   begin(page);

@@ -1,4 +1,4 @@
-<!-- Line icons on a 16 x 16 grid, drawn for this page. Decorative: what carries meaning is the label beside or the button's name. -->
+<!-- Original line icons on a 16 x 16 grid. Decorative: the adjacent label or the button's name carries the meaning. -->
 <script lang="ts" module>
   const paths = {
     play: 'M5 3.5v9l7-4.5z',

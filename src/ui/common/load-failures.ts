@@ -1,5 +1,6 @@
 // Records every dynamic import that fails to download, so that `{#await import()}` blocks and event handlers need no
-// error branch of their own. Browsers may cache such a failure until the page is reloaded, so entries are never removed.
+// error branch of their own. Browsers may cache such a failure until the page is reloaded, so entries are never
+// removed.
 
 import { SvelteSet } from 'svelte/reactivity';
 import { messageOf } from '../../lib/errors.ts';

@@ -4,7 +4,7 @@ import { openReady, webDeployment } from '../testing/open-page.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
-/** Gives the focus to something as a key would, and presses Enter there. */
+/** Focuses an element as the keyboard would, and presses Enter. */
 async function enter(locator: { element(): Element }): Promise<void> {
   await userEvent.keyboard('{Shift}');
   (locator.element() as HTMLElement).focus();
@@ -25,7 +25,7 @@ test("focus moves to a button's replacement, and returns on close", async () => 
   await expect.element(member).toHaveFocus();
 });
 
-test('a button that is switched off for a moment has the focus again afterwards', async () => {
+test('a briefly disabled button regains focus', async () => {
   const { screen, cluster } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   void cluster.roll(cluster.put('deployments', webDeployment(1)));

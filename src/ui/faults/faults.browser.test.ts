@@ -18,7 +18,7 @@ test('a fault is injected from its card, predicts its effect, and can be undone'
   expect(cluster.processes().find(({ name }) => name === 'node-1')?.state).toBe('running');
 });
 
-test('a split network leaves a majority, and heals whole', async () => {
+test('a network partition keeps quorum, and heals completely', async () => {
   const { screen, cluster } = await openReady();
   await screen.getByRole('button', { name: 'Faults', exact: true }).click();
   await screen.getByRole('button', { name: 'Isolate etcd-1' }).click();

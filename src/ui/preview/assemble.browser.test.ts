@@ -9,7 +9,7 @@ const files: Record<string, Response> = {
 };
 const get = async (path: string) => files[path]?.clone() ?? new Response('', { status: 404 });
 
-test('puts style sheets and pictures inline and leaves out what could act', async () => {
+test('inlines style sheets and images, and removes active content', async () => {
   const html = await assemble(
     '<link rel="stylesheet" href="style.css"><script>alert(1)</script><h1 onclick="x()">Hi</h1><img src="/logo.svg"><img src="http://elsewhere.invalid/x.png"><a href="more">more</a><base href="http://evil.invalid">',
     get,

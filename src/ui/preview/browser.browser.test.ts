@@ -7,7 +7,7 @@ import { siteOf } from './sites.ts';
 
 const site = siteOf({ kind: 'pods', namespace: 'default', name: 'shop', port: '8080' });
 
-/** A server that sends its visitors to `?to=`, with a cookie. */
+/** A server that sets a cookie and redirects to `?to=`. */
 function shop() {
   const asked: string[] = [];
   const fetch = async (path: string, init: RequestInit = {}) => {

@@ -8,7 +8,9 @@ const site = siteOf({ kind: 'api', namespace: '', name: 'kubectl proxy', port: '
 const pod = '/api/v1/namespaces/default/pods/web:80/proxy/';
 const secrets = '/api/v1/secrets';
 
-/** While `kubectl proxy` runs; the pod's page `away` redirects to the Secrets. Resolves with the path that was answered. */
+/**
+ * While `kubectl proxy` runs; the pod's page `away` redirects to the Secrets. Resolves with the path that was answered.
+ */
 async function open(address: string, pageRequest: Partial<PageRequest> = {}): Promise<string> {
   const ports = new Map<number, LocalPort>([[8001, { kind: 'api' }]]);
   const fetch = async (path: string) =>

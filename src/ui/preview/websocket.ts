@@ -1,6 +1,7 @@
-// The client's side of a WebSocket (RFC 6455) over a raw connection, without extensions.
+// A WebSocket client (RFC 6455) over a raw connection, without extensions.
 //
-// Invariants: a message is at most 16 MiB; whatever goes wrong ends in one 'close', with code 1006 where the server sent none.
+// Invariants: a message is at most 16 MiB; any failure emits exactly one 'close', with code 1006 if the server sent
+// none.
 
 import type { TerminalSession } from '../../cluster/cluster.ts';
 import { randomInt } from '../../env/random.ts';

@@ -20,7 +20,10 @@
     if (!untrack(() => replay.automatic)) button.focus();
   }
 
-  /** Interacting with the card or the view takes control of an automatic replay; interacting with anything else stops it. */
+  /**
+   * Interacting with the card or the view takes control of an automatic replay; interacting with anything else stops
+   * it.
+   */
   function touched({ target }: Event) {
     if (!replay.automatic) return;
     if (target instanceof Element && (card?.contains(target) || target.closest('[data-pane="picture"]'))) replay.automatic = false;

@@ -139,7 +139,7 @@
     gap: 6px;
   }
 
-  /* the offer is a replay, too: the line needs the room */
+  /* The offer already has a replay button, and the track needs the space. */
   :global(section) + .tools > .btn:first-child {
     display: none;
   }

@@ -62,7 +62,10 @@ export class Replay {
     layout.showView('objects');
   }
 
-  /** Plays the minute that ends at the viewed time, or at the last thing that happened; with `from`, everything since then. */
+  /**
+   * Plays the minute that ends at the viewed time, or at the last thing that happened; with `from`, everything since
+   * then.
+   */
   start(from?: number, automatic = false): void {
     const log = this.#page.connection.cluster?.trace;
     if (!log) return;

@@ -1,4 +1,6 @@
-<!-- Why a sandbox could not be created. If space is short, also the list, so that the user can delete one and retry. -->
+<!--
+  Why a sandbox could not be created. If space is short, also the list, so that the user can delete one and retry.
+-->
 <script lang="ts">
   import { NoSpaceError } from '../../cluster/storage/index.ts';
   import { sentenceOf } from './format.ts';

@@ -77,7 +77,9 @@ export class Sharing {
     removeLinkFromUrl();
   }
 
-  /** A recipe that recreates the displayed state and its faults, without files. `stepwise` includes the user's actions. */
+  /**
+   * A recipe that recreates the displayed state and its faults, without files. `stepwise` includes the user's actions.
+   */
   async recipe(stepwise: boolean): Promise<SandboxRecipe> {
     const page = this.#page;
     const { cluster, past } = page.connection;

@@ -1,4 +1,5 @@
-// kubectl as the page runs it: one program (src/kubectl), loaded when first needed, with the editor's files and the cluster's clock.
+// kubectl as the page runs it: one program (src/kubectl), loaded when first needed, with the editor's files and the
+// cluster's clock.
 
 import type { KubectlResult } from '../../cluster/cluster.ts';
 import type { Clock } from '../../env/clock.ts';

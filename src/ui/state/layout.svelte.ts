@@ -14,7 +14,9 @@ export type Theme = 'system' | 'light' | 'dark';
 /** 'screen' scales with the window; 'projector' is large enough for a lecture hall. */
 export type TextSize = 'screen' | 'projector';
 
-/** A port of a Service or Pod, reached through the API server's proxy, or the API itself at the port of `kubectl proxy`. */
+/**
+ * A port of a Service or Pod, reached through the API server's proxy, or the API itself at the port of `kubectl proxy`.
+ */
 export interface PreviewTarget {
   kind: 'services' | 'pods' | 'ingresses' | 'published' | 'api';
   namespace: string;

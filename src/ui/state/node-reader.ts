@@ -1,4 +1,5 @@
-// Reads logs and pod inspections for diagnoses. The page repeats its diagnoses every few seconds, and each read wakes an emulated machine, so results are cached.
+// Reads logs and pod inspections for diagnoses. The page repeats its diagnoses every few seconds, and each read wakes
+// an emulated machine, so results are cached.
 
 import type { KubeObject } from '../../explain/cluster-reader.ts';
 import { pause } from './page-time.ts';

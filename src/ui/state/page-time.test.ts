@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { batchUpdate, countTraceEvents, isThrottled, pause } from './page-time.ts';
 
 test('updates are batched, and throttled while they keep arriving', async () => {
-  await pause(400); // Flushes updates left by other tests.
+  await pause(400); // Waits for updates queued by other tests.
   vi.useFakeTimers();
   onTestFinished(() => void vi.runAllTimers().useRealTimers());
   const [pods, nodes] = [vi.fn(), vi.fn()];

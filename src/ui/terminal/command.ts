@@ -1,6 +1,7 @@
 // The TTY of a running command: forwards keys to stdin, and interrupts on Ctrl-C unless in raw mode.
 //
-// Invariant: what was typed and never read by the command stays with the terminal (`unread`), as it stays in a tty's buffer; Ctrl-C empties that buffer.
+// Invariant: what was typed and never read by the command stays with the terminal (`unread`), as it stays in a tty's
+// buffer; Ctrl-C empties that buffer.
 
 import type { KubectlTty } from '../../kubectl/io.ts';
 import type { ShellIo } from '../../shell/command.ts';

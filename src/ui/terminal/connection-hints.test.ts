@@ -23,7 +23,7 @@ function start(explain: ExplainCall) {
   return { remarks, seen };
 }
 
-test('the remark stands between the complaint and the prompt, wherever the output is cut', async () => {
+test('the hint appears between the error and the prompt, for any chunking of the output', async () => {
   const output = bytes(`/ # wget shöp\r\n${failed}/ # `);
   for (let cut = 0; cut <= output.length; cut++) {
     const { remarks, seen } = start(async () => 'No shop.');
@@ -70,6 +70,6 @@ test.each<[string, ExplainCall]>([
   expect(seen.text).toBe(`${failed}/ # `);
 });
 
-test('a remark that quotes a container cannot steer the terminal', () => {
+test('a hint that quotes a container cannot inject control sequences', () => {
   expect(formatHint('it said \x1b[2J\nthis')).toBe('\x1b[33m→ it said  [2J this\x1b[0m\n');
 });

@@ -34,7 +34,7 @@ export class ConnectionHints {
   readonly #explain: ExplainCall;
   readonly #decoder = new TextDecoder();
   readonly #made = new Set<string>();
-  #questions = 0;
+  #diagnosisCount = 0;
   #printed = '';
   #waiting: Promise<void> | undefined;
 
@@ -43,7 +43,7 @@ export class ConnectionHints {
     this.#explain = explain;
   }
 
-  /** Resolves when all that was written is on the screen. */
+  /** Resolves when all output has been displayed. */
   get shown(): Promise<void> {
     return this.#waiting ?? Promise.resolve();
   }
@@ -63,7 +63,7 @@ export class ConnectionHints {
 
   #callsIn(data: Output): FailedConnection[] {
     const { speaker } = this;
-    if (!speaker || this.#questions >= maxDiagnoses) {
+    if (!speaker || this.#diagnosisCount >= maxDiagnoses) {
       this.#printed = '';
       return [];
     }
@@ -73,7 +73,7 @@ export class ConnectionHints {
     const lines = text.split('\n').slice(0, -1).map(plain);
     return lines.slice(known).flatMap((line, i) => {
       const clientError = parseClientError(line);
-      if (!clientError || this.#questions++ >= maxDiagnoses) return [];
+      if (!clientError || this.#diagnosisCount++ >= maxDiagnoses) return [];
       const before = [speaker.command.join(' '), ...lines.slice(0, known + i).slice(-20)];
       return { namespace: speaker.namespace, pod: speaker.pod, clientError, before };
     });

@@ -109,7 +109,7 @@ describe('LineEditor', () => {
     expect(many.made.line).toBe('get pod web-');
   });
 
-  test('lines that belong together are one entry of the history, drawn on lines of their own', async () => {
+  test('a multi-line command is one history entry, drawn on several lines', async () => {
     const { made, finish, written } = editor();
     made.input('cat <<EOF\r');
     finish('more');
@@ -144,7 +144,7 @@ describe('LineEditor', () => {
     expect(written().endsWith('\x1b[1A\r\x1b[39C')).toBe(true);
   });
 
-  test('Ctrl-R looks backwards through the history', () => {
+  test('Ctrl-R searches backwards through the history', () => {
     const { made, ran, written } = editor({ history: ['get pods', 'describe pod web', 'get nodes'] });
     made.input('half\x12pod');
     expect(made.line).toBe('describe pod web');
@@ -167,7 +167,7 @@ describe('LineEditor', () => {
     expect(made.line).toBe('get pods -A');
   });
 
-  test('ignores control characters that mean nothing', () => {
+  test('ignores unbound control characters', () => {
     const { made } = editor();
     made.input('a\x00\x1b[200~b');
     expect(made.line).toBe('ab');

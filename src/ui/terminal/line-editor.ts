@@ -1,6 +1,7 @@
 // A readline-style line editor with history and completion. Takes keys and produces terminal output.
 //
-// Invariants: the cursor is within the line; what was typed after Enter is kept until the next prompt. A command of several lines is one entry of the history.
+// Invariants: the cursor is within the line; what was typed after Enter is kept until the next prompt. A command of
+// several lines is one entry of the history.
 
 import { messageOf } from '../../lib/errors.ts';
 

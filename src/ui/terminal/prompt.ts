@@ -1,6 +1,6 @@
-// The prompt at which kubectl is typed: a line editor in front of a shell (src/shell), which is loaded with the first line.
+// The terminal's prompt: a line editor in front of the shell (src/shell), which is loaded on first use.
 //
-// Invariants: a prompt begins on a line of its own, whatever was printed last; what a background job prints goes above it.
+// Invariants: the prompt always starts on a new line; output from background jobs appears above it.
 
 import { currentSandbox } from '../../cluster/storage/list.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';

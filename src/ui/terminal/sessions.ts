@@ -16,7 +16,7 @@ export interface Session {
   input(data: string): void;
   resize(columns: number, rows: number): void;
   close(): void;
-  /** Whether a command runs that would take what is typed. */
+  /** Whether a running command would consume input. */
   busy?(): boolean;
   /** False if the prompt is busy or logged in to another node. */
   runScript?(script: TerminalScript): boolean;

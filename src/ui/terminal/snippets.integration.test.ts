@@ -1,4 +1,4 @@
-// The corpus of pasted snippets (test/corpus/snippets), pasted at the page's prompt in front of a cluster with hollow nodes.
+// Pastes the snippets of test/corpus/snippets at the page's prompt, against a cluster with hollow nodes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSnippets, snippetFiles, unseen } from '../../../test/corpus/snippets.ts';
@@ -65,7 +65,7 @@ test('modified built-in objects are exported in full', async () => {
   const path = '/api/v1/namespaces/kube-system/configmaps';
   const send = (method: string, to: string, type: string, body: object) =>
     cluster.fetch(to, { method, headers: { 'content-type': type }, body: JSON.stringify(body) });
-  // hollow nodes have no DNS, so it is made here as the addon manager makes it
+  // Hollow nodes have no DNS, so create it as the add-on manager would.
   await send('POST', `${path}?fieldManager=addon-manager`, 'application/json', {
     metadata: { name: 'coredns' },
     data: { Corefile: '.:53 {}' },
@@ -91,7 +91,7 @@ test('modified built-in objects are exported in full', async () => {
 });
 
 /** A prompt in a namespace of its own; `paste` resolves with what commands printed. */
-async function sitting(namespace: string) {
+async function openSession(namespace: string) {
   await cluster.fetch('/api/v1/namespaces', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
@@ -124,9 +124,9 @@ async function sitting(namespace: string) {
     rows: () => 50,
     write: (data) => {
       const text = typeof data === 'string' ? data : new TextDecoder().decode(data);
-      // the line being typed is drawn again with each key
+      // The input line is redrawn on each key.
       if (/^(\x1b\[\d+A)?\r\x1b\[J/.test(text)) return;
-      // pastes are marked while there is a prompt
+      // Bracketed paste is enabled only at the prompt.
       if (text.includes('\x1b[?2004')) idle = text.includes('\x1b[?2004h');
       seen += text.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, '').replaceAll('\r\n', '\n');
       look();
@@ -153,7 +153,7 @@ async function sitting(namespace: string) {
 test.each(snippetFiles())(
   '%s',
   async (file) => {
-    const paste = await sitting(`sitting-${file.slice(0, 2)}`);
+    const paste = await openSession(`sitting-${file.slice(0, 2)}`);
     const wrong: string[] = [];
     for (const snippet of readSnippets(file)) {
       const screen = await paste(snippet.text);

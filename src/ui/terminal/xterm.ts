@@ -1,4 +1,5 @@
-// xterm in the page's colours: copying with Ctrl-C when something is selected, pasting with Ctrl-V, and Shift-Tab to leave by keyboard.
+// xterm in the page's colours: copying with Ctrl-C when something is selected, pasting with Ctrl-V, and Shift-Tab to
+// leave by keyboard.
 
 import { FitAddon } from '@xterm/addon-fit';
 import { WebLinksAddon } from '@xterm/addon-web-links';

@@ -1,5 +1,5 @@
-// The page over the stand-in cluster, for looking at it and for measuring it: `npx vite` and open /src/ui/testing/. `?kinds` puts one of every kind into it,
-// `?pods=500` as many pods, `?rolling=10` replaces so many of them a second.
+// The page on a fake cluster, for development and benchmarks: run `npx vite` and open /src/ui/testing/. `?kinds` adds
+// one object of every kind, `?pods=500` adds pods, and `?rolling=10` replaces that many per second.
 
 import { parseAllDocuments } from 'yaml';
 import { lessonCatalog } from '../../lessons/index.ts';

@@ -1,5 +1,5 @@
-// A stand-in for a cluster, for component tests and for looking at the page without one: a handful of objects in memory, list, watch, create, patch and
-// delete over them, and a few hand-written reactions with trace events. Never shipped.
+// A fake cluster for component tests and development: in-memory list, watch, create, patch and delete, and a few
+// scripted reactions with trace events. Never shipped.
 
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';

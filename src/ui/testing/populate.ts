@@ -67,7 +67,7 @@ export function fillPods(cluster: FakeCluster, count: number): void {
   }
 }
 
-/** Replaces pod after pod, `perSecond` of them. Returns what ends it. */
+/** Replaces `perSecond` pods a second. Returns a function that stops. */
 export function rollPods(cluster: FakeCluster, perSecond: number): () => void {
   let i = 0;
   const pods = () => [...cluster.objects].filter(([key]) => key.startsWith('pods/')).map(([, pod]) => pod);

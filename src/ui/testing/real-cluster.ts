@@ -1,5 +1,5 @@
-// The page over a real cluster in workers, with hollow nodes, for browser tests. Starting one takes seconds, so the tests
-// of a file share it.
+// The page over a real cluster in workers, with hollow nodes, for browser tests. Starting one takes seconds, so the
+// tests of a file share it.
 
 import { mount, unmount } from 'svelte';
 import { expect, vi } from 'vitest';

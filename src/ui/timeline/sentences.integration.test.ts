@@ -178,7 +178,7 @@ it('a PVC, and a pod that waits for its volume', async () => {
   );
 });
 
-it('the leader of the store is killed, then a node', async () => {
+it('the etcd leader is killed, then a node', async () => {
   for (const name of ['etcd-1', 'etcd-2', 'etcd-3'])
     if (((await cluster().simulation.finish(cluster().inspect(name))) as { role?: string }).role === 'leader') {
       cluster().faults.kill(name);

@@ -1,4 +1,5 @@
-// The overlay on real kernels: node-1 has the pod `client` and node-2 `near`, in one rack; node-3 has `far`, in another.
+// The overlay on real kernels: node-1 has the pod `client` and node-2 `near`, in one rack; node-3 has `far`, in
+// another.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { racksConfig } from '../../../src/cluster/config/config.ts';

@@ -26,7 +26,10 @@ interface Options {
   seed?: number;
   /** A URL that serves `public/`, for Linux nodes that pull from registries. */
   assets?: string;
-  /** The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. Racks keep their nodes. */
+  /**
+   * The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. Racks keep their
+   * nodes.
+   */
   config?: ClusterConfig;
   /** The test's own hosted programs, for hollow nodes only. */
   programs?: Addon['programs'];

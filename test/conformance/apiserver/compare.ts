@@ -20,7 +20,10 @@ export interface Difference {
 /** Values that each server picks for itself. */
 const assigned =
   /^(resourceVersion|creationTimestamp|time|lastPhaseTransitionTime|lastTransitionTime|lastUpdateTime|nodePort|healthCheckNodePort)$/;
-/** Known differences: nulls deep inside objects, which we neither write nor own, and a field that upstream hides on read. */
+/**
+ * Known differences: nulls deep inside objects, which we neither write nor own, and a field that upstream hides on
+ * read.
+ */
 const omitted = /^f:(apiGroup|topologyKeys|internalTrafficPolicy)$/;
 const withoutIdentifiers = (text: string) =>
   text.replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|kube-api-access-\w{5}|10\.96\.\d+\.\d+/g, '<assigned>');
@@ -28,7 +31,10 @@ const withoutIdentifiers = (text: string) =>
 const managerOf = ({ manager, operation, subresource }: ManagedFieldsEntry) =>
   [manager, operation, subresource].join('/');
 
-/** A write to /scale can leave upstream with two entries for one manager, one of which it then loses. We do not copy that. */
+/**
+ * A write to /scale can leave upstream with two entries for one manager, one of which it then loses. We do not copy
+ * that.
+ */
 export const hasDuplicateManagers = ({ metadata: { managedFields = [] } }: KubeObject): boolean =>
   new Set(managedFields.map(managerOf)).size < managedFields.length;
 

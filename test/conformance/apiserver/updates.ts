@@ -14,7 +14,10 @@ import { chance, type Edit, edited, fieldsOf, generateEdit, jsonPatch, sparsePat
 import { signingRequest } from './lifecycle-manifests.ts';
 import { type ApiServerPair, type Call, warningsOf } from './pair.ts';
 
-/** Kinds that reconfigure the API server or make it open connections, that changed much after 1.34, or that are only stored here. */
+/**
+ * Kinds that reconfigure the API server or make it open connections, that changed much after 1.34, or that are only
+ * stored here.
+ */
 const excluded =
   /admissionregistration|apiextensions|apiregistration|flowcontrol|storagemigration|resource\.k8s|servicecidrs|ipaddresses|volumeattributesclasses/;
 
@@ -55,7 +58,9 @@ export const samples = [...workloads, ...network, ...storageKinds, ...cluster, .
     return { index, resource, object: JSON.parse(text) as KubeObject, status };
   });
 
-/** Builds a request from one server's copy of the object, which has that server's uid, resourceVersion and IP addresses. */
+/**
+ * Builds a request from one server's copy of the object, which has that server's uid, resourceVersion and IP addresses.
+ */
 type Write = (current: KubeObject) => Call;
 
 const patch = (path: string, type: keyof typeof patchTypes, body: unknown): Call => ({

@@ -1,5 +1,6 @@
-// Webhooks and scheduler extenders at a Service: a Deployment's pods on a hollow node whose network leads to a real HTTP server of this process. The API server finds them through the
-// Service and its EndpointSlices, as they come and go, and reaches them from their node.
+// Webhooks and scheduler extenders at a Service: a Deployment's pods on a hollow node whose network leads to a real
+// HTTP server of this process. The API server finds them through the Service and its EndpointSlices, as they come and
+// go, and reaches them from their node.
 
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';

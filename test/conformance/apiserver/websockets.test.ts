@@ -1,4 +1,5 @@
-// Plain WebSockets against a control plane over HTTPS, as dashboards and the official conformance tests open them: exec, logs and watches.
+// Plain WebSockets against a control plane over HTTPS, as dashboards and the official conformance tests open them:
+// exec, logs and watches.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import WebSocket from 'ws';

@@ -1,5 +1,5 @@
-// The official JavaScript client (@kubernetes/client-node) against a control plane over HTTPS: typed calls in each API group, every kind of patch, exec and
-// port-forward over WebSockets, logs.
+// The official JavaScript client (@kubernetes/client-node) against a control plane over HTTPS: typed calls in each API
+// group, every kind of patch, exec and port-forward over WebSockets, logs.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
-// The official JavaScript client (@kubernetes/client-node), and a control plane over HTTPS for it: what the client-node tests share.
+// The official JavaScript client (@kubernetes/client-node), and a control plane over HTTPS for it: what the client-node
+// tests share.
 
 import * as k8s from '@kubernetes/client-node';
 import { afterAll, beforeAll } from 'vitest';

@@ -1,4 +1,5 @@
-// Conformance: the garbage collector, and what goes with a namespace. Our own tests of the same behaviours, named as the official ones.
+// Conformance: the garbage collector and namespace deletion. Our own tests of the same behaviours, named as the
+// official ones.
 
 import { expect, test } from 'vitest';
 import { mergePatch, useCluster } from '../support/cluster.ts';

@@ -39,7 +39,7 @@ describe('Jobs', () => {
   test('Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition', async () => {
     const ns = await cluster.namespace();
     const rules = [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }];
-    // It ends well only the second time: then the file of the first is there.
+    // Succeeds only on the second attempt, which finds the first one's file.
     const spec = { parallelism: 1, completions: 1, backoffLimit: 0, podFailurePolicy: { rules } };
     await must(201, 'POST', jobs(ns), job('evicted', 'sleep 100000', spec));
     const [pod] = await podsWhen(ns, 'evicted', allReady(1));

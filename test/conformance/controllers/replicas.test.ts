@@ -1,4 +1,5 @@
-// Conformance: Deployments, ReplicaSets and ReplicationControllers. Our own tests of the same behaviours, named as the official ones.
+// Conformance: Deployments, ReplicaSets and ReplicationControllers. Our own tests of the same behaviours, named as the
+// official ones.
 
 import { describe, expect, test } from 'vitest';
 import { mergePatch, useCluster } from '../support/cluster.ts';

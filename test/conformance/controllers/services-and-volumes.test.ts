@@ -1,5 +1,5 @@
-// Conformance: endpoints of Services, the certificate in every namespace, and the lives of volumes and claims. Our own tests of the
-// same behaviours, named as the official ones.
+// Conformance: Service endpoints, the root CA in every namespace, and PV and PVC lifecycles. Our own tests, named after
+// the official ones.
 
 import { describe, expect, test } from 'vitest';
 import { mergePatch, useCluster } from '../support/cluster.ts';

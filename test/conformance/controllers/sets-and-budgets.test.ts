@@ -1,5 +1,5 @@
-// Conformance: what the controllers of daemon sets, stateful sets, disruption budgets and mirrored Endpoints do. Our own tests of the same
-// behaviours, named as the official ones.
+// Conformance: the DaemonSet, StatefulSet, disruption and EndpointSlice mirroring controllers. Our own tests, named
+// after the official ones.
 
 import { describe, expect, test } from 'vitest';
 import { mergePatch, useCluster } from '../support/cluster.ts';

@@ -48,7 +48,8 @@ function isUpstreamFault(ours: Outcome, real: Outcome): boolean {
   // It accepts a list in place of a string that has a format.
   if (ours.errors.some((error) => error.endsWith('of type string: "array"') && !real.errors.includes(error)))
     return true;
-  // If an object does not fit the schema of every owner's version, it fails an apply, and erases all owners on an update.
+  // If an object does not fit the schema of every owner's version, it fails an apply, and erases all owners on an
+  // update.
   if (real.status === 500) return real.errors.some((error) => error.includes('field not declared in schema'));
   const { managedFields: _, ...metadata } = (ours.object?.['metadata'] ?? {}) as KubeObject['metadata'];
   return isDeepStrictEqual({ ...ours, object: { ...ours.object, metadata } }, real);
@@ -82,7 +83,10 @@ export class Comparison {
     this.#servers = [ours, real];
   }
 
-  /** Returns the real server's outcome. A PUT gets each server's current resourceVersion. `context` is reported with a difference. */
+  /**
+   * Returns the real server's outcome. A PUT gets each server's current resourceVersion. `context` is reported with a
+   * difference.
+   */
   async send(call: Call, context?: unknown): Promise<Outcome & { same: boolean }> {
     const [ours, real] = (await Promise.all(
       this.#servers.map(async (send) => {

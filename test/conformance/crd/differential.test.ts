@@ -1,5 +1,6 @@
-// Generated CEL rules, CRD schemas and custom objects, sent to our API server and to the real one. CRD_SEEDS=1-200 runs a range of seeds, CRD_SEEDS=7 one.
-// Some seeds of `objects` fail on known differences in field ownership after a schema change (docs/differences.md).
+// Generated CEL rules, CRD schemas and custom objects, sent to our API server and to the real one. CRD_SEEDS=1-200 runs
+// a range of seeds, CRD_SEEDS=7 one. Some seeds of `objects` fail on known differences in field ownership after a
+// schema change (docs/differences.md).
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -11,7 +11,10 @@ const port = {
   properties: { name: text(15), port: { type: 'integer', nullable: true } },
 };
 
-/** By name: the schema of a field of `self`, then values for it. Maps have one key at most, since upstream iterates them in random order. */
+/**
+ * By name: the schema of a field of `self`, then values for it. Maps have one key at most, since upstream iterates them
+ * in random order.
+ */
 const fields: Record<string, [object, ...unknown[]]> = {
   name: [text(63), 'web', 'a/b/c', ' Héllo ', '12', '1.5', 'true', ''],
   namespace: [{ type: 'string', enum: ['default', 'kube-system'] }, 'default', undefined],
@@ -43,7 +46,10 @@ export const selfSchema = {
 export const randomSelf = (random: Random) =>
   Object.fromEntries(Object.entries(fields).map(([name, [, ...values]]) => [name, pick(random, values)]));
 
-/** By type: expressions separated by semicolons, in which $type stands for an expression of that type. 1.34 does not accept ext.Lists in new rules. */
+/**
+ * By type: expressions separated by semicolons, in which $type stands for an expression of that type. 1.34 does not
+ * accept ext.Lists in new rules.
+ */
 const grammar: Record<string, string> = {
   bool: `true; self.enabled; has(self.__namespace__); has(self.main.port); has(self.labels.a); !($bool); ($bool && $bool); ($bool || $bool);
     ($int < $int); ($int == $int); ($double >= $int); ($string == $string); ($string <= $string); ($strings != $strings); ($port == $port);

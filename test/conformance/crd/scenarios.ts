@@ -24,7 +24,10 @@ const dryRun = (group: string, spec: object) => ({
 const self = schemaType(selfSchema, false) as SchemaType;
 const costOf = (rule: string) => compileRule({ rule }, self).program?.maxCost(self.type) ?? Infinity;
 
-/** Compile errors and estimated costs. Each rule is put on a list long enough to exceed the budget slightly, where the error states the cost to seven digits. */
+/**
+ * Compile errors and estimated costs. Each rule is put on a list long enough to exceed the budget slightly, where the
+ * error states the cost to seven digits.
+ */
 const costs: Scenario = async (servers, random, group) => {
   for (let i = 0; i < 50; i++) {
     const rule = randomExpression(random, 'bool', 3);
@@ -128,7 +131,8 @@ const objects: Scenario = async (servers, random, group) => {
       const name = pick(random, ['a', 'b', 'c']);
       const isRead = specs.has(name) && chance(random, 0.1);
       const toStatus = specs.has(name) && hasStatus && chance(random, 0.25);
-      // Two upstream faults are avoided. The part that an endpoint ignores changes owners in other versions, and erases all owners if it has a wrong type.
+      // Two upstream faults are avoided. The part that an endpoint ignores changes owners in other versions, and erases
+      // all owners if it has a wrong type.
       const version = isRead || !hasStatus ? pick(random, ['v1', 'v2']) : name === 'c' ? 'v2' : 'v1';
       const noise = toStatus ? [0, 0.05] : [0.05, hasStatus ? 0 : 0.05];
       const apiVersion = `${group}/${version}`;

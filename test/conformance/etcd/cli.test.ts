@@ -1,4 +1,5 @@
-// npm run etcd: three members in one process, spoken to over HTTP, killed with SIGKILL in the middle of writes, and started again on the same data.
+// npm run etcd: three members in one process, called over HTTP, killed with SIGKILL during writes and restarted on the
+// same data.
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -96,7 +97,7 @@ test('two processes never share a data directory; what cannot start says why and
   expect(await fail('--members=none')).toEqual([2, 'etcd: --members must be a whole number from 1 to 9, not "none"']);
 }, 60_000);
 
-test('killed in the middle of writes and started again, it has everything that was acknowledged; its snapshot starts another', async () => {
+test('acknowledged writes survive a kill and restart, and a snapshot restores a new cluster', async () => {
   const directory = await temporary();
   const acknowledged = new Map<string, number>();
   for (let round = 1; round <= 2; round++) {

@@ -1,4 +1,5 @@
-// A cluster of three: membership, maintenance, handing over; lock and election; users and roles while there are none.
+// Cases for three members: membership, maintenance, leadership transfer, locks, elections, and empty user and role
+// lists.
 
 import { b, type ParityCase } from './pair.ts';
 
@@ -64,7 +65,7 @@ for (const url of [
     });
 for (const urls of [[], ['http://x:1', 'bad'], ['bad', 'http://x:1'], ['http://x:1', 'http://x:1']])
   add(`add ${JSON.stringify(urls)}`, 'cluster/member/add', learner(urls));
-// not done: to an address that is free. A learner that gets one is a voter to etcd 3.4 from then on
+// Updating to an unused URL is omitted: etcd 3.4 would turn the learner into a voter.
 add('update nobody', 'cluster/member/update', {});
 add('update a stranger', 'cluster/member/update', { ID: 5, peerURLs: ['http://x:1'] });
 add('update a stranger to nothing', 'cluster/member/update', { ID: 5, peerURLs: ['bad'] });
@@ -93,7 +94,7 @@ add('a follower hands over to a stranger', 'maintenance/transfer-leadership', { 
 add('who leads', 'maintenance/status', {}, { member: 'leader', keep: { leader: 'leader' } });
 add('hand over to oneself', 'maintenance/transfer-leadership', { targetID: '$leader' }, { member: 'leader' });
 
-// maintenance; etcd does not survive an alarm of no kind
+// Maintenance. An alarm without a type crashes etcd.
 for (const member of ['leader', 'follower'] as const) {
   add(`status of a ${member}`, 'maintenance/status', {}, { member });
   add(`hash of a ${member}`, 'maintenance/hash', {}, { member });

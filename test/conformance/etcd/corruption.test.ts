@@ -1,4 +1,5 @@
-// Seeded damage to the files of a data directory. DRYDOCK_CORRUPTION_SEEDS=N DRYDOCK_CORRUPTION_FROM=S runs N seeds from S.
+// Seeded damage to the files of a data directory. DRYDOCK_CORRUPTION_SEEDS=N DRYDOCK_CORRUPTION_FROM=S runs N seeds
+// from S.
 
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

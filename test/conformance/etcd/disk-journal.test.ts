@@ -1,4 +1,5 @@
-// A log in IndexedDB behind its journal, with files that fail on command. The real files are in test/browser/etcd-kills.test.ts.
+// A log in IndexedDB behind its journal, with files that fail on command. The real files are in
+// test/browser/etcd-kills.test.ts.
 
 import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';

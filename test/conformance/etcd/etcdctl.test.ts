@@ -10,7 +10,10 @@ import { startEtcdTerminal } from '../../support/etcd-terminal.ts';
 import { hasRealEtcd, type RealEtcd, startRealEtcd } from '../../support/real-etcd.ts';
 import { cases, differences } from './etcdctl-cases.ts';
 
-/** Masks what varies between two etcds: log lines, addresses, IDs, hashes, sizes, times, Raft positions and column widths. */
+/**
+ * Masks what varies between two etcds: log lines, addresses, IDs, hashes, sizes, times, Raft positions and column
+ * widths.
+ */
 const mask = (text: string) =>
   text
     .replace(/^\{"level".*\n/gm, '')

@@ -1,4 +1,5 @@
-// Keys and values: every combination of a range's options, puts and deletes with all their flags, transactions inside transactions, compaction.
+// Keys and values: every combination of a range's options, puts and deletes with all their flags, transactions inside
+// transactions, compaction.
 
 import { b, type ParityCase } from './pair.ts';
 

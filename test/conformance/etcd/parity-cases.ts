@@ -1,4 +1,5 @@
-// Calls of the v3 API in one long session: each builds on those before it. Keys and values are written as text and sent as base64.
+// Calls of the v3 API in one long session: each builds on those before it. Keys and values are written as text and sent
+// as base64.
 
 import { b, type ParityCase } from './pair.ts';
 

@@ -1,4 +1,5 @@
-// The same calls to ours and to Debian's etcd, answers and errors compared field by field. Each set of calls is one long session on a pair of its own.
+// Compares our responses and errors with Debian's etcd, field by field. Each set of calls is one session on a fresh
+// pair.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { skipIf } from '../../../src/lib/testing/skip.ts';

@@ -1,5 +1,5 @@
-// Sequences of random calls to ours and to Debian's etcd, one seed each; each ends in a watch of all that it did. A seed that fails is named:
-// DRYDOCK_PARITY_SEED=<seed> begins with it, DRYDOCK_PARITY_SEQUENCES=<number> runs that many.
+// Sends seeded random call sequences to our etcd and Debian's, each ending with a watch of all its changes. Failures
+// name the seed. DRYDOCK_PARITY_SEED sets the first seed, and DRYDOCK_PARITY_SEQUENCES the count.
 
 import { expect } from 'vitest';
 import { seededRandom } from '../../../src/env/random.ts';

@@ -1,4 +1,4 @@
-// Conformance: what the scheduler refuses, and whom it preempts. Our own tests of the same behaviours, named as the official ones.
+// Conformance: scheduler predicates and preemption. Our own tests, named after the official ones.
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { mergePatch, useCluster } from '../support/cluster.ts';
@@ -23,7 +23,7 @@ const unschedulable = (ns: string, name: string, text: string) =>
   });
 let nodes: string[];
 
-/** Both nodes have ten of what only these tests ask for. */
+/** Both nodes get ten units of an extended resource that only these tests request. */
 beforeAll(async () => {
   const { body } = await until('/api/v1/nodes', (answer) => answer.body.items?.length === 2);
   nodes = body.items.map(({ metadata }: Any) => metadata.name);
@@ -87,7 +87,9 @@ describe('SchedulerPredicates', () => {
 });
 
 describe('SchedulerPreemption', () => {
-  /** Two nodes, filled by pods of low and medium priority; then a pod that is worth more. Returns the namespace and who had to go. */
+  /**
+   * Fills two nodes with low and medium priority pods, then adds a higher one. Returns the namespace and the victims.
+   */
   async function preempt(priorityClassName: string, space?: string): Promise<{ victim: Any; ns: string }> {
     const ns = await cluster.namespace();
     const path = core(ns, 'pods');

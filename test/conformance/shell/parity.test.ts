@@ -1,4 +1,4 @@
-// The page's shell beside the real bash: the same scripts (test/corpus/scripts.txt), what each prints and the code it ends with.
+// Compares the output and exit codes of our shell and real bash on test/corpus/scripts.txt.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

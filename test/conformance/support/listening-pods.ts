@@ -1,4 +1,5 @@
-// Pods of a hollow node, as if a server listened on one of their ports: a second door to a headless cluster, behind which port 80 of every pod answers in capitals.
+// Fakes listening pods on hollow nodes: a second endpoint of a headless cluster, through which port 80 of every pod
+// echoes in upper case.
 
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';

@@ -7,7 +7,9 @@ interface Listed {
   metadata: { name: string; resourceVersion: string };
 }
 
-/** Expects every object of the fixture and none that was deleted; then scales the Deployment from `replicas` to `next`. */
+/**
+ * Expects every object of the fixture and none that was deleted; then scales the Deployment from `replicas` to `next`.
+ */
 export async function expectHarbour(fetch: Fetch, replicas: number, next: number): Promise<void> {
   const json = async <T>(path: string, init?: RequestInit): Promise<T> => {
     const response = await fetch(path, init);

@@ -1,4 +1,5 @@
-// The seeds of the loops that npm test runs, in two files so that they share the cores. `npm run simulate -- --loops` is made for long runs.
+// The controller simulation seeds for `npm test`, split over two files to run in parallel. Use `npm run simulate --
+// --loops` for long runs.
 
 import { describe } from 'vitest';
 import { testBatch } from '../seed-batch.ts';

@@ -12,10 +12,10 @@ import { nodes } from '../../../src/client/index.ts';
 import { startControllerManager } from '../../../src/controllers/index.ts';
 import { pick, randomInt, seededRandom } from '../../../src/env/random.ts';
 import { Simulation } from '../../../src/env/simulated/simulation.ts';
-import { completions, daemons, disks, ordinals } from './stories-identities.ts';
-import { budget, cascade, rollout } from './stories-replicas.ts';
-import { type Scenario, type Stage, times } from './story.ts';
-import { RandomFaults } from './troubles.ts';
+import { RandomFaults } from './faults.ts';
+import { type Scenario, type Stage, times } from './scenario.ts';
+import { completions, daemons, disks, ordinals } from './scenarios-identities.ts';
+import { budget, cascade, rollout } from './scenarios-replicas.ts';
 
 export const scenarios = { rollout, budget, ordinals, daemons, completions, disks, cascade };
 

@@ -29,7 +29,9 @@ export interface ProxySnapshot extends Snapshot {
   reservedPorts: readonly number[];
   /** Why a PEM certificate and key are unusable, if they are. */
   keyPairError(pair: KeyPair): string | undefined;
-  /** The CAs that an HTTPS listener's clients need a certificate from, if any. Absent: the proxy cannot verify clients. */
+  /**
+   * The CAs that an HTTPS listener's clients need a certificate from, if any. Absent: the proxy cannot verify clients.
+   */
   clientCa?(gateway: Gateway, listener: Listener): { pem: string } | Problem | undefined;
   /** Validates `addresses` and `parametersRef`. By default, only IP addresses and no parameters are accepted. */
   infrastructureProblem?(gateway: Gateway): Problem | undefined;

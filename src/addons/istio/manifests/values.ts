@@ -160,7 +160,9 @@ export function parseInstallOptions(options: InstallOptions): {
   };
 }
 
-/** Whether a setting is the profile, a supported field of MeshConfig or a gateway, or disables what we never install. */
+/**
+ * Whether a setting is the profile, a supported field of MeshConfig or a gateway, or disables what we never install.
+ */
 function isSatisfied(spec: Tree, path: Path): boolean {
   const name = path.join('.');
   if (name.endsWith('meshConfig.pathNormalization.normalization')) return get(spec, path) !== 'NONE';

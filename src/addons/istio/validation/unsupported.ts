@@ -15,7 +15,9 @@ const unsupportedKinds: Partial<Record<Kind, string>> = {
   ProxyConfig: 'use the pod annotation proxy.istio.io/config',
 };
 
-/** `fields` are separated by spaces. Each is the end of a path, with or without list indexes, optionally with "=VALUE". */
+/**
+ * `fields` are separated by spaces. Each is the end of a path, with or without list indexes, optionally with "=VALUE".
+ */
 type Row = [fields: string, reason: string];
 
 const waypointTargets: Row = [

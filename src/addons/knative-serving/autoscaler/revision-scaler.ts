@@ -1,5 +1,6 @@
 // The autoscaling loop of one Revision: samples the load every second, decides every two, and requests a reconcile only
-// when the plan changes. It stops while the Revision is idle at zero pods. Upstream: pkg/autoscaler/scaling/multiscaler.go.
+// when the plan changes. It stops while the Revision is idle at zero pods. Upstream:
+// pkg/autoscaler/scaling/multiscaler.go.
 
 import { type Cancel, every } from '../../../env/clock.ts';
 import type { AutoscalerReport, AutoscalerSample } from '../api/autoscaler-report.ts';

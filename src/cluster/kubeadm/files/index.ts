@@ -5,7 +5,9 @@ import { certificateFiles } from './certificates.ts';
 import { type ControlPlaneNode, kubernetesDir } from './layout.ts';
 import { manifestFiles } from './manifests.ts';
 
-/** Contents by absolute path. The manifests come last, so that writing in order starts no pod before its files exist. */
+/**
+ * Contents by absolute path. The manifests come last, so that writing in order starts no pod before its files exist.
+ */
 export async function nodeFiles(
   input: ControlPlaneNode & { pki: ClusterPki; now: number },
 ): Promise<Record<string, string>> {

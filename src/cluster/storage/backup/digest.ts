@@ -57,7 +57,9 @@ function desiredStateOf(value: string): unknown {
   return [own, rest];
 }
 
-/** Covers the current objects of an etcd backup, apart from what an idle cluster rewrites, such as status and Leases. */
+/**
+ * Covers the current objects of an etcd backup, apart from what an idle cluster rewrites, such as status and Leases.
+ */
 export function digestOfObjects(store: string): Promise<string> {
   const versions: Version[] = [];
   for (const chunk of readBackup(store).chunks) readPiece(chunk, versions);

@@ -1,7 +1,7 @@
 // Stores the learner's imported lessons in IndexedDB.
 //
-// Earlier releases kept whole collections in localStorage, and a tab of one may write them at any time. They are part of
-// every read, and leave localStorage only after the transaction that holds them has committed.
+// Earlier releases kept whole collections in localStorage, and a tab of one may write them at any time. They are part
+// of every read, and leave localStorage only after the transaction that holds them has committed.
 
 import type { DBSchema } from 'idb';
 import { attempt } from '../../../lib/errors.ts';

@@ -58,7 +58,9 @@ export function resolvePath(root: string, name: string): string {
   return segments.join('/');
 }
 
-/** The files in a folder. A scenario also gets those outside it that its index names, and the pictures that these name. */
+/**
+ * The files in a folder. A scenario also gets those outside it that its index names, and the pictures that these name.
+ */
 function textsOf(root: string, texts: Texts): Texts {
   const strings = texts[`${root}index.json`]?.match(/"(?:[^"\\]|\\.)*"/g) ?? [];
   const named = new Set(strings.map((each) => resolvePath(root, attempt(() => JSON.parse(each).trim()) ?? '')));

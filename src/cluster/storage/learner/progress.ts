@@ -125,7 +125,9 @@ export function upgradeProgress(): void {
   }
 }
 
-/** Gives a new lesson the progress of its ID that has no source, because an earlier release could not store the import. */
+/**
+ * Gives a new lesson the progress of its ID that has no source, because an earlier release could not store the import.
+ */
 export function adoptProgress({ id, source }: Lesson): void {
   const key = progressKeyOf({ id, source: '' });
   const stored = read(key);

@@ -40,7 +40,10 @@ export interface ClosedPort {
 const format = ({ protocol, address, port }: SocketAddress) =>
   `${protocol} ${isLoopback(address) ? `${address.includes(':') ? `[${address}]` : address}:` : ''}${port}`;
 
-/** Whether the pod accepts connections to a port of its IP address. `orAtStop`: while it has no sockets, go by those that it had when it was last stopped. */
+/**
+ * Whether the pod accepts connections to a port of its IP address. `orAtStop`: while it has no sockets, go by those
+ * that it had when it was last stopped.
+ */
 export async function checkPort(
   reader: ClusterReader,
   pod: Pod,

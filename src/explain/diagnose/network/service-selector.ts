@@ -27,7 +27,10 @@ export async function servicesSelecting(reader: ClusterReader, pods: readonly Po
   );
 }
 
-/** Evidence that the Service was meant for this pod. A shared label key alone is none: every `kubectl run` pod has `run`. */
+/**
+ * Evidence that the Service was meant for this pod. A shared label key alone is none: every `kubectl run` pod has
+ * `run`.
+ */
 function resemblance({ metadata: { name, labels = {} } }: Pod, { metadata, spec }: Service): number {
   const values = Object.values(labels);
   const byLabels = Object.entries(spec.selector ?? {}).map(([key, value]): number => {

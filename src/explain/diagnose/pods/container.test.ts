@@ -36,7 +36,7 @@ it.each([
 
 const at = (minute: number) => `2026-01-01T00:0${minute}:00Z`;
 
-/** Why a container waits that ran from minute 1 to 2 and ended so, after the kubelet told of killing it at that minute. */
+/** Diagnoses a container that ran from minute 1 to 2, given its exit code and a Killing Event at `minute`. */
 async function whyAfter(exitCode: number, killing: string, minute: number, reason = 'CrashLoopBackOff') {
   const pod = { kind: 'Pod', metadata: { name: 'web', namespace: 'default', uid: 'u' }, spec: {} } as Pod;
   const involvedObject = { uid: 'u', fieldPath: 'spec.containers{web}' };

@@ -49,7 +49,10 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
   return (await explainKill(reader, of)) ?? explainRetry(reader, of);
 }
 
-/** Between crashes, a failing probe is only a symptom. The crash stops counting once the new instance has run twice as long. */
+/**
+ * Between crashes, a failing probe is only a symptom. The crash stops counting once the new instance has run twice as
+ * long.
+ */
 async function explainRetry(reader: ClusterReader, of: ContainerOf): Promise<Explanation | undefined> {
   const { state, lastState, restartCount = 0 } = of.status;
   const end = lastState?.terminated;

@@ -4,7 +4,9 @@ import type { Executable } from '../../../cri/inspection.ts';
 import { code, type Finding, finding } from '../../explanation.ts';
 import { enableEmulation } from './emulation.ts';
 
-/** `line`: the runtime's error. `executable`: what the container's command resolves to, where the node could read it. */
+/**
+ * `line`: the runtime's error. `executable`: what the container's command resolves to, where the node could read it.
+ */
 export function execFailure(line: string, executable: Executable | undefined): Finding | undefined {
   const badFormat = /exec format error/i.test(line);
   if (!badFormat && !/^(?:exec |standard_init_linux).*no such file/i.test(line)) return undefined;

@@ -33,7 +33,7 @@ async function why(image: string, message: string): Promise<string | undefined> 
   return (await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' }))?.sentence;
 }
 
-it('an image that cannot be fetched: a typo, a tag, a password and a silent registry are told apart', async () => {
+it('distinguishes pull failures: a typo, a missing tag, credentials and an unreachable registry', async () => {
   expect(await why('ngnix:1.26', 'docker.io/library/ngnix:1.26: not found')).toBe(
     'Its image `ngnix:1.26` cannot be pulled: there is no image of this name and tag. Did you mean `nginx:1.26`?',
   );
@@ -45,7 +45,7 @@ it('an image that cannot be fetched: a typo, a tag, a password and a silent regi
   expect(await why('registry.example:5000/app', 'dial tcp: no such host')).toMatch(/its registry is unreachable\.$/);
 });
 
-it('so are an image that is too large and a damaged one', async () => {
+it('distinguishes an oversized image from a corrupt one', async () => {
   expect(await why('a/b', 'it is too large when unpacked: the image size limit is 1074 MB')).toMatch(
     /the page's image size limit\.$/,
   );

@@ -88,7 +88,7 @@ export async function errorInLog(
     if (/\b(?:info|notice|warn(?:ing)?)\b[\]:]|favicon\.ico/i.test(line)) continue;
     // Servers try privileged tuning at startup and carry on when it is denied.
     if (/not permitted/i.test(line) && !lines.slice(-3).includes(line)) continue;
-    // nslookup reports each search domain that it tries, also on its way to an answer; the longest is the closest to what was asked.
+    // nslookup reports each search domain it tries, even if a later one resolves. The longest is closest to the query.
     const tried = /server can't find/.test(line) && !lines.some((each) => each.startsWith('Name:'));
     const host =
       tried &&

@@ -43,7 +43,9 @@ async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanati
   return (await explainContainers(reader, pod)) ?? explainReadiness(reader, pod);
 }
 
-/** One container often fails because another does, so all failures are given. One that cannot even start comes first. */
+/**
+ * One container often fails because another does, so all failures are given. One that cannot even start comes first.
+ */
 async function explainContainers(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
   const failures: { why: Explanation; hasRun: boolean }[] = [];
   for (const [spec, status, who] of containersOf(pod)) {
@@ -80,7 +82,10 @@ export function containersOf(pod: Pod): [Container, ContainerStatus, string][] {
   return pending.length > 0 ? pending.slice(0, 1) : main;
 }
 
-/** A running container that holds the pod back: an init container that has not finished, or any whose probe has not passed. */
+/**
+ * A running container that holds the pod back: an init container that has not finished, or any whose probe has not
+ * passed.
+ */
 async function explainUnready(reader: ClusterReader, { pod, spec, status, who }: ContainerOf): Promise<Explanation> {
   const age = reader.now - Date.parse(status.state?.running?.startedAt ?? '') || 0;
   if (pod.spec.initContainers?.includes(spec) && spec.restartPolicy !== 'Always') {

@@ -82,7 +82,7 @@ async function waitingClaims(reader: ClusterReader, pod: Pod, message: string): 
 
 export interface Refusal {
   nodes: string[];
-  /** Said of one or all nodes: "has too little CPU". */
+  /** A predicate for one or all nodes: "has too little CPU". */
   text: string;
   /** The answer if every node refuses for this reason. */
   whole: Omit<Explanation, 'state'>;
@@ -100,7 +100,10 @@ const nodeRefusals = (pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): R
   ...takenPorts(pod, nodes, pods),
 ];
 
-/** Whether an unschedulable pod fits on the node of `old` once that is gone. Rules between pods are assumed to hold if they are those of `old`. */
+/**
+ * Whether an unschedulable pod fits on the node of `old` once that is gone. Rules between pods are assumed to hold if
+ * they are those of `old`.
+ */
 export async function fitsInPlaceOf(reader: ClusterReader, pod: Pod, old: Pod): Promise<boolean> {
   const { message = '' } = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled') ?? {};
   if (!/Insufficient|Too many pods|free ports|anti-affinity|ReadWriteOncePod/.test(message)) return false;
@@ -285,7 +288,7 @@ function takenPorts(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Ref
   });
 }
 
-/** What only the scheduler works out: rules between pods, and spreading. Its message says whether they matter. */
+/** Inter-pod affinity and topology spread, which only the scheduler evaluates. Its message shows whether they apply. */
 function betweenPods(pod: Pod, nodes: readonly Node[], message: string): Refusal[] {
   const rules: [RegExp, string, string][] = [
     [

@@ -107,7 +107,9 @@ export async function withOwner(reader: ClusterReader, pod: Pod, why: Explanatio
   return { ...why, fix: { ...why.fix, text: `${why.fix.text} ${whereToChange(pod, owner)}` } };
 }
 
-/** Restarts pods so that they read their configuration again. The command covers those that share the first one's owner. */
+/**
+ * Restarts pods so that they read their configuration again. The command covers those that share the first one's owner.
+ */
 export async function restartPods(reader: ClusterReader, pods: readonly Pod[]): Promise<Fix> {
   const [first] = pods;
   const owner = first && (await workloadsOf(reader, first)).at(-1);

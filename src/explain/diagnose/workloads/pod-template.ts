@@ -76,7 +76,8 @@ export async function templateChanges(reader: ClusterReader, pod: Pod, owners: r
   const original = outer ? templateOf(nearest) : await revisionOf(reader, pod, nearest);
   if (original) return formatFields(changedFields(original, current));
   if ((nearest.metadata.generation ?? 1) === 1) return '';
-  // A ReplicaSet keeps no history, and admission adds to a pod, so only fields that it normally leaves alone are compared.
+  // A ReplicaSet keeps no history, and admission adds to a pod, so only fields that it normally leaves alone are
+  // compared.
   const wanted = imagesAndCommands(current);
   return formatFields(changedFields(imagesAndCommands(pod.spec, wanted.containers), wanted));
 }

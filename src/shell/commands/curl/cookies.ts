@@ -9,7 +9,7 @@ const flag = (value: unknown) => (value ? 'TRUE' : 'FALSE');
 export class Cookies {
   readonly #jar = new CookieJar(undefined, { rejectPublicSuffixes: false });
 
-  /** Lines that are no cookies are passed over. */
+  /** Skips lines that are not cookies. */
   constructor(file = '') {
     for (const line of file.split(/\r?\n/)) {
       const [host = '', below, path = '/', secure, seconds, key, value = ''] = line

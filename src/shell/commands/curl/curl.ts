@@ -49,7 +49,7 @@ export const methodOf = ({ method, head, form, data, get }: Request): string =>
 /** Restores the bytes of a file that is not UTF-8. */
 const bytesOf = (data: string) => (wellFormed(data) === data ? data : encodeValue(data).slice());
 
-/** Sends a request where its address leads. Throws messages that begin with curl's number. */
+/** Routes and sends a request. Error messages start with curl's exit code. */
 export async function send(
   request: Request,
   run: CommandContext,
@@ -84,7 +84,7 @@ export async function send(
     throw new Error(route.problem);
   }
   const headers = new Headers(request.headers);
-  // cookies belong to the name that the server is called by
+  // Cookies are scoped to the Host header.
   const called = Object.assign(new URL(url), { host });
   const cookies = [request.cookies?.for(called), headers.get('cookie')].filter(Boolean);
   if (cookies.length > 0) headers.set('cookie', cookies.join('; '));

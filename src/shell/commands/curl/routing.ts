@@ -42,7 +42,10 @@ export type Route = Way & { peer?: Peer };
 
 type Way =
   | SocketRoute
-  /** A path of the API server; `direct`: it is the API server that was asked; `proxied`: through `kubectl proxy`, which adds these credentials. */
+  /**
+   * An API server path. `direct`: the API server itself was addressed. `proxied`: the credentials that `kubectl proxy`
+   * adds.
+   */
   | {
       path: string;
       direct?: boolean;
@@ -95,8 +98,8 @@ const isController = (labels: Record<string, string> = {}) =>
 const runs = ({ metadata, status }: Pod) => status?.phase === 'Running' && !metadata.deletionTimestamp;
 
 /**
- * The first rule of an Ingress that takes this host and path: exact paths first, then the longest. For a real cluster, whose proxy would not tell its controller
- * the host.
+ * The first Ingress rule matching this host and path: exact paths first, then the longest. For real clusters, whose
+ * proxy would not pass the host to the controller.
  */
 function backend(ingresses: readonly Ingress[], host: string, path: string) {
   const found = ingresses.flatMap((ingress) => {

@@ -10,7 +10,7 @@ export interface JqRequest {
 }
 
 export interface JqResult {
-  /** Without the end of the last line. */
+  /** Without the trailing newline. */
   stdout: string;
   stderr: string;
   exitCode: number;

@@ -1,4 +1,5 @@
-// `kubeadm reset`: stops the kubelet and its containers, and deletes the node's Kubernetes files. The Node object stays.
+// `kubeadm reset`: stops the kubelet and its containers, and deletes the node's Kubernetes files. The Node object
+// stays.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { parseYaml } from '../../../api/serializer/yaml-text.ts';

@@ -1,4 +1,5 @@
-// `kustomize create` and `kustomize edit`, which write the kustomization of the working directory and keep its comments.
+// `kustomize create` and `kustomize edit`, which write the kustomization of the working directory and keep its
+// comments.
 
 import { Document, isMap, isSeq, type YAMLSeq } from 'yaml';
 import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';

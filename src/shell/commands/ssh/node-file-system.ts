@@ -1,6 +1,7 @@
 // A node's files as the shell's file system. Calls that NodeFiles lacks run BusyBox in the guest of a Linux node.
 // Unlike in a FileTree, ".." is resolved lexically, a write creates missing parents and is durable at once, `readdir`
-// describes a link by its target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last write.
+// describes a link by its target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last
+// write.
 
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { type FileInfo, isWithin } from '../../../cri/node-files.ts';

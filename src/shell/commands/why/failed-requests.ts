@@ -55,7 +55,9 @@ export function recordSuccess(run: CommandContext, sent: Request | string[]): vo
     failedRequests.last = undefined;
 }
 
-/** Whether a line of a container's output reports a failed request. nslookup prints NXDOMAIN on its way to an answer. */
+/**
+ * Whether a line of a container's output reports a failed request. nslookup prints NXDOMAIN on its way to an answer.
+ */
 export const isFailureLine = (line: string): boolean =>
   httpError.test(line) ||
   /^curl: \((?![23]\))\d+\)/.test(line) ||

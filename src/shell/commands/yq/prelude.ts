@@ -1,4 +1,5 @@
-// yq's operators in jq, where jq lacks them or defines them differently. compile.ts emits the names that start with "_".
+// yq's operators in jq, where jq lacks them or defines them differently. compile.ts emits the names that start with
+// "_".
 
 export const prelude = String.raw`
 def tag: {object: "!!map", array: "!!seq", string: "!!str", boolean: "!!bool", null: "!!null"}[type]

@@ -1,4 +1,5 @@
-// Reuses WebAssembly instances. Creating one per command makes the engine run a full garbage collection every few commands.
+// Reuses WebAssembly instances. Creating one per command makes the engine run a full garbage collection every few
+// commands.
 
 import type { Launch } from '../protocol.ts';
 

@@ -1,4 +1,6 @@
-<!-- The live chart of one Knative Revision. It polls the autoscaler as cluster time advances, and only while visible. -->
+<!--
+  The live chart of one Knative Revision. It polls the autoscaler as cluster time advances, and only while visible.
+-->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { type AutoscalerReport, autoscalerReportPath } from '../../../addons/knative-serving/api/autoscaler-report.ts';

@@ -1,4 +1,6 @@
-<!-- Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` and `wide` styles. -->
+<!--
+  Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` and `wide` styles.
+-->
 <script lang="ts">
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';

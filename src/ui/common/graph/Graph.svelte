@@ -1,4 +1,6 @@
-<!-- A directed graph whose nodes and edge labels the caller renders. Nothing moves unless nodes, edges or sizes change. -->
+<!--
+  A directed graph whose nodes and edge labels the caller renders. Nothing moves unless nodes, edges or sizes change.
+-->
 <script lang="ts" generics="Node extends { id: string }, Edge extends { id: string; from: string; to: string }">
   import type { Snippet } from 'svelte';
   import { type Box, type GraphShape, layOut, type Size } from './layout.ts';

@@ -1,4 +1,7 @@
-<!-- Fits content of a known size into the available space. It pans by dragging or scrolling, and zooms with buttons or Ctrl+wheel. -->
+<!--
+  Fits content of a known size into the available space. It pans by dragging or scrolling, and zooms with buttons or
+  Ctrl+wheel.
+-->
 <script lang="ts">
   import { flushSync, type Snippet } from 'svelte';
 

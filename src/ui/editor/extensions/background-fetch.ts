@@ -14,8 +14,8 @@ const timeoutMs = 5000;
 const fetches = new WeakMap<Connection, Fetch>();
 
 /**
- * Sends reads and dry runs to the live cluster, even when the page is rewound. Rejects if no API server responds in time.
- * A real cluster gets only reads, because it would audit half-typed manifests and pass them to its webhooks.
+ * Sends reads and dry runs to the live cluster, even when the page is rewound. Rejects if no API server responds in
+ * time. A real cluster gets only reads, because it would audit half-typed manifests and pass them to its webhooks.
  */
 export function backgroundFetch({ connection }: { connection: Connection }): Fetch {
   const fetch = fetches.get(connection) ?? ((path, init = {}) => send(connection, path, init));

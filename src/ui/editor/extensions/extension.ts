@@ -38,5 +38,8 @@ export interface ExtensionHost {
   nameOf(uri: monaco.Uri): string;
 }
 
-/** Runs in an effect root, so it can use `$effect`. The host disposes of what it returns, its diagnostics and its lenses. */
+/**
+ * Runs in an effect root, so it can use `$effect`. The host disposes of what it returns, its diagnostics and its
+ * lenses.
+ */
 export type Extension = (host: ExtensionHost) => monaco.IDisposable[];

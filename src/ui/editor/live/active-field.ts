@@ -36,7 +36,9 @@ const inSpec = (fields: string[]) => fields.map((field) => `spec.${field}`);
 const inPodSpec = (fields: string[]) =>
   inSpec([...fields, 'containers'].flatMap((field) => [field, ...templates.map((each) => `${each}.spec.${field}`)]));
 
-/** Resolves "containers[web].image" in an object, if it has that field. Brackets hold a key, or a value of a list item. */
+/**
+ * Resolves "containers[web].image" in an object, if it has that field. Brackets hold a key, or a value of a list item.
+ */
 function resolve(object: unknown, field: string): FieldPath | undefined {
   const path: (string | number)[] = [];
   for (const [segment, bracketed] of field.matchAll(/\[([^\]]*)\]|[^.[]+/g)) {

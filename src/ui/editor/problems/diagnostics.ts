@@ -12,7 +12,9 @@ export const applySource = 'Last Apply';
 
 const severities = ['error', 'warning', 'info'];
 
-/** Lower is better. The server's message is more exact than the schema's, and that of the last Apply may be out of date. */
+/**
+ * Lower is better. The server's message is more exact than the schema's, and that of the last Apply may be out of date.
+ */
 function rank({ severity, source }: SourcedDiagnostic): number {
   return severities.indexOf(severity) * 3 + (source === applySource ? 2 : /schema/i.test(source) ? 1 : 0);
 }

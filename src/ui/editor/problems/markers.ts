@@ -1,4 +1,5 @@
-// The only writer of Monaco's markers for manifests. Shows the merged diagnostics of all sources, with their quick fixes.
+// The only writer of Monaco's markers for manifests. Shows the merged diagnostics of all sources, with their quick
+// fixes.
 
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 import * as monaco from '../monaco/monaco-api.ts';

@@ -1,4 +1,6 @@
-<!-- The file tree or the search: beside the text, or above it in a narrow pane. Both stay mounted to keep their state. -->
+<!--
+  The file tree or the search: beside the text, or above it in a narrow pane. Both stay mounted to keep their state.
+-->
 <script lang="ts">
   import Splitter from '../../common/Splitter.svelte';
   import FileExplorer from './FileExplorer.svelte';

@@ -6,7 +6,9 @@ import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 export type Version = ReturnType<FileTree['trash']['list']>[number];
 
-/** The outermost folder that was deleted with a file, and the last version of each file in it. `all` is newest first. */
+/**
+ * The outermost folder that was deleted with a file, and the last version of each file in it. `all` is newest first.
+ */
 export function deletedFolderOf(tree: FileTree, { path }: Version, all: readonly Version[]) {
   let folder = path;
   while (!tree.lstat(dirname(folder))) folder = dirname(folder);

@@ -1,5 +1,5 @@
-// Connects monaco-yaml to Monaco, for syntax errors, folding, formatting and anchors. It gets no schema: it cannot choose
-// one per document, and it restarts its worker whenever one changes.
+// Connects monaco-yaml to Monaco, for syntax errors, folding, formatting and anchors. It gets no schema: it cannot
+// choose one per document, and it restarts its worker whenever one changes.
 
 import { configureMonacoYaml } from 'monaco-yaml';
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
@@ -13,7 +13,10 @@ import YamlWorker from './yaml.worker.ts?worker';
 
 const maxMarkers = 20;
 
-/** The language service is stricter than go-yaml, so an error counts only if kubectl's parser also fails on its document. */
+/**
+ * The language service is stricter than go-yaml, so an error counts only if kubectl's parser also fails on its
+ * document.
+ */
 function confirmed(model: monaco.editor.ITextModel, markers: monaco.editor.IMarkerData[]): Diagnostic[] {
   const errors = markers.filter(({ severity }) => severity === monaco.MarkerSeverity.Error).slice(0, maxMarkers);
   if (errors.length === 0) return [];

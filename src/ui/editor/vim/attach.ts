@@ -74,8 +74,8 @@ export function attachVim(
   }
 
   /**
-   * Dead keys and input methods cannot be cancelled, so only a read-only editor keeps them out of the text in normal mode.
-   * That lasts for one key, because a read-only editor has no quick fixes.
+   * Dead keys and input methods cannot be cancelled, so only a read-only editor keeps them out of the text in normal
+   * mode. That lasts for one key, because a read-only editor has no quick fixes.
    */
   function protectText({ type, isComposing, ctrlKey, metaKey, key }: Partial<KeyboardEvent>): void {
     const isQuickFix = (ctrlKey || metaKey) && key === '.';

@@ -1,4 +1,6 @@
-<!-- The objects and the external state at one step of a replay, and below them the program's log or the selected object. -->
+<!--
+  The objects and the external state at one step of a replay, and below them the program's log or the selected object.
+-->
 <script lang="ts">
   import { stringify } from 'yaml';
   import type { Replay } from '../../../assignments/protocol.ts';

@@ -1,4 +1,6 @@
-<!-- Class progress without a server: students save a file, and the teacher opens them all as a table. Nothing is uploaded. -->
+<!--
+  Class progress without a server: students save a file, and the teacher opens them all as a table. Nothing is uploaded.
+-->
 <script lang="ts">
   import { isPractice } from '../../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../../lessons/exams/result.ts';

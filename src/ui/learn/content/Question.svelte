@@ -1,4 +1,7 @@
-<!-- A multiple-choice question. A quiz is graded at once and can be retried; a prediction is graded when the step's tasks pass. -->
+<!--
+  A multiple-choice question. A quiz is graded at once and can be retried; a prediction is graded when the step's tasks
+  pass.
+-->
 <script lang="ts">
   import { choiceOrder, isCorrect } from '../../../lessons/progress/answers.ts';
   import type { Answer } from '../../../lessons/render/view.ts';

@@ -1,7 +1,7 @@
 // Lists the files of a public GitHub repository.
 //
-// GitHub allows 60 anonymous API requests an hour per IP address, which a class often shares. Raw content does not count
-// towards that limit, so the API is used only to list a folder that has no index file.
+// GitHub allows 60 anonymous API requests an hour per IP address, which a class often shares. Raw content does not
+// count towards that limit, so the API is used only to list a folder that has no index file.
 
 import { isMainFile } from '../../../lessons/format/file-names.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';

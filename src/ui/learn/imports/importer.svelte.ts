@@ -103,7 +103,9 @@ export class Importer {
   }
 }
 
-/** An update often has another file name, such as "week1 (1).zip". With consent, its lessons take their earlier source. */
+/**
+ * An update often has another file name, such as "week1 (1).zip". With consent, its lessons take their earlier source.
+ */
 function chooseSources(own: readonly ImportedLesson[], lessons: readonly ImportedLesson[]): readonly ImportedLesson[] {
   const earlier = lessons.map((lesson) =>
     titleOf(lesson) && !previousVersion(own, lesson)

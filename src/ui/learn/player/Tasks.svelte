@@ -1,4 +1,6 @@
-<!-- The tasks of a step. Hints are shown one at a time on request; the first also appears after two failed attempts. -->
+<!--
+  The tasks of a step. Hints are shown one at a time on request; the first also appears after two failed attempts.
+-->
 <script lang="ts">
   import type { TaskView } from '../../../lessons/render/view.ts';
   import Icon from '../../common/Icon.svelte';

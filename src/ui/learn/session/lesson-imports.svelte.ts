@@ -1,5 +1,5 @@
-// The learner's imported lessons, which are loaded on first use. A URL from a link is only filled in, and is not fetched
-// until the user submits it.
+// The learner's imported lessons, which are loaded on first use. A URL from a link is only filled in, and is not
+// fetched until the user submits it.
 
 import { baseId, qualifiedId } from '../../../cluster/storage/learner/imported-id.ts';
 import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';

@@ -100,7 +100,9 @@ export class LessonSession {
     this.#page.layout.save();
   }
 
-  /** Opens the lesson in the URL, or else the one that was last open. Returns a function that stops tracking the URL. */
+  /**
+   * Opens the lesson in the URL, or else the one that was last open. Returns a function that stops tracking the URL.
+   */
   connect(): () => void {
     const follow = () => {
       if (parseHash(location.hash) && isFromOtherSandbox()) setHash(this.#stepHash());

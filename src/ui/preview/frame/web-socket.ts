@@ -1,4 +1,4 @@
-// WebSocket for a page in the frame: the preview speaks the protocol.
+// WebSocket for a page in the frame. The preview implements the protocol.
 
 import type { SocketMessage } from '../messages.ts';
 import { EventDispatcher, withStates } from './events.ts';

@@ -49,7 +49,10 @@ export class EditorState {
     return this.#page.commands.namespace;
   }
 
-  /** The open file's outcome, unless the file has changed since. A fix replaces the whole text, so it would undo that change. */
+  /**
+   * The open file's outcome, unless the file has changed since. A fix replaces the whole text, so it would undo that
+   * change.
+   */
   get currentOutcome(): Outcome | undefined {
     const { files } = this.#page;
     const outcome = this.outcomes[files.openName];

@@ -4,7 +4,10 @@ import { FileTree } from '../../../files/file-tree.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { migrateLessonStash } from './lesson-files.ts';
 
-/** Loads the sandbox's files. If storage fails or is `skipped`, the editor works in memory and leaves stored files alone. */
+/**
+ * Loads the sandbox's files. If storage fails or is `skipped`, the editor works in memory and leaves stored files
+ * alone.
+ */
 export async function loadEditorFiles(skipped: Promise<unknown>): Promise<EditorFiles> {
   try {
     const source = await Promise.race([enterSandbox().then(openSandboxFiles), skipped.then(() => undefined)]);

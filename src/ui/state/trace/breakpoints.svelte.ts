@@ -44,17 +44,17 @@ export class Breakpoints {
       stops.length > 0 ? (event) => stops.some((stop) => fits(stop, event)) : undefined,
     );
     // Compiles expressions restored from the last visit.
-    for (const { when } of stops) if (when !== undefined) void this.#understand(when);
+    for (const { when } of stops) if (when !== undefined) void this.#compile(when);
   }
 
   /** Resolves with false if the expression is invalid. */
   async add(stop: Stop): Promise<boolean> {
-    if (stop.when !== undefined && !(await this.#understand(stop.when))) return false;
+    if (stop.when !== undefined && !(await this.#compile(stop.when))) return false;
     this.#keep([...this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);
     return true;
   }
 
-  async #understand(when: string): Promise<boolean> {
+  async #compile(when: string): Promise<boolean> {
     this.expressionError = '';
     try {
       const { compileCondition } = await import('./expression.ts');

@@ -41,7 +41,7 @@ export class TimelineState {
     };
   });
 
-  /** Events so far, told a few times a second. */
+  /** The event count, updated a few times a second. */
   get total(): number {
     this.#followTotal();
     return this.#total;

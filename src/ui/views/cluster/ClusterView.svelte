@@ -81,7 +81,10 @@
 
   const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
 
-  /** With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected one's. */
+  /**
+   * With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected
+   * one's.
+   */
   const threaded = $derived.by(() => {
     if (chosen?.kind === 'NetworkPolicy') return [];
     const own = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);

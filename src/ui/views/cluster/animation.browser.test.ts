@@ -13,7 +13,7 @@ function boxInRoot() {
   return { root, box };
 }
 
-test('a dot keeps to its track, round the corner and at an even pace, in few steps', () => {
+test('a dot follows its track around corners at constant speed, in few steps', () => {
   const steps = stepsAlong(
     trackPath([
       [10, 10],

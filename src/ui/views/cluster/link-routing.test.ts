@@ -4,7 +4,7 @@ import { routeUpward } from './link-routing.ts';
 
 const box = (x: number, y: number, width = 100, height = 40): Box => ({ x, y, width, height });
 
-/** Whether a line of upright and level pieces runs through a box. */
+/** Whether an orthogonal polyline crosses a box. */
 function crosses(points: readonly (readonly [number, number])[], { x, y, width, height }: Box): boolean {
   return points.slice(1).some(([x2, y2], i) => {
     const [x1, y1] = points[i]!;

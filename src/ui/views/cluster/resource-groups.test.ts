@@ -77,7 +77,7 @@ const objects: ViewObjects = {
   Secret: [object('Secret', 'elsewhere', { metadata: { namespace: 'other' } })],
 };
 
-test('shelves list every object in view that is no pod, with its fact and its pods', () => {
+test('groups list every visible object other than pods, with its summary and its pods', () => {
   const { resourceGroups } = groupResources(objects, (namespace) => namespace !== 'other');
   const lines = resourceGroups.flatMap(({ title, chips }) =>
     chips.map(

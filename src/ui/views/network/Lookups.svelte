@@ -1,4 +1,6 @@
-<!-- Draws the DNS queries between the pod and its name server. The search domain that the resolver appended is marked. -->
+<!--
+  Draws the DNS queries between the pod and its name server. The search domain that the resolver appended is marked.
+-->
 <script lang="ts">
   import type { PathRequest } from '../../../explain/packet-path/model.ts';
   import { failureTitles, type Step } from './hops.ts';

@@ -1,4 +1,6 @@
-<!-- The Network view: traces one connection from a pod, and shows the latest trace. Closing it cancels a running one. -->
+<!--
+  The Network view: traces one connection from a pod, and shows the latest trace. Closing it cancels a running one.
+-->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import type { Pod } from '../../../api/generated/types.ts';

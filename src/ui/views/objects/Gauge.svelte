@@ -1,4 +1,6 @@
-<!-- Desired above actual: one block per replica, or bars when there are many. Replicas that are not ready are hatched. -->
+<!--
+  Desired above actual: one block per replica, or bars when there are many. Replicas that are not ready are hatched.
+-->
 <script lang="ts">
   import type { Gauge } from './summary.ts';
 

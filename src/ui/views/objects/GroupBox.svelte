@@ -1,4 +1,6 @@
-<!-- Pods or other similar objects in a box of constant size: as rows, then as smaller tiles, then as counts by status. -->
+<!--
+  Pods or other similar objects in a box of constant size: as rows, then as smaller tiles, then as counts by status.
+-->
 <script lang="ts">
   import type { Pod } from '../../../api/generated/types.ts';
   import { useFeatures } from '../../state/features.ts';

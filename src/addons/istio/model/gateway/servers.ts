@@ -50,7 +50,9 @@ function conflict(server: Server, other: Server): string | undefined {
   return mergeable ? undefined : `${subject} already uses this port for ${other.spec.port.protocol}`;
 }
 
-/** By the port that the proxy listens on. A selector applies across namespaces, and the older server wins a conflict. */
+/**
+ * By the port that the proxy listens on. A selector applies across namespaces, and the older server wins a conflict.
+ */
 export function serversByPort(scope: ProxyScope, usedPorts: readonly number[]): Map<number, Server[]> {
   const { snapshot, workload } = scope;
   const byPort = new Map<number, Server[]>();

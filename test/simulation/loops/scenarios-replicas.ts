@@ -20,7 +20,7 @@ import {
   serving,
   template,
   times,
-} from './story.ts';
+} from './scenario.ts';
 
 const metadata = inDefault('it');
 

@@ -4,7 +4,7 @@
 import { pick, randomInt, shuffled } from '../../src/env/random.ts';
 import type { EtcdSimulation, Node } from './store-world.ts';
 
-export function overstay(world: EtcdSimulation, until: number): void {
+export function createStaleLeaders(world: EtcdSimulation, until: number): void {
   const { random } = world;
   const fastest = world.clockRates[0] as number;
   const slowest = world.clockRates.at(-1) as number;

@@ -12,13 +12,16 @@ export interface Stage {
   random: Random;
   client: RestClient;
   mirror: Mirror;
-  /** Two managers act at once. While their caches differ they undo each other's work, as upstream's do: only counts and the end must be right. */
+  /**
+   * Split brain: two managers are active. While their caches differ they undo each other's work, as upstream's do, so
+   * only counts and the final state are checked.
+   */
   split: boolean;
   /** Aborts when the run is over. */
   ended: AbortSignal;
   addNode(name: string): Promise<void>;
   pause(ms: number): Promise<void>;
-  /** A drawn time of at most so many ms. */
+  /** Waits a random time of up to `most` ms. */
   wait(most: number): Promise<void>;
   /** Resolves at the first revision at which it holds. */
   until(condition: () => unknown): Promise<void>;

@@ -24,7 +24,7 @@ import {
   serving,
   template,
   times,
-} from './story.ts';
+} from './scenario.ts';
 
 const metadata = inDefault('it');
 const claimSpec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
