@@ -22,6 +22,7 @@ const allowed = {
   'lessons/course.ts': "a lesson's ID",
   'shell/registry.ts': 'an example',
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
+  'ui/manual/redirects.ts': "the names of the manual's pages",
   'ui/sandboxes/RacksDialog.svelte': "a preset's label",
 };
 
