@@ -1,4 +1,4 @@
-import manifest from '../../package.json' with { type: 'json' };
+// Drydock's version. A named import keeps the rest of package.json out of the bundles. Node's own loader, which
+// Playwright uses, does not support it.
 
-/** Drydock's version, as MAJOR.MINOR.PATCH. */
-export const version = manifest.version;
+export { version } from '../../package.json';

@@ -29,6 +29,8 @@ const input: ReportInput = {
   cluster,
   failedToStart: false,
   addonState: {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
     metadata: { name: 'drydock-addons' },
     data: { istio: addon('enabled'), flannel: addon('disabled'), [secret]: addon('enabled') },
   },
