@@ -86,7 +86,7 @@ test('versions in idle and deleted sandboxes, stashes and numbered copies are ke
 
 test('the program of every bundled assignment is collected', async () => {
   const paths = Object.keys(import.meta.glob('../../../../lessons/assignment-*/files/*.ts', { query: '?raw' }));
-  const inStash = (path: string) => path.replace('../../../lessons', lessonStash).replace('/files/', '/');
+  const inStash = (path: string) => path.replace('../../../../lessons', lessonStash).replace('/files/', '/');
   await writeSandbox('x', Object.fromEntries(paths.map((path) => [inStash(path), path])));
   expect(
     readRecords(await programsData.export())
