@@ -35,7 +35,7 @@ export interface Sandbox {
 }
 
 /** Format 1 has a key per slot here. A tab that still runs it spares every cluster that such a key names. */
-const entryPrefix = 'drydock-clusters/';
+export const entryPrefix = 'drydock-clusters/';
 /** The entry of a sandbox that is being written or deleted. Short, so that deleting works when storage is full. */
 const unlisted = 'null';
 const pointerKey = 'drydock-sandbox';

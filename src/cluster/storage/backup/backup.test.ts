@@ -128,6 +128,21 @@ test('unreadable imported lessons do not keep sandboxes or progress out of a bac
   expect(await markers()).toEqual(['exam', 'main']);
 });
 
+test.each([
+  ['drydock/exam-results/a', null, 'did not return its value'],
+  ['drydock/exam-results/a', '{"paper":', 'damaged'],
+  ['drydock/lesson/pods', null, 'did not return its value'],
+  ['drydock-clusters/separate-exam', null, 'did not return its value'],
+  ['drydock-clusters/separate-exam', '{', 'damaged'],
+  ['separate-exam/drydock/unknown', null, 'did not return its value'],
+])('a backup names %s if it is listed but reads as %s', async (key, value, reason) => {
+  const { getItem } = localStorage;
+  localStorage.setItem(key, '{}');
+  localStorage.getItem = (name) => (name === key ? value : getItem(name));
+  const { warnings } = await openBackup((await createBackup()).file);
+  expect(warnings).toEqual([expect.stringMatching(`${key}: .*${reason}`)]);
+});
+
 test('objects differ by their desired state', async () => {
   const digest = (spec: number, time: number) => {
     const pair = { createRevision: 2, modRevision: time, version: 1, lease: '0' };

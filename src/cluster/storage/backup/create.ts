@@ -17,6 +17,7 @@ import { type Backup, packBackup, type SavedSandbox } from './file.ts';
 import { learnerData } from './learner.ts';
 import { snapshotOf } from './snapshot.ts';
 import { type Spool, withSpool } from './spool.ts';
+import { unreadableKeys } from './unreadable-keys.ts';
 
 async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Promise<SavedSandbox> {
   const { content, bytes, version } = await snapshotOf(entry, options);
@@ -40,10 +41,21 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
     signal?.throwIfAborted();
     warn(`The backup lacks ${what}: ${messageOf(error)}.`);
   };
+  const reported = new Set<string>();
+  // Called between all steps, because a key may be unreadable for only a few seconds: see firefox-storage.ts.
+  const checkKeys = () => {
+    for (const { key, reason } of unreadableKeys()) {
+      if (!reported.has(key)) warn(`The backup may lack ${key}: ${reason}.`);
+      reported.add(key);
+    }
+  };
   await migrateSetAside().catch(omit('the sandbox that an earlier release set aside'));
   // First, because exporting migrates older data, which can change the sandboxes.
-  for (const [kind, { label, data }] of Object.entries(learnerData))
+  for (const [kind, { label, data }] of Object.entries(learnerData)) {
+    checkKeys();
     backup.learner[kind] = await data.export().catch(omit(`your ${label}`));
+  }
+  checkKeys();
 
   const isCurrent = ({ id }: Sandbox) => Number(id === currentSandbox.id);
   const sizes = new Map<Sandbox, number>();
@@ -56,6 +68,7 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
     let done = 0;
     for (const [sandbox, size] of sizes) {
       onProgress?.(done, total);
+      checkKeys();
       const saved = await save(sandbox, spool, {
         ...options,
         onProgress: (part, whole) => onProgress?.(done + (size * part) / whole, total),
@@ -65,6 +78,7 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
       done += size;
     }
     signal?.throwIfAborted();
+    checkKeys();
     return { file: await packBackup(backup), sandboxes: backup.sandboxes.length };
   });
 }
