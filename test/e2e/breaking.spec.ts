@@ -1,4 +1,5 @@
-// Breaking things as a reader does: by clicking. The leader of the store, the leading controller manager, a network, a node; and time that runs ahead.
+// Fault injection through the UI: the etcd leader, the leading controller manager, a partition, a node, and
+// fast-forwarding.
 
 import type { Locator, Page } from '@playwright/test';
 import { apply, count, patiently as expect, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
@@ -101,7 +102,7 @@ test('the leading controller manager: the standby takes over', async () => {
   });
 });
 
-test('a cut network: the node is not heard of any more, and comes back', async () => {
+test('a partitioned node stops reporting, and recovers', async () => {
   await page.getByRole('button', { name: /^node-2/ }).click();
   await press('Cut network');
   await expect(page.getByRole('button', { name: /^node-2/ })).toContainText('partitioned');
@@ -112,7 +113,7 @@ test('a cut network: the node is not heard of any more, and comes back', async (
   await waitFor(page, 'get nodes', (stdout) => count(stdout, /\sReady\s/) === 2, 240_000);
 });
 
-test('a lost node: after six minutes its pods run on the other, whose own stayed ready all the time', {
+test("a lost node's pods move after six minutes, while the other node's pods stay Ready", {
   tag: '@release',
 }, async () => {
   await waitFor(page, 'get deployment web', (stdout) => /\s2\/2\s/.test(stdout), 240_000);
@@ -156,7 +157,7 @@ test('a lost node: after six minutes its pods run on the other, whose own stayed
   await waitFor(page, 'get pods -l app=web --no-headers', (stdout) => count(stdout, /\sRunning\s/) === 2, 240_000);
 });
 
-test('load on a Service makes its pods work, and the autoscaler sees it', { tag: '@release' }, async () => {
+test("load on a Service raises its pods' usage, and the autoscaler sees it", { tag: '@release' }, async () => {
   await ok(page, 'autoscale deployment web --min=2 --max=3 --cpu=10%');
   await page.getByRole('button', { name: /^svc web/ }).click();
   await inspector().getByRole('slider', { name: 'Load' }).press('End');

@@ -40,7 +40,7 @@ async function serve(port = '0'): Promise<string[]> {
   return printed.match(/http:\S+/g) ?? [];
 }
 
-test('the teacher sees who is there and each task as it is passed; a student sees nobody', async ({ browser }) => {
+test('the teacher sees each student and passed task live; a student sees no others', async ({ browser }) => {
   test.setTimeout(300_000);
   const [link = '', board = ''] = await serve();
 
@@ -48,7 +48,7 @@ test('the teacher sees who is there and each task as it is passed; a student see
   await teacher.goto(board);
   await expect(teacher.getByText(link)).toBeVisible();
 
-  // a phone: its nodes are hollow, and there at once
+  // A phone gets hollow nodes, which start immediately.
   const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
   const student = await context.newPage();
   await student.goto(link);

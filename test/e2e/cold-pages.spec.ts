@@ -1,4 +1,4 @@
-// What a node has not used yet of its saved machine waits in a file of the browser's.
+// The unused pages of a node's snapshot stay in a file in browser storage.
 
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openPage, waitFor } from './drydock.ts';
@@ -13,7 +13,7 @@ const scratchFiles = (page: Page) =>
   });
 
 test(
-  'each node has one file, and runs what is in it, also when the site was cleared meanwhile',
+  'each node has one file and runs code from it, even after site data is cleared',
   { tag: '@release' },
   async ({ playwright, launchOptions }, info) => {
     test.setTimeout(300_000);

@@ -1,4 +1,4 @@
-// What the end-to-end tests do with the page: open it, run kubectl through window.drydock, wait for what it prints.
+// Helpers for end-to-end tests: open the page, run kubectl through window.drydock and wait for its output.
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -143,13 +143,13 @@ spec:
     targetPort: 80
 `;
 
-/** What axe-core finds serious or critical on the page as it stands, in one line each. */
+/** Serious and critical axe-core violations on the current page, one per line. */
 export async function seriousProblems(page: Page): Promise<string[]> {
   const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
   // evaluated by the debugger, not by the page: its CSP forbids inline scripts
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
   return page.evaluate(async () => {
-    // colours that are still fading are nobody's last word
+    // Colours in mid-transition would give wrong contrast results.
     const fading = document.getAnimations().filter((animation) => animation instanceof CSSTransition);
     await Promise.all(fading.map(({ finished }) => finished.catch(() => {})));
     const { axe } = window as unknown as { axe: typeof import('axe-core') };
@@ -177,7 +177,7 @@ export async function seeOnScreen(page: Page, pattern: RegExp, timeout = 90_000)
   return screenOf(page);
 }
 
-/** `expect` for what a person waits for on a machine that has other things to do. */
+/** `expect` with a long timeout, for slow operations on a busy machine. */
 export const patiently = expect.configure({ timeout: 90_000 });
 
 /** Opens a file in the editor, whether or not it has a tab. */

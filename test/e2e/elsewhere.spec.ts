@@ -1,4 +1,4 @@
-// The page as a browser on another machine gets it: over HTTPS, with a certificate that the server made and the reader lets pass.
+// The page as seen from another machine: over HTTPS, with a generated certificate that the user accepts.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -21,7 +21,7 @@ test.afterAll(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** Starts the command for other machines and resolves with what it says first. */
+/** Starts the server for remote access and resolves with its first output. */
 function serve(): Promise<string> {
   const args = ['scripts/drydock.mjs', '--host=0.0.0.0', '--port=0', `--directory=${site}`, '--offline'];
   const child = spawn(process.execPath, args, { env: { ...process.env, XDG_STATE_HOME: home } });

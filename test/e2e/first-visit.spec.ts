@@ -1,4 +1,4 @@
-// The first minute of somebody who has never seen the page, and the editor they meet: what is there, what it says, what it keeps.
+// A new user's first minute, and the editor: content, messages and persistence.
 
 import type { Page } from '@playwright/test';
 import { choose, patiently as expect, kubectl, ok, seriousProblems, waitFor } from './drydock.ts';
@@ -20,7 +20,7 @@ test.afterAll(() => page.close());
 
 const editor = () => page.locator('.monaco-editor').first();
 
-/** Puts a text into the open file as if it had been there, and the cursor at its end. */
+/** Replaces the open file's text and moves the cursor to the end. */
 async function write(text: string): Promise<void> {
   await page.evaluate((content) => window.drydock.files.write('try.yaml', content), text);
   await page.mouse.move(900, 300);
@@ -28,7 +28,7 @@ async function write(text: string): Promise<void> {
   await page.keyboard.press('Control+End');
 }
 
-test('while nodes boot, the page says what happens and the file can be read', { tag: '@smoke' }, async () => {
+test('while nodes boot, the page shows progress and the file is readable', { tag: '@smoke' }, async () => {
   await expect(page.getByRole('status').first()).toHaveText(
     /Loading the cluster|Starting the control plane|nodes ready/,
   );
@@ -44,7 +44,7 @@ test('Ctrl-Enter applies; the guide follows to the page that two containers serv
   await expect(page.getByText('deployment.apps/web created')).toBeVisible();
   await expect(page.getByText('service/web created')).toBeVisible();
   await expect(page.getByText('2 of 2 pods are ready')).toBeVisible();
-  // who only watches is shown it again, until they turn to something else
+  // An idle user gets an automatic replay, which stops on other interaction.
   const replay = page.getByRole('region', { name: 'Replay' });
   await expect(replay).toContainText('so the ReplicaSet controller created 2');
   await expect(page.getByRole('button', { name: 'Objects', exact: true })).toHaveAttribute('aria-pressed', 'true');
@@ -67,7 +67,10 @@ test('the preview is a browser: paths, errors, and the Service without pods', as
 
 const hover = () => page.locator('.monaco-hover:visible');
 
-/** Points at a word until the editor says `text` about it: what is pointed at before it was checked gets a hover without its problems, which stays as it is. */
+/**
+ * Hovers over a word until the tooltip contains `text`. A hover opened before validation lacks the problems and never
+ * updates.
+ */
 async function seeOverWord(word: RegExp, text: string): Promise<void> {
   await expect(async () => {
     await page.mouse.move(900, 300);
@@ -116,7 +119,7 @@ test('the editor completes fields and values, explains them, and marks what is w
   await page.mouse.move(900, 300);
 });
 
-test('what the API server refuses is shown at its line', async () => {
+test('an API server error is shown at its line', async () => {
   await write(
     'apiVersion: v1\nkind: Pod\nmetadata:\n  name: Not_A_Name\nspec:\n  containers:\n  - name: a\n    image: busybox\n',
   );
@@ -127,7 +130,7 @@ test('what the API server refuses is shown at its line', async () => {
   await expect(page.getByText(/a lowercase RFC 1123 subdomain must consist of/).last()).toBeVisible();
 });
 
-test('files are many, renamed by F2, and kept over a reload with what was typed', async () => {
+test('multiple files can be renamed with F2, and edits survive a reload', async () => {
   await page.getByRole('tab', { name: 'web.yaml' }).click();
   await editor().click({ position: { x: 300, y: 300 } });
   await page.keyboard.press('Control+End');
@@ -147,13 +150,13 @@ test('files are many, renamed by F2, and kept over a reload with what was typed'
   await page.reload();
   await expect(page.getByRole('tab', { name: 'ours.yaml' })).toHaveAttribute('aria-selected', 'true');
   expect(await page.evaluate(() => window.drydock.files.read('ours.yaml'))).toBe('# kept');
-  // the leaders are who they were: nobody waits for a lease to run out
+  // The leaders are unchanged, so no Lease has to expire.
   await waitFor(page, lease('renewTime'), (stdout) => stdout !== '' && stdout !== renewed);
   expect(await ok(page, lease('holderIdentity'))).toBe(leader);
   await waitFor(page, 'get deployment web', (stdout) => /\s2\/2\s/.test(stdout), 240_000);
 });
 
-test('Delete takes away what the file describes', async () => {
+test("Delete removes the file's objects", async () => {
   await page.getByRole('tab', { name: 'web.yaml' }).click();
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await expect(page.getByText(/deployment.apps "web" deleted/)).toBeVisible();
@@ -162,7 +165,7 @@ test('Delete takes away what the file describes', async () => {
   await ok(page, 'get nodes');
 });
 
-test('in the dark nothing is lost', async () => {
+test('the dark theme is accessible', async () => {
   await page.getByRole('button', { name: 'Menu', exact: true }).click();
   await page.getByRole('menuitemradio', { name: 'Dark' }).click();
   await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');

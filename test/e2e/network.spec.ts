@@ -1,4 +1,4 @@
-// What pods find in the cluster's network: names of Services, and connections that policies forbid. One page, one client pod.
+// Pod networking: Service DNS and NetworkPolicies. The tests share one page and one client pod.
 
 import { expect, type Page } from '@playwright/test';
 import { apply, count, ok, openPage, patiently, waitFor } from './drydock.ts';
@@ -28,8 +28,8 @@ async function inClient(command: string): Promise<string> {
   return result.stdout;
 }
 
-test('Services are found by name, and the world outside is not', async () => {
-  // with the line's end: the server's own address, which a failure prints too, begins the same
+test('Service names resolve, and external names do not', async () => {
+  // Match the newline too: a failure prints the DNS server's IP, which has the same prefix.
   await expect.poll(() => inClient('nslookup kubernetes.default'), { timeout: 60_000 }).toContain(' 10.96.0.1\n');
   const address = (await ok(page, "get service web -n shop -o jsonpath='{.spec.clusterIP}'")).trim();
   expect(await inClient('nslookup web.shop.svc.cluster.local')).toContain(address);
@@ -37,7 +37,7 @@ test('Services are found by name, and the world outside is not', async () => {
   await expect.poll(() => inClient('wget -qO- -T 5 http://web'), { timeout: 60_000 }).toContain('it answers');
 });
 
-test('a NetworkPolicy holds back what it does not allow, and lets through what it does', async () => {
+test('a NetworkPolicy blocks all traffic except what it allows', async () => {
   await apply(page, policy('[]'));
   await expect.poll(() => inClient('wget -qO- -T 3 http://web || echo held'), { timeout: 60_000 }).toContain('held');
   await apply(page, policy('[{from: [{podSelector: {matchLabels: {run: client}}}], ports: [{port: 8080}]}]'));
@@ -45,7 +45,7 @@ test('a NetworkPolicy holds back what it does not allow, and lets through what i
   await ok(page, 'delete networkpolicy web -n shop');
 });
 
-test('an Ingress brings its controller along, and routes by host', async () => {
+test('an Ingress starts its controller on demand, and routes by host', async () => {
   await apply(page, ingress);
   const routed = await waitFor(page, 'get ingress -n shop', (stdout) => /172\.18\.255\.\d+/.test(stdout), 300_000);
   const address = /172\.18\.255\.\d+/.exec(routed)?.[0];
@@ -57,7 +57,7 @@ test('an Ingress brings its controller along, and routes by host', async () => {
 
 const typed = async (script: string) => (await page.evaluate((text) => window.drydock.shell(text), script)).stdout;
 
-test("the terminal's curl goes through that controller: rewrites, TLS and cookies are as pods meet them", async () => {
+test("the terminal's curl goes through that controller, with the same rewrites, TLS and cookies as for pods", async () => {
   await typed(`openssl req -x509 -nodes -newkey rsa:2048 -keyout tls.key -out tls.crt -subj /CN=safe.test
     kubectl -n shop create secret tls safe --key tls.key --cert tls.crt
     kubectl -n shop create ingress safe --rule='safe.test/old*=web:80,tls=safe' --annotation nginx.ingress.kubernetes.io/rewrite-target=/`);
@@ -142,7 +142,7 @@ test('while kubectl proxy runs, the preview opens the API, and a Service by way 
   await patiently(page.getByText('Failed to connect to localhost port 8001')).toBeVisible();
 });
 
-test("a Service's rules are told beside it, and it is found by name in each mode of kube-proxy", async () => {
+test("a Service's rules are shown, and it is reachable by name in each kube-proxy mode", async () => {
   await page.getByTitle('Service web', { exact: true }).click();
   await page.getByRole('tab', { name: 'Rules' }).click();
   await patiently(page.getByText('is virtual: no interface has it').first()).toBeVisible();
@@ -154,7 +154,7 @@ test("a Service's rules are told beside it, and it is found by name in each mode
   await page.keyboard.press('Escape');
 });
 
-test('a node that is added is in the same network, and goes again', { tag: '@release' }, async () => {
+test('an added node joins the network, and can be removed', { tag: '@release' }, async () => {
   await page.getByRole('button', { name: 'Options', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Add a node' }).click();
   await ok(page, `run late -n shop --image=nginx --expose --port=80 --overrides='{"spec":{"nodeName":"node-3"}}'`);
@@ -165,7 +165,7 @@ test('a node that is added is in the same network, and goes again', { tag: '@rel
   await patiently(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
 });
 
-test('pods are clients of the API server: their account says what they may, and watches stream', {
+test("pods call the API server with their ServiceAccount's permissions, and watches stream", {
   tag: '@release',
 }, async () => {
   await apply(page, greeter);
@@ -186,7 +186,7 @@ test('pods are clients of the API server: their account says what they may, and 
   expect(await watching).toBe('seen-while-watching');
 });
 
-/** A pod whose account may read ConfigMaps, with the words for asking. */
+/** A pod whose ServiceAccount may read ConfigMaps, set up to call the API. */
 const greeter = `apiVersion: v1
 kind: ServiceAccount
 metadata: {name: greeter, namespace: shop}

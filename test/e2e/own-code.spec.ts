@@ -1,4 +1,4 @@
-// Code of the reader's own: written in the editor, run in the page, stopped when it never ends.
+// User code: written in the editor, run in the page, and stopped if it never returns.
 
 import { expect } from '@playwright/test';
 import { ok, openPage, waitFor } from './drydock.ts';
@@ -8,7 +8,7 @@ import { smallCluster } from './options.ts';
 test.use(smallCluster);
 test.setTimeout(240_000);
 
-test('a controller from the editor does its work, and one that never returns is named', async ({ page }) => {
+test('a controller from the editor runs, and one that never returns is reported', async ({ page }) => {
   await openPage(page, { readyNodes: 0 });
   // Run is pressed while TypeScript support is still downloading. Chunks are merged, so it is found by its content.
   let finishDownload: (() => void) | undefined;

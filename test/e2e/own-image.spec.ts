@@ -1,4 +1,4 @@
-// An image of the reader's own: what `docker save` wrote is dropped on the page, and pods of either node run it.
+// A user's image: a `docker save` archive is dropped on the page, and runs on both nodes.
 
 import { apply, patiently as expect, openPage, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -6,7 +6,7 @@ import { drop, savedImage } from './image-file.ts';
 
 test.setTimeout(600_000);
 
-test('an image that is dropped on the page runs on every node; one for other machines says how to get another', {
+test('a dropped image runs on every node; one for another platform gets instructions', {
   tag: '@release',
 }, async ({ page }) => {
   await openPage(page);
@@ -26,6 +26,6 @@ spec:
     spec: {containers: [{name: argo, image: 'argo:1', command: [sh, -c, '/greet; sleep 1000']}]}`,
   );
   await waitFor(page, 'get daemonset argo', (stdout) => /argo\s+2\s+2\s+2/.test(stdout));
-  // a container is ready as soon as it runs: what it says comes later
+  // A container is Ready as soon as it runs, before it logs anything.
   await waitFor(page, 'logs -l app=argo', (stdout) => stdout === 'ahoy from the Argo\n'.repeat(2));
 });

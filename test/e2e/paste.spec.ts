@@ -1,6 +1,5 @@
-// Snippets of the corpus pasted into the real terminal, and what only a terminal shows: streams in pipes and loops, continuation lines, the editor's files.
-//
-//   npm run test:corpus     pastes the whole corpus
+// Pastes corpus snippets into the real terminal, and tests what needs one: streaming in pipes and loops, continuation
+// lines and the editor's files. `npm run test:corpus` pastes the whole corpus.
 
 import type { Page } from '@playwright/test';
 import { readSnippets, type Snippet, snippetFiles, unseen } from '../corpus/snippets.ts';
@@ -36,7 +35,7 @@ const paste = (text: string) =>
       ?.dispatchEvent(new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true }));
   }, text);
 
-/** The screen once the prompt is back for good: between two pasted lines it shows for a moment only. */
+/** The screen once the prompt is stable. It appears only briefly between pasted lines. */
 async function whenDone(): Promise<string> {
   const end = Date.now() + 180_000;
   for (let before = ''; ; await page.waitForTimeout(300)) {
@@ -137,7 +136,7 @@ test('nano opens the editor; what is dropped on the page is a file of the shell'
   await page.locator('section.terminal:not(.hidden) .xterm').click();
   await page.keyboard.type('head -1 "from windows.yaml"; kubectl apply -f "from windows.yaml"\r');
   await seeOnScreen(page, /kind: ConfigMap\nconfigmap\/dropped created/);
-  // the reader's choice of a place is a dialog of the system's: a file of the browser's own stands for it
+  // The save picker is a native dialog, so substitute an OPFS file.
   await page.evaluate(() => {
     const chosen = async () =>
       (await navigator.storage.getDirectory()).getFileHandle('e2e-kept.yaml', { create: true });

@@ -1,4 +1,4 @@
-// A phone, 390 by 844: reading and stepping on hollow nodes, one pane at a time, everything within a finger's reach.
+// A 390 x 844 phone: reading and stepping on hollow nodes, one pane at a time, with touch-sized controls.
 
 import type { Page } from '@playwright/test';
 import { patiently as expect, openPage, seriousProblems, waitFor } from './drydock.ts';
@@ -19,7 +19,7 @@ test.afterAll(() => page.context().close());
 
 const pane = (name: RegExp) => page.getByRole('navigation', { name: 'Panes' }).getByRole('button', { name });
 
-/** Nothing sticks out to the side, and whatever can be pressed is at least 40 px high and wide, but for words that explain themselves. */
+/** Asserts no horizontal overflow, and touch targets of at least 40 x 40 px, except for glossary terms. */
 async function fits(where: string): Promise<void> {
   expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), where).toBeLessThanOrEqual(390);
   const small = await page.evaluate(() =>
@@ -33,11 +33,11 @@ async function fits(where: string): Promise<void> {
       .filter(({ box }) => box.width > 0 && (box.height < 40 || box.width < 40))
       .map(({ box, name }) => `${name}: ${Math.round(box.width)}x${Math.round(box.height)}`),
   );
-  // soft: all that is too small is worth knowing at once
+  // A soft assertion reports all undersized targets in one run.
   expect.soft(small, where).toEqual([]);
 }
 
-test('says plainly that there is no Linux, and shows the cluster', async () => {
+test('states that Linux is unavailable, and shows the cluster', async () => {
   await expect(page.getByText('Hollow node: containers').first()).toBeVisible();
   await expect(page.getByRole('status').first()).toContainText(/(?<!of )2 nodes ready/);
   await fits('cluster');

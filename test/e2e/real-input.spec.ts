@@ -1,4 +1,5 @@
-// A Deployment and a Service as the Kubernetes documentation writes them, on Linux nodes: real processes, real addresses, a rolling update without a gap.
+// A Deployment and a Service as in the Kubernetes docs, on Linux nodes: real processes, real IP addresses and a rolling
+// update without downtime.
 
 import { expect } from '@playwright/test';
 import { apply, count, kubectl, ok, openPage, waitFor, webManifest } from './drydock.ts';
@@ -42,7 +43,7 @@ test('a web server as the docs write it', { tag: '@release' }, async ({ page }) 
     )
     .toEqual([]);
 
-  // a rolling update under a client that keeps asking
+  // A rolling update under continuous requests.
   const script = `n=0; bad=0; until [ -e /tmp/enough ]; do wget -q -O /dev/null -T 30 http://${address}/ || bad=$((bad+1)); n=$((n+1)); sleep 0.5; done; echo asked=$n failed=$bad`;
   const polling = page.evaluate((line) => window.drydock.kubectl(line), `exec client -- sh -c '${script}'`);
   await ok(page, 'set image deployment/web nginx=nginx:1.16.1');

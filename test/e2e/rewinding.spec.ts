@@ -1,4 +1,4 @@
-// A past moment becomes a sandbox of its own: the objects as they were, in a cluster that runs on from there; the one it came from is kept.
+// Forks a past revision into a new running sandbox, keeping the original.
 
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { apply, patiently as expect, kubectl, openPage, openSandbox, waitFor } from './drydock.ts';
@@ -7,7 +7,7 @@ import { test } from './fixtures.ts';
 const greeting = (text: string) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: letter}, data: {text: ${text}}}`;
 const read = 'get configmap letter -o jsonpath={.data.text}';
 
-test('one goes on from a past moment, and comes back to what was left', async ({ page }) => {
+test('forks a past revision, and returns to the original sandbox', async ({ page }) => {
   test.setTimeout(600_000);
   // nothing here needs a Linux node
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };

@@ -1,4 +1,4 @@
-// What a browser does to a cluster that lives in it: several tabs, tabs that nobody looks at, cleared storage, another browser, plain HTTP.
+// The cluster and the browser: multiple tabs, hidden tabs, cleared storage, another browser and plain HTTP.
 
 import type { BrowserContext, Locator, Page } from '@playwright/test';
 import { apply, choose, patiently as expect, kubectl, ok, openPage, seriousProblems, waitFor } from './drydock.ts';
@@ -23,7 +23,7 @@ test.beforeAll(async ({ browser }) => {
 });
 test.afterAll(() => context.close());
 
-/** A test's tabs are always seen: what the browser says of one is played. */
+/** Tabs are always visible under test, so visibility is faked. */
 const setHidden = (page: Page, hidden: boolean) =>
   page.evaluate((value) => {
     Object.defineProperty(document, 'hidden', { value, configurable: true });
@@ -31,7 +31,7 @@ const setHidden = (page: Page, hidden: boolean) =>
   }, hidden);
 const isPaused = (page: Page) => page.evaluate(() => window.drydock.cluster?.clock.paused);
 
-test('the second tab follows read-only, and the cluster runs as long as one of them is seen', async () => {
+test('the second tab follows read-only, and the cluster runs while either is visible', async () => {
   second = await context.newPage();
   await second.setViewportSize({ width: 1280, height: 900 });
   await second.goto('/');
@@ -63,7 +63,7 @@ test('the second tab follows read-only, and the cluster runs as long as one of t
   await first.evaluate(() => window.drydock.cluster?.conductor.resume());
 });
 
-test('tabs change places by a button, and when one is closed', async () => {
+test('tabs swap roles by a button, and when one is closed', async () => {
   await second.getByRole('button', { name: 'Use this tab' }).click();
   await expect(second.getByText('This tab is read-only')).toBeHidden();
   await expect(first.getByText('This tab is read-only')).toBeVisible();
@@ -82,7 +82,7 @@ test('storage that is cleared under the running cluster is written again', async
   const devtools = await context.newCDPSession(first);
   const origin = new URL(first.url()).origin;
   await devtools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'indexeddb' });
-  // while the members write all of it again, a write may time out, stored or not
+  // While the members rewrite their data, a write may time out with an unknown outcome.
   await expect
     .poll(async () => (await apply(first, '{apiVersion: v1, kind: ConfigMap, metadata: {name: after}}')).exitCode, {
       timeout: 60_000,
@@ -92,7 +92,7 @@ test('storage that is cleared under the running cluster is written again', async
   await waitFor(first, 'get configmaps -o name', (stdout) => /after.*kept.*mine/s.test(stdout), 240_000);
 });
 
-test('the whole sandbox goes into one file, and comes out of it in another browser', async ({ browser }) => {
+test('the whole sandbox is saved to one file and restored in another browser', async ({ browser }) => {
   await apply(first, 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: filed\n');
   await first.setViewportSize({ width: 1280, height: 900 });
   await choose(first, 'Menu', 'Sandboxes');

@@ -1,4 +1,4 @@
-// A cluster travels in a link: opened in another browser it is the same one, broken where it was broken, and the cluster that was there comes back.
+// Share links: another browser gets the same cluster with the same faults, and can return to its own.
 
 import type { Page } from '@playwright/test';
 import {
@@ -26,19 +26,21 @@ async function openHolding(page: Page, name: string): Promise<void> {
   expect(stderr).toBe('');
 }
 
-test('a broken cluster is shared by link, mended elsewhere, and the reader’s own comes back', async ({ browser }) => {
+test('a broken cluster is shared by link and fixed by the recipient, whose own cluster is preserved', async ({
+  browser,
+}) => {
   test.setTimeout(600_000);
-  const maker = await browser.newPage();
-  await openHolding(maker, 'letter');
-  await maker.evaluate(() => window.drydock.cluster?.faults.kill('etcd-2'));
-  await choose(maker, 'Menu', 'Share this cluster');
-  const field = maker.getByLabel('Link', { exact: true });
+  const sender = await browser.newPage();
+  await openHolding(sender, 'letter');
+  await sender.evaluate(() => window.drydock.cluster?.faults.kill('etcd-2'));
+  await choose(sender, 'Menu', 'Share this cluster');
+  const field = sender.getByLabel('Link', { exact: true });
   await expect(field).toHaveValue(/#sandbox=[\w-]{100,}$/);
   const withoutMessage = await field.inputValue();
-  await maker.getByLabel('Message (optional)').fill('Fix <b>it</b>');
+  await sender.getByLabel('Message (optional)').fill('Fix <b>it</b>');
   await expect(field).not.toHaveValue(withoutMessage);
   const link = await field.inputValue();
-  await maker.context().close();
+  await sender.context().close();
 
   const context = await browser.newContext();
   const page = await context.newPage();
@@ -66,7 +68,7 @@ test('a broken cluster is shared by link, mended elsewhere, and the reader’s o
   await context.close();
 });
 
-test('a link does again what was done: a stuck rollout, with the same names and addresses', async ({ browser }) => {
+test('a link replays actions: a stuck rollout, with the same names and IP addresses', async ({ browser }) => {
   test.setTimeout(300_000);
   const open = async () => {
     const page = await browser.newPage();
@@ -74,21 +76,21 @@ test('a link does again what was done: a stuck rollout, with the same names and 
     await waitFor(page, 'get nodes -o jsonpath={..taints}{..podCIDR}', (text) => /^10\S+ 10\S+$/.test(text));
     return page;
   };
-  const maker = await open();
-  await ok(maker, 'create deployment web --image=nginx:1.22');
-  await ok(maker, 'expose deployment web --port=80 --type=NodePort');
-  await ok(maker, 'rollout status deployment/web');
+  const sender = await open();
+  await ok(sender, 'create deployment web --image=nginx:1.22');
+  await ok(sender, 'expose deployment web --port=80 --type=NodePort');
+  await ok(sender, 'rollout status deployment/web');
   // writes within a second of each other are replayed as one action
-  await maker.evaluate(() => window.drydock.cluster?.clock.fastForward(2000));
-  await ok(maker, 'set image deployment/web nginx=nginx:does-not-exist');
-  await waitFor(maker, 'get pods', (text) => /ErrImagePull|ImagePullBackOff/.test(text));
-  await ok(maker, 'cordon node-1');
-  await maker.evaluate(() => window.drydock.cluster?.faults.setTrouble?.('etcd-3', { frozen: true }));
+  await sender.evaluate(() => window.drydock.cluster?.clock.fastForward(2000));
+  await ok(sender, 'set image deployment/web nginx=nginx:does-not-exist');
+  await waitFor(sender, 'get pods', (text) => /ErrImagePull|ImagePullBackOff/.test(text));
+  await ok(sender, 'cordon node-1');
+  await sender.evaluate(() => window.drydock.cluster?.faults.setTrouble?.('etcd-3', { frozen: true }));
   const all =
     'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
-  const made = await ok(maker, all);
-  const link = await shareLink(maker);
-  await maker.context().close();
+  const made = await ok(sender, all);
+  const link = await shareLink(sender);
+  await sender.context().close();
 
   const page = await open();
   await page.goto(link);
@@ -104,7 +106,7 @@ test('a link does again what was done: a stuck rollout, with the same names and 
   await page.context().close();
 });
 
-test('a page in another page shows the parts that its address names', async ({ page }) => {
+test('an embedded page shows the parts named in its URL', async ({ page }) => {
   await page.goto('/?show=picture,terminal');
   await expect(page.getByRole('region', { name: 'Cluster' })).toBeVisible();
   await expect(page.getByRole('tab', { name: 'kubectl' })).toBeVisible();
@@ -112,7 +114,7 @@ test('a page in another page shows the parts that its address names', async ({ p
   await expect(page.getByRole('tab', { name: 'Timeline' })).toHaveCount(0);
 });
 
-test('a link that was cut on its way is refused in words', async ({ page }) => {
+test('a truncated link is rejected with a message', async ({ page }) => {
   await page.goto('/#sandbox=H4sIAAAA');
   await expect(page.getByRole('dialog')).toContainText('The link is truncated or corrupted');
   await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();

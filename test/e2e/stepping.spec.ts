@@ -1,5 +1,5 @@
-// Step by step: a Deployment is scaled from 2 to 3 while the cluster is paused; every gate is let through by hand, and afterwards the whole chain, from the
-// write to the third container's process, stands in the timeline.
+// Scales a Deployment from 2 to 3 in a paused cluster, releasing each gate manually. The timeline then shows the whole
+// chain from the write to the third container's process.
 
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openWith, seriousProblems, waitFor } from './drydock.ts';
@@ -44,11 +44,11 @@ const containers = () =>
         .filter((event) => event.subject?.name.startsWith('crew-') && event.will?.endsWith('runs')).length ?? 0,
   );
 
-test('paused, each step says who, what it saw, what it will do and why; one at a time they lead to a third process', async () => {
+test('each paused step shows its actor, observation, plan and reason; stepping leads to a third process', async () => {
   const before = await containers();
   await page.getByRole('button', { name: 'Pause the cluster' }).click();
   await expect(panel().getByRole('heading', { name: 'Paused' })).toBeVisible();
-  // scaling waits for its write to pass the gate, so nobody awaits it here
+  // Not awaited, because the write blocks at its gate.
   await page.evaluate(() => void window.drydock.kubectl('scale deployment crew --replicas=3'));
 
   const write = panel().getByRole('listitem').filter({ hasText: 'Your request for Deployment crew passed admission' });
@@ -90,7 +90,7 @@ test('paused, each step says who, what it saw, what it will do and why; one at a
     ['node-', 'calls its container runtime to start container main'],
   ] as const)
     expect(all).toMatch(new RegExp(`${who}\\d.*${what}`));
-  // what it saw stands beside what it will do
+  // The observation is shown next to the plan.
   expect(seen.find((text) => text.includes('plans to create 1'))).toMatch(
     /Observed state.*Replicas: 2 current, 3 desired.*Because.*Trace record.*wanted.*3/s,
   );
@@ -101,7 +101,7 @@ test('resumed, the third pod becomes ready', async () => {
   await waitFor(page, 'get deployment crew', (stdout) => /\s3\/3\s/.test(stdout), 240_000);
 });
 
-test('the timeline tells the whole chain in sentences, and every row is a trace event', async () => {
+test('the timeline describes the whole chain in sentences, and every row is a trace event', async () => {
   await page.getByRole('tab', { name: 'Timeline' }).click();
   await page.getByRole('searchbox', { name: 'Filter the timeline' }).fill('Deployment/scale');
   const write = page.locator('.event', { hasText: 'You scaled Deployment crew.' }).last();
@@ -127,9 +127,9 @@ test('the timeline tells the whole chain in sentences, and every row is a trace 
     /^Container main runs in Pod crew-\S+\.$/,
   ].map((pattern) => texts.findIndex((text) => pattern.test(text)));
   expect(places, texts.join('\n')).not.toContain(-1);
-  // each step stands after what caused it
+  // Each step follows its cause.
   expect(places).toEqual([...places].sort((a, b) => a - b));
-  // no path, no verb of the API: that is in the record, one click away
+  // API paths and verbs appear only in the expanded record.
   expect(texts.filter((text) => !/^[A-Za-z].*\.$/.test(text) || /\/api|\b(GET|POST|PATCH)\b/.test(text))).toEqual([]);
   await rows.first().getByRole('button', { expanded: false }).first().click();
   await expect(rows.first()).toContainText('committed: patch Deployment/scale default/crew');
@@ -191,7 +191,7 @@ test('the inspector asks the same question of a pod, and shows it whole', async 
   await expect(inspector).toBeHidden();
 });
 
-test('all of it is within reach of the keyboard', async () => {
+test('everything is keyboard accessible', async () => {
   const pod = page.getByRole('button', { name: /^Pod crew \w+ Running 1\/1/ }).first();
   await pod.focus();
   await page.keyboard.press('Enter');
@@ -213,7 +213,7 @@ test('all of it is within reach of the keyboard', async () => {
   await page.keyboard.press('Escape');
   await page.keyboard.press('Tab');
   await expect(page.locator('.monaco-editor :focus')).toHaveCount(0);
-  // what is opened by a key has the focus, and gives it back
+  // A panel opened by keyboard takes focus, and returns it on close.
   await pod.focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('tab', { name: 'Summary' })).toBeFocused();
@@ -221,7 +221,7 @@ test('all of it is within reach of the keyboard', async () => {
   await expect(pod).toBeFocused();
 });
 
-test('out of reach of its server, the page opens again and starts containers', async () => {
+test('offline, the page reloads and starts containers', async () => {
   const kept = () =>
     page.evaluate(async () => {
       const { active } = (await navigator.serviceWorker.getRegistration()) ?? {};

@@ -1,4 +1,4 @@
-// The terminal, typed into by hand: completion, history, search, Ctrl-C, paste, shells in containers and on nodes, edit.
+// Interactive terminal use: completion, history, search, Ctrl-C, paste, container and node shells, and edit.
 
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openWith, screenOf, seeOnScreen } from './drydock.ts';
@@ -94,7 +94,7 @@ test('history by arrows and Ctrl-R, editing keys, several pasted lines', async (
   await seeOnScreen(page, /default +Active[\s\S]*kubernetes +ClusterIP[\s\S]*\n\$$/);
 });
 
-test('Ctrl-C ends what watches and follows', async () => {
+test('Ctrl-C stops watching and following', async () => {
   await enter('kubectl get pods -w');
   await seeOnScreen(page, /Running[\s\S]*Running/);
   await page.keyboard.press('Control+c');
@@ -142,7 +142,7 @@ test('why and the warning line name a server that listens on loopback', async ()
   await ok(page, 'delete service,pod private --now');
 });
 
-test('below a name or a connection that failed in a container it says why, before the next prompt', async () => {
+test('a failed lookup or connection in a container is explained before the next prompt', async () => {
   await ok(page, 'create service clusterip empty --tcp=80');
   await enter('kubectl exec -it deploy/shell -- sh');
   await seeOnScreen(page, /\/ #$/);
@@ -171,7 +171,7 @@ test('cp, both ways', async () => {
     .toBe(deployment);
 });
 
-test('edit: opens the editor, a refused change opens again with the reason, a good one is taken; Ctrl-C gives up', async () => {
+test('edit reopens a rejected change with the reason, applies a valid one, and aborts on Ctrl-C', async () => {
   const text = () =>
     page.evaluate(() => {
       const name = window.drydock.files.list().find((file) => file.startsWith('edit-'));

@@ -1,6 +1,5 @@
-// Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's shell,
-// without internet access.
-// Usage is in docs/evaluation.md.
+// Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's
+// shell, without internet access. Usage is in docs/evaluation.md.
 
 import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

@@ -132,7 +132,8 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       agentSeccomp,
     );
   const os = new V86Os(env, machine, podSandboxes, options.memory, options.router?.uplink);
-  if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {}); // the machine stopped
+  // Rejects when the machine stops.
+  if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {});
   let started: Promise<Handler> | undefined;
   const engine: Handler = async (request) => {
     if (!blobCache) throw new Error('this node has no image storage');

@@ -11,7 +11,7 @@ function story(): string[] {
   return causalChain(cluster.trace, event).map(({ text }) => text.replace(/web-\w+(-\w{5})?/g, 'web-x'));
 }
 
-it('begins with what the reader did, and names each who decided something', async () => {
+it("starts at the user's action and names each component that made a decision", async () => {
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'c', image: 'nginx' }] } };
   const spec = { replicas: 2, selector: { matchLabels: { app: 'web' } }, template };
   await send('POST', deployments, { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec });
@@ -25,7 +25,7 @@ it('begins with what the reader did, and names each who decided something', asyn
   ]);
 });
 
-it('shows the newest of the reader’s changes, not those before it', async () => {
+it("shows only the user's latest change", async () => {
   await send('PATCH', `${deployments}/web/scale`, { spec: { replicas: 3 } }, 'application/merge-patch+json');
   await cluster.simulation.run(10_000);
   expect(story().slice(0, 3)).toEqual([
@@ -35,7 +35,7 @@ it('shows the newest of the reader’s changes, not those before it', async () =
   ]);
 });
 
-it('reaches back to the reader also for a container that is started again and again, and tells each turn once', async () => {
+it('traces a restarting container back to the user, and shows each step once', async () => {
   const container = { name: 'main', image: 'busybox', command: ['sh', '-c', 'exit 1'] };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'crash' }, spec: { containers: [container] } };
   await send('POST', '/api/v1/namespaces/default/pods', pod);

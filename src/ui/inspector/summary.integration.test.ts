@@ -56,7 +56,7 @@ beforeAll(async () => {
   await type('create deployment web --image=nginx --replicas=2', 'run crash --image=busybox -- sh -c "exit 3"');
 });
 
-test('a number is traced to the write that last changed it, past later writes and though it was the same before', async () => {
+test('traces a number to the write that last changed it, despite later writes and earlier equal values', async () => {
   expect(await ask('Deployment', 'web', 'Desired')).toMatchObject({
     sentence: expect.stringMatching(/^It has not changed since the Deployment was created, \d+ \w+ ago\.$/),
     story: ['You created Deployment web.'],
@@ -72,7 +72,7 @@ test('a number is traced to the write that last changed it, past later writes an
   expect(ready.story[0]).toBe('You scaled Deployment web.');
 });
 
-test('its meaning names what it is made of', async () => {
+test('its explanation names its inputs', async () => {
   expect((await ask('Pod', 'crash', 'Restarts')).meaning).toMatch(
     /^Container crash was restarted (once|\d times), most recently after exit code 3\./,
   );
@@ -85,7 +85,7 @@ test('its meaning names what it is made of', async () => {
   );
 });
 
-test('every value of every summary has a meaning', async () => {
+test('every summary value has an explanation', async () => {
   await type(
     'apply -f others.yaml',
     'expose deployment web --port=80',

@@ -1,4 +1,5 @@
-// Relates a Service's pods to the workloads that created them, to tell a canary or a rollout from a selector that is too broad.
+// Relates a Service's pods to the workloads that created them, to tell a canary or a rollout from a selector that is
+// too broad.
 
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { formatLabels } from '../../../api/selection/labels.ts';

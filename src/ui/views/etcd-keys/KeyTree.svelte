@@ -58,7 +58,7 @@
     {#each rows as row, index (row.id)}
       {@const isTarget = row.id === activeId}
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_interactive_supports_focus -->
-      <!-- biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the tree has the focus and handles the keys -->
+      <!-- biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the tree handles both -->
       <div id="{id}-{index}" class="row {row.type}" class:active={index === active} role="treeitem" aria-level={row.level} aria-selected={row.type === 'key' && row.path === browser.key} aria-expanded={row.type === 'prefix' ? row.expanded : undefined} style:padding-left="{row.level * 12 - 4}px" onclick={() => activate(row)} {@attach isTarget && reveal}>
         {#if row.type === 'prefix'}<Icon name={row.expanded ? 'down' : 'chevron'} size={11} />{/if}
         <span class="name mono">{row.label}</span>
