@@ -11,7 +11,7 @@ const modules = join(folder, 'user', 'node_modules');
 
 test.skip(isReleaseTier && folder === '', 'E2E_DIST is served without packing');
 
-test('is under 220 MB, and alone: whoever installs it gets no other package', { tag: '@release' }, () => {
+test('is under 220 MB and has no dependencies', { tag: '@release' }, () => {
   const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));
   expect(statSync(join(folder, tarball)).size).toBeLessThan(220e6);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);

@@ -59,7 +59,7 @@ async function checkSnippets(snippets: Snippet[]): Promise<void> {
 test('a paste can have continuation lines, prompts, here-documents and CRLF', () =>
   checkSnippets(readSnippets('01-configuration.txt').slice(0, 16)));
 
-test('lines that follow wait behind "> ", and Ctrl-C gives them up', async () => {
+test('continuation lines get the "> " prompt, and Ctrl-C discards them', async () => {
   await page.keyboard.type('cat <<EOF\rone\r');
   await seeOnScreen(page, /\$ cat <<EOF\n> one\n>$/);
   await page.keyboard.press('Control+c');
@@ -68,7 +68,7 @@ test('lines that follow wait behind "> ", and Ctrl-C gives them up', async () =>
   await seeOnScreen(page, /\njoined\n\$$/);
 });
 
-test('what runs on is seen as it comes, through filters, and ends with Ctrl-C', async () => {
+test('long-running output streams through filters, and ends with Ctrl-C', async () => {
   await ok(
     page,
     'run ticker --image=busybox:1.36 --restart=Never -- sh -c "while true; do echo tick; echo tock; sleep 1; done"',
