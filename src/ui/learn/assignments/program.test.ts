@@ -16,6 +16,7 @@ const bundled = 'assignment-replicaset';
 const stashed = `${lessonStash}/${bundled}/${file}`;
 const closers: (() => Promise<void>)[] = [];
 const closeTabs = () => Promise.all(closers.splice(0).map((close) => close()));
+const originalId = currentSandbox.id;
 let faults: ReturnType<typeof stubBrowser>;
 
 beforeEach(() => {
@@ -23,6 +24,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await closeTabs();
+  currentSandbox.id = originalId;
   vi.unstubAllGlobals();
 });
 
