@@ -1,6 +1,9 @@
-// In Firefox 153, localStorage.getItem can return null for a key that is listed and stored, so that a backup omits it.
-// Firefox loads values lazily and counts them; the likely cause is that it also counts keys added in the meantime.
-// `npm run test:upgrade -- --from=5b7677c --browser=firefox` exposed this.
+// In Firefox 153, localStorage.getItem can return null for a stored key after the page has removed one key and added
+// another, as a migration does.
+//
+// A page reads from a snapshot, which Firefox fills gradually by an index into the stored items
+// (Snapshot::RecvLoadValueAndMoreItems). Removing a loaded key shifts the items, so the index skips one. An added key is
+// loaded in its place, the count reaches the original length, and LSSnapshot::GetItemInternal stops loading values.
 
 /** Makes setItem load every value before it adds a key. Once is not enough: Firefox drops them when the page is idle. */
 export function loadValuesBeforeAddingKeys(): void {
