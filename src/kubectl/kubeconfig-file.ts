@@ -55,21 +55,21 @@ function read(text: string, path: string): Kubeconfig {
 export async function openKubeconfig(
   list: string,
   files: KubectlFiles,
-  own: KubeconfigStore,
+  pageStore: KubeconfigStore,
 ): Promise<{ store: KubeconfigStore; save(): Promise<void> }> {
   const sources: { path: string; value: Kubeconfig; before: string; exists: boolean }[] = [];
   for (const path of list.split(':').filter(Boolean)) {
     const content = await files.read(path);
     if (content === undefined && path.endsWith('/.kube/config')) {
-      sources.push({ path: '', value: own.value, before: '', exists: true });
+      sources.push({ path: '', value: pageStore.value, before: '', exists: true });
       continue;
     }
     const text = content instanceof Uint8Array ? new TextDecoder().decode(content) : (content ?? '');
     const value = read(text, path);
     sources.push({ path, value, before: JSON.stringify(value), exists: content !== undefined });
   }
-  const home = sources.find((each) => each.exists) ?? sources.at(-1);
-  if (!home) return { store: own, save: async () => {} };
+  const defaultSource = sources.find((each) => each.exists) ?? sources.at(-1);
+  if (!defaultSource) return { store: pageStore, save: async () => {} };
   const merged = { currentContext: sources.map((each) => each.value.currentContext).find(Boolean) ?? '' } as Kubeconfig;
   const current = merged.currentContext;
   for (const name of listNames) {
@@ -88,13 +88,13 @@ export async function openKubeconfig(
         const entries: object[] = value[name];
         Object.assign(value, { [name]: entries.filter((each) => !seen.has(each) || now.includes(each)) });
       }
-      const entries: object[] = home.value[name];
+      const entries: object[] = defaultSource.value[name];
       entries.push(...now.filter((each) => !seen.has(each)));
     }
     if (merged.currentContext !== current)
-      (sources.find((each) => each.value.currentContext) ?? home).value.currentContext = merged.currentContext;
+      (sources.find((each) => each.value.currentContext) ?? defaultSource).value.currentContext = merged.currentContext;
     for (const { path, value, before } of sources) {
-      if (path === '') own.changed?.(value);
+      if (path === '') pageStore.changed?.(value);
       else if (JSON.stringify(value) !== before)
         await files.write?.(path, toYaml(kubeconfigAsFile(value)), { mode: 0o600 });
     }
@@ -102,5 +102,5 @@ export async function openKubeconfig(
   const changed = () => {
     touched = true;
   };
-  return { store: { value: merged, changed, ...(home.path ? { place: home.path } : {}) }, save };
+  return { store: { value: merged, changed, ...(defaultSource.path ? { place: defaultSource.path } : {}) }, save };
 }

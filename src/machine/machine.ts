@@ -119,7 +119,7 @@ export class Machine {
     this.emulator.sendFrames(frames);
   }
 
-  /** Pauses the guest. Pending agent calls still complete. */
+  /** Pauses the guest. If agent calls are pending, it runs until they complete, which this does not wait for. */
   async pause(): Promise<void> {
     this.paused = true;
     this.settle();

@@ -58,7 +58,7 @@ export function profileWrites({ client, clock, recorder, schedulerName, spans }:
       };
       const order = [...(victim.status?.conditions ?? []), condition].map(({ type }) => ({ type }));
       const patch = { status: { '$setElementOrder/conditions': order, conditions: [condition] } };
-      await unlessGone(async () => {
+      await ignoringNotFound(async () => {
         await client.patch(pods, victim.metadata, patchType, patch, { subresource: 'status', trace });
         await client.delete(pods, victim.metadata, {}, { trace });
       });
@@ -66,12 +66,12 @@ export function profileWrites({ client, clock, recorder, schedulerName, spans }:
       recorder.event(victim, 'Normal', 'Preempted', 'Preempting', message, { related: preemptor, trace });
     },
     withdraw: (pod) =>
-      unlessGone(() =>
+      ignoringNotFound(() =>
         client.patch(pods, pod.metadata, patchType, { status: { nominatedNodeName: null } }, { subresource: 'status' }),
       ),
   };
 }
 
-async function unlessGone(write: () => Promise<unknown>): Promise<void> {
+async function ignoringNotFound(write: () => Promise<unknown>): Promise<void> {
   await write().catch(ignoreNotFound);
 }

@@ -85,7 +85,7 @@ export interface RequestRecord {
   /** On the cluster's clock. */
   startTime: number;
   duration: number;
-  /** In the mesh. */
+  /** Set only by mesh proxies. */
   direction?: 'inbound' | 'outbound' | 'gateway';
   /** `peerIdentity` is the URI in the client's certificate, with "spiffe://", if the mesh's CA issued it. */
   downstream: { remote: string; local: string; serverName?: string; peerIdentity?: string };
@@ -93,7 +93,7 @@ export interface RequestRecord {
   authority: string;
   /** Before any rewrite. */
   path: string;
-  /** What the endpoint received instead. */
+  /** The path sent to the endpoint, if it was rewritten. */
   rewrittenPath?: string;
   scheme?: string;
   protocol: string;
@@ -113,7 +113,7 @@ export interface RequestRecord {
   attempts: Attempt[];
   /** 0 if the client disconnected before the response. */
   status: number;
-  /** Of a redirect. */
+  /** A redirect's Location header. */
   location?: string;
   /** It failed or was redirected, and the configuration for its host has changed since. */
   outdated?: boolean;

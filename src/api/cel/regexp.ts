@@ -3,13 +3,13 @@
 
 import { RE2JS } from 're2js';
 
-const known = new Map<string, RE2JS>();
+const cache = new Map<string, RE2JS>();
 
 class RegexpError extends Error {}
 
 /** Throws a RegexpError with Go's text ("error parsing regexp: ..."). */
 export function compileRegexp(pattern: string): RE2JS {
-  const found = known.get(pattern);
+  const found = cache.get(pattern);
   if (found) return found;
   let compiled: RE2JS;
   try {
@@ -19,8 +19,8 @@ export function compileRegexp(pattern: string): RE2JS {
     const { message } = error as Error;
     throw new RegexpError(message.endsWith('`') ? message : `${message}: \`\``);
   }
-  if (known.size > 1000) known.clear();
-  known.set(pattern, compiled);
+  if (cache.size > 1000) cache.clear();
+  cache.set(pattern, compiled);
   return compiled;
 }
 

@@ -74,7 +74,7 @@ const tables: Record<string, Columns> = {
 };
 
 /**
- * The columns of a schema type ("Pod", "V2HorizontalPodAutoscaler"); name and time of creation for kinds without their
+ * The columns of a schema type ("Pod", "V2HorizontalPodAutoscaler"); name and creation time for kinds without their
  * own.
  */
 export const columnsFor = (type: string): Columns => tables[type] ?? cluster.defaultColumns;

@@ -18,7 +18,7 @@ function errorsOf({ prepare, validate }: typeof resize, old: Part, now: Part): s
 }
 
 const spec = (more: object): Part => ({ spec: { containers: [cpu('1')], ...more } });
-const quality = (old: string) => `spec: Invalid value: "${old}": Pod QOS Class may not change as a result of resizing`;
+const qosError = (old: string) => `spec: Invalid value: "${old}": Pod QOS Class may not change as a result of resizing`;
 
 test.each<[Part, Part, string[]]>([
   [spec({}), spec({ containers: [cpu('2')] }), []],
@@ -27,7 +27,7 @@ test.each<[Part, Part, string[]]>([
   [
     spec({}),
     spec({ containers: [container] }),
-    [quality('Burstable'), 'spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed'],
+    [qosError('Burstable'), 'spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed'],
   ],
   [spec({}), spec({ containers: [sized({ cpu: '1', memory: '1Mi' })] }), []],
   [
@@ -83,19 +83,19 @@ test.each<[Part, Part, string[]]>([
   expect(errorsOf(resize, old, now)).toEqual(expected);
 });
 
-const helper = { name: 'e', image: 'i', terminationMessagePolicy: 'File', imagePullPolicy: 'Always' };
-const helped = (...list: object[]): Part => ({ spec: { ephemeralContainers: list } });
+const ephemeral = { name: 'e', image: 'i', terminationMessagePolicy: 'File', imagePullPolicy: 'Always' };
+const withEphemeral = (...list: object[]): Part => ({ spec: { ephemeralContainers: list } });
 const at = 'spec.ephemeralContainers[0]';
 
 test.each<[Part, Part, string[]]>([
-  [{}, helped(helper), []],
-  [mirror, helped(helper), [': Forbidden: static pods do not support ephemeral containers']],
-  [{}, helped({ ...helper, targetContainerName: 'c' }), []],
-  [{}, helped({ ...helper, targetContainerName: 'x' }), [`${at}.targetContainerName: Not found: "x"`]],
-  [{}, helped({ ...helper, name: 'c' }), [`${at}.name: Duplicate value: "c"`]],
+  [{}, withEphemeral(ephemeral), []],
+  [mirror, withEphemeral(ephemeral), [': Forbidden: static pods do not support ephemeral containers']],
+  [{}, withEphemeral({ ...ephemeral, targetContainerName: 'c' }), []],
+  [{}, withEphemeral({ ...ephemeral, targetContainerName: 'x' }), [`${at}.targetContainerName: Not found: "x"`]],
+  [{}, withEphemeral({ ...ephemeral, name: 'c' }), [`${at}.name: Duplicate value: "c"`]],
   [
     {},
-    helped({ ...helper, ports: [{ containerPort: 1 }], resources: { limits: { cpu: '1' } } }),
+    withEphemeral({ ...ephemeral, ports: [{ containerPort: 1 }], resources: { limits: { cpu: '1' } } }),
     [
       `${at}.ports: Forbidden: cannot be set for an Ephemeral Container`,
       `${at}.resources: Forbidden: cannot be set for an Ephemeral Container`,
@@ -103,14 +103,14 @@ test.each<[Part, Part, string[]]>([
   ],
   [
     { spec: { volumes: [{ name: 'v', emptyDir: {} }] } },
-    helped({ ...helper, volumeMounts: [{ name: 'v', mountPath: '/v', subPath: 's' }] }),
+    withEphemeral({ ...ephemeral, volumeMounts: [{ name: 'v', mountPath: '/v', subPath: 's' }] }),
     [`${at}.volumeMounts[0].subPath: Forbidden: cannot be set for an Ephemeral Container`],
   ],
   // Changes outside ephemeralContainers are ignored.
-  [{}, { spec: { ...helped(helper).spec, hostNetwork: true } }, []],
+  [{}, { spec: { ...withEphemeral(ephemeral).spec, hostNetwork: true } }, []],
   [
-    helped(helper),
-    helped(),
+    withEphemeral(ephemeral),
+    withEphemeral(),
     ['spec.ephemeralContainers: Forbidden: existing ephemeral containers "e" may not be removed\n'],
   ],
 ])('validates a change of ephemeral containers from %j to %j', (old, now, expected) => {
@@ -118,7 +118,11 @@ test.each<[Part, Part, string[]]>([
 });
 
 test('changing an ephemeral container is rejected with a diff', () => {
-  const [text = ''] = errorsOf(ephemeralContainers, helped(helper), helped({ ...helper, image: 'other' }));
+  const [text = ''] = errorsOf(
+    ephemeralContainers,
+    withEphemeral(ephemeral),
+    withEphemeral({ ...ephemeral, image: 'other' }),
+  );
   expect(text).toContain('existing ephemeral containers "e" may not be changed\n');
   expect(text).toMatch(/-.*"i"[\s\S]*\+.*"other"/);
 });

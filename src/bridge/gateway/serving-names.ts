@@ -29,7 +29,7 @@ export function hostNamesFor(
 ): Pick<ServingNames, 'names' | 'addresses'> {
   if (anywhere.has(bindAddress)) {
     const all = Object.values(interfaces).flatMap((each) => each ?? []);
-    // Skips link-local addresses.
+    // Skips IPv6 link-local addresses, which are valid on one link only.
     const addresses = all.map(({ address }) => address).filter((address) => !/^fe80:/i.test(address));
     return { names: [name], addresses };
   }

@@ -88,7 +88,7 @@ export interface MatchOptions {
   delayed?: boolean;
 }
 
-/** The volume pre-bound to this PVC, or else the smallest available match. Ties go to the fewest access modes. */
+/** The volume pre-bound to this PVC, or else the available match with the fewest access modes, then the smallest. */
 export function findMatchingVolume(
   claim: PersistentVolumeClaim,
   volumes: readonly PersistentVolume[],

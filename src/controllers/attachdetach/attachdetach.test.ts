@@ -13,7 +13,7 @@ const controllers = [
   'disk-driver-controller',
 ];
 
-const user = (name: string, nodeName: string): Draft<Pod> => ({
+const podUsingVolume = (name: string, nodeName: string): Draft<Pod> => ({
   metadata: { name, namespace: 'default' },
   spec: {
     nodeName,
@@ -42,15 +42,15 @@ async function start() {
     unique,
     attached: async () => {
       const to = (await cluster.list(volumeAttachments)).map(({ spec }) => spec.nodeName);
-      const told = (await cluster.list(nodes)).filter(({ status }) =>
+      const inNodeStatus = (await cluster.list(nodes)).filter(({ status }) =>
         status?.volumesAttached?.some(({ name }) => name === unique),
       );
-      return { to, told: told.map(({ metadata }) => metadata.name) };
+      return { to, inNodeStatus: inNodeStatus.map(({ metadata }) => metadata.name) };
     },
     /** Posts node status, as a kubelet does. */
     report: (name: string, status: Partial<Node['status']>) =>
       cluster.do(client.patch(nodes, { name }, 'application/merge-patch+json', { status }, { subresource: 'status' })),
-    said: async (name: string) =>
+    eventMessages: async (name: string) =>
       (await cluster.list(events))
         .filter(({ involvedObject }) => involvedObject.name === name)
         .map(({ message }) => message),
@@ -62,26 +62,26 @@ const ready = (status: string) => [
 ];
 
 test('a volume moves only after it is unmounted; until then the next pod gets a Multi-Attach error', async () => {
-  const { cluster, volume, unique, attached, report, said } = await start();
-  const first = await cluster.do(cluster.client.create(pods, user('first', 'a')));
+  const { cluster, volume, unique, attached, report, eventMessages } = await start();
+  const first = await cluster.do(cluster.client.create(pods, podUsingVolume('first', 'a')));
   await cluster.run(2000);
-  expect(await attached()).toEqual({ to: ['a'], told: ['a'] });
-  expect(await said('first')).toEqual([`AttachVolume.Attach succeeded for volume "${volume}" `]);
+  expect(await attached()).toEqual({ to: ['a'], inNodeStatus: ['a'] });
+  expect(await eventMessages('first')).toEqual([`AttachVolume.Attach succeeded for volume "${volume}" `]);
   await report('a', { volumesInUse: [unique], conditions: ready('True') });
 
-  await cluster.do(cluster.client.create(pods, user('second', 'b')));
+  await cluster.do(cluster.client.create(pods, podUsingVolume('second', 'b')));
   await cluster.run(2000);
-  expect(await attached()).toEqual({ to: ['a'], told: ['a'] });
-  expect(await said('second')).toEqual([
+  expect(await attached()).toEqual({ to: ['a'], inNodeStatus: ['a'] });
+  expect(await eventMessages('second')).toEqual([
     `Multi-Attach error for volume "${volume}" Volume is already used by pod(s) first`,
   ]);
 
   await cluster.do(cluster.client.delete(pods, first.metadata, { gracePeriodSeconds: 0 }));
   await cluster.run(600_000);
-  expect(await attached()).toEqual({ to: ['a'], told: ['a'] });
+  expect(await attached()).toEqual({ to: ['a'], inNodeStatus: ['a'] });
   await report('a', { volumesInUse: null } as never);
   await cluster.run(3000);
-  expect(await attached()).toEqual({ to: ['b'], told: ['b'] });
+  expect(await attached()).toEqual({ to: ['b'], inNodeStatus: ['b'] });
   expect(cluster.errors).toEqual([]);
 });
 
@@ -90,15 +90,15 @@ test('a volume is force-detached from an unhealthy node after six minutes, or at
   const move = async (from: string, to: string, pod: string) => {
     await report(from, { volumesInUse: [unique], conditions: ready('Unknown') });
     await cluster.do(cluster.client.delete(pods, { namespace: 'default', name: pod }, { gracePeriodSeconds: 0 }));
-    await cluster.do(cluster.client.create(pods, user(`${pod}-${to}`, to)));
+    await cluster.do(cluster.client.create(pods, podUsingVolume(`${pod}-${to}`, to)));
     await cluster.run(3000);
   };
-  await cluster.do(cluster.client.create(pods, user('p', 'a')));
+  await cluster.do(cluster.client.create(pods, podUsingVolume('p', 'a')));
   await cluster.run(2000);
   await move('a', 'b', 'p');
   expect((await attached()).to).toEqual(['a']);
   await cluster.run(370_000);
-  expect(await attached()).toEqual({ to: ['b'], told: ['b'] });
+  expect(await attached()).toEqual({ to: ['b'], inNodeStatus: ['b'] });
 
   await cluster.change(nodes, 'b', (node) => {
     node.spec = {
@@ -108,6 +108,6 @@ test('a volume is force-detached from an unhealthy node after six minutes, or at
   });
   await report('a', { volumesInUse: null } as never);
   await move('b', 'a', 'p-b');
-  expect(await attached()).toEqual({ to: ['a'], told: ['a'] });
+  expect(await attached()).toEqual({ to: ['a'], inNodeStatus: ['a'] });
   expect(cluster.errors).toEqual([]);
 });

@@ -26,7 +26,7 @@ import type { InitController } from '../shared/context.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';
 import { addressTypesOf, desiredEndpoints, type PortGroup, portsText } from './desired-endpoints.ts';
-import { hintByCapacity, hintWhereTheyAre, isTopologyAware, topologyOf } from './hints.ts';
+import { hintByCapacity, hintByDistribution, isTopologyAware, topologyOf } from './hints.ts';
 import { diffSlices } from './slice-diff.ts';
 import { managedByLabel, serviceNameLabel, trackSlices } from './slice-tracker.ts';
 
@@ -90,10 +90,10 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     const triggerTime = triggerTimes.next(service, members);
     for (const type of types) {
       const slices = existing.filter((slice) => slice.addressType === type);
-      const wanted = desiredEndpoints(service, members, (name) => nodeInformer.lister.getByKey(name), type);
-      addHints(service, type, slices, wanted, context);
-      if (wanted.size === 0) wanted.set('', { ports: [], endpoints: [] });
-      await reconcileType(service, type, slices, wanted, triggerTime, context);
+      const desired = desiredEndpoints(service, members, (name) => nodeInformer.lister.getByKey(name), type);
+      addHints(service, type, slices, desired, context);
+      if (desired.size === 0) desired.set('', { ports: [], endpoints: [] });
+      await reconcileType(service, type, slices, desired, triggerTime, context);
     }
     const surplus = existing.filter((slice) => !types.some((type) => type === slice.addressType));
     for (const slice of surplus) await tracker.remove(keyOf(service), slice, context);
@@ -103,12 +103,12 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     service: Service,
     type: string,
     slices: EndpointSlice[],
-    wanted: Map<string, PortGroup>,
+    desired: Map<string, PortGroup>,
     { trace }: ReconcileContext,
   ): void {
-    const endpoints = [...wanted.values()].flatMap((group) => group.endpoints);
+    const endpoints = [...desired.values()].flatMap((group) => group.endpoints);
     if (!isTopologyAware(service)) {
-      if (service.spec?.trafficDistribution) hintWhereTheyAre(endpoints, service.spec.trafficDistribution);
+      if (service.spec?.trafficDistribution) hintByDistribution(endpoints, service.spec.trafficDistribution);
       return;
     }
     const whyNot = hintByCapacity(endpoints, nodeInformer.lister.list());
@@ -122,16 +122,16 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     service: Service,
     addressType: string,
     slices: EndpointSlice[],
-    wanted: Map<string, PortGroup>,
+    desired: Map<string, PortGroup>,
     triggerTime: string | undefined,
     context: ReconcileContext,
   ): Promise<void> {
     const labels = labelsFor(service);
     const byPorts = groupBy(slices, (slice) => portsText(slice.ports ?? []));
-    const surplus = [...byPorts].filter(([ports]) => !wanted.has(ports)).flatMap(([, group]) => group);
+    const surplus = [...byPorts].filter(([ports]) => !desired.has(ports)).flatMap(([, group]) => group);
     const create: Draft<EndpointSlice>[] = [];
     const update: EndpointSlice[] = [];
-    for (const [ports, group] of wanted) {
+    for (const [ports, group] of desired) {
       const current = byPorts.get(ports) ?? [];
       const diff = diffSlices(current, group.endpoints, maxEndpointsPerSlice);
       if (group.endpoints.length === 0) {
@@ -156,7 +156,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       update.push({ ...surplus.shift()!, ports, endpoints });
     }
     if (create.length + update.length + surplus.length === 0) return;
-    const endpoints = [...wanted.values()].flatMap((group) => group.endpoints);
+    const endpoints = [...desired.values()].flatMap((group) => group.endpoints);
     const ready = endpoints.filter(({ conditions }) => conditions?.ready).length;
     const kind = 'EndpointSlice';
     await context.plan({

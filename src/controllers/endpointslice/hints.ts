@@ -20,7 +20,7 @@ export function isTopologyAware({ metadata: { annotations = {} } }: Service): bo
 const ready = (endpoints: readonly Endpoint[]) => endpoints.filter(({ conditions }) => conditions?.ready);
 
 /** Implements spec.trafficDistribution: hints each endpoint for its own zone and, with PreferSameNode, its node. */
-export function hintWhereTheyAre(endpoints: readonly Endpoint[], distribution: string): void {
+export function hintByDistribution(endpoints: readonly Endpoint[], distribution: string): void {
   for (const endpoint of ready(endpoints)) {
     const { zone, nodeName } = endpoint;
     if (zone) endpoint.hints = { forZones: [{ name: zone }] };

@@ -35,17 +35,17 @@ export function track(job: Job, survey: Survey, verdict: Verdict | undefined): T
     if (succeeded.length + failed.length >= maxUncounted) break;
     const uid = pod.metadata.uid ?? '';
     const index = validIndex(job, pod);
-    const lost = isFailed(job, pod);
-    const ended = pod.status?.phase === 'Succeeded';
+    const hasFailed = isFailed(job, pod);
+    const hasSucceeded = pod.status?.phase === 'Succeeded';
     const awaited = index !== undefined && survey.awaiting.get(index) === pod;
-    if (!job.metadata.deletionTimestamp && !verdict && !ended && (!lost || awaited)) continue;
+    if (!job.metadata.deletionTimestamp && !verdict && !hasSucceeded && (!hasFailed || awaited)) continue;
     release.push(pod);
     if (failed.includes(uid)) continue;
-    if (ended) {
+    if (hasSucceeded) {
       if (!isIndexed(job)) {
         if (!succeeded.includes(uid)) succeeded.push(uid);
       } else if (index !== undefined) completed.add(index);
-    } else if (lost || verdict?.type === 'FailureTarget') {
+    } else if (hasFailed || verdict?.type === 'FailureTarget') {
       // When a Job fails, its running pods count as failed.
       if ((!isIndexed(job) || index !== undefined) && failureCounts(job, pod)) failed.push(uid);
     }

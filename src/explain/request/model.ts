@@ -23,7 +23,7 @@ export interface Exchange {
   time: number;
   /** Its x-request-id header. */
   requestId?: string;
-  /** Those up to the connection. The last one is `failed` if the client saw where it failed. */
+  /** The steps up to the connection. The last one is `failed` if the client saw where it failed. */
   steps: Step[];
   /** The Service or pod that the client connected to, or the object that should have given the host an address. */
   peer?: ObjectKey & { port?: number };

@@ -13,7 +13,7 @@ async function hash(content: { [key: string]: Json }): Promise<string> {
   const bytes = new TextEncoder().encode(toCompactJson(content));
   const digest = await withCrypto((subtle) => subtle.digest('SHA-256', bytes));
   const hex = hexOf(new Uint8Array(digest));
-  // Avoids accidental words.
+  // Replaces vowels and the digits that resemble them, to avoid accidental words.
   return [...hex.slice(0, 10)].map((digit) => letters[digit] ?? digit).join('');
 }
 

@@ -28,7 +28,7 @@ export interface KillOptions {
   /** Overrides the pod's grace period. */
   graceSeconds?: number;
   /** Resolves when the containers that must stop first have exited. */
-  turn?: Promise<unknown>;
+  predecessors?: Promise<unknown>;
 }
 
 const minimumGrace = 2;
@@ -58,7 +58,7 @@ export async function killContainer(
     }
     grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
   } else if (
-    !options.turn &&
+    !options.predecessors &&
     pod &&
     mayBeServed(pod) &&
     killer.waitForProxies &&
@@ -72,9 +72,9 @@ export async function killContainer(
     waiting.abort();
     grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
   }
-  if (options.turn && grace > 0) {
+  if (options.predecessors && grace > 0) {
     const began = clock.now();
-    await within(clock, grace * 1000, options.turn);
+    await within(clock, grace * 1000, options.predecessors);
     grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
   }
   await killer.service.stopContainer(context, status.id, name, grace);
@@ -83,10 +83,10 @@ export async function killContainer(
 /** Waits for `event` or the timeout, whichever comes first. */
 async function within(clock: Clock, milliseconds: number, event: Promise<unknown>): Promise<void> {
   let cancel = () => {};
-  const over = new Promise<void>((resolve) => {
+  const timedOut = new Promise<void>((resolve) => {
     cancel = clock.after(milliseconds, resolve);
   });
-  await Promise.race([event, over]);
+  await Promise.race([event, timedOut]);
   cancel();
 }
 
@@ -137,9 +137,10 @@ export async function killPod(
     .filter((status) => !isSidecar(status))
     .map((status) => killContainer(killer, context, status, options));
   for (const name of sidecars.toReversed()) {
-    const turn = Promise.allSettled([...kills]);
+    const predecessors = Promise.allSettled([...kills]);
     for (const status of active)
-      if (status.metadata.name === name) kills.push(killContainer(killer, context, status, { ...options, turn }));
+      if (status.metadata.name === name)
+        kills.push(killContainer(killer, context, status, { ...options, predecessors }));
   }
   await Promise.all(kills);
   for (const sandbox of runtimePod.sandboxes)

@@ -34,7 +34,7 @@ const cpuBound = { instructions: 150_000_000, ms: 5000 };
 /** The ms without eviction after a computation or an eviction, and the extra translations tolerated afterwards. */
 const graceMs = 120_000;
 const maxExtraTranslations = 48;
-/** After this much total grace time, more than `count` translations are evicted anyway. Hot ones return in seconds. */
+/** After this much total grace time, a cache of more than `count` is cleared anyway. Hot pages return in seconds. */
 const forcedEviction = { ms: 600_000, count: 2 * maxExtraTranslations };
 
 type SetJitConfig = (index: number, value: number) => void;

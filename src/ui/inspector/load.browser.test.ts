@@ -4,7 +4,7 @@ import { openReady } from '../testing/open-page.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
-test('a Service is put under load from its inspector, and the page says so until that ends', async () => {
+test('a Service is put under load from its inspector, and a banner is shown until the load stops', async () => {
   const { screen, cluster, workspace } = await openReady();
   cluster.put('services', { metadata: { name: 'shop', namespace: 'default' }, spec: { ports: [{ port: 80 }] } });
   await expect.poll(() => workspace.lists.services.now.size).toBeGreaterThan(0);

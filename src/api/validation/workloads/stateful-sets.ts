@@ -91,7 +91,7 @@ function validateSpec(spec: StatefulSetSpec, checked: Checked): FieldErrorList {
   return errors;
 }
 
-/** The controller names the pods, overriding the template. */
+/** Removes hostname and subdomain, which the controller overrides in each pod. */
 function unnamed(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {
   if (!template?.spec) return template;
   const { hostname: _, subdomain: __, ...spec } = template.spec;

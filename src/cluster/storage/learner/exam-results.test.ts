@@ -24,10 +24,10 @@ test('a merge restores texts that did not fit, and never removes them', async ()
 });
 
 test("a file's results need their own consent, even in an empty browser", async () => {
-  const kept = { [resultsSetting]: JSON.stringify({ a: result(1) }) };
-  await mergeProgress(kept, 'sandbox-1');
+  const settings = { [resultsSetting]: JSON.stringify({ a: result(1) }) };
+  await mergeProgress(settings, 'sandbox-1');
   expect(await examResultsData.export()).toEqual({});
-  expect(newResultsInFile(kept)).toEqual([['a', result(1)]]);
+  expect(newResultsInFile(settings)).toEqual([['a', result(1)]]);
   storeResult('b', result(1));
-  expect(newResultsInFile(kept)).toEqual([]);
+  expect(newResultsInFile(settings)).toEqual([]);
 });

@@ -3,7 +3,7 @@
 import type { LessonIds } from './lesson-ids.ts';
 
 /** Maps the ID that a sandbox had where the file was written to its ID here, if it exists here. */
-export type SandboxIds = (id: string) => string | undefined;
+type SandboxIds = (id: string) => string | undefined;
 
 export interface LearnerData {
   /** Everything of this kind, as JSON. Works when storage is full. */

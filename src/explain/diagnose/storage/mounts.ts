@@ -23,7 +23,7 @@ export const claimOf = ({ volume }: DataMount) => volume.persistentVolumeClaim?.
 export const describeVolume = (mount: DataMount): string =>
   claimOf(mount) ? `PVC ${code(claimOf(mount)!)}` : `volume ${code(mount.volume.name)}`;
 
-export const isRunning = ({ pod: { status }, container }: DataMount): boolean =>
+const isRunning = ({ pod: { status }, container }: DataMount): boolean =>
   [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].some(
     ({ name, state }) => name === container && state?.running,
   );

@@ -10,7 +10,7 @@ const arithmetic = (form: number) => range(0, 8).map((operation) => 8 * operatio
 const escaped = (opcodes: number[]) => opcodes.map((opcode) => 0x0f00 + opcode);
 const edges = [0, 1, 2, 0x0f, 0x10, 0x1f, 0x20, 0x7f, 0x80, 0xff, 0x7fff, 0x8000, 0xffff, 0x7fffffff, 0x80000000, -1];
 
-/** By what follows the opcode. */
+/** Opcodes grouped by operand encoding. */
 const forms = {
   nothing: [...range(0x40, 32), 0x90, 0x9f, 0xc9],
   byte: [...arithmetic(4), 0x6a, 0xa8, ...range(0xb0, 8)],
@@ -46,10 +46,10 @@ class Writer {
     return data + 0x1000 * (this.below(12) ? 0 : this.below(5)) + offset;
   }
 
-  operand(middle: number): number[] {
+  operand(reg: number): number[] {
     const [mod, rm, sib] = [this.oneOf([0, 1, 2, 3, 3]), this.below(8), this.below(this.below(3) ? 64 : 256)];
     const hasSib = mod < 3 && rm === 4;
-    const head = [(mod << 6) | (middle << 3) | rm, ...(hasSib ? [sib] : [])];
+    const head = [(mod << 6) | (reg << 3) | rm, ...(hasSib ? [sib] : [])];
     if (mod === 0 && (hasSib ? sib & 7 : rm) === 5) return [...head, ...this.bytes(this.pointer(), 4)];
     return [...head, ...this.bytes(this.below(256) - 128, [0, 1, 4, 0][mod] as number)];
   }
@@ -62,7 +62,7 @@ class Writer {
     const word = prefix[0] === 0x66 ? 2 : 4;
     const head = [...prefix, ...(opcode > 255 ? [opcode >> 8] : []), opcode & 255];
     const constant = (count: number) => this.bytes(this.number(), count);
-    const middle = (opcode === 0xc6 || opcode === 0xc7) && this.below(16) ? 0 : this.below(8);
+    const reg = (opcode === 0xc6 || opcode === 0xc7) && this.below(16) ? 0 : this.below(8);
     switch (form) {
       case 'nothing':
         return head;
@@ -72,13 +72,13 @@ class Writer {
       case 'address':
         return [...head, ...this.bytes(this.pointer(), 4)];
       case 'operand':
-        return [...head, ...this.operand(middle)];
+        return [...head, ...this.operand(reg)];
       case 'operandAndByte':
       case 'operandAndWord':
-        return [...head, ...this.operand(middle), ...constant(form === 'operandAndByte' ? 1 : word)];
+        return [...head, ...this.operand(reg), ...constant(form === 'operandAndByte' ? 1 : word)];
       case 'group':
         if (opcode === 0xff) return [...head, ...this.operand(this.oneOf([0, 1, 6]))];
-        return [...head, ...this.operand(middle), ...constant(middle > 1 ? 0 : opcode === 0xf6 ? 1 : word)];
+        return [...head, ...this.operand(reg), ...constant(reg > 1 ? 0 : opcode === 0xf6 ? 1 : word)];
       case 'jump':
         // over an inc ebx
         return [...head.slice(prefix.length), ...this.bytes(1, opcode < 0x80 || opcode === 0xeb ? 1 : 4), 0x43];
@@ -101,10 +101,10 @@ export function randomStart(random: Random, memory: Uint8Array): Start {
   const at = code + (writer.below(8) ? 0x100 : 0xfe0 + writer.below(32));
   const program: number[] = [];
   for (let left = 1 + writer.below(4); left > 0; left--) program.push(...writer.instruction(at + program.length));
-  const isAboutNumbers = writer.below(2) === 0;
+  const useNumericRegisters = writer.below(2) === 0;
   return {
     registers: range(0, 8).map((each) =>
-      each !== 4 && (isAboutNumbers || !writer.below(8)) ? writer.number() : writer.pointer(),
+      each !== 4 && (useNumericRegisters || !writer.below(8)) ? writer.number() : writer.pointer(),
     ),
     flags: (writer.below(0x1000) & 0x8d5) | 2,
     isUser: writer.below(2) === 0,

@@ -39,7 +39,7 @@ describe('preemption', () => {
   });
 
   test('waits for terminating pods only if they were preempted and the nominated node is schedulable', async () => {
-    const leaving = (conditions: object[]) => {
+    const terminating = (conditions: object[]) => {
       const low = big('low', 1);
       Object.assign(low.metadata, { deletionTimestamp: '2026-01-01T00:00:00Z' });
       return { ...low, status: { conditions } } as typeof low;
@@ -47,13 +47,13 @@ describe('preemption', () => {
     const preempted = { type: 'DisruptionTarget', status: 'True', reason: 'PreemptionByScheduler' };
     const high = big('high', 10, { requests: { cpu: '4' } });
     high.status = { nominatedNodeName: 'a' };
-    const there = (low: typeof high) => ({ a: [low, big('x', 1)], b: [big('y', 1)] });
+    const podsWith = (low: typeof high) => ({ a: [low, big('x', 1)], b: [big('y', 1)] });
     const nodes = [node('a'), node('b')];
-    const waiting = await world({ nodes, pods: there(leaving([preempted])) }).preempt(high);
+    const waiting = await world({ nodes, pods: podsWith(terminating([preempted])) }).preempt(high);
     expect(waiting?.message).toContain('not eligible due to a terminating pod on the nominated node');
-    expect((await world({ nodes, pods: there(leaving([])) }).preempt(high))?.message).toBe('');
-    const closed = [node('a', { unschedulable: true }), node('b')];
-    const elsewhere = await world({ nodes: closed, pods: there(leaving([preempted])) }).preempt(high);
+    expect((await world({ nodes, pods: podsWith(terminating([])) }).preempt(high))?.message).toBe('');
+    const cordoned = [node('a', { unschedulable: true }), node('b')];
+    const elsewhere = await world({ nodes: cordoned, pods: podsWith(terminating([preempted])) }).preempt(high);
     expect(elsewhere?.nominatedNodeName).toBe('b');
   });
 

@@ -16,7 +16,7 @@ export function routeUpward(from: Point, to: Point, obstacles: readonly Box[]): 
   for (const [i, row] of rows.entries()) {
     const blocks = (at: number, boxes: readonly Box[] = row) =>
       boxes.some((box) => at > box.x - margin && at < box.x + box.width + margin);
-    // below a row there is room to cross over; higher up there may be none
+    // Cross over below this row if possible: higher rows may leave no gap.
     const free = !blocks(to[0], rows.slice(i).flat());
     if (!free && !blocks(x)) continue;
     const gaps = row.flatMap((box) => [box.x - margin, box.x + box.width + margin]).filter((at) => !blocks(at));
