@@ -3,12 +3,14 @@
 import { randomUuid } from '../../../env/random.ts';
 import { realNow } from '../../../env/scaled-clock.ts';
 import { systemRandom } from '../../../env/system-random.ts';
+import { concat } from '../../../lib/encoding/bytes.ts';
 
 const folderName = 'backup';
 /** Real ms. A page cannot tell when the browser has finished downloading a file. */
 const retention = 10 * 60_000;
 /** Bytes that stay free for running clusters. */
 const reserve = 128 << 20;
+const writeSize = 2 << 20;
 const lockName = 'drydock-backup';
 
 const openFolder = async (create = false) =>
@@ -24,6 +26,24 @@ export async function removeOldSpools(): Promise<void> {
   await navigator.locks.request(lockName, { ifAvailable: true }, (lock) => lock && remove().catch(() => {}));
 }
 
+/** CompressionStream emits small chunks, and each write to a file is a round trip to another process. */
+function batchWrites(): TransformStream<Uint8Array, Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  const flush = (controller: TransformStreamDefaultController<Uint8Array>) => {
+    controller.enqueue(concat(chunks.splice(0)));
+    size = 0;
+  };
+  return new TransformStream({
+    transform(chunk, controller) {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size >= writeSize) flush(controller);
+    },
+    flush,
+  });
+}
+
 /** Stores a stream of about `size` bytes. If storage is short or unavailable, the result is in memory. */
 export type Spool = (open: () => ReadableStream<Uint8Array<ArrayBuffer>>, size: number) => Promise<Blob>;
 
@@ -37,7 +57,7 @@ export async function withSpool<T>(work: (spool: Spool) => Promise<T>): Promise<
     const file = await (await openFolder(true)).getFileHandle(name, { create: true });
     names.push(name);
     const writable = await file.createWritable();
-    await open().pipeTo(writable);
+    await open().pipeThrough(batchWrites()).pipeTo(writable);
     return file.getFile();
   };
   await removeOldSpools();
