@@ -51,7 +51,7 @@ async function main(): Promise<number> {
   }
 
   const tally = new Tally();
-  const begun = Date.now();
+  const startTime = Date.now();
   const found = new Map<string, Set<number>>();
   const note = (message: string, seed?: number) => {
     const seeds = found.get(message) ?? new Set();
@@ -80,7 +80,7 @@ async function main(): Promise<number> {
     }
 
   const total = jobs.length;
-  const seconds = () => Math.round((Date.now() - begun) / 1000);
+  const seconds = () => Math.round((Date.now() - startTime) / 1000);
   const open = new Map<number, number>();
   for (const { seed } of jobs) open.set(seed, (open.get(seed) ?? 0) + 1);
   /** Reports progress. */

@@ -23,7 +23,7 @@ const seeds = wholeOption([`--seeds=${values.seeds}`], 'seeds', 1000);
 const from = wholeOption([`--from=${values.from}`], 'from', 1, 0);
 const modes = ['faults', 'storm', 'duel', 'lease', 'cluster'] as const;
 const mode = modes.find((known) => known === values.mode) ?? 'faults';
-const begun = process.hrtime.bigint();
+const startTime = process.hrtime.bigint();
 const total = { steps: 0, operations: 0, acknowledged: 0, events: 0 };
 
 for (let seed = from; seed < from + seeds; seed++) {
@@ -40,7 +40,7 @@ for (let seed = from; seed < from + seeds; seed++) {
   if (done % 1000 === 0) console.log(`${done} of ${seeds} seeds`);
 }
 
-const seconds = Number(process.hrtime.bigint() - begun) / 1e9;
+const seconds = Number(process.hrtime.bigint() - startTime) / 1e9;
 console.log(
   `${seeds} seeds from ${from} in ${seconds.toFixed(1)} s: ${total.steps} steps, ${total.operations} operations ` +
     `(${total.acknowledged} acknowledged), ${total.events} events; no violation`,

@@ -18,7 +18,7 @@ async function runCluster(seed: number): Promise<void> {
 }
 
 /** Resolves with the number of seeds that failed. */
-async function sweep(run: (seed: number) => Promise<void>, toldEvery: number): Promise<number> {
+async function sweep(run: (seed: number) => Promise<void>, reportInterval: number): Promise<number> {
   const from = wholeOption(process.argv, 'from', 1, 0);
   const seeds = wholeOption(process.argv, 'seeds', 200);
   let failures = 0;
@@ -29,7 +29,8 @@ async function sweep(run: (seed: number) => Promise<void>, toldEvery: number): P
       failures++;
       console.log(messageOf(error));
     }
-    if ((seed - from + 1) % toldEvery === 0) console.log(`${seed - from + 1} of ${seeds} seeds, ${failures} failed`);
+    if ((seed - from + 1) % reportInterval === 0)
+      console.log(`${seed - from + 1} of ${seeds} seeds, ${failures} failed`);
   }
   console.log(`${seeds} seeds from ${from}: ${seeds - failures} passed, ${failures} failed`);
   return failures;

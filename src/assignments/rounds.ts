@@ -55,10 +55,10 @@ export class Rounds {
     const world = this.#world;
     await world.sleep(faultMs);
     world.faults.stop();
-    const calm = world.elapsed();
-    const isQuiet = () => world.elapsed() - Math.max(calm, this.#lastWrite.time) >= quietMs;
+    const quietSince = world.elapsed();
+    const isQuiet = () => world.elapsed() - Math.max(quietSince, this.#lastWrite.time) >= quietMs;
     while (!isQuiet() || problem()) {
-      const waited = world.elapsed() - calm;
+      const waited = world.elapsed() - quietSince;
       const found = waited >= deadlineMs && problem();
       if (found) {
         const { lastError } = world.replicas;

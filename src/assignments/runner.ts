@@ -74,7 +74,7 @@ async function replay(submission: Submission, seed: number, only?: string[]): Pr
 /** Simulations share the engine and the host's task queue, so only one runs at a time. */
 let last: Promise<unknown> = Promise.resolve();
 
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
+function serialize<T>(work: () => Promise<T>): Promise<T> {
   const result = last.then(work);
   last = result.catch(() => {});
   return result;
@@ -90,7 +90,7 @@ export function createRunner(): Runner {
         faults,
         seeds,
       })),
-    test: (...args) => inTurn(() => test(...args)),
-    replay: (...args) => inTurn(() => replay(...args)),
+    test: (...args) => serialize(() => test(...args)),
+    replay: (...args) => serialize(() => replay(...args)),
   };
 }

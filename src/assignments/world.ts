@@ -135,10 +135,10 @@ export class ScenarioRun {
   }
 
   /** A connection with latency, for the program's replicas or a built-in component. */
-  wire(of: 'program' | 'component', troubles?: FaultPolicy): Wire {
+  wire(of: 'program' | 'component', faults?: FaultPolicy): Wire {
     const handle = (request: Request, { name }: { name: string }) =>
       this.#handle(request, of === 'program' ? name : undefined);
-    return new Wire(this.simulation, randomFor(this.simulation.seed, of), handle, troubles);
+    return new Wire(this.simulation, randomFor(this.simulation.seed, of), handle, faults);
   }
 
   /** Starts a process whose requests go to `fetch`. */

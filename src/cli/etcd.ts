@@ -97,7 +97,7 @@ function addressOf(server: Server): string {
 function listen(port: number, member: () => Promise<RunningEtcdMember>): Promise<Server> {
   const server = createServer((incoming, outgoing) => {
     member()
-      .then((running) => answer(running, incoming, outgoing))
+      .then((running) => handleRequest(running, incoming, outgoing))
       .catch(() => outgoing.destroy());
   });
   return new Promise((resolve, reject) => {
@@ -109,7 +109,11 @@ function listen(port: number, member: () => Promise<RunningEtcdMember>): Promise
   });
 }
 
-async function answer(member: RunningEtcdMember, incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+async function handleRequest(
+  member: RunningEtcdMember,
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+): Promise<void> {
   const gone = new AbortController();
   outgoing.once('close', () => gone.abort());
   const body = incoming.method === 'GET' || incoming.method === 'HEAD' ? null : Readable.toWeb(incoming);

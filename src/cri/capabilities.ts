@@ -22,10 +22,10 @@ export function containerCapabilities(add: string[], drop: string[], privileged:
   const normalize = (list: string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
   const dropped = normalize(drop);
   const added = normalize(add);
-  const kept = new Set(dropped.includes('ALL') ? [] : defaults.filter((name) => !dropped.includes(name)));
-  if (added.includes('ALL')) for (const name of names) if (!dropped.includes(name)) kept.add(name);
-  for (const name of added) kept.add(name);
-  return names.filter((name) => kept.has(name));
+  const retained = new Set(dropped.includes('ALL') ? [] : defaults.filter((name) => !dropped.includes(name)));
+  if (added.includes('ALL')) for (const name of names) if (!dropped.includes(name)) retained.add(name);
+  for (const name of added) retained.add(name);
+  return names.filter((name) => retained.has(name));
 }
 
 /** A bit mask in hexadecimal. */

@@ -28,16 +28,16 @@ export function encodeParts(parts: readonly string[], offset = 0): Uint8Array<Ar
   }
 }
 
-/** Returns undefined if the result exceeds `room` bytes. */
-function encodeInto(parts: readonly string[], offset: number, room: number): Uint8Array<ArrayBuffer> | undefined {
-  const buffer = new Uint8Array(room);
+/** Returns undefined if the result exceeds `capacity` bytes. */
+function encodeInto(parts: readonly string[], offset: number, capacity: number): Uint8Array<ArrayBuffer> | undefined {
+  const buffer = new Uint8Array(capacity);
   let at = offset;
   for (const part of parts) {
     const { read, written } = encoder.encodeInto(part, buffer.subarray(at));
     if (read !== part.length) return undefined;
     at += written;
   }
-  return at === room ? buffer : buffer.slice(0, at);
+  return at === capacity ? buffer : buffer.slice(0, at);
 }
 
 /** Copies a string, because a substring can keep its parent from being garbage collected. */

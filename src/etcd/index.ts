@@ -105,12 +105,12 @@ export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promi
       if (member.halted) return;
       const raft = member.replica?.raft;
       // Transfer leadership first, to avoid waiting for an election timeout.
-      const heir =
+      const transferee =
         raft?.role === 'leader' ? raft.conf.voters.find((id) => id !== raft.id && keepsUp(raft, id)) : undefined;
-      if (heir) {
+      if (transferee) {
         // The transferee may have stopped too, so wait no longer than an election would take.
         const timeout = new Promise<void>((resolve) => env.clock.after(electionTimeout(config), resolve));
-        await Promise.race([member.backend.moveLeader(heir).catch(() => {}), timeout]);
+        await Promise.race([member.backend.moveLeader(transferee).catch(() => {}), timeout]);
       }
       halt();
     },

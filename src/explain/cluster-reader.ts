@@ -211,11 +211,11 @@ export async function find<T extends KubeObject>(
 
 /** For a missing object, a sentence with a leading space about a similar name or another namespace; else empty. */
 export async function findSimilarName(reader: ClusterReader, { kind, namespace, name }: ObjectKey): Promise<string> {
-  const meant = closestMatch(
+  const suggestion = closestMatch(
     name,
     (await reader.list(kind, namespace)).map(({ metadata }) => metadata.name),
   );
-  if (meant) return ` Did you mean \`${meant}\`?`;
+  if (suggestion) return ` Did you mean \`${suggestion}\`?`;
   const elsewhere = (await reader.list(kind)).flatMap(
     ({ metadata }) => (metadata.name === name && metadata.namespace) || [],
   );

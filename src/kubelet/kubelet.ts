@@ -256,14 +256,14 @@ export class Kubelet implements PodSyncer {
   async syncPod(request: SyncRequest): Promise<SyncOutcome> {
     const { env, recorder } = this.parts;
     const uid = request.uid;
-    const recordResize = (pod: Pod, news: ResizeUpdate | undefined) =>
-      news && recorder.event(pod, news.type, news.reason, news.message);
-    const news = await this.allocations.allocate(request.pod as Pod, {
+    const recordResize = (pod: Pod, update: ResizeUpdate | undefined) =>
+      update && recorder.event(pod, update.type, update.reason, update.message);
+    const update = await this.allocations.allocate(request.pod as Pod, {
       node: this.parts.node(),
       others: () => this.admitted(uid),
       memory: () => this.memoryOf(uid),
     });
-    recordResize(request.pod as Pod, news);
+    recordResize(request.pod as Pod, update);
     const pod = this.allocations.given(request.pod as Pod);
     const context: CallContext = { trace: env.trace.span(), subject: referenceTo(pod) };
     const deadline = this.deadlineIn(pod);
@@ -338,8 +338,8 @@ export class Kubelet implements PodSyncer {
   }
 
   private waitForVolumes(pod: Pod): SyncOutcome {
-    const complaint = this.waits.wait(pod, this.parts.env.clock.now());
-    if (complaint) this.parts.recorder.event(pod, 'Warning', 'FailedMount', complaint);
+    const warning = this.waits.wait(pod, this.parts.env.clock.now());
+    if (warning) this.parts.recorder.event(pod, 'Warning', 'FailedMount', warning);
     return { terminal: false, requeueAfterMs: 10_000, postponed: true };
   }
 

@@ -26,7 +26,7 @@ export interface Look {
   file(name: string): Promise<string | undefined>;
 }
 
-export type Check = (look: Look) => Promise<Verdict>;
+export type Check = (context: Look) => Promise<Verdict>;
 
 /** What a lesson's checks.ts exports. */
 export interface ChecksModule {
@@ -76,11 +76,11 @@ export const isReady = (object: Conditioned | undefined): boolean =>
 
 /** Objects of a collection that carry these labels and are not being deleted. */
 export async function labelled<T extends { metadata: ObjectMeta }>(
-  look: Look,
+  context: Look,
   path: string,
   labels: Record<string, string>,
 ): Promise<T[]> {
-  const all = await look.list<T>(path);
+  const all = await context.list<T>(path);
   return all.filter(
     ({ metadata }) =>
       !metadata.deletionTimestamp && Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value),
@@ -88,7 +88,7 @@ export async function labelled<T extends { metadata: ObjectMeta }>(
 }
 
 /** How often the learner (kubernetes-admin) changed an object of this kind since the lesson began. */
-export const ownWrites = (look: Look, subject: { kind: string; namespace?: string; name?: string }): number =>
-  look.trace
-    .events({ gates: ['committed'], subject, afterSeq: look.began })
+export const ownWrites = (context: Look, subject: { kind: string; namespace?: string; name?: string }): number =>
+  context.trace
+    .events({ gates: ['committed'], subject, afterSeq: context.began })
     .filter(({ detail }) => (detail as { user?: string } | undefined)?.user === 'kubernetes-admin').length;

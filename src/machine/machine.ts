@@ -106,8 +106,8 @@ export class Machine {
         ...(onConsole ? { onConsole } : {}),
       },
     );
-    const machine = new Machine(emulator, image.manifest, options.onStop ?? (() => {}), (...made) => {
-      [agent, disks] = made;
+    const machine = new Machine(emulator, image.manifest, options.onStop ?? (() => {}), (...parts) => {
+      [agent, disks] = parts;
     });
     machine.settle();
     return machine;

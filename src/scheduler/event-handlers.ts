@@ -39,10 +39,10 @@ export function addEventHandlers(
       nominator.delete(uid);
       queue.delete(uid);
       queue.done(uid);
-      const news = !old?.spec.nodeName ? 'pod add' : labelsOf(old) !== labelsOf(pod) ? 'pod label' : undefined;
+      const clusterEvent = !old?.spec.nodeName ? 'pod add' : labelsOf(old) !== labelsOf(pod) ? 'pod label' : undefined;
       const shrunk = old?.spec.nodeName && requestsOf(old) !== requestsOf(pod);
       cache.setPod(pod);
-      if (news) queue.happened(news);
+      if (clusterEvent) queue.happened(clusterEvent);
       if (shrunk) queue.happened('pod scale down');
     } else if (isOurs(pod) && !cache.isAssumed(uid)) {
       nominator.follow(old, pod);

@@ -48,10 +48,13 @@ export interface StoredHistory {
 }
 
 /** The stored history up to a revision. */
-export function historyUntil(kept: Partial<StoredHistory>, { revision, time }: Omit<Moment, 'visible'>): StoredHistory {
-  const { moments = [], marks = [], surroundings = [] } = kept;
+export function historyUntil(
+  stored: Partial<StoredHistory>,
+  { revision, time }: Omit<Moment, 'visible'>,
+): StoredHistory {
+  const { moments = [], marks = [], surroundings = [] } = stored;
   return {
-    moments: moments.filter(([, made]) => made <= revision),
+    moments: moments.filter(([, momentRevision]) => momentRevision <= revision),
     marks: marks.filter((mark) => mark.time <= time),
     surroundings: surroundings.filter((each) => each.time <= time),
   };
@@ -73,15 +76,15 @@ export class History {
   /** The newest stored moment, until a later commit shows whether etcd was restored between the visits. */
   #lastStored: Moment | undefined;
 
-  constructor(kept?: Partial<StoredHistory>) {
-    this.#moments = (kept?.moments ?? []).map(([time, revision, visible]) => ({
+  constructor(stored?: Partial<StoredHistory>) {
+    this.#moments = (stored?.moments ?? []).map(([time, revision, visible]) => ({
       time,
       revision,
       visible: visible === 1,
     }));
     this.#lastStored = this.newest;
-    this.#marks = [...(kept?.marks ?? [])];
-    this.#processStates = [...(kept?.surroundings ?? [])];
+    this.#marks = [...(stored?.marks ?? [])];
+    this.#processStates = [...(stored?.surroundings ?? [])];
   }
 
   get marks(): readonly Mark[] {

@@ -51,12 +51,12 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
     return;
   }
   const client = await podClient(env, host, apiServer, 'coredns/v1.12.1');
-  const said = new Set<string>();
+  const logged = new Set<string>();
   const informers = new InformerFactory(env, client, {
     onError: (of, error) => {
       const line = `[ERROR] plugin/kubernetes: Failed to watch ${of.resource}: ${messageOf(error)}`;
-      if (!said.has(line)) host.log(line);
-      said.add(line);
+      if (!logged.has(line)) host.log(line);
+      logged.add(line);
     },
   });
   const objects = {
@@ -100,9 +100,9 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
     const first = text === undefined;
     text = read;
     try {
-      const ask = (server: string, question: Question) => upstreams.ask(server, question);
+      const queryUpstream = (server: string, question: Question) => upstreams.ask(server, question);
       servers = parseCorefile(read).map((block) => {
-        const answer = serverOf(block, { objects, log: (line) => host.log(line), ask, namespaceAt });
+        const answer = serverOf(block, { objects, log: (line) => host.log(line), ask: queryUpstream, namespaceAt });
         if (!block.plugins.some(({ name }) => name === 'kubernetes')) return { zones: block.zones, answer };
         watch();
         return { zones: block.zones, answer: onceListed(answer) };
@@ -123,9 +123,9 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
     if (!query) return undefined;
     try {
       const question = { ...query.question, ...(from ? { from } : {}) };
-      const answered = await answer(servers, question);
-      record?.(question, answered.code);
-      return writeAnswer(query, answered);
+      const response = await answer(servers, question);
+      record?.(question, response.code);
+      return writeAnswer(query, response);
     } catch (error) {
       host.log(`[ERROR] ${query.question.name}: ${messageOf(error)}`);
       return undefined;
@@ -138,8 +138,8 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
   const serveUdp = async () => {
     for await (const { address, port: from, payload } of port.received) {
       if (upstreams.take(address, payload)) continue;
-      void respond(payload, 'udp', address).then((answered) => {
-        if (answered) port.send({ address, port: from, payload: answered });
+      void respond(payload, 'udp', address).then((response) => {
+        if (response) port.send({ address, port: from, payload: response });
       });
     }
   };

@@ -61,21 +61,22 @@ export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query
 }
 
 /** Encodes a response, truncated to the client's maximum size. */
-export function writeAnswer(query: Query, answered: DnsResponse): Uint8Array {
+export function writeAnswer(query: Query, response: DnsResponse): Uint8Array {
   const { packet } = query;
-  const empty = answered.answers.length === 0;
+  const empty = response.answers.length === 0;
   const additionals: Answer[] = [];
-  if (answered.words) additionals.push({ type: 'TXT', name: query.question.name, ttl: 0, data: answered.words });
+  if (response.words) additionals.push({ type: 'TXT', name: query.question.name, ttl: 0, data: response.words });
   if (query.extended)
     additionals.push({ type: 'OPT', name: '.', udpPayloadSize: 4096, flags: 0, options: [] } as unknown as Answer);
-  const asked = (packet.flags ?? 0) & RECURSION_DESIRED;
-  const flags = asked | RECURSION_AVAILABLE | codes[answered.code] | (answered.zone ? AUTHORITATIVE_ANSWER : 0);
+  const recursionDesired = (packet.flags ?? 0) & RECURSION_DESIRED;
+  const flags =
+    recursionDesired | RECURSION_AVAILABLE | codes[response.code] | (response.zone ? AUTHORITATIVE_ANSWER : 0);
   const whole = {
     type: 'response' as const,
     id: packet.id,
     questions: packet.questions,
-    answers: [...answered.answers],
-    authorities: empty && answered.zone ? [authorityOf(answered.zone, 30)] : [],
+    answers: [...response.answers],
+    authorities: empty && response.zone ? [authorityOf(response.zone, 30)] : [],
     additionals,
   };
   const bytes = encode({ ...whole, flags });

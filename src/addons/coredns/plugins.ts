@@ -51,40 +51,42 @@ export function serverOf(block: ServerBlock, context: PluginContext): (question:
     else if (plugin.name === 'log') logs = true;
     else if (!noOpPlugins.has(plugin.name)) context.log(`[WARNING] plugin/${plugin.name}: not supported, ignored`);
   }
-  return async (asked) => {
-    const question = { ...asked, name: renames.reduce((name, change) => change(name), asked.name) };
-    let answered: DnsResponse | undefined;
-    for (const answerer of handlers) {
-      answered = await answerer(question);
-      if (answered) break;
+  return async (original) => {
+    const question = { ...original, name: renames.reduce((name, change) => change(name), original.name) };
+    let response: DnsResponse | undefined;
+    for (const handler of handlers) {
+      response = await handler(question);
+      if (response) break;
     }
-    answered = await followAlias(answered ?? { code: 'REFUSED', answers: [] }, question, handlers);
-    if (question.name !== asked.name)
-      answered = {
-        ...answered,
-        answers: answered.answers.map((each) => (each.name === question.name ? { ...each, name: asked.name } : each)),
+    response = await followAlias(response ?? { code: 'REFUSED', answers: [] }, question, handlers);
+    if (question.name !== original.name)
+      response = {
+        ...response,
+        answers: response.answers.map((each) =>
+          each.name === question.name ? { ...each, name: original.name } : each,
+        ),
       };
-    if (logs) context.log(`[INFO] "${asked.type} IN ${asked.name}." ${answered.code}`);
-    return answered;
+    if (logs) context.log(`[INFO] "${original.type} IN ${original.name}." ${response.code}`);
+    return response;
   };
 }
 
 /** Follows an ExternalName's CNAME to its address, if that resolves. */
 async function followAlias(
-  answered: DnsResponse,
+  response: DnsResponse,
   { type }: Question,
   handlers: readonly Handler[],
 ): Promise<DnsResponse> {
-  const last = answered.answers.at(-1);
-  if (last?.type !== 'CNAME' || type === 'CNAME' || answered.answers.length > 8) return answered;
+  const last = response.answers.at(-1);
+  if (last?.type !== 'CNAME' || type === 'CNAME' || response.answers.length > 8) return response;
   const question = { name: String(last.data).toLowerCase().replace(/\.$/, ''), type };
-  for (const answerer of handlers) {
-    const next = await answerer(question);
+  for (const handler of handlers) {
+    const next = await handler(question);
     if (!next) continue;
-    if (next.answers.length === 0) return answered;
-    return followAlias({ ...answered, answers: [...answered.answers, ...next.answers] }, question, handlers);
+    if (next.answers.length === 0) return response;
+    return followAlias({ ...response, answers: [...response.answers, ...next.answers] }, question, handlers);
   }
-  return answered;
+  return response;
 }
 
 function kubernetes({ args, block }: Directive, { objects, namespaceAt }: PluginContext): Handler {
@@ -100,10 +102,10 @@ function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Plugin
   );
   const short = block.some(([word]) => word === 'short');
   return async (question) => {
-    const asker = async () => (question.from ? namespaceAt(question.from) : undefined);
+    const clientNamespace = async () => (question.from ? namespaceAt(question.from) : undefined);
     for (const each of records) {
-      const answered = each.answer(question) ?? (short ? await each.answerShort(question, asker) : undefined);
-      if (answered) return answered;
+      const response = each.answer(question) ?? (short ? await each.answerShort(question, clientNamespace) : undefined);
+      if (response) return response;
     }
     return undefined;
   };
@@ -130,14 +132,14 @@ function forward({ args }: Directive, { ask, log }: PluginContext): Handler {
   const zone = zoneOf(from);
   const servers = to.filter((server) => /^\d+\.\d+\.\d+\.\d+(:\d+)?$/.test(server));
   const inFlight = new Map<string, Promise<DnsResponse>>();
-  const askedAgain = new Set<string>();
+  const repeated = new Set<string>();
   async function passOn(question: Question, key: string): Promise<DnsResponse> {
     for (const server of servers) {
-      const answered = await ask(server, question);
-      if (answered) return answered;
+      const response = await ask(server, question);
+      if (response) return response;
     }
     const words = servers.length > 0 ? `${servers.join(', ')} did not respond` : noEgress;
-    if (servers.length > 0 && askedAgain.has(key))
+    if (servers.length > 0 && repeated.has(key))
       log(
         `[ERROR] plugin/forward: ${words} for "${question.name}", and the same query arrived again: possible forwarding loop`,
       );
@@ -150,13 +152,13 @@ function forward({ args }: Directive, { ask, log }: PluginContext): Handler {
     const data = servers.length === 0 && wildcardDnsAddress(name);
     if (data) return { code: 'NOERROR', answers: type === 'A' ? [{ name, type, ttl: 30, data }] : [] };
     const key = `${question.type} ${question.name}`;
-    if (inFlight.has(key)) askedAgain.add(key);
+    if (inFlight.has(key)) repeated.add(key);
     else {
-      const answered = passOn(question, key).finally(() => {
+      const response = passOn(question, key).finally(() => {
         inFlight.delete(key);
-        askedAgain.delete(key);
+        repeated.delete(key);
       });
-      inFlight.set(key, answered);
+      inFlight.set(key, response);
     }
     return inFlight.get(key);
   };

@@ -12,7 +12,7 @@ export class Upstreams {
   readonly #env: Env;
   readonly #port: DatagramPort;
   /** By "address id". */
-  readonly #asked = new Map<string, (answered: DnsResponse | undefined) => void>();
+  readonly #pending = new Map<string, (response: DnsResponse | undefined) => void>();
 
   constructor(env: Env, port: DatagramPort) {
     this.#env = env;
@@ -32,20 +32,20 @@ export class Upstreams {
     });
     return new Promise((resolve) => {
       const cancel = this.#env.clock.after(timeoutMs, () => done(undefined));
-      const done = (answered: DnsResponse | undefined) => {
+      const done = (response: DnsResponse | undefined) => {
         cancel();
-        this.#asked.delete(key);
-        resolve(answered);
+        this.#pending.delete(key);
+        resolve(response);
       };
-      this.#asked.set(key, done);
+      this.#pending.set(key, done);
       this.#port.send({ address, port: Number(port ?? 53), payload });
     });
   }
 
   /** Returns whether a datagram was the response to a forwarded query. */
   take(address: string, payload: Uint8Array): boolean {
-    if (this.#asked.size === 0 || payload.length < 12 || ((payload[2] ?? 0) & 0x80) === 0) return false;
-    const done = this.#asked.get(`${address} ${((payload[0] ?? 0) << 8) | (payload[1] ?? 0)}`);
+    if (this.#pending.size === 0 || payload.length < 12 || ((payload[2] ?? 0) & 0x80) === 0) return false;
+    const done = this.#pending.get(`${address} ${((payload[0] ?? 0) << 8) | (payload[1] ?? 0)}`);
     if (!done) return false;
     try {
       const { answers = [], rcode } = decode(payload);

@@ -31,12 +31,12 @@ const decode = (text: string | undefined) => (text ? atob(text) : '');
 export async function startIngressNginx(env: Env, host: ContainerHost, apiServer: string): Promise<void> {
   const { signal } = host;
   const client = await podClient(env, host, apiServer, 'nginx-ingress-controller/v1.12.1');
-  const said = new Set<string>();
+  const logged = new Set<string>();
   const informers = new InformerFactory(env, client, {
     onError: (of, error) => {
       const line = `E: failed to watch ${of.resource}: ${messageOf(error)}`;
-      if (!said.has(line)) host.log(line);
-      said.add(line);
+      if (!logged.has(line)) host.log(line);
+      logged.add(line);
     },
   });
   const all = {

@@ -7,7 +7,7 @@ import { block, type Declarations, literally, quoted } from './words.ts';
 export const passwordsPath = (ingress: string): string => `/tmp/passwords/${ingress.replace('/', '_')}`;
 export const toHttps = 'if ($asked_by = http) { return 308 https://$host$request_uri; }';
 
-const answers = ({ endpoints, named }: Backend) => endpoints.length > 0 || named !== undefined;
+const canServe = ({ endpoints, named }: Backend) => endpoints.length > 0 || named !== undefined;
 /** The line, if there is a value for it. */
 const given = (value: string | undefined, line: (value: string) => string) => (value ? [line(value)] : []);
 
@@ -17,7 +17,7 @@ export function locationBody(route: Route, declared: Declarations): string[] {
   const moved = options['temporal-redirect'] ?? options['permanent-redirect'];
   const code = options['temporal-redirect'] ? 302 : (options['permanent-redirect-code'] ?? 301);
   if (moved) return [`return ${code} ${quoted(moved)};`];
-  if (!answers(route)) return ['return 503;'];
+  if (!canServe(route)) return ['return 503;'];
   const { key, setCookie } = affinity(route, declared);
   const host = options['upstream-vhost'] ?? '$asked_for';
   return [
@@ -125,7 +125,7 @@ function destination(route: Route, key: string | undefined, declared: Declaratio
           ]),
         );
   const usual = upstream(route);
-  if (!route.canary || !answers(route.canary)) return usual;
+  if (!route.canary || !canServe(route.canary)) return usual;
   const { options } = route.canary;
   const canary = upstream(route.canary);
   const share = Math.min(

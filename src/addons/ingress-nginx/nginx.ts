@@ -19,7 +19,7 @@ export class Nginx {
   readonly #host: ContainerHost;
   readonly #run: number;
   #generation = 0;
-  #answered = false;
+  #hasResponded = false;
 
   constructor(clock: Clock, host: ContainerHost) {
     this.#clock = clock;
@@ -29,8 +29,8 @@ export class Nginx {
 
   /** Resolves with false if nginx rejects the configuration. It then logs why and keeps the previous one. */
   async take(config: string): Promise<boolean> {
-    this.#answered ||= await this.#reload(closed, attempts.first);
-    return this.#answered && this.#reload(config, attempts.later);
+    this.#hasResponded ||= await this.#reload(closed, attempts.first);
+    return this.#hasResponded && this.#reload(config, attempts.later);
   }
 
   async #reload(config: string, most: number): Promise<boolean> {
@@ -39,7 +39,7 @@ export class Nginx {
     for (let attempt = 0; attempt < most; attempt++) {
       await this.#host.write('/tmp/nginx.conf', `pid ${pidFile};\n${config}`);
       this.#host.kill(hangUp);
-      for (let look = 0; look < maxPolls; look++) {
+      for (let poll = 0; poll < maxPolls; poll++) {
         if ((await this.#host.read(pidFile)) !== undefined) return true;
         await sleep(this.#clock, pollInterval, this.#host.signal);
       }

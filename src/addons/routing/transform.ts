@@ -18,13 +18,13 @@ export function normalizeTarget(request: HttpRequest): string {
     return /[\w.~-]/.test(character) ? character : encoded;
   });
   const [root, ...segments] = decoded.split(/[/\\]/);
-  const kept: string[] = [];
+  const normalized: string[] = [];
   for (const [index, segment] of segments.entries()) {
-    if (segment === '..') kept.pop();
-    if (segment !== '.' && segment !== '..') kept.push(segment);
-    else if (index === segments.length - 1) kept.push('');
+    if (segment === '..') normalized.pop();
+    if (segment !== '.' && segment !== '..') normalized.push(segment);
+    else if (index === segments.length - 1) normalized.push('');
   }
-  return withPath(request, [root, ...kept].join('/'));
+  return withPath(request, [root, ...normalized].join('/'));
 }
 
 const percentEncode = (text: string) =>
@@ -50,9 +50,10 @@ export function redirectLocation(
   const scheme = redirect.scheme ?? listener.scheme;
   const [, host = hostnameOf(request), hostPort] = /^(.+?)(?::(\d+))?$/.exec(redirect.host ?? '') ?? [];
   const requestPort = Number(/:(\d+)$/.exec(request.headers.get('host') ?? '')?.[1]);
-  const keptPort = redirect.host || requestPort === wellKnownPorts[listener.scheme] ? Number(hostPort) : requestPort;
+  const preservedPort =
+    redirect.host || requestPort === wellKnownPorts[listener.scheme] ? Number(hostPort) : requestPort;
   const port =
-    redirect.port ?? (redirect.keepPort ? keptPort : (wellKnownPorts[redirect.scheme ?? ''] ?? listener.port));
+    redirect.port ?? (redirect.keepPort ? preservedPort : (wellKnownPorts[redirect.scheme ?? ''] ?? listener.port));
   const authority = host + (!port || port === wellKnownPorts[scheme] ? '' : `:${port}`);
   return `${scheme}://${authority}${rewriteTarget(request, match, redirect.path)}`;
 }

@@ -52,7 +52,7 @@ export class Upstream {
   readonly #context: UpstreamContext;
   /** By `Endpoint.mtls`, so that a plain-text connection is not reused once its endpoint accepts mutual TLS. */
   readonly #clients = new Map<boolean, HttpClient>();
-  #turn = 0;
+  #nextIndex = 0;
 
   constructor(config: UpstreamCluster, context: UpstreamContext) {
     this.config = config;
@@ -83,7 +83,7 @@ export class Upstream {
     const untried = usable.filter((endpoint) => !avoided.has(formatAddress(endpoint)));
     let candidates = untried.length > 0 ? untried : usable;
     if (hashKey !== undefined) return pickByHash(candidates, hashKey);
-    if (balancer === 'round-robin') return candidates[this.#turn++ % candidates.length];
+    if (balancer === 'round-robin') return candidates[this.#nextIndex++ % candidates.length];
     if (balancer === 'least-request') {
       const least = Math.min(...candidates.map((endpoint) => this.activeRequests(endpoint)));
       candidates = candidates.filter((endpoint) => this.activeRequests(endpoint) === least);

@@ -115,9 +115,9 @@ class Compiler {
         return (frame) => {
           charge(frame, listCost);
           frame.slots[slot] = () => {
-            const made = value(frame);
-            frame.slots[slot] = made;
-            return made;
+            const result = value(frame);
+            frame.slots[slot] = result;
+            return result;
           };
           return body(frame);
         };
@@ -350,9 +350,10 @@ class Compiler {
         iterate(frame, () => {
           charge(frame, 3);
           if (filter && !truth(frame, filter)) return true;
-          const made = body(frame);
-          if (kind === 'transformMap') out.push([frame.slots[first] as Value, made]);
-          else if (made instanceof MapValue) for (const key of made.keys()) out.push([key, made.get(key) as Value]);
+          const result = body(frame);
+          if (kind === 'transformMap') out.push([frame.slots[first] as Value, result]);
+          else if (result instanceof MapValue)
+            for (const key of result.keys()) out.push([key, result.get(key) as Value]);
           return true;
         });
         charge(frame, 1);

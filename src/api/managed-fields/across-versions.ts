@@ -120,8 +120,8 @@ async function prune(
   for (const version of rest) {
     const { view, to } = seen(version) as VersionView;
     const [whole, part] = [await to(merged), await to(pruned)];
-    const kept = fieldsOf(view, part).union(owned(version));
-    pruned = remove(view, whole, fieldsOf(view, whole).difference(kept), kept) as object;
+    const retained = fieldsOf(view, part).union(owned(version));
+    pruned = remove(view, whole, fieldsOf(view, whole).difference(retained), retained) as object;
   }
   const own = seen(apiVersion);
   return own ? own.to(pruned) : pruned;

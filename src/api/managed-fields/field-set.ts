@@ -37,9 +37,9 @@ export class FieldSet {
 
   /** A node with the non-empty ones of `children`. */
   static of(self: boolean, children: Iterable<[string, FieldSet]>): FieldSet {
-    const kept = new Map<string, FieldSet>();
-    for (const [key, child] of children) if (!child.empty) kept.set(key, child);
-    return new FieldSet(self, kept);
+    const nonEmpty = new Map<string, FieldSet>();
+    for (const [key, child] of children) if (!child.empty) nonEmpty.set(key, child);
+    return new FieldSet(self, nonEmpty);
   }
 
   /** Returns `this` if it is a superset of `other`. */

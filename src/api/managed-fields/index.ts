@@ -79,10 +79,10 @@ export function strip(set: FieldSet, { resetFields = [] }: Write): FieldSet {
     if (key === 'f:apiVersion' || key === 'f:kind' || resetFields.includes(key.slice(2))) continue;
     if (key !== 'f:metadata') children.set(key, child);
     else if (child.children.size > 0) {
-      const kept = [...child.children].filter(
+      const retained = [...child.children].filter(
         ([name]) => !strippedMetadata.has(name) && !resetFields.includes(`metadata.${name.slice(2)}`),
       );
-      if (kept.length > 0) children.set(key, new FieldSet(false, new Map(kept)));
+      if (retained.length > 0) children.set(key, new FieldSet(false, new Map(retained)));
     }
   }
   return new FieldSet(set.self, children);

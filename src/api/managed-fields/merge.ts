@@ -64,8 +64,10 @@ export function remove(view: View, value: unknown, last: FieldSet, keep: FieldSe
   const pruneMember = (key: string, child: View, member: unknown, declared: boolean): unknown => {
     const mine = last.children.get(key);
     if (!mine) return member;
-    const kept = keep.children.get(key) ?? FieldSet.none;
-    return (declared ? kept.empty : mine.self && !kept.self) ? undefined : remove(child, member, mine, kept);
+    const retained = keep.children.get(key) ?? FieldSet.none;
+    return (declared ? retained.empty : mine.self && !retained.self)
+      ? undefined
+      : remove(child, member, mine, retained);
   };
   if (itemsOf(view, value)) {
     const items = (value as unknown[])

@@ -87,8 +87,8 @@ const byText = (a = '', b = ''): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Entries in upstream's order: applies before updates, older before newer, then by name. */
 export function writeOwners<T extends ManagedObject>(object: T, owners: readonly Owner[]): T {
-  const kept = owners.filter((owner) => !owner.fields.empty);
-  const entries = kept.map(({ entry, fields }): ManagedFieldsEntry => ({ ...entry, fieldsV1: fields.toJson() }));
+  const nonEmpty = owners.filter((owner) => !owner.fields.empty);
+  const entries = nonEmpty.map(({ entry, fields }): ManagedFieldsEntry => ({ ...entry, fieldsV1: fields.toJson() }));
   entries.sort(
     (a, b) =>
       byText(a.operation, b.operation) ||

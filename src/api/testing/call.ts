@@ -16,11 +16,11 @@ export function callOver(send: (method: string, path: string, init: RequestInit)
       ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
       headers: { ...(body !== undefined && { 'content-type': 'application/json' }), ...headers },
     });
-    const answer = { code: response.status, headers: response.headers, body: await response.text() };
+    const result = { code: response.status, headers: response.headers, body: await response.text() };
     try {
-      return { ...answer, body: JSON.parse(answer.body) };
+      return { ...result, body: JSON.parse(result.body) };
     } catch {
-      return answer;
+      return result;
     }
   };
 }

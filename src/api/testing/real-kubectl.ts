@@ -18,16 +18,16 @@ function kubectlOnPath(): { path: string; minor: number } | undefined {
   }
 }
 
-const made = () => condaProgram('kubectl', 'kubernetes-client', '1.34.3');
+const install = () => condaProgram('kubectl', 'kubernetes-client', '1.34.3');
 
 /** Path of a kubectl 1.30 or newer, or the reason that it is unavailable. */
 export function findKubectl(): Found {
   const installed = kubectlOnPath();
-  return installed && installed.minor >= 30 ? { path: installed.path } : made();
+  return installed && installed.minor >= 30 ? { path: installed.path } : install();
 }
 
 /** Finds kubectl 1.34, for tests that compare exact output, which differs between versions. */
 export function findKubectl134(): Found {
   const installed = kubectlOnPath();
-  return installed?.minor === 34 ? { path: installed.path } : made();
+  return installed?.minor === 34 ? { path: installed.path } : install();
 }

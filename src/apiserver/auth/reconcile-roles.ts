@@ -13,19 +13,19 @@ const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
 
 /** roleRef is immutable, so a binding that references a different role must be recreated. */
 export const refersElsewhere = (existing: DefaultRole, wanted: DefaultRole): boolean =>
-  isKept(existing) &&
+  isAutoUpdated(existing) &&
   'roleRef' in existing &&
   'roleRef' in wanted &&
   (existing.roleRef.kind !== wanted.roleRef.kind || existing.roleRef.name !== wanted.roleRef.name);
 
-const isKept = ({ metadata }: DefaultRole) => metadata.annotations?.[autoUpdate] !== 'false';
+const isAutoUpdated = ({ metadata }: DefaultRole) => metadata.annotations?.[autoUpdate] !== 'false';
 
 const sameSubject = (one: RbacV1Subject, other: RbacV1Subject) =>
   one.kind === other.kind && one.name === other.name && (one.namespace ?? '') === (other.namespace ?? '');
 
 /** Adds the missing parts of `wanted` to `existing`, and returns whether it changed. */
 export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean {
-  if (!isKept(existing)) return false;
+  if (!isAutoUpdated(existing)) return false;
   const before = deepCopy(existing);
   const { metadata } = existing;
   if (wanted.metadata.labels) metadata.labels = { ...wanted.metadata.labels, ...metadata.labels };

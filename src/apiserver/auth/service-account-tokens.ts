@@ -187,8 +187,8 @@ export class ServiceAccountTokens {
       return undefined;
     }
     if (isLegacy(claims)) {
-      const meant = this.defaultAudiences.some((audience) => audiences.includes(audience));
-      return meant ? legacyUser(this.#catalog, token, claims) : undefined;
+      const matchesAudience = this.defaultAudiences.some((audience) => audiences.includes(audience));
+      return matchesAudience ? legacyUser(this.#catalog, token, claims) : undefined;
     }
     const now = this.#env.clock.now() / 1000;
     if (claims.iss !== this.#issuer || now >= claims.exp || now + 1 < claims.nbf) return undefined;

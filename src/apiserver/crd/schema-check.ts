@@ -115,7 +115,7 @@ class SchemaCheck {
     const errors: FieldErrorList = [];
     let count = 1;
     const shown = JSON.stringify(name);
-    const complain = (why: string) => errors.push(invalid(this.#base, '', `${shown} must ${why}`));
+    const addError = (why: string) => errors.push(invalid(this.#base, '', `${shown} must ${why}`));
     const take = (result: Result | undefined) => {
       errors.push(...(result?.errors ?? []));
       count += result?.count ?? 0;
@@ -128,7 +128,7 @@ class SchemaCheck {
     if (schema.anyOf?.length) {
       const all = results(schema.anyOf);
       const first = all.find(holds);
-      if (!first) complain('validate at least one schema (anyOf)');
+      if (!first) addError('validate at least one schema (anyOf)');
       take(first ?? best(all));
     }
     if (schema.oneOf?.length) {
@@ -137,7 +137,7 @@ class SchemaCheck {
       if (valid.length === 1) take(valid[0]);
       else {
         const found = valid.length === 0 ? 'Found none valid' : `Found ${valid.length} valid alternatives`;
-        complain(`validate one and only one schema (oneOf). ${found}`);
+        addError(`validate one and only one schema (oneOf). ${found}`);
         if (valid.length === 0) take(best(all));
       }
     }
@@ -145,9 +145,9 @@ class SchemaCheck {
       const all = results(schema.allOf);
       for (const result of all) take(result);
       const valid = all.filter(holds).length;
-      if (valid !== all.length) complain(`validate all the schemas (allOf)${valid === 0 ? '. None validated' : ''}`);
+      if (valid !== all.length) addError(`validate all the schemas (allOf)${valid === 0 ? '. None validated' : ''}`);
     }
-    if (schema.not && holds(this.check(value, schema.not, name))) complain('not validate the schema (not)');
+    if (schema.not && holds(this.check(value, schema.not, name))) addError('not validate the schema (not)');
     return { errors, count };
   }
 
@@ -174,7 +174,7 @@ class SchemaCheck {
   #number(value: number, schema: JSONSchemaProps, name: string): Result {
     const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = schema;
     const errors: FieldErrorList = [];
-    const complain = (why: string) => errors.push(invalid(this.#at(name), value, `${name} in body should be ${why}`));
+    const addError = (why: string) => errors.push(invalid(this.#at(name), value, `${name} in body should be ${why}`));
     const format = formatFor(schema);
     const limit = format === 'int32' ? 2 ** 31 : 2 ** 63;
     if (schema.type === 'integer' && (!Number.isInteger(value) || value < -limit || value > limit - 1)) {
@@ -182,11 +182,11 @@ class SchemaCheck {
       errors.push(invalid(this.#base, '', `Checked value must be of type ${type} in ${name}`));
     }
     const times = multipleOf ? value / multipleOf : 0;
-    if (Math.abs(times - Math.round(times)) > 1e-9) complain(`a multiple of ${multipleOf}`);
+    if (Math.abs(times - Math.round(times)) > 1e-9) addError(`a multiple of ${multipleOf}`);
     if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum))
-      complain(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${minimum}`);
+      addError(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${minimum}`);
     if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum))
-      complain(`less than ${exclusiveMaximum ? '' : 'or equal to '}${maximum}`);
+      addError(`less than ${exclusiveMaximum ? '' : 'or equal to '}${maximum}`);
     return { errors, count: 1 };
   }
 

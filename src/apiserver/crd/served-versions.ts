@@ -174,9 +174,9 @@ export function versionsOf(
         if (!deepEqual(object['status'], old['status']))
           object.metadata.generation = (old.metadata.generation ?? 0) + 1;
       },
-      prepareStatusUpdate(object, { metadata: { managedFields: _, ...kept } }) {
+      prepareStatusUpdate(object, { metadata: { managedFields: _, ...otherMetadata } }) {
         const { managedFields } = object.metadata;
-        object.metadata = { ...kept, ...(managedFields && { managedFields }) };
+        object.metadata = { ...otherMetadata, ...(managedFields && { managedFields }) };
       },
       validate: (object) => check(object, undefined),
       validateUpdate: check,

@@ -128,11 +128,11 @@ export function openApiV2(documents: readonly JsonSchema[], version: string): Js
     const { schemas } = document['components'] as { schemas: Record<string, JsonSchema> };
     for (const [name, schema] of Object.entries(schemas)) {
       const known = definitions[name] as Fields | undefined;
-      const made = schemaV2(schema);
+      const converted = schemaV2(schema);
       const gvks = 'x-kubernetes-group-version-kind';
       // Shared types such as DeleteOptions appear in every document.
-      if (known && Array.isArray(known[gvks]) && Array.isArray(made[gvks])) continue;
-      definitions[name] = known ?? made;
+      if (known && Array.isArray(known[gvks]) && Array.isArray(converted[gvks])) continue;
+      definitions[name] = known ?? converted;
     }
     for (const [path, item] of Object.entries((document['paths'] ?? {}) as Record<string, Fields>))
       paths[path] = pathV2(item, shared);

@@ -145,18 +145,18 @@ export class Audience implements EventSink {
   /** Finds or creates an audience with a free slot for the view identified by `key`. */
   static of(collection: Collection, key: string, view: View, pace: Pace): Audience {
     const all = getOrInsert(audiences, collection, () => new Map<string, Audience>());
-    for (let room = 0; ; room++) {
-      const id = `${room} ${key}`;
+    for (let shard = 0; ; shard++) {
+      const id = `${shard} ${key}`;
       const audience = all.get(id);
       if (audience && audience.#listeners.size < seats) return audience;
       if (audience) continue;
-      const made = new Audience(view, pace, () => {
+      const created = new Audience(view, pace, () => {
         all.delete(id);
         unfollow();
       });
-      all.set(id, made);
-      const unfollow = collection.follow(made, view.selection);
-      return made;
+      all.set(id, created);
+      const unfollow = collection.follow(created, view.selection);
+      return created;
     }
   }
 

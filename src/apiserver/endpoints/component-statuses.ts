@@ -18,7 +18,7 @@ async function probe(
   const giveUp = new AbortController();
   const stop = env.clock.after(timeoutMs, () => giveUp.abort(new Error('context deadline exceeded')));
   const condition = await fetch(url, { signal: giveUp.signal })
-    .then(async (response) => judge(response.status, await response.text()))
+    .then(async (response) => healthCondition(response.status, await response.text()))
     .catch((error: unknown) => ({ status: 'False', message: `Get "${url}": ${reasonOf(error)}` }));
   stop();
   const status = {
@@ -31,7 +31,7 @@ async function probe(
 }
 
 /** Interprets a health response. etcd returns JSON, the other components plain text. */
-function judge(code: number, body: string): { status: string; message: string } {
+function healthCondition(code: number, body: string): { status: string; message: string } {
   const healthy = code === 200 && !body.includes('"health":"false"');
   return { status: healthy ? 'True' : 'False', message: healthy ? 'ok' : body };
 }

@@ -55,7 +55,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   /** The number of events waiting for the sink or for conversion. */
   #pending = 0;
   #sink: ByteSink | undefined;
-  #hasRoom = false;
+  #hasCapacity = false;
   #sparesBytes = false;
   /** The subscription to an audience or collection. */
   #following: { settle(): void; leave(): void } | undefined;
@@ -76,7 +76,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   }
 
   resume(): void {
-    this.#hasRoom = true;
+    this.#hasCapacity = true;
     this.#flush();
   }
 
@@ -165,9 +165,9 @@ export class Watcher implements Listener, EventSink, PushSource {
   take(batch: Batch): boolean {
     if (this.#ended) return true;
     const sharesForm = this.#form === this.#view.representation;
-    if (this.reached < batch.first && this.#sink && this.#hasRoom && this.#queue.length === 0 && sharesForm) {
+    if (this.reached < batch.first && this.#sink && this.#hasCapacity && this.#queue.length === 0 && sharesForm) {
       this.reached = batch.last;
-      this.#hasRoom = this.#sink.write(this.#sparesBytes ? batch.values : batch.bytes);
+      this.#hasCapacity = this.#sink.write(this.#sparesBytes ? batch.values : batch.bytes);
       return true;
     }
     for (const shown of batch.events) {
@@ -223,7 +223,8 @@ export class Watcher implements Listener, EventSink, PushSource {
   }
 
   #flush(): void {
-    while (this.#sink && this.#hasRoom && this.#queue.length > 0) this.#hasRoom = this.#sink.write(this.#nextPiece());
+    while (this.#sink && this.#hasCapacity && this.#queue.length > 0)
+      this.#hasCapacity = this.#sink.write(this.#nextPiece());
     if (!this.#ended || this.#queue.length > 0) return;
     const sink = this.#sink;
     this.#sink = undefined;

@@ -281,12 +281,12 @@ async function modify(
   const live = makeNew && (await served.registry.find(info.namespace, info.name));
   if (makeNew && !live) {
     try {
-      const made = await makeNew();
-      served.registry.checkAbsent(made);
-      delete made.metadata.resourceVersion;
+      const created = await makeNew();
+      served.registry.checkAbsent(created);
+      delete created.metadata.resourceVersion;
       const mayCreate = { ...attributesOf(context.user, info, context.url.searchParams), verb: 'create' };
       const authorize = () => demand(environment.authorizer, mayCreate);
-      createdEntry = await createObject(environment, made, { ...query, operation, demand: authorize });
+      createdEntry = await createObject(environment, created, { ...query, operation, demand: authorize });
       return { entry: createdEntry, created: true };
     } catch (error) {
       if (!(await served.registry.store.getFromStore(served.registry.key(info.namespace, info.name)))) throw error;

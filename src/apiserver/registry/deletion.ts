@@ -25,12 +25,12 @@ function finalizersFor(object: KubeObject, strategy: Strategy, options: DeleteOp
     wantsOrphan = present.includes(orphan) || (!present.includes(foreground) && strategy.orphanByDefault === true);
     wantsForeground = present.includes(foreground);
   }
-  const kept = present.filter((name) => name !== orphan && name !== foreground);
-  if (wantsOrphan) kept.push(orphan);
-  if (wantsForeground) kept.push(foreground);
+  const retained = present.filter((name) => name !== orphan && name !== foreground);
+  if (wantsOrphan) retained.push(orphan);
+  if (wantsForeground) retained.push(foreground);
   const { cleanup } = strategy;
-  if (cleanup && !object.metadata.deletionTimestamp && !kept.includes(cleanup)) kept.push(cleanup);
-  return kept;
+  if (cleanup && !object.metadata.deletionTimestamp && !retained.includes(cleanup)) retained.push(cleanup);
+  return retained;
 }
 
 /** Plans a deletion and mutates `object`, which must be a copy. `now` is cluster time in ms. */

@@ -65,7 +65,7 @@ function metricOfV2(metric: Fields): Fields {
 }
 
 /** Decodes a v2 field from a v1 round-trip annotation. A malformed annotation is ignored. */
-function kept(part: 'spec' | 'status', field: string, text: string | undefined): unknown {
+function parsePreserved(part: 'spec' | 'status', field: string, text: string | undefined): unknown {
   if (!text) return undefined;
   try {
     const value = JSON.parse(text);
@@ -87,10 +87,10 @@ function autoscalerFromV1(object: KubeObject): KubeObject {
     [conditionsAnnotation]: conditions,
     ...annotations
   } = object.metadata.annotations ?? {};
-  const list = [...((kept('spec', 'metrics', metrics) as unknown[] | undefined) ?? [])];
+  const list = [...((parsePreserved('spec', 'metrics', metrics) as unknown[] | undefined) ?? [])];
   const restored = {
-    behavior: kept('spec', 'behavior', behavior),
-    conditions: kept('status', 'conditions', conditions),
+    behavior: parsePreserved('spec', 'behavior', behavior),
+    conditions: parsePreserved('status', 'conditions', conditions),
   };
   if (target !== undefined)
     list.unshift({

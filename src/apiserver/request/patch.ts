@@ -25,8 +25,8 @@ export function patchObject(
   const strategic = mediaType === patchTypes.strategic;
   const refuse = (why: string) => {
     const shown = strategic ? goMap(JSON.parse(patch)) : JSON.stringify(inKeyOrder(object));
-    const complaint = strategic ? conversionError(why) : why;
-    return newInvalid({ group: '', kind: '' }, '', [invalid(path('patch'), shown, complaint)]);
+    const detail = strategic ? conversionError(why) : why;
+    return newInvalid({ group: '', kind: '' }, '', [invalid(path('patch'), shown, detail)]);
   };
   const { spec } = current;
   if (subresource !== 'status' || resource.type !== 'Pod' || !isObject(object) || object['spec'] !== spec)

@@ -26,7 +26,7 @@ export interface Interest {
 const maxEvents = 8192;
 const maxTextLength = 4 << 20;
 // Watchers usually read an event right away, so only recent events keep their cached encodings.
-const encodingsKept = 512;
+const maxCachedEncodings = 512;
 
 export class Collection {
   readonly entries = new Map<string, Entry>();
@@ -96,7 +96,7 @@ export class Collection {
   #addToHistory(event: StoreEvent): void {
     const length = this.#history.push(event);
     this.#historyText += event.entry.value.length;
-    const stale = this.#history[length - encodingsKept];
+    const stale = this.#history[length - maxCachedEncodings];
     if (stale?.encodings) stale.encodings = undefined;
     if (length <= maxEvents && this.#historyText <= Math.max(maxTextLength, this.#text)) return;
     for (const { entry, revision } of this.#history.splice(0, length >> 1)) {

@@ -17,32 +17,32 @@ export function startCompactor(etcd: EtcdClient, clock: Clock, interval: number)
 }
 
 async function run(etcd: EtcdClient, clock: Clock, interval: number, signal: AbortSignal): Promise<void> {
-  let turn = 0;
+  let version = 0;
   let revision = 0;
   for (;;) {
     await sleep(clock, interval, signal).catch(() => {});
     if (signal.aborted) return;
-    const next = await compactOnce(etcd, turn, revision).catch(() => undefined);
-    if (next) ({ turn, revision } = next);
+    const next = await compactOnce(etcd, version, revision).catch(() => undefined);
+    if (next) ({ turn: version, revision } = next);
   }
 }
 
 /**
- * Compacts to `revision` if the key's version is still `turn`, meaning that no other server has compacted since.
+ * Compacts to `revision` if the key's version is still `version`, meaning that no other server has compacted since.
  * Returns the key's version and etcd's current revision, for the next call.
  */
 async function compactOnce(
   etcd: EtcdClient,
-  turn: number,
+  version: number,
   revision: number,
 ): Promise<{ turn: number; revision: number }> {
   const response = await etcd.txn({
-    compare: [{ target: 'version', key, result: 'equal', value: turn }],
+    compare: [{ target: 'version', key, result: 'equal', value: version }],
     success: [{ type: 'put', key, value: String(revision) }],
     failure: [{ type: 'range', key }],
   });
   // Another server won this interval. Adopt its version in order to compete in the next one.
   if (!response.succeeded) return { turn: response.responses[0]?.kvs[0]?.version ?? 0, revision: response.revision };
   if (revision > 0) await etcd.compact(revision).catch(() => {});
-  return { turn: turn + 1, revision: response.revision };
+  return { turn: version + 1, revision: response.revision };
 }

@@ -62,14 +62,14 @@ function placementWarnings(warn: Warn, spec: PodSpec, at: FieldPath): void {
 }
 
 function affinityWarnings(warn: Warn, { affinity }: PodSpec, at: FieldPath): void {
-  const look = (term: PodAffinityTerm | undefined, where: FieldPath) => {
+  const checkTerm = (term: PodAffinityTerm | undefined, where: FieldPath) => {
     if (!term?.labelSelector) warn(where.child('labelSelector'), matchesNothing);
   };
   for (const kind of ['podAffinity', 'podAntiAffinity'] as const) {
     const where = at.child('affinity', kind);
-    for (const [i, term] of (affinity?.[kind]?.[hard] ?? []).entries()) look(term, where.child(hard).index(i));
+    for (const [i, term] of (affinity?.[kind]?.[hard] ?? []).entries()) checkTerm(term, where.child(hard).index(i));
     for (const [i, { podAffinityTerm }] of (affinity?.[kind]?.[soft] ?? []).entries())
-      look(podAffinityTerm, where.child(soft).index(i).child('podAffinityTerm'));
+      checkTerm(podAffinityTerm, where.child(soft).index(i).child('podAffinityTerm'));
   }
 }
 

@@ -68,9 +68,9 @@ export class ServiceLocks {
     const isPort = what.includes('/');
     const key = isPort ? portKey(what) : addressKey(what);
     const object = isPort ? portObject(what, service, context) : addressObject(what, service, context);
-    const made = await this.#store.create(key, object);
-    if ('entry' in made) return made.entry;
-    const left = made.conflict;
+    const created = await this.#store.create(key, object);
+    if ('entry' in created) return created.entry;
+    const left = created.conflict;
     if (!left) return undefined;
     const age = context.env.clock.now() - Date.parse(left.object.metadata.creationTimestamp ?? '');
     if (!(age > gracePeriodMs) || !(isPort || isOurs(left.object)) || (await this.#inUse(what))) return undefined;

@@ -113,8 +113,8 @@ export function serviceStrategy(store: Store, config: ApiServerConfig): Strategy
     beginCreate: (object, context) => allocate(object, undefined, context),
     beginUpdate: (object, old, context) => allocate(object, asService(old), context),
     afterUpdate(object, old) {
-      const kept = heldBy(asService(object));
-      for (const what of heldBy(asService(old))) if (!kept.has(what)) locks.free(what);
+      const stillAllocated = heldBy(asService(object));
+      for (const what of heldBy(asService(old))) if (!stillAllocated.has(what)) locks.free(what);
     },
     afterDelete(object) {
       for (const what of heldBy(asService(object))) locks.free(what);

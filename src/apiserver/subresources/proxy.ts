@@ -24,7 +24,7 @@ function splitName(text: string): { name: string; port: string; scheme: string }
 }
 
 // Hop-by-hop headers, and credentials that would let the backend impersonate the client or any other user.
-const keptHere = [
+const strippedHeaders = [
   'connection',
   'authorization',
   certificateHeader,
@@ -42,7 +42,7 @@ const keptHere = [
 /** The request headers to forward to the backend. */
 export function headersFor(request: Request): Headers {
   const headers = new Headers(request.headers);
-  for (const name of keptHere) headers.delete(name);
+  for (const name of strippedHeaders) headers.delete(name);
   return headers;
 }
 

@@ -146,8 +146,8 @@ export const tokenReview: SpecialHandler = (core, context, served) => {
     const own = await core.tokens.verify(spec.token, wanted);
     const known = own ?? (await core.authenticator.identify(spec.token));
     // A token without audiences is valid for the API server's own.
-    const meant = own ? core.tokens.audiencesOf(spec.token) : core.tokens.defaultAudiences;
-    const audiences = wanted.filter((audience) => meant.includes(audience));
+    const tokenAudiences = own ? core.tokens.audiencesOf(spec.token) : core.tokens.defaultAudiences;
+    const audiences = wanted.filter((audience) => tokenAudiences.includes(audience));
     const status =
       known && audiences.length > 0
         ? { authenticated: true, user: userInfo(known), audiences }

@@ -90,7 +90,7 @@ export class Sandbox {
     const context = options.engine.newContext();
     this.#context = context;
     context.runtime.setMaxStackSize(stackBytes);
-    const send = context.newFunction('send', (text) => context.newString(this.#answer(context.getString(text))));
+    const send = context.newFunction('send', (text) => context.newString(this.#handleCall(context.getString(text))));
     const connect = context.unwrapResult(context.evalCode(guestSource, 'drydock'));
     this.#receive = context.unwrapResult(context.callFunction(connect, context.undefined, send));
     send.dispose();
@@ -224,7 +224,7 @@ export class Sandbox {
   }
 
   /** Handles a message from the program. */
-  #answer(text: string): string {
+  #handleCall(text: string): string {
     try {
       if (this.#state !== 'running') throw new Error('the program has stopped');
       const message = this.#decode(text);

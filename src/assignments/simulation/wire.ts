@@ -35,7 +35,7 @@ export interface Incarnation {
 const never = () => new Promise<never>(() => {});
 const statusOf = (code: number, reason: string) =>
   JSON.stringify({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message: 'injected fault' });
-const answer = (status: number, text: string) =>
+const respond = (status: number, text: string) =>
   bufferedResponse(text, { status, headers: { 'content-type': 'application/json' } });
 const expired = new TextEncoder().encode(`{"type":"ERROR","object":${statusOf(410, 'Expired')}}\n`);
 
@@ -56,11 +56,11 @@ export class Wire {
     const { method = 'GET' } = init;
     const path = url.slice(url.indexOf('/api')).replace(/\?.*/, '');
     // Events are best effort, and no controller reads them.
-    if (path.includes('/events')) return answer(201, '{}');
+    if (path.includes('/events')) return respond(201, '{}');
     await this.#wait(1);
     if (!incarnation.alive) return never();
     const send = () => this.#handle(requestOf(url, init), incarnation);
-    if (path.includes('/leases') && incarnation.mute) return answer(503, statusOf(503, 'ServiceUnavailable'));
+    if (path.includes('/leases') && incarnation.mute) return respond(503, statusOf(503, 'ServiceUnavailable'));
     const response = await (method === 'GET' ? send() : this.#write(incarnation, method, path, send));
     const source = pushSourceOf(response);
     // The watch event of a write may arrive before its response.
@@ -82,8 +82,8 @@ export class Wire {
       incarnation.die();
       return fault === 'kill after' ? send() : never();
     }
-    if (fault === 'refuse') return answer(500, statusOf(500, 'InternalError'));
-    if (fault === 'conflict with') return answer(409, statusOf(409, 'Conflict'));
+    if (fault === 'refuse') return respond(500, statusOf(500, 'InternalError'));
+    if (fault === 'conflict with') return respond(409, statusOf(409, 'Conflict'));
     if (fault === 'delay')
       return this.#wait(4000 * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
     await send();

@@ -48,8 +48,8 @@ export function classRoute({ code, board: secret, clock, store, links }: ClassOp
     if (typeof given !== 'string' || typeof key !== 'string' || typeof progress !== 'string' || key.length < 16)
       return respond(400, 'send {code, key, progress}');
     if (!sameSecret(given, code)) return respond(403, 'this class is over, or its link is wrong');
-    const answer = board.put(key, progress, (request as { ip?: string }).ip ?? '');
-    return answer === 'accepted' ? new Response(null, { status: 204 }) : respond(...errorResponses[answer]);
+    const result = board.put(key, progress, (request as { ip?: string }).ip ?? '');
+    return result === 'accepted' ? new Response(null, { status: 204 }) : respond(...errorResponses[result]);
   }
 
   return async (request) => {

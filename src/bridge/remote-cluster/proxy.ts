@@ -53,9 +53,9 @@ export function openRemoteProxy({ access, write, site, clock, print }: RemotePro
         url.searchParams.set('window', '');
         return new Response(null, { status: 302, headers: { location: `/${url.search}` } });
       }
-      const answer = await admission.route(request);
-      if (answer?.ok) print(`To open it in another browser, use ${invitation()}`);
-      return answer;
+      const response = await admission.route(request);
+      if (response?.ok) print(`To open it in another browser, use ${invitation()}`);
+      return response;
     },
     upgrade(message, socket, head) {
       admission.upgrade(message, socket, head, (webSocket) => {

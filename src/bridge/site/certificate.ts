@@ -35,12 +35,12 @@ function saved(file: string): KeyPairPem | undefined {
 /** The certificate for a server on `host`, valid at `now`. `env` determines where it is stored. */
 export async function pageCertificate(host: string, now: number, env = process.env): Promise<PageCertificate> {
   const file = fileOf(env);
-  const asked = hostNamesFor(host);
+  const requested = hostNamesFor(host);
   const old = saved(file);
-  if (old && serves(old.certificate, asked, now)) return old;
+  if (old && serves(old.certificate, requested, now)) return old;
   const all = hostNamesFor('0.0.0.0');
-  const names = new Set([...asked.names, ...all.names, 'localhost']);
-  const addresses = new Set([...asked.addresses, ...all.addresses]);
+  const names = new Set([...requested.names, ...all.names, 'localhost']);
+  const addresses = new Set([...requested.addresses, ...all.addresses]);
   const { selfSigned } = await import('../../controllers/certificates/authority.ts');
   const fresh = await selfSigned(now, `Drydock on ${hostname()}`, [...names], [...addresses]);
   try {

@@ -64,7 +64,7 @@ export async function openSite({
   upgrade,
 }: SiteOptions): Promise<Site> {
   const files = staticMiddleware({ dir: directory });
-  const answer = toNodeHandler(async (request) => {
+  const handler = toNodeHandler(async (request) => {
     try {
       if (!isCrossSite(request.headers)) {
         for (const route of routes) {
@@ -95,13 +95,13 @@ export async function openSite({
   }
   const names = [host, hostname(), `${hostname()}.local`];
   const ours: RequestListener = (message, out) => {
-    if (isAllowedHost(message.headers.host, names)) answer(message, out);
+    if (isAllowedHost(message.headers.host, names)) handler(message, out);
     else out.writeHead(403, { 'content-type': 'text/plain' }).end('this host name is not allowed\n');
   };
   const toHttps: RequestListener = (message, out) => {
-    const { host: asked } = message.headers;
-    if (isLoopback(asked) || !isAllowedHost(asked, names)) ours(message, out);
-    else out.writeHead(307, { location: `https://${asked}${message.url}` }).end();
+    const { host: hostHeader } = message.headers;
+    if (isLoopback(hostHeader) || !isAllowedHost(hostHeader, names)) ours(message, out);
+    else out.writeHead(307, { location: `https://${hostHeader}${message.url}` }).end();
   };
   const http = createServer(certificate ? toHttps : ours);
   const https = certificate && createHttpsServer({ cert: certificate.certificate, key: certificate.key }, ours);
@@ -112,9 +112,9 @@ export async function openSite({
     each.on('upgrade', (message, socket, head) => {
       // Node attaches no error listener to this socket, and an unhandled error would end the process.
       socket.on('error', () => socket.destroy());
-      const { host: asked, origin = '' } = message.headers;
-      const own = URL.canParse(origin) && new URL(origin).host === asked;
-      if (upgrade && own && isAllowedHost(asked, names) && isThisMachine(message.socket.remoteAddress))
+      const { host: hostHeader, origin = '' } = message.headers;
+      const own = URL.canParse(origin) && new URL(origin).host === hostHeader;
+      if (upgrade && own && isAllowedHost(hostHeader, names) && isThisMachine(message.socket.remoteAddress))
         upgrade(message, socket, head);
       else socket.end('HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n');
     });

@@ -79,12 +79,12 @@ export function newController(options: ControllerOptions): Controller {
     for (;;) {
       const item = await queue.get();
       if (!item || signal.aborted) return;
-      let lookedAt: number | undefined;
+      let reconciledAt: number | undefined;
       try {
-        lookedAt = await attempt(item.key, item.causes, signal);
+        reconciledAt = await attempt(item.key, item.causes, signal);
       } finally {
         // A traced cluster may be stepped with its clock paused, so a delay would never end.
-        queue.done(item.key, env.trace.wants('dequeue') ? 0 : cooldownAfter(lookedAt));
+        queue.done(item.key, env.trace.wants('dequeue') ? 0 : cooldownAfter(reconciledAt));
       }
     }
   }

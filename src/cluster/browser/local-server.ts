@@ -34,8 +34,8 @@ export async function redeemInvitation(): Promise<string | undefined> {
   const invitation = /^#bridge=([\w-]+)$/.exec(location.hash)?.[1];
   if (!invitation) return undefined;
   history.replaceState(history.state, '', location.pathname + location.search);
-  const answer = await fetch('./bridge', { method: 'POST', body: invitation }).catch(() => undefined);
-  return answer?.ok ? answer.text() : undefined;
+  const response = await fetch('./bridge', { method: 'POST', body: invitation }).catch(() => undefined);
+  return response?.ok ? response.text() : undefined;
 }
 
 /** The base URL of the server's WebSocket endpoints. */

@@ -23,7 +23,7 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
   const last = () => workerNodes(cluster.config).at(-1)?.name ?? '';
 
   /** The racks with a free address, emptiest first. */
-  function racksWithRoom(): string[] {
+  function racksWithCapacity(): string[] {
     const size = (rack: string) => nodesInRack(cluster.config, rack).length;
     const racks = (cluster.config.racks ?? []).filter((rack) => size(rack.name) < rackCapacity(rack));
     return racks.map(({ name }) => name).sort((a, b) => size(a) - size(b));
@@ -31,9 +31,10 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
 
   function whyNotIn(rack: string | undefined): string | undefined {
     const { racks } = cluster.config;
-    if (rack === undefined) return racks && racksWithRoom().length === 0 ? 'No rack has a free IP address' : undefined;
+    if (rack === undefined)
+      return racks && racksWithCapacity().length === 0 ? 'No rack has a free IP address' : undefined;
     if (!racks?.some(({ name }) => name === rack)) return `There is no rack ${JSON.stringify(rack)}`;
-    return racksWithRoom().includes(rack) ? undefined : `The subnet of ${rack} has no free IP address`;
+    return racksWithCapacity().includes(rack) ? undefined : `The subnet of ${rack} has no free IP address`;
   }
 
   function whyNot(change: 'add' | 'remove', rack?: string): string | undefined {
@@ -53,7 +54,7 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
 
   return {
     whyNot,
-    add({ resources, rack = racksWithRoom()[0] } = {}) {
+    add({ resources, rack = racksWithCapacity()[0] } = {}) {
       demand('add', rack);
       const errors: string[] = [];
       const offered = readResources(resources, 'resources', errors);
@@ -69,8 +70,8 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
       // first, or its kubelet would register again
       cluster.faults.kill(name);
       try {
-        const answer = await cluster.fetch(apiPath`/api/v1/nodes/${name}`, { method: 'DELETE' });
-        if (!answer.ok && answer.status !== 404) throw new Error((await answer.json()).message);
+        const response = await cluster.fetch(apiPath`/api/v1/nodes/${name}`, { method: 'DELETE' });
+        if (!response.ok && response.status !== 404) throw new Error((await response.json()).message);
         if (last() !== name) throw new Error(`${last()} was added in the meantime`);
       } catch (error) {
         cluster.faults.start(name);

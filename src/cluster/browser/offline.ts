@@ -29,7 +29,7 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
     if (registration.active) await registration.update();
     const installed = isInstalled(registration);
     await nodeImage;
-    if (nodeImage) await keepNodeImage(base, installed).catch(makeRoom);
+    if (nodeImage) await keepNodeImage(base, installed).catch(freeSpace);
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
   }
@@ -43,7 +43,7 @@ async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<b
 const nodes = 'drydock nodes';
 
 /** Drops a partial cache when storage is full: the cluster's disks need the space. */
-async function makeRoom(error: unknown): Promise<void> {
+async function freeSpace(error: unknown): Promise<void> {
   reportDownload('failed');
   if ((error as Error).name === 'QuotaExceededError') await caches.delete(nodes);
 }

@@ -110,7 +110,7 @@ export class PageBridge implements ClusterBridge {
     this.#backoff = 0;
     this.replaced = false;
     this.#connect();
-    this.#tell();
+    this.#notify();
   }
 
   cut(): void {
@@ -127,7 +127,7 @@ export class PageBridge implements ClusterBridge {
   addEngine(engine: string): void {
     if (this.#cluster.config.racks) throw new Error('a Docker host cannot join a cluster with racks');
     this.#change.addNode({ role: 'worker', runtime: 'docker', engine });
-    this.#tell();
+    this.#notify();
   }
 
   get removable(): string | undefined {
@@ -140,7 +140,7 @@ export class PageBridge implements ClusterBridge {
     const server = localServer();
     if (!server || this.removable === undefined) return;
     this.#removing = true;
-    this.#tell();
+    this.#notify();
     try {
       const node = workerNodes(this.#cluster.config).at(-1) as WorkerNode;
       this.#cluster.faults.kill(node.name);
@@ -154,7 +154,7 @@ export class PageBridge implements ClusterBridge {
       await this.#cluster.fetch(apiPath`/api/v1/nodes/${node.name}`, { method: 'DELETE' });
     } finally {
       this.#removing = false;
-      this.#tell();
+      this.#notify();
     }
   }
 
@@ -183,12 +183,12 @@ export class PageBridge implements ClusterBridge {
     // The server's only text message accepts the key and lists the allowed Docker Engines. Requests follow.
     socket.onmessage = ({ data }) => {
       const link = new SocketLink(socket as unknown as ConstructorParameters<typeof SocketLink>[0]);
-      new HttpServerLink(link, (request) => this.#answer(request));
+      new HttpServerLink(link, (request) => this.#handleRequest(request));
       socket.addEventListener('close', over);
       this.#backoff = 0;
       this.open = true;
       this.#engines = (JSON.parse(data) as { docker: string[] }).docker;
-      this.#tell();
+      this.#notify();
       this.#wake();
     };
   }
@@ -198,7 +198,7 @@ export class PageBridge implements ClusterBridge {
     this.open = false;
     this.replaced = code === codes.replaced;
     this.#visitors.clear();
-    this.#tell();
+    this.#notify();
     if (code === codes.unknownKey) ownKey.write(undefined);
     if (this.replaced || this.#ending.signal.aborted) return;
     // The server may be restarting, or gone permanently.
@@ -209,7 +209,7 @@ export class PageBridge implements ClusterBridge {
     );
   }
 
-  async #answer(request: Request): Promise<Response> {
+  async #handleRequest(request: Request): Promise<Response> {
     const { url, init } = await toFetchArguments(request);
     const { pathname, search } = new URL(url);
     if (!request.headers.has(fromPod)) this.#note(programOf(request.headers.get('user-agent')));
@@ -230,14 +230,14 @@ export class PageBridge implements ClusterBridge {
     this.#leaves = this.#clock.after(presence, () => {
       this.#visitors.clear();
       this.#change.used(false);
-      this.#tell();
+      this.#notify();
     });
     if (before) return;
     this.#change.used(true);
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const subscriber of this.#subscribers) subscriber();
   }
 }
@@ -245,8 +245,8 @@ export class PageBridge implements ClusterBridge {
 async function clearHost({ engine, name }: WorkerNode, server: LocalServer): Promise<void> {
   const { connectDockerHost } = await import('../processes/docker-machine.ts');
   const { link } = await connectDockerHost(server, { engine, nodeName: name });
-  const answer = await link.fetch('http://docker/clear', { method: 'POST' });
-  const said = await answer.text();
+  const response = await link.fetch('http://docker/clear', { method: 'POST' });
+  const body = await response.text();
   link.close();
-  if (!answer.ok) throw new Error(said);
+  if (!response.ok) throw new Error(body);
 }

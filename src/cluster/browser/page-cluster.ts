@@ -144,7 +144,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const { signal } = ending;
   let watchers = 0;
   let visited = false;
-  const look = () => cluster.clock.setHidden(document.hidden && watchers === 0 && !visited);
+  const updateVisibility = () => cluster.clock.setHidden(document.hidden && watchers === 0 && !visited);
   const keepHosts = () => {
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
@@ -154,7 +154,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     : new PageBridge(cluster, new ScaledClock(), {
         used(inUse) {
           visited = inUse;
-          look();
+          updateVisibility();
         },
         retry: (process) => cluster.retry(process),
         addNode(node) {
@@ -183,13 +183,13 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const endSharing = shareCluster(cluster, {
     watched: (tabs) => {
       watchers = tabs;
-      look();
+      updateVisibility();
     },
     handOver: () => void storage.settled.then(() => new ScaledClock().after(0, handOver)),
   });
   addEventListener('pagehide', endSharing, { signal });
-  document.addEventListener('visibilitychange', look, { signal });
-  look();
+  document.addEventListener('visibilitychange', updateVisibility, { signal });
+  updateVisibility();
   void maintainSandboxes();
   const noteWork = collectGarbageAfterWork(wastefulEvents);
   cluster.trace.subscribe((events) => noteWork(events.length));
@@ -203,9 +203,9 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
 
 /** The sandbox's seed, at its first start. */
 function unusedSeed(): number | undefined {
-  const kept: StoredSeed = storedSeed(readSetting) ?? { seed: randomInt(systemRandom, 2 ** 32) };
-  writeSetting(seedKey, JSON.stringify({ ...kept, used: true }));
-  return kept.used ? undefined : kept.seed;
+  const stored: StoredSeed = storedSeed(readSetting) ?? { seed: randomInt(systemRandom, 2 ** 32) };
+  writeSetting(seedKey, JSON.stringify({ ...stored, used: true }));
+  return stored.used ? undefined : stored.seed;
 }
 
 async function adoptImageWhenBuilt(cluster: WorkerCluster, base: string): Promise<void> {
@@ -218,10 +218,10 @@ async function adoptImageWhenBuilt(cluster: WorkerCluster, base: string): Promis
 /** Reuses the last visit's certificates, so that earlier signatures stay valid. */
 async function certificates(config: ClusterConfig, now: number): Promise<ClusterPki> {
   const key = `drydock/pki/${config.name}/${config.networking.serviceSubnet}`;
-  const kept: ClusterPki | null = JSON.parse(readSetting(key) ?? 'null');
-  if (kept && (kept.kubeadm || !config.kubeadm)) return kept;
+  const stored: ClusterPki | null = JSON.parse(readSetting(key) ?? 'null');
+  if (stored && (stored.kubeadm || !config.kubeadm)) return stored;
   // A kubeadm-style cluster needs more keys than it may have inherited.
-  const made = { ...(await makePki(config, now)), ...kept };
-  writeSetting(key, JSON.stringify(made));
-  return made;
+  const generated = { ...(await makePki(config, now)), ...stored };
+  writeSetting(key, JSON.stringify(generated));
+  return generated;
 }

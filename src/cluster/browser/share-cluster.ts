@@ -43,7 +43,7 @@ export function shareCluster(cluster: Cluster, { watched, handOver }: Sharing): 
         return textResponse(202, 'yours');
       }
       if (request.method !== 'GET') return forbidden();
-      if (url.pathname === '/drydock/state') return lines(request.signal, (say) => tellState(cluster, say));
+      if (url.pathname === '/drydock/state') return lines(request.signal, (emit) => watchState(cluster, emit));
       if (url.pathname === '/drydock/watching')
         return lines(request.signal, () => {
           count(1);
@@ -63,14 +63,14 @@ export function shareCluster(cluster: Cluster, { watched, handOver }: Sharing): 
   });
 }
 
-function tellState(cluster: Cluster, say: (state: SharedState) => void): () => void {
+function watchState(cluster: Cluster, emit: (state: SharedState) => void): () => void {
   const { clock } = cluster;
   const time = () => ({ now: clock.now(), clock: { rate: clock.rate, paused: clock.paused, behind: clock.behind } });
-  say({ events: cluster.trace.events({}, 2000), ...time() });
+  emit({ events: cluster.trace.events({}, 2000), ...time() });
   const ends = [
-    cluster.onProcesses((processes) => say({ processes })),
-    cluster.trace.subscribe((events) => say({ events, ...time() })),
-    clock.subscribe(() => say(time())),
+    cluster.onProcesses((processes) => emit({ processes })),
+    cluster.trace.subscribe((events) => emit({ events, ...time() })),
+    clock.subscribe(() => emit(time())),
   ];
   return () => {
     for (const end of ends) end();
@@ -78,9 +78,9 @@ function tellState(cluster: Cluster, say: (state: SharedState) => void): () => v
 }
 
 function withoutCredentials(headers: Headers): Headers {
-  const kept = new Headers(headers);
-  kept.delete('authorization');
-  return kept;
+  const filtered = new Headers(headers);
+  filtered.delete('authorization');
+  return filtered;
 }
 
 function forbidden(): Response {
@@ -97,7 +97,7 @@ function forbidden(): Response {
 }
 
 /** A stream of JSON lines, fed until the signal aborts or the reader cancels. */
-function lines<T>(signal: AbortSignal, feed: (say: (value: T) => void) => () => void): Response {
+function lines<T>(signal: AbortSignal, feed: (emit: (value: T) => void) => () => void): Response {
   const encoder = new TextEncoder();
   let stop = () => {};
   const end = () => {

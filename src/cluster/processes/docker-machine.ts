@@ -33,12 +33,12 @@ export async function connectDockerHost(
 ): Promise<{ link: HttpClientLink; closed: Promise<Error> }> {
   const { link, closed } = await openServerConnection(server, 'docker');
   const { cluster } = server;
-  const answer = await link
+  const response = await link
     .fetch('http://docker/open', { method: 'POST', body: JSON.stringify({ ...opening, cluster }) })
     .catch(async () => Promise.reject(await closed));
-  if (!answer.ok) {
+  if (!response.ok) {
     // Closing the link would discard the unread body.
-    const reason = await answer.text();
+    const reason = await response.text();
     link.close();
     throw new Error(reason);
   }

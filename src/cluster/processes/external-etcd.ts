@@ -32,10 +32,12 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   let seen = 0;
   /** Returns etcd's error, or '' if it holds this sandbox. Rejects if it does not hold it. */
   const checkOwner = async (): Promise<string> => {
-    const answer = await post('/v3/kv/range', { key: btoa(holderKey) }).catch(async () => Promise.reject(await closed));
-    const problem = await answer.text();
-    if (answer.status >= 500) return problem || `${endpoint} returned status ${answer.status}`;
-    if (!answer.ok) throw new Error(`${endpoint} rejected the request: ${problem}`);
+    const response = await post('/v3/kv/range', { key: btoa(holderKey) }).catch(async () =>
+      Promise.reject(await closed),
+    );
+    const problem = await response.text();
+    if (response.status >= 500) return problem || `${endpoint} returned status ${response.status}`;
+    if (!response.ok) throw new Error(`${endpoint} rejected the request: ${problem}`);
     const { header, kvs = [] } = JSON.parse(problem) as { header: { revision: string }; kvs?: { value: string }[] };
     seen = Number(header.revision);
     if (kvs[0] && atob(kvs[0].value) === holder) return '';
@@ -98,23 +100,23 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
       if (problem) suspend(problem);
     }
     if (outage) return textResponse(503, outage);
-    const answer = await link.fetch(endpoint + pathname, init);
-    if (answer.status === 503) {
-      const problem = await answer.text();
+    const response = await link.fetch(endpoint + pathname, init);
+    if (response.status === 503) {
+      const problem = await response.text();
       suspend(problem);
       return textResponse(503, problem);
     }
-    if (answer.ok && pathname === '/v3/kv/compaction')
+    if (response.ok && pathname === '/v3/kv/compaction')
       compactRevision = Number(JSON.parse(new TextDecoder().decode(init.body as Uint8Array)).revision);
-    return answer;
+    return response;
   });
   return {
     failed: Promise.race([closed, lost]),
     async inspect(): Promise<Json> {
       const { signal, cancel } = timeoutSignal(env.clock, pause);
-      const answer = await post('/v3/maintenance/status', {}, signal).finally(cancel);
-      if (!answer.ok) return { endpoint, says: await answer.text() };
-      const { header, leader, raftTerm, raftIndex, version, dbSize } = await answer.json();
+      const response = await post('/v3/maintenance/status', {}, signal).finally(cancel);
+      if (!response.ok) return { endpoint, says: await response.text() };
+      const { header, leader, raftTerm, raftIndex, version, dbSize } = await response.json();
       return {
         endpoint,
         version,

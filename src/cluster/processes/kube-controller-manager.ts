@@ -47,9 +47,9 @@ function signerOf(env: Env, authority: KeyPairPem): CertificateSigner {
 }
 
 function lazy<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | undefined;
+  let cached: Promise<T> | undefined;
   return () => {
-    made ??= make();
-    return made;
+    cached ??= make();
+    return cached;
   };
 }

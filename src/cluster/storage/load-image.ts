@@ -31,15 +31,15 @@ export async function loadImage(
     .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-');
-  const kept = new BlobCache(openDisk(imageDisk));
+  const cache = new BlobCache(openDisk(imageDisk));
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', kept);
+  const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', cache);
   const bundled = new BundledRegistry(fetchAsset);
   const usable: string[] = [];
   const superseded: string[] = [];
   let isAmd64 = false;
-  for (const image of (await kept.loaded()).filter((each) => names.includes(each.name))) {
-    const use = await platformUse(image, kept.source(), bundled);
+  for (const image of (await cache.loaded()).filter((each) => names.includes(each.name))) {
+    const use = await platformUse(image, cache.source(), bundled);
     (use === 'superseded' ? superseded : usable).push(image.name.replace(/^docker\.io\/(library\/)?/, ''));
     isAmd64 ||= use !== 'native';
   }

@@ -25,8 +25,8 @@ export function entriesOf(content: SandboxContent | SandboxRecipe): FileEntry[] 
 /** Replaces the file system of a sandbox. */
 export function withEntries<T extends SandboxContent | SandboxRecipe>(content: T, entries: readonly FileEntry[]): T {
   if (!('store' in content)) return { ...content, ...recipeFiles(entries) };
-  const kept = Object.fromEntries(Object.entries(content.kept).filter(([key]) => !isLegacyFileKey(key)));
-  return { ...content, kept, entries };
+  const retained = Object.fromEntries(Object.entries(content.kept).filter(([key]) => !isLegacyFileKey(key)));
+  return { ...content, kept: retained, entries };
 }
 
 /** Keeps links short: plain text goes into `files`, which every format has, and implied folders are omitted. */

@@ -7,9 +7,9 @@ export const configKey = 'drydock/config';
 /** `read` returns a page setting by key. An invalid value is ignored, so that the page still starts. */
 export function storedConfig(read: (key: string) => string | null): ClusterConfig {
   try {
-    const kept = JSON.parse(read(configKey) ?? 'null') as ClusterConfig | null;
+    const stored = JSON.parse(read(configKey) ?? 'null') as ClusterConfig | null;
     // The name selects the disks, so a file must not choose it.
-    return kept?.kind === 'Cluster' ? { ...kept, name: defaultClusterConfig.name } : defaultClusterConfig;
+    return stored?.kind === 'Cluster' ? { ...stored, name: defaultClusterConfig.name } : defaultClusterConfig;
   } catch {
     return defaultClusterConfig;
   }
@@ -20,8 +20,8 @@ export const externalEtcdKey = 'drydock/etcd';
 
 /** The external etcd part of the configuration, if any. */
 export function storedExternalEtcd(read: (key: string) => string | null): { etcd?: ExternalEtcd } {
-  const kept = read(externalEtcdKey);
-  return kept === null ? {} : { etcd: JSON.parse(kept) };
+  const stored = read(externalEtcdKey);
+  return stored === null ? {} : { etcd: JSON.parse(stored) };
 }
 
 /** Stores the sockets of the sandbox's Docker hosts. */
@@ -38,8 +38,8 @@ export interface StoredSeed {
 /** Ignores an invalid seed, which may come from an imported file. */
 export function storedSeed(read: (key: string) => string | null): StoredSeed | undefined {
   try {
-    const kept = JSON.parse(read(seedKey) ?? '');
-    return kept.seed === kept.seed >>> 0 ? kept : undefined;
+    const stored = JSON.parse(read(seedKey) ?? '');
+    return stored.seed === stored.seed >>> 0 ? stored : undefined;
   } catch {
     return undefined;
   }

@@ -43,13 +43,13 @@ async function waitForKind(
   { env, print }: ControllerDependencies,
   signal: AbortSignal,
 ): Promise<DiscoveredResource> {
-  for (let told = false; ; ) {
+  for (let warned = false; ; ) {
     try {
       return await kinds.of(kind);
     } catch (error) {
       if (signal.aborted) throw error;
-      if (!told) print(`Waiting: ${messageOf(error)}`);
-      told = true;
+      if (!warned) print(`Waiting: ${messageOf(error)}`);
+      warned = true;
       await sleep(env.clock, kindTimeoutMs, signal);
     }
   }
@@ -81,16 +81,16 @@ export async function runController(
   const queue = new WorkQueue({ clock: env.clock });
   const watched = await waitForKind(kinds, options.watches, parts, signal);
   const informer = informers.of(watched);
-  const turns = new Map<string, number[]>();
-  let told = false;
+  const enqueueTimes = new Map<string, number[]>();
+  let warned = false;
   const add = (key: string, cause: Cause) => {
-    const [oldest = 0] = turns.get(key)?.slice(-maxReconciles, 1 - maxReconciles) ?? [];
+    const [oldest = 0] = enqueueTimes.get(key)?.slice(-maxReconciles, 1 - maxReconciles) ?? [];
     if (env.clock.now() - oldest > busySpan) return queue.add(key, cause);
-    if (!told)
+    if (!warned)
       print(
         `${name}: ${key}: each reconcile makes a change that triggers another. Write only when the current state differs from the desired state.`,
       );
-    told = true;
+    warned = true;
     queue.addAfter(key, throttleMs);
   };
   const enqueue = (object: KubernetesObject) => add(keyOf(object), causeOf(object));
@@ -121,18 +121,18 @@ export async function runController(
     queue,
     onError: errorPrinter(name, queue, print),
     async reconcile(key, work) {
-      turns.set(key, [...(turns.get(key) ?? []), env.clock.now()].slice(-maxReconciles));
+      enqueueTimes.set(key, [...(enqueueTimes.get(key) ?? []), env.clock.now()].slice(-maxReconciles));
       const place = splitKey(key);
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };
       const context = contextFor({ client, clock: env.clock, kinds, cache, recorder, name, about, work, print });
       // The cache is shared, so user code gets a copy.
       const object = cached && (structuredClone(cached) as unknown as KubeObject);
-      const answer = await options.reconcile(object, context, {
+      const result = await options.reconcile(object, context, {
         name: place.name,
         ...(place.namespace ? { namespace: place.namespace } : {}),
       });
-      return answer ? { requeueAfterMs: answer.afterSeconds * 1000 } : undefined;
+      return result ? { requeueAfterMs: result.afterSeconds * 1000 } : undefined;
     },
   }).run(signal);
 }

@@ -50,25 +50,25 @@ export async function runScheduler(
   const given = new Map<string, string>();
   const waits = (pod: Pod) =>
     pod.spec.schedulerName === name && !pod.spec.nodeName && !pod.metadata.deletionTimestamp && !given.has(keyOf(pod));
-  const look = (pod: Pod) => {
+  const onPod = (pod: Pod) => {
     if (pod.spec.nodeName) given.delete(keyOf(pod));
     if (waits(pod)) queue.addObject(pod);
   };
-  const lookAgain = () => podInformer.lister.list().forEach(look);
+  const requeuePods = () => podInformer.lister.list().forEach(onPod);
   podInformer.addHandler({
-    onAddOrUpdate: look,
+    onAddOrUpdate: onPod,
     onDelete(pod) {
       given.delete(keyOf(pod));
-      lookAgain();
+      requeuePods();
     },
   });
   // heartbeats are no news
-  const news = ({ spec, status, metadata }: Node) =>
+  const fingerprint = ({ spec, status, metadata }: Node) =>
     JSON.stringify([spec, metadata.labels, status?.allocatable, status?.conditions?.map(({ status: is }) => is)]);
   nodeInformer.addHandler({
-    onAdd: lookAgain,
+    onAdd: requeuePods,
     onUpdate: (old, node) => {
-      if (news(old) !== news(node)) lookAgain();
+      if (fingerprint(old) !== fingerprint(node)) requeuePods();
     },
   });
   informers.start(signal);

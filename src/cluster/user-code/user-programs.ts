@@ -75,7 +75,7 @@ export class WorkerPrograms implements UserPrograms {
       },
       (error: unknown) => fail(messageOf(error)),
     );
-    this.#tell();
+    this.#notify();
   }
 
   stop(name: string): void {
@@ -114,10 +114,10 @@ export class WorkerPrograms implements UserPrograms {
 
   #change(entry: Entry, change: Partial<UserProgram>): void {
     entry.program = { ...entry.program, ...change };
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const subscriber of this.#subscribers) subscriber();
   }
 }

@@ -141,9 +141,9 @@ export const initAttachDetachController: InitController = ({ env, client, inform
       if (others.length > 0 && !isShareable(volume)) {
         if (reported.has(`${volumeName} ${nodeName}`)) continue;
         reported.add(`${volumeName} ${nodeName}`);
-        const rivals = users.filter(({ spec }) => others.some((other) => other.spec.nodeName === spec.nodeName));
+        const blockingPods = users.filter(({ spec }) => others.some((other) => other.spec.nodeName === spec.nodeName));
         for (const pod of waiting)
-          events.event(pod, 'Warning', 'FailedAttachVolume', multiAttachMessage(volumeName, pod, rivals), {
+          events.event(pod, 'Warning', 'FailedAttachVolume', multiAttachMessage(volumeName, pod, blockingPods), {
             trace: context.trace,
           });
         continue;

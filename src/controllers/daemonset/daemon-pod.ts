@@ -28,8 +28,8 @@ function withDaemonTolerations({ tolerations = [], hostNetwork }: PodSpec): Tole
   const wanted = hostNetwork ? [...daemonTolerations, networkUnavailable] : daemonTolerations;
   const same = (a: Toleration, b: Toleration) =>
     a.key === b.key && a.operator === b.operator && a.effect === b.effect && (a.value ?? '') === (b.value ?? '');
-  const kept = tolerations.filter((each) => !wanted.some((added) => same(each, added)));
-  return [...kept, ...wanted];
+  const retained = tolerations.filter((each) => !wanted.some((added) => same(each, added)));
+  return [...retained, ...wanted];
 }
 
 /** The template for pods of this revision, without a node. */

@@ -89,9 +89,9 @@ export function findNewReplicaSet(deployment: Deployment, replicaSets: readonly 
 export function newReplicaSetSize(deployment: Deployment, all: readonly ReplicaSet[], newOne: ReplicaSet): number {
   const wanted = wantedReplicas(deployment);
   if (!isRollingUpdate(deployment)) return wanted;
-  const room = wanted + maxSurge(deployment) - sumReplicas(all);
+  const maxScaleUp = wanted + maxSurge(deployment) - sumReplicas(all);
   const current = wantedReplicas(newOne);
-  return room <= 0 ? current : current + Math.min(room, wanted - current);
+  return maxScaleUp <= 0 ? current : current + Math.min(maxScaleUp, wanted - current);
 }
 
 /** Whether all replicas are updated and available, and no old ones remain. */

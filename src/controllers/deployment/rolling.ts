@@ -43,22 +43,22 @@ async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly
   const minAvailable = wantedReplicas(sync.deployment) - maxUnavailable(sync.deployment);
   const newUnavailable = wantedReplicas(newOne) - staying(newOne);
   // Unavailable new pods may never become available, so they do not justify scaling down old ones.
-  const room = sumReplicas([...oldest, newOne]) - minAvailable - newUnavailable;
-  if (room <= 0) return false;
-  const unhealthy = await removeUnhealthy(sync, oldest, room);
+  const maxScaleDown = sumReplicas([...oldest, newOne]) - minAvailable - newUnavailable;
+  if (maxScaleDown <= 0) return false;
+  const unhealthy = await removeUnhealthy(sync, oldest, maxScaleDown);
   const removed = await removeAvailable(sync, oldest, newOne, minAvailable);
   return unhealthy + removed > 0;
 }
 
 /** Scales down unavailable old replicas first, since that does not reduce availability. */
-async function removeUnhealthy(sync: DeploymentSync, old: ReplicaSet[], room: number): Promise<number> {
+async function removeUnhealthy(sync: DeploymentSync, old: ReplicaSet[], maxCleanup: number): Promise<number> {
   let removed = 0;
   for (const [index, each] of old.entries()) {
-    if (removed >= room) break;
+    if (removed >= maxCleanup) break;
     const current = wantedReplicas(each);
     const unhealthy = current - (each.status?.availableReplicas ?? 0);
     if (current === 0 || unhealthy <= 0) continue;
-    const count = Math.min(room - removed, unhealthy);
+    const count = Math.min(maxCleanup - removed, unhealthy);
     await scaleReplicaSet(sync, each, current - count);
     old[index] = sync.replicaSets.find((now) => now.metadata.uid === each.metadata.uid) ?? each;
     removed += count;

@@ -121,8 +121,8 @@ export const initDiskDriverController: InitController = ({
     if (claim) queue.add(`claim ${keyOf(claim)}`, causeOf(volume));
     if (!isDisposable(volume)) {
       // The user is deleting only the PV object; the disk is retained.
-      const kept = metadata.deletionTimestamp && (spec.persistentVolumeReclaimPolicy !== 'Delete' || !claimRef);
-      if (kept) await letGo(volume, context);
+      const retained = metadata.deletionTimestamp && (spec.persistentVolumeReclaimPolicy !== 'Delete' || !claimRef);
+      if (retained) await letGo(volume, context);
       return {};
     }
     const holder = attachmentInformer.lister

@@ -21,7 +21,7 @@ function identityOf(endpoint: Endpoint): string {
 /** @param existing slices of one Service, address type and set of ports */
 export function diffSlices(existing: readonly EndpointSlice[], wanted: readonly Endpoint[], max: number): SliceDiff {
   const missing = new Map(wanted.map((endpoint) => [identityOf(endpoint), endpoint]));
-  const kept: { slice: EndpointSlice; endpoints: Endpoint[]; changed: boolean }[] = [];
+  const retained: { slice: EndpointSlice; endpoints: Endpoint[]; changed: boolean }[] = [];
   for (const slice of existing) {
     const endpoints: Endpoint[] = [];
     let changed = false;
@@ -35,18 +35,18 @@ export function diffSlices(existing: readonly EndpointSlice[], wanted: readonly 
       endpoints.push(match);
       if (!semanticEqual(match, endpoint)) changed = true;
     }
-    kept.push({ slice, endpoints, changed });
+    retained.push({ slice, endpoints, changed });
   }
   const rest = [...missing.values()];
   // Fill already changed slices, fullest first. A remainder smaller than a slice goes into any slice with room.
-  const writable = kept.filter(({ changed, endpoints }) => changed && endpoints.length > 0);
+  const writable = retained.filter(({ changed, endpoints }) => changed && endpoints.length > 0);
   for (const each of writable.sort((a, b) => b.endpoints.length - a.endpoints.length)) {
     each.endpoints.push(...rest.splice(0, max - each.endpoints.length));
   }
   const create: Endpoint[][] = [];
   while (rest.length >= max) create.push(rest.splice(0, max));
   if (rest.length > 0) {
-    const roomy = kept
+    const roomy = retained
       .filter(({ endpoints }) => endpoints.length + rest.length <= max)
       .sort((a, b) => b.endpoints.length - a.endpoints.length)[0];
     if (roomy) {
@@ -56,7 +56,7 @@ export function diffSlices(existing: readonly EndpointSlice[], wanted: readonly 
   }
   return {
     create,
-    update: kept.filter(({ changed, endpoints }) => changed && endpoints.length > 0),
-    delete: kept.filter(({ endpoints }) => endpoints.length === 0).map(({ slice }) => slice),
+    update: retained.filter(({ changed, endpoints }) => changed && endpoints.length > 0),
+    delete: retained.filter(({ endpoints }) => endpoints.length === 0).map(({ slice }) => slice),
   };
 }

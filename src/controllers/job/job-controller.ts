@@ -51,11 +51,11 @@ export const initJobController: InitController = (manager) => {
   podInformer.addIndex(podsByController, controllerUidIndex);
   const currentPods = new CurrentPods(client, podInformer);
   /** The status that this controller manager last wrote or reconciled from, by key of each running Job. */
-  const familiar = new Map<string, JobStatus>();
+  const knownStatuses = new Map<string, JobStatus>();
   const forget = (job: Job) => {
     backoff.forget(job);
     currentPods.forget(job);
-    familiar.delete(keyOf(job));
+    knownStatuses.delete(keyOf(job));
   };
   jobInformer.addHandler({
     onAddOrUpdate: queue.addObject,
@@ -97,8 +97,8 @@ export const initJobController: InitController = (manager) => {
       return {};
     }
     // Another controller manager updated the counts. A stale pod cache would make this one count the same pods again.
-    if (cached.status?.startTime && !statusEqual(familiar.get(key), cached.status)) currentPods.doubt(cached);
-    familiar.set(key, cached.status ?? {});
+    if (cached.status?.startTime && !statusEqual(knownStatuses.get(key), cached.status)) currentPods.doubt(cached);
+    knownStatuses.set(key, cached.status ?? {});
     const now = env.clock.now();
     const suspended = cached.spec?.suspend === true;
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
@@ -151,7 +151,7 @@ export const initJobController: InitController = (manager) => {
         await context.plan({ subject: referenceTo(job), saw, will: `mark Job ${key} ${final.type}` });
       }
       writes.note(await client.updateStatus(jobs, { ...job, status }, { trace: context.trace }));
-      familiar.set(key, status);
+      knownStatuses.set(key, status);
       if (final && verdict) recordEnd(job, status, verdict, context);
     }
     // Remove finalizers only after the UIDs are recorded. Await every removal, because the next reconcile would treat

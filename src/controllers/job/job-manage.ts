@@ -157,11 +157,11 @@ function superfluous(job: Job, active: readonly Pod[], count: number, now: numbe
   const sorted = [...active].sort((a, b) => comparePods(a, b, () => 0, now));
   const out: Pod[] = [];
   if (isIndexed(job)) {
-    const kept = new Set<number>();
+    const seenIndexes = new Set<number>();
     for (const pod of [...sorted].reverse()) {
       const index = validIndex(job, pod);
-      if (index === undefined || kept.has(index)) out.push(pod);
-      else kept.add(index);
+      if (index === undefined || seenIndexes.has(index)) out.push(pod);
+      else seenIndexes.add(index);
     }
   }
   for (const pod of sorted) {

@@ -47,18 +47,19 @@ export function initOrphanPods(
   const jobInformer = informers.of(jobs);
   const podInformer = informers.of(podResource);
 
-  const look = (pod: Pod) => {
+  const onPod = (pod: Pod) => {
     if (!hasTrackingFinalizer(pod)) return;
     const owner = getControllerOf(pod.metadata);
     if (owner && owner.kind !== jobs.kind) return;
     const job = owner && jobInformer.lister.get(pod.metadata.namespace, owner.name);
     if (!job || job.metadata.uid !== owner.uid || mayRelease(job)) queue.addObject(pod);
   };
-  const lookAtPodsOf = (job: Job) => podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '').forEach(look);
-  podInformer.addHandler({ onAddOrUpdate: look });
+  const enqueuePodsOf = (job: Job) =>
+    podInformer.lister.byIndex(podsByController, job.metadata.uid ?? '').forEach(onPod);
+  podInformer.addHandler({ onAddOrUpdate: onPod });
   jobInformer.addHandler({
-    onAddOrUpdate: (job) => mayRelease(job) && lookAtPodsOf(job),
-    onDelete: lookAtPodsOf,
+    onAddOrUpdate: (job) => mayRelease(job) && enqueuePodsOf(job),
+    onDelete: enqueuePodsOf,
   });
 
   async function reconcile(key: string, { trace }: ReconcileContext): Promise<void> {

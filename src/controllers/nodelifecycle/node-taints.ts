@@ -26,22 +26,23 @@ export function withNoScheduleTaints(node: Node, now: string): Taint[] {
   if (node.spec?.unschedulable) wanted.push(unschedulableTaint);
   const taints = node.spec?.taints ?? [];
   const isManaged = (taint: Taint) => taint.effect === 'NoSchedule' && managedNoSchedule.has(taint.key);
-  const kept = taints.filter((taint) => !isManaged(taint) || wanted.includes(taint.key));
-  const present = new Set(kept.filter(isManaged).map(({ key }) => key));
+  const retained = taints.filter((taint) => !isManaged(taint) || wanted.includes(taint.key));
+  const present = new Set(retained.filter(isManaged).map(({ key }) => key));
   const added = wanted.filter((key) => !present.has(key)).map((key) => ({ key, effect: 'NoSchedule', timeAdded: now }));
-  return [...kept, ...added];
+  return [...retained, ...added];
 }
 
 /** Sets the not-ready or unreachable NoExecute taint according to `ready`, or removes both. */
 export function withNoExecuteTaints(node: Node, ready: string, now: string): Taint[] {
   const wanted = ready === 'False' ? notReadyTaint : ready === 'Unknown' ? unreachableTaint : undefined;
   const taints = node.spec?.taints ?? [];
-  const kept = taints.filter(
+  const retained = taints.filter(
     ({ key, effect }) =>
       effect !== 'NoExecute' || (key !== notReadyTaint && key !== unreachableTaint) || key === wanted,
   );
-  if (wanted === undefined || kept.some(({ key, effect }) => key === wanted && effect === 'NoExecute')) return kept;
-  return [...kept, { key: wanted, effect: 'NoExecute', timeAdded: now }];
+  if (wanted === undefined || retained.some(({ key, effect }) => key === wanted && effect === 'NoExecute'))
+    return retained;
+  return [...retained, { key: wanted, effect: 'NoExecute', timeAdded: now }];
 }
 
 export function sameTaints(a: readonly Taint[], b: readonly Taint[]): boolean {

@@ -38,7 +38,7 @@ export function intervalOf({ ready, notReady }: Zone): number {
 
 export class Zones {
   #zones = new Map<string, Zone>();
-  readonly #lastTurn = new Map<string, number>();
+  readonly #lastEviction = new Map<string, number>();
 
   observe(nodes: readonly Node[]): void {
     this.#zones = new Map();
@@ -59,8 +59,8 @@ export class Zones {
     if (this.allAreGone) return false;
     const key = zoneOf(node);
     const interval = intervalOf(this.#zones.get(key) ?? { ready: 0, notReady: 0 });
-    if (now < (this.#lastTurn.get(key) ?? Number.NEGATIVE_INFINITY) + interval) return false;
-    this.#lastTurn.set(key, now);
+    if (now < (this.#lastEviction.get(key) ?? Number.NEGATIVE_INFINITY) + interval) return false;
+    this.#lastEviction.set(key, now);
     return true;
   }
 }

@@ -57,9 +57,9 @@ function withClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): Pers
 export async function unbind(store: BinderStore, volume: PersistentVolume): Promise<void> {
   const { claimRef, ...spec } = volume.spec;
   const { [boundByController]: ours, ...annotations } = volume.metadata.annotations ?? {};
-  const kept =
+  const retained =
     ours === undefined && claimRef ? { claimRef: { ...claimRef, uid: undefined, resourceVersion: undefined } } : {};
-  const freed = { ...volume, metadata: { ...volume.metadata, annotations }, spec: { ...spec, ...kept } };
+  const freed = { ...volume, metadata: { ...volume.metadata, annotations }, spec: { ...spec, ...retained } };
   await store.setVolumePhase(
     await store.updateVolume(freed, `free PersistentVolume ${volume.metadata.name}`),
     'Available',

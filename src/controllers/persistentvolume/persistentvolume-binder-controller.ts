@@ -39,8 +39,8 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
   const classInformer = informers.of(storageClasses);
   const podInformer = informers.of(pods);
   podInformer.addIndex(podsByClaim, claimKeysOf);
-  const lookAtClaim = (key: string, cause: Cause) => queue.add(`claim ${key}`, cause);
-  const lookAtVolume = (key: string, cause: Cause) => queue.add(`volume ${key}`, cause);
+  const enqueueClaim = (key: string, cause: Cause) => queue.add(`claim ${key}`, cause);
+  const enqueueVolume = (key: string, cause: Cause) => queue.add(`volume ${key}`, cause);
   const parts: BinderParts = {
     client,
     recorder: recorder('persistentvolume-controller'),
@@ -48,26 +48,26 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
     volumes: new AssumeCache(volumeInformer),
     classes: classInformer.lister,
     podsOf: (key) => podInformer.lister.byIndex(podsByClaim, key),
-    lookAtClaim,
+    lookAtClaim: enqueueClaim,
   };
 
   const isWaiting = (claim: PersistentVolumeClaim) => !hasAnnotation(claim, volumeAnnotations.bindCompleted);
   /** Enqueues the pending PVCs that a change may unblock. */
-  const lookAtWaiting = (cause: Cause, concerned: (claim: PersistentVolumeClaim) => boolean) => {
+  const enqueuePending = (cause: Cause, concerned: (claim: PersistentVolumeClaim) => boolean) => {
     for (const claim of claimInformer.lister.list())
-      if (isWaiting(claim) && concerned(claim)) lookAtClaim(keyOf(claim), cause);
+      if (isWaiting(claim) && concerned(claim)) enqueueClaim(keyOf(claim), cause);
   };
-  const onClaim = (claim: PersistentVolumeClaim) => lookAtClaim(keyOf(claim), causeOf(claim));
+  const onClaim = (claim: PersistentVolumeClaim) => enqueueClaim(keyOf(claim), causeOf(claim));
   claimInformer.addHandler({
     onAddOrUpdate: onClaim,
     onDelete(claim) {
-      if (claim.spec.volumeName) lookAtVolume(claim.spec.volumeName, causeOf(claim));
+      if (claim.spec.volumeName) enqueueVolume(claim.spec.volumeName, causeOf(claim));
     },
   });
   const onVolume = (volume: PersistentVolume) => {
-    lookAtVolume(volume.metadata.name, causeOf(volume));
+    enqueueVolume(volume.metadata.name, causeOf(volume));
     if (volume.status?.phase !== 'Available') return;
-    lookAtWaiting(
+    enqueuePending(
       causeOf(volume),
       (claim) => claim.spec.volumeName === volume.metadata.name || classOf(claim) === classOf(volume),
     );
@@ -76,11 +76,11 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
     onAddOrUpdate: onVolume,
     onDelete(volume) {
       const { claimRef } = volume.spec;
-      if (claimRef) lookAtClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
+      if (claimRef) enqueueClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
     },
   });
   const onClass = (object: Parameters<typeof causeOf>[0]) =>
-    lookAtWaiting(causeOf(object), (claim) => ['', object.metadata.name].includes(classOf(claim)));
+    enqueuePending(causeOf(object), (claim) => ['', object.metadata.name].includes(classOf(claim)));
   classInformer.addHandler({ onAddOrUpdate: onClass });
   // Requeue after a delay, so that a WaitForFirstConsumer PVC's Event can name the pods that are still unscheduled.
   const onPod = (pod: Pod) => {

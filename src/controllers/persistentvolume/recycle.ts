@@ -8,7 +8,7 @@ import { unbind } from './bind.ts';
 import type { BinderParts, BinderStore } from './store.ts';
 
 const namespace = 'default';
-const look: ReconcileResult = { requeueAfterMs: 2000 };
+const requeue: ReconcileResult = { requeueAfterMs: 2000 };
 
 export async function recycle(
   parts: BinderParts,
@@ -30,10 +30,10 @@ export async function recycle(
     if (status?.phase === 'Failed') return {};
     await client.create(pods, recycler(name, volume)).catch(ignoreAlreadyExists);
     store.event(volume, 'Normal', 'RecyclerPod', `Recycler pod: Successfully created ${namespace}/${name}`);
-    return look;
+    return requeue;
   }
   const phase = pod.status?.phase;
-  if (phase !== 'Succeeded' && phase !== 'Failed') return look;
+  if (phase !== 'Succeeded' && phase !== 'Failed') return requeue;
   if (phase === 'Succeeded') {
     store.event(volume, 'Normal', 'VolumeRecycled', 'Volume recycled');
     await unbind(store, volume);

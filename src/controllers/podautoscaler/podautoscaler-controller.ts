@@ -65,9 +65,9 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const cached = autoscalers.lister.getByKey(key);
     if (!cached) return {};
-    const look = new Look(cached, context);
+    const reconciliation = new Look(cached, context);
     try {
-      await look.run();
+      await reconciliation.run();
     } catch (error) {
       if (!(error instanceof GivenUp)) controllerContext.onError(name)(key, error);
     }
@@ -189,13 +189,13 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const selected = podInformer.lister
         .list(namespace)
         .filter(({ metadata }) => selectorMatches(parsed, metadata.labels));
-      const rivals = [...selectors].filter(
+      const conflicting = [...selectors].filter(
         ([key, text]) =>
           key.startsWith(`${namespace}/`) &&
           (key === this.#key || selected.some(({ metadata }) => selectorMatches(parseSelector(text), metadata.labels))),
       );
-      if (rivals.length > 1) {
-        const named = rivals.map(([key]) => key).sort();
+      if (conflicting.length > 1) {
+        const named = conflicting.map(([key]) => key).sort();
         const message = `pods by selector ${selector} are controlled by multiple HPAs: [${named.join(' ')}]`;
         this.#warn('AmbiguousSelector', message);
         this.#set('ScalingActive', false, { reason: 'AmbiguousSelector', message });

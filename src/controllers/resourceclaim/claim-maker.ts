@@ -45,9 +45,9 @@ const namesIn = (pod: Pod, nameOf: (entry: PodResourceClaim) => string | undefin
     return its === undefined ? [] : [`${pod.metadata.namespace}/${its}`];
   });
 
-const madeFor = (uid = '', entry = '') => `${uid} ${entry}`;
+const claimKey = (uid = '', entry = '') => `${uid} ${entry}`;
 const ownerAndEntry = ({ metadata }: ResourceV1ResourceClaim) =>
-  madeFor(getControllerOf(metadata)?.uid, metadata.annotations?.[entryAnnotation]);
+  claimKey(getControllerOf(metadata)?.uid, metadata.annotations?.[entryAnnotation]);
 
 export const initClaimMaker: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
@@ -105,14 +105,14 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
   });
 
   /** Finds a claim that was created earlier but not recorded in the pod's status. */
-  async function findMade(pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
-    const key = madeFor(pod.metadata.uid, entry.name);
+  async function findCreated(pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
+    const key = claimKey(pod.metadata.uid, entry.name);
     const [known] = claims.byIndex(byOwner, key);
     if (known) return known.metadata.name;
-    const made = unseen.get(key);
-    if (made === undefined) return undefined;
+    const createdName = unseen.get(key);
+    if (createdName === undefined) return undefined;
     try {
-      return (await client.get(resourceClaims, { namespace: pod.metadata.namespace, name: made })).metadata.name;
+      return (await client.get(resourceClaims, { namespace: pod.metadata.namespace, name: createdName })).metadata.name;
     } catch (error) {
       if (!isNotFound(error)) throw error;
       unseen.delete(key);
@@ -151,7 +151,7 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
     for (const entry of pod.spec.resourceClaims ?? []) {
       if (!lacksClaim(pod, entry)) continue;
       try {
-        const resourceClaimName = (await findMade(pod, entry)) ?? (await make(pod, entry, context));
+        const resourceClaimName = (await findCreated(pod, entry)) ?? (await make(pod, entry, context));
         if (usedClaim(pod, entry)?.name !== resourceClaimName)
           resourceClaimStatuses.push({ name: entry.name, resourceClaimName });
       } catch (error) {

@@ -78,10 +78,10 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   );
 
   /** Enqueues the quotas in the object's namespace that limit its kind. */
-  function enqueue(kind: GroupResource, object: KubernetesObject, made = false): void {
+  function enqueue(kind: GroupResource, object: KubernetesObject, isCreated = false): void {
     for (const quota of quotaInformer.lister.list(object.metadata.namespace)) {
       if (namesOf(kind, hardNames(quota)).length === 0) continue;
-      if (made) queue.addAfter(keyOf(quota), settleMs, causeOf(object));
+      if (isCreated) queue.addAfter(keyOf(quota), settleMs, causeOf(object));
       else recount(quota, causeOf(object));
     }
   }

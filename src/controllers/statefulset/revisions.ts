@@ -43,8 +43,8 @@ export async function syncRevisions(
       equal === newest ? equal : await client.update(controllerRevisions, { ...equal, revision: number }, { trace });
     return { current: known ?? update, update, collisionCount };
   }
-  const made = await create(client, set, number, collisionCount, context);
-  return { current: known ?? made.update, ...made };
+  const created = await create(client, set, number, collisionCount, context);
+  return { current: known ?? created.update, ...created };
 }
 
 async function create(

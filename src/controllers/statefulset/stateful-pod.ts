@@ -55,6 +55,6 @@ export function revisionFor(
 ): ControllerRevision {
   const { type = 'RollingUpdate', rollingUpdate } = set.spec.updateStrategy ?? {};
   if (type !== 'RollingUpdate') return revisions.update;
-  const kept = rollingUpdate ? (rollingUpdate.partition ?? 0) : currentReplicas;
-  return ordinal < startOrdinal(set) + kept ? revisions.current : revisions.update;
+  const partition = rollingUpdate ? (rollingUpdate.partition ?? 0) : currentReplicas;
+  return ordinal < startOrdinal(set) + partition ? revisions.current : revisions.update;
 }

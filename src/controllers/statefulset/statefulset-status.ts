@@ -13,7 +13,7 @@ export function calculateStatus(
   now: number,
 ): StatefulSetStatus {
   const count = (test: (pod: Pod) => boolean) => pods.filter(test).length;
-  const madeFrom = (revision: string) =>
+  const countAtRevision = (revision: string) =>
     count((pod) => !pod.metadata.deletionTimestamp && revisionOf(pod) === revision);
   const ready = (pod: Pod) => pod.status?.phase === 'Running' && isPodReady(pod);
   const status = {
@@ -22,8 +22,8 @@ export function calculateStatus(
     replicas: pods.length,
     readyReplicas: count(ready),
     availableReplicas: count((pod) => ready(pod) && isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now)),
-    currentReplicas: madeFrom(current.metadata.name),
-    updatedReplicas: madeFrom(update.metadata.name),
+    currentReplicas: countAtRevision(current.metadata.name),
+    updatedReplicas: countAtRevision(update.metadata.name),
     currentRevision: current.metadata.name,
     updateRevision: update.metadata.name,
     collisionCount,

@@ -123,7 +123,7 @@ export class StatefulSetSync {
     }
     if (pod.status?.phase === 'Pending') await createMissingClaims(this.#control, this.#set, ordinal);
     if (this.#ordered && !this.#isAvailable(member)) return false;
-    await this.#mendIdentity(pod, ordinal);
+    await this.#repairIdentity(pod, ordinal);
     await applyRetentionPolicy(this.#control, this.#set, pod, ordinal);
     return true;
   }
@@ -217,7 +217,7 @@ export class StatefulSetSync {
   }
 
   /** Restores the identity of a pod that was adopted or relabelled. */
-  async #mendIdentity(pod: Pod, ordinal: number): Promise<void> {
+  async #repairIdentity(pod: Pod, ordinal: number): Promise<void> {
     const { client, recorder, trace } = this.#control;
     const { name } = pod.metadata;
     const stored = storageMatches(this.#set, pod, ordinal);

@@ -33,16 +33,16 @@ export const initTtlController: InitController = ({ env, client, informers, conf
   let step = 0;
 
   const wanted = () => String(steps[step]?.[2]);
-  const look = (node: Node) => {
+  const onNode = (node: Node) => {
     if (node.metadata.annotations?.[annotation] !== wanted()) queue.addObject(node);
   };
   informer.addHandler({
     onAdd(node) {
       count++;
       if (count > (steps[step]?.[1] ?? 0)) step++;
-      look(node);
+      onNode(node);
     },
-    onUpdate: (_, node) => look(node),
+    onUpdate: (_, node) => onNode(node),
     onDelete() {
       count--;
       if (count < (steps[step]?.[0] ?? 0)) step--;

@@ -194,7 +194,8 @@ export class V86Os implements NodeOs {
         bridge,
       );
     for (const route of previous?.routes ?? [])
-      if (!config.routes.some((kept) => kept.podCidr === route.podCidr)) steps.push('route-delete', route.podCidr);
+      if (!config.routes.some((desired) => desired.podCidr === route.podCidr))
+        steps.push('route-delete', route.podCidr);
     for (const route of config.routes) steps.push('route', route.podCidr, route.via);
     await this.machine.agent.batch(steps);
     if (!previous) await this.files.initializeEtc(`127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);

@@ -186,12 +186,12 @@ const channel = typeof setImmediate === 'undefined' ? new MessageChannel() : und
 
 /** Drains microtasks, and waits for pending Web Crypto calls and imports. */
 async function settle(): Promise<void> {
-  await turn();
-  while (!cryptoIdle()) await cryptoSettled().then(turn);
+  await nextMacrotask();
+  while (!cryptoIdle()) await cryptoSettled().then(nextMacrotask);
 }
 
 /** One turn of the real event loop. */
-function turn(): Promise<void> {
+function nextMacrotask(): Promise<void> {
   if (!channel) return new Promise((resolve) => setImmediate(resolve));
   return new Promise((resolve) => {
     channel.port1.onmessage = () => resolve();

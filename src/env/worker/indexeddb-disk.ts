@@ -157,15 +157,15 @@ class IndexedDbDisk implements Disk {
 
   private async clear(keep?: string): Promise<void> {
     await this.connection.use(async (database) => {
-      const kept = keep === undefined ? undefined : await database.get('blobs', keep);
+      const retained = keep === undefined ? undefined : await database.get('blobs', keep);
       const tx = database.transaction(stores, 'readwrite', strict);
       for (const store of stores)
         tx.objectStore(store)
           .clear()
           .catch(() => {});
-      if (kept)
+      if (retained)
         tx.objectStore('blobs')
-          .put(kept, keep)
+          .put(retained, keep)
           .catch(() => {});
       await tx.done;
     }, true);

@@ -172,8 +172,8 @@ class JournaledLog implements Log {
   }
 
   #canAppend({ length }: Uint8Array): boolean {
-    const hasRoom = this.#pending.length < limits.records && this.#file.size() + length <= limits.bytes;
-    return hasRoom && length <= limits.bytesOfRecord && this.#isConsistent && this.#backing.isUndisturbed;
+    const hasCapacity = this.#pending.length < limits.records && this.#file.size() + length <= limits.bytes;
+    return hasCapacity && length <= limits.bytesOfRecord && this.#isConsistent && this.#backing.isUndisturbed;
   }
 
   async #write(record: LogRecord): Promise<boolean> {

@@ -18,7 +18,7 @@ export class PortNetwork implements Network {
   readonly #servers = new Map<string, Handler>();
   readonly #clients = new Map<string, Promise<HttpClientLink>>();
   readonly #links = new Set<PortLink>();
-  readonly #dials = new Map<number, (answer: { peer: string; port: MessagePort } | undefined) => void>();
+  readonly #dials = new Map<number, (connection: { peer: string; port: MessagePort } | undefined) => void>();
   readonly #channels = new Map<string, PortChannel>();
   readonly #cuts: Set<string>;
   readonly #delays: MessageDelays = { in: new MessageDelay(), out: new MessageDelay() };
@@ -116,12 +116,12 @@ export class PortNetwork implements Network {
   #client(address: string, url: string): Promise<HttpClientLink> {
     const existing = this.#clients.get(address);
     if (existing) return existing;
-    const dialled = this.#dial(address).then((answer) => {
-      if (!answer) {
+    const dialled = this.#dial(address).then((connection) => {
+      if (!connection) {
         this.#clients.delete(address);
         throw connectionError(url);
       }
-      const link = this.#link(answer.port, answer.peer);
+      const link = this.#link(connection.port, connection.peer);
       const forget = link.onDone;
       link.onDone = () => {
         forget();

@@ -41,14 +41,14 @@ export function createFolder(): (version: Version) => Version {
   const known = new Map<string, string>();
   let characters = 0;
   const once = (piece: string) => {
-    let kept = known.get(piece);
-    if (kept === undefined) {
+    let interned = known.get(piece);
+    if (interned === undefined) {
       // A substring would retain its parent string.
-      kept = ownCopy(piece);
-      known.set(kept, kept);
-      characters += kept.length;
+      interned = ownCopy(piece);
+      known.set(interned, interned);
+      characters += interned.length;
     }
-    return kept;
+    return interned;
   };
   return (version) => {
     if (characters > mostKnown) {

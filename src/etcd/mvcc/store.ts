@@ -238,7 +238,7 @@ export class Store {
    */
   versions(from: string, revision: number, compacted: number, visit: (version: Version) => boolean | undefined): void {
     this.index.scan(from, undefined, ({ versions }) => {
-      for (let i = firstKept(versions, compacted); i < versions.length; i++) {
+      for (let i = firstRetained(versions, compacted); i < versions.length; i++) {
         const version = versions[i] as Version;
         if (version.modRevision > revision) break;
         if (visit(version) === false) return false;
@@ -293,7 +293,7 @@ export class Store {
 
   /** Drops a key's compacted versions. Returns the bytes freed. */
   private cutVersions(entry: Entry, compacted: number): number {
-    const keep = firstKept(entry.versions, compacted);
+    const keep = firstRetained(entry.versions, compacted);
     if (keep === 0) return 0;
     let bytes = 0;
     for (let i = 0; i < keep; i++) {
@@ -340,7 +340,7 @@ export class Store {
 }
 
 /** The position of the first version to survive compaction: the one visible at `compacted`, or the next. */
-function firstKept(versions: Version[], compacted: number): number {
+function firstRetained(versions: Version[], compacted: number): number {
   let keep = 0;
   while (keep + 1 < versions.length && (versions[keep + 1] as Version).modRevision <= compacted) keep++;
   const first = versions[keep] as Version;

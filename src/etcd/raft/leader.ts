@@ -158,8 +158,8 @@ function handleAppendResponse(raft: Raft, m: Message): void {
   }
   if (index > raft.log.lastIndex) return;
   const wasPaused = progress.paused;
-  const news = progress.update(index);
-  if (!news && progress.state !== 'probe') return;
+  const advanced = progress.update(index);
+  if (!advanced && progress.state !== 'probe') return;
   if (progress.state === 'replicate') progress.freeTo(index);
   else if (progress.state === 'probe' || progress.match >= progress.pendingSnapshot) progress.become('replicate');
   if (maybeCommit(raft)) {

@@ -45,14 +45,14 @@ export class Progress {
 
   /** Records an acknowledgement up to `index`. Returns whether the match index advanced. */
   update(index: number): boolean {
-    const news = index > this.match;
-    if (news) {
+    const advanced = index > this.match;
+    if (advanced) {
       this.match = index;
       this.probeSent = false;
       this.stale = 0;
     }
     this.next = Math.max(this.next, index + 1);
-    return news;
+    return advanced;
   }
 
   /** Lowers `next` after a rejected append; the logs may match at `hint`. Returns false for a stale rejection. */

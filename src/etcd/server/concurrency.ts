@@ -58,7 +58,12 @@ async function contend(backend: Backend, key: string, value: string, lease: stri
 }
 
 /** Resolves when no key under the prefix is older than `revision`. */
-async function waitForTurn(backend: Backend, prefix: string, revision: number, signal: AbortSignal): Promise<void> {
+async function waitForPredecessors(
+  backend: Backend,
+  prefix: string,
+  revision: number,
+  signal: AbortSignal,
+): Promise<void> {
   for (;;) {
     signal.throwIfAborted();
     const { kvs = [] } = range(backend.state.store, {
@@ -102,7 +107,7 @@ const hex = (lease: string) => BigInt(lease).toString(16);
 async function waitInQueue(backend: Backend, prefix: string, contender: Contender, signal: AbortSignal): Promise<void> {
   const { key, rev } = contender;
   try {
-    await waitForTurn(backend, prefix, rev, signal);
+    await waitForPredecessors(backend, prefix, rev, signal);
   } catch (error) {
     await backend.propose({ deleteRange: { key } }).catch(() => {});
     throw error;

@@ -110,11 +110,11 @@ export class DiskSnapshot {
   ): Promise<boolean> {
     const { replaced } = this;
     const sizes = this.segments.map(({ bytes }) => bytes);
-    const kept = this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
+    const retained = this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
     const isVoid = () => this.replaced !== replaced;
-    const segment = await this.writeSegment(point, parts(kept.at(-1)?.to ?? 0), isVoid);
+    const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), isVoid);
     if (isVoid()) return false;
-    await this.finish(point, segment.pieces > 0 ? [...kept, segment] : kept, isVoid);
+    await this.finish(point, segment.pieces > 0 ? [...retained, segment] : retained, isVoid);
     return !isVoid();
   }
 

@@ -25,10 +25,10 @@ export async function findIdentity(
   { damaged, noQuorum }: { damaged: boolean; noQuorum(): void },
 ): Promise<Identity | undefined> {
   const { name, members } = member.config;
-  const begun = member.clock.now();
+  const startTime = member.clock.now();
   let firstJoin: number | undefined;
   while (!member.halted) {
-    const timedOut = member.clock.now() - begun > helloTimeoutMs;
+    const timedOut = member.clock.now() - startTime > helloTimeoutMs;
     const decision = decide({ name, incarnation, damaged }, members, replies, timedOut);
     if (decision === 'found') {
       const saw: Record<string, string> = {};
@@ -40,7 +40,12 @@ export async function findIdentity(
     if (isLost || (allReplied && firstJoin !== undefined && member.clock.now() - firstJoin > joinTimeout)) noQuorum();
     if (decision !== 'ask' && !isLost) {
       firstJoin = allReplied ? (firstJoin ?? member.clock.now()) : undefined;
-      const identity = await join(member, decision.join, joiningIdentity(name, incarnation, decision.cluster), begun);
+      const identity = await join(
+        member,
+        decision.join,
+        joiningIdentity(name, incarnation, decision.cluster),
+        startTime,
+      );
       if (identity) return identity;
       replies.delete(decision.join);
     }

@@ -20,7 +20,7 @@ export async function handleCall(member: EtcdMember, method: string, json: Json)
     return { id: member.identity?.id ?? '', hash, compactRevision };
   }
   if (method === 'replace') {
-    if (replica.raft.role === 'leader') return replace(member, replica, args as unknown as Newcomer);
+    if (replica.raft.role === 'leader') return replace(member, replica, args as unknown as JoiningMember);
     return member.backend.onLeader(method, json);
   }
   if (replica.raft.role !== 'leader') throw etcdError('notLeader');
@@ -99,29 +99,29 @@ const votersOf = (replica: Replica, members: Member[]) =>
   members.filter(({ ID = '' }) => replica.raft.conf.voters.includes(ID));
 
 /** A member publishes its client URLs when it first starts. */
-const hasBegun = ({ clientURLs = [] }: Member) => clientURLs.length > 0;
+const hasStarted = ({ clientURLs = [] }: Member) => clientURLs.length > 0;
 
 const isConnected = (replica: Replica, member: Member) =>
   member.ID === replica.raft.id ||
-  (hasBegun(member) && (replica.raft.progress.get(member.ID ?? '')?.recentActive ?? false));
+  (hasStarted(member) && (replica.raft.progress.get(member.ID ?? '')?.recentActive ?? false));
 
 /** Whether started voters remain a quorum after an addition. One may always add a second, to restore a cluster. */
 function readyToAdd(voters: Member[]): boolean {
-  const begun = voters.filter(hasBegun).length;
-  return (voters.length === 1 && begun === 1) || begun >= ((voters.length + 1) >> 1) + 1;
+  const startedCount = voters.filter(hasStarted).length;
+  return (voters.length === 1 && startedCount === 1) || startedCount >= ((voters.length + 1) >> 1) + 1;
 }
 
 /** Rejects a removal that would leave no quorum of started or of connected voters. */
 function mayRemove(replica: Replica, voters: Member[], id: string): void {
   const rest = voters.filter(({ ID }) => ID !== id);
-  if (rest.filter(hasBegun).length < (rest.length >> 1) + 1) throw etcdError('memberNotEnoughStarted');
+  if (rest.filter(hasStarted).length < (rest.length >> 1) + 1) throw etcdError('memberNotEnoughStarted');
   // Removing a disconnected member cannot lose quorum.
   const connected = voters.filter((voter) => isConnected(replica, voter));
   if (!connected.some(({ ID }) => ID === id)) return;
   if (connected.length - 1 < 1 + ((voters.length - 1) >> 1)) throw etcdError('unhealthy');
 }
 
-interface Newcomer {
+interface JoiningMember {
   id: string;
   name: string;
   peerURLs: string[];
@@ -133,36 +133,36 @@ interface Newcomer {
  * Admits a joining member. If `member add` assigned it an ID, returns that ID, only once. Otherwise it has lost its
  * disk: atomically replaces its old ID with the new one, and returns null.
  */
-async function replace(member: EtcdMember, replica: Replica, newcomer: Newcomer): Promise<Json> {
+async function replace(member: EtcdMember, replica: Replica, joining: JoiningMember): Promise<Json> {
   const known = member.backend.members();
-  if (known.some(({ ID }) => ID === newcomer.id)) return null;
-  const announced = known.find(({ name, clientURLs = [] }) => name === newcomer.name && clientURLs.length === 0);
+  if (known.some(({ ID }) => ID === joining.id)) return null;
+  const announced = known.find(({ name, clientURLs = [] }) => name === joining.name && clientURLs.length === 0);
   if (announced?.ID) {
     // Publishing client URLs marks the ID as taken.
-    const { name, clientURLs } = newcomer;
+    const { name, clientURLs } = joining;
     await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs } });
     return announced.ID;
   }
   // A delayed request from a dead process must not evict its successor.
   const { attributes } = member.state;
-  if (known.some(({ ID, name }) => name === newcomer.name && (attributes.get(ID ?? '')?.begun ?? 0) > newcomer.begun))
+  if (known.some(({ ID, name }) => name === joining.name && (attributes.get(ID ?? '')?.begun ?? 0) > joining.begun))
     throw etcdError('memberNotFound');
-  const old = known.filter(({ name }) => name === newcomer.name).map(({ ID }) => ID as string);
+  const old = known.filter(({ name }) => name === joining.name).map(({ ID }) => ID as string);
   const rest = replica.raft.conf.voters.filter((id) => !old.includes(id));
   // At least one voter must remain. A single one is a point of failure, but there is no alternative.
   if (rest.length === 0) throw etcdError('memberNotEnoughStarted');
   const added: Member = {
-    ID: newcomer.id,
-    name: newcomer.name,
-    peerURLs: newcomer.peerURLs,
-    clientURLs: newcomer.clientURLs,
+    ID: joining.id,
+    name: joining.name,
+    peerURLs: joining.peerURLs,
+    clientURLs: joining.clientURLs,
   };
   await commit(replica, {
-    changes: [...old.map((id) => ({ type: 'remove' as const, id })), { type: 'addLearner' as const, id: newcomer.id }],
+    changes: [...old.map((id) => ({ type: 'remove' as const, id })), { type: 'addLearner' as const, id: joining.id }],
     transition: 'joint',
-    context: JSON.stringify({ member: added, begun: newcomer.begun }),
+    context: JSON.stringify({ member: added, begun: joining.begun }),
   });
-  if (!member.backend.members().some(({ ID }) => ID === newcomer.id)) throw etcdError('unhealthy');
+  if (!member.backend.members().some(({ ID }) => ID === joining.id)) throw etcdError('unhealthy');
   return null;
 }
 

@@ -284,9 +284,9 @@ export class EtcdMember {
     const stand = () => {
       if (this.stopped || raft.leader !== '' || raft.role === 'leader' || tries++ === maxEarlyTries) return;
       this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, stand);
-      const isNews = raft.term !== term && raft.vote !== raft.id;
+      const isNewTerm = raft.term !== term && raft.vote !== raft.id;
       term = raft.term;
-      if (isNews || this.peers.paused || raft.role === 'candidate') return;
+      if (isNewTerm || this.peers.paused || raft.role === 'candidate') return;
       raft.campaign();
       this.replica?.drain();
     };

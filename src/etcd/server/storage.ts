@@ -100,10 +100,10 @@ export class Storage {
   ): Promise<number> {
     if (this.snapshotting || point.index <= this.snapshot.index) return 0;
     this.snapshotting = true;
-    const begun = this.bytesSinceSnapshot;
+    const bytesAtStart = this.bytesSinceSnapshot;
     try {
-      if (!(await this.snapshot.write({ ...point, head }, parts, begun, inUse))) return 0;
-      this.bytesSinceSnapshot -= begun;
+      if (!(await this.snapshot.write({ ...point, head }, parts, bytesAtStart, inUse))) return 0;
+      this.bytesSinceSnapshot -= bytesAtStart;
       await this.dropCovered(point.index);
       return this.snapshot.oldest;
     } finally {

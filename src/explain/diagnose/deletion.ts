@@ -4,7 +4,7 @@ import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 import { type Explanation, formatList } from '../explanation.ts';
 
-const keepers: Record<string, string> = {
+const finalizerExplanations: Record<string, string> = {
   'kubernetes.io/pvc-protection': 'a PVC is protected while any pod refers to it',
   'kubernetes.io/pv-protection': 'a PersistentVolume is protected while a PVC is bound to it',
   foregroundDeletion: 'its dependents are deleted first',
@@ -16,11 +16,11 @@ const keepers: Record<string, string> = {
 export function explainDeletion({ apiVersion, kind, metadata }: KubeObject): Explanation | undefined {
   const finalizers = metadata.finalizers ?? [];
   if (!metadata.deletionTimestamp || finalizers.length === 0) return undefined;
-  const known = finalizers.find((each) => keepers[each]);
+  const known = finalizers.find((each) => finalizerExplanations[each]);
   if (known)
     return {
       state: 'waiting',
-      sentence: `It is Terminating: ${keepers[known]}.`,
+      sentence: `It is Terminating: ${finalizerExplanations[known]}.`,
       facts: [`Finalizers: ${finalizers.join(', ')}`],
     };
   const scope = metadata.namespace ? ` -n ${metadata.namespace}` : '';

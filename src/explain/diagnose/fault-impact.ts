@@ -41,33 +41,33 @@ export interface FaultImpact {
 const nodeGrace = 50_000;
 const toleration = 300_000;
 
-export function faultImpact(ailing: FaultyProcess, around: FaultContext): FaultImpact {
-  const outage = around.isControlPlane && controlPlaneOutage(ailing, around);
+export function faultImpact(faulty: FaultyProcess, around: FaultContext): FaultImpact {
+  const outage = around.isControlPlane && controlPlaneOutage(faulty, around);
   if (outage) return { sentence: outage };
-  const mild = mildly(ailing, around);
+  const mild = mildly(faulty, around);
   if (mild) return { sentence: mild };
-  if (ailing.how === 'full') {
-    const { sentence, ...rest } = faultImpact({ ...ailing, how: 'off' }, around);
+  if (faulty.how === 'full') {
+    const { sentence, ...rest } = faultImpact({ ...faulty, how: 'off' }, around);
     return { ...rest, sentence: `It stopped because a write to its full disk failed. ${sentence}` };
   }
-  if (ailing.role === 'node') return nodeOutlook(ailing, around);
-  const same = around.processes.filter(({ role }) => role === ailing.role);
+  if (faulty.role === 'node') return nodeOutlook(faulty, around);
+  const same = around.processes.filter(({ role }) => role === faulty.role);
   const none = explainControlPlane(
     same.map((each) => (each.state === 'running' ? each : { ...each, state: 'killed' })),
   );
-  if (none) return { sentence: hangs(ailing) + none.sentence };
-  const others = same.filter(({ name, state }) => name !== ailing.name && state === 'running');
-  if (ailing.role === 'etcd') return { sentence: storeSentence(ailing, around, others.length, same.length) };
-  if (ailing.role === 'kube-apiserver')
-    return { sentence: `${hangs(ailing)}Requests go to ${formatList(others.map(({ name }) => name))}.` };
+  if (none) return { sentence: hangs(faulty) + none.sentence };
+  const others = same.filter(({ name, state }) => name !== faulty.name && state === 'running');
+  if (faulty.role === 'etcd') return { sentence: storeSentence(faulty, around, others.length, same.length) };
+  if (faulty.role === 'kube-apiserver')
+    return { sentence: `${hangs(faulty)}Requests go to ${formatList(others.map(({ name }) => name))}.` };
   const { lease } = around;
-  const heir = others.map(({ name }) => name).join(' or ');
-  if (lease?.holder === ailing.name)
+  const successors = others.map(({ name }) => name).join(' or ');
+  if (lease?.holder === faulty.name)
     return {
-      sentence: `It was the leader. ${heir} is on standby and takes over once the Lease has not been renewed for 15 s.`,
-      next: { text: `${heir} takes over`, at: lease.until },
+      sentence: `It was the leader. ${successors} is on standby and takes over once the Lease has not been renewed for 15 s.`,
+      next: { text: `${successors} takes over`, at: lease.until },
     };
-  return { sentence: `${lease?.holder ?? heir} is the leader${others.length > 1 ? '' : ', with no standby'}.` };
+  return { sentence: `${lease?.holder ?? successors} is the leader${others.length > 1 ? '' : ', with no standby'}.` };
 }
 
 const hangs = ({ how, role }: FaultyProcess) =>
@@ -75,14 +75,14 @@ const hangs = ({ how, role }: FaultyProcess) =>
     ? 'It accepts requests but does not respond, so its clients hang until it resumes or they time out. '
     : '';
 
-function storeSentence(ailing: FaultyProcess, { storeLeader }: FaultContext, others: number, all: number): string {
+function storeSentence(faulty: FaultyProcess, { storeLeader }: FaultContext, others: number, all: number): string {
   const majority = Math.floor(all / 2) + 1;
   const spare =
     others > majority
       ? ''
       : ` ${pluralize(others, 'member')} of ${all} ${others === 1 ? 'is' : 'are'} the minimum for a quorum: if one more fails, writes stop.`;
-  const later = ailing.how === 'off' ? '' : ' When it returns, it catches up with the leader.';
-  if (!storeLeader || storeLeader === ailing.name)
+  const later = faulty.how === 'off' ? '' : ' When it returns, it catches up with the leader.';
+  if (!storeLeader || storeLeader === faulty.name)
     return `The other ${others} members elect a leader after the election timeout. Writes wait until then; no acknowledged write is lost.${later}`;
   return `The leader ${storeLeader} has a quorum, so writes continue.${spare}${later}`;
 }

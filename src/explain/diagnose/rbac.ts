@@ -127,8 +127,8 @@ async function nearMiss(reader: ClusterReader, request: DeniedRequest): Promise<
     const scope = binding.metadata.namespace;
     const subjects = (binding.subjects ?? []).map((each) => ({ ...each, namespace: each.namespace ?? scope }));
     const local = subjects.filter((each) => each.kind === 'ServiceAccount' && each.namespace === namespace);
-    const namesake = subjects.find(({ name }) => name === account);
-    if (!namesake && local.length === 0) continue;
+    const sameName = subjects.find(({ name }) => name === account);
+    if (!sameName && local.length === 0) continue;
     const role = await find<Role>(reader, roleKey(binding));
     const gaps = (role?.rules ?? []).map((rule) => ruleGap(rule, request));
     const inScope = !scope || scope === target;
@@ -155,9 +155,9 @@ async function nearMiss(reader: ClusterReader, request: DeniedRequest): Promise<
         own.push(finding(`The ${title(role)} ${gaps.findLast(Boolean)}.`, 'Correct the rule.', describeCommand(role)));
     } else if (gaps.includes('') && inScope)
       others.push(
-        namesake
+        sameName
           ? about(
-              `grants it to ${namesake.kind === 'ServiceAccount' ? `${code(account)} of the namespace ${namesake.namespace}, not ${namespace}` : `a ${namesake.kind} of that name, not a ServiceAccount`}`,
+              `grants it to ${sameName.kind === 'ServiceAccount' ? `${code(account)} of the namespace ${sameName.namespace}, not ${namespace}` : `a ${sameName.kind} of that name, not a ServiceAccount`}`,
               'Correct the subject.',
             )
           : about(
@@ -173,16 +173,19 @@ export function explainRole(role: Role): Explanation {
   for (const { apiGroups = [], resources = [] } of role.rules ?? [])
     for (const name of resources.map((each) => each.split('/')[0] ?? '')) {
       const known = builtIn.filter(({ plural, kind }) => [plural, kind.toLowerCase()].includes(name.toLowerCase()));
-      const [meant] = known;
+      const [suggestion] = known;
       // A group with a dot may be an extension's, which can reuse a built-in name.
-      if (!meant || apiGroups.some((group) => group.includes('.') && !builtIn.some((each) => each.group === group)))
+      if (
+        !suggestion ||
+        apiGroups.some((group) => group.includes('.') && !builtIn.some((each) => each.group === group))
+      )
         continue;
       const warn = (sentence: string): Explanation => ({ state: 'ok', warning: true, sentence });
       if (!known.some(({ plural, group }) => plural === name && covers(apiGroups, group)))
         return warn(
-          `The rule for ${code(name)} in the apiGroups ${JSON.stringify(apiGroups)} matches no built-in resource: it is ${code(meant.plural)} in "${meant.group}".`,
+          `The rule for ${code(name)} in the apiGroups ${JSON.stringify(apiGroups)} matches no built-in resource: it is ${code(suggestion.plural)} in "${suggestion.group}".`,
         );
-      if (role.metadata.namespace && !meant.namespaced && name !== 'namespaces')
+      if (role.metadata.namespace && !suggestion.namespaced && name !== 'namespaces')
         return warn(
           `${code(name)} are cluster-scoped, so only a ClusterRole with a ClusterRoleBinding can grant access to them.`,
         );

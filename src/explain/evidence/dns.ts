@@ -93,11 +93,11 @@ export const dnsEvidence: EvidenceSource = async (reader, subject) => {
     // Older queries came from a previous pod with the same IP address.
     const recent = own.filter(({ time }) => time >= Date.parse(creationTimestamp));
     for (const failure of failedNames(recent, searches).slice(0, 5)) {
-      const meant = services.find(({ metadata }) => resembles(failure.name, metadata.name))?.metadata;
-      if (!isSubject && !meant) continue;
+      const suggestion = services.find(({ metadata }) => resembles(failure.name, metadata.name))?.metadata;
+      if (!isSubject && !suggestion) continue;
       const found = await explainFailure(reader, pod, failure);
       // Another pod's lookup concerns a Service only if the cause leads to it.
-      const mentions = meant ? [code(meant.name), `\`${meant.name}.${meant.namespace}`] : [];
+      const mentions = suggestion ? [code(suggestion.name), `\`${suggestion.name}.${suggestion.namespace}`] : [];
       failures.push(
         ...found.filter(
           ({ about, cause }) => isSubject || about || mentions.some((each) => cause?.text.includes(each)),

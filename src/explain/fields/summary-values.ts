@@ -91,7 +91,7 @@ const pod: Meanings<Pod> = {
     'These containers are built for amd64 and the node is 386, so QEMU translates their instructions. On a real amd64 node they run at full speed.',
   Restarts: ({ spec, status }) => {
     const again = (status?.containerStatuses ?? []).filter(({ restartCount }) => restartCount > 0);
-    const told = again.map(({ name, restartCount, lastState }) => {
+    const descriptions = again.map(({ name, restartCount, lastState }) => {
       const { reason, exitCode } = lastState?.terminated ?? {};
       const how =
         reason === 'OOMKilled'
@@ -101,8 +101,8 @@ const pod: Meanings<Pod> = {
             : `, most recently after exit code ${exitCode}`;
       return `${name} was restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}${how}`;
     });
-    return told.length > 0
-      ? `Container ${formatList(told)}. The kubelet does that on the same node, since restartPolicy is ${spec.restartPolicy}.`
+    return descriptions.length > 0
+      ? `Container ${formatList(descriptions)}. The kubelet does that on the same node, since restartPolicy is ${spec.restartPolicy}.`
       : 'None of its containers has restarted. A replacement pod starts counting at 0.';
   },
   Node: (object, reader) =>
@@ -137,12 +137,12 @@ const node: Meanings<Node> = {
     const pods = (await reader.list<Pod>('Pod')).filter(
       (each) => each.spec.nodeName === metadata.name && !isPodTerminal(each),
     );
-    const asked = (resource: string) =>
+    const requested = (resource: string) =>
       pods
         .flatMap(({ spec }) => spec.containers)
         .reduce((sum, { resources }) => sum + quantityMilliValue(resources?.requests?.[resource] ?? 0), 0) / 1000;
     const part = (resource: string) =>
-      Math.round((100_000 * asked(resource)) / (quantityMilliValue(status?.allocatable?.[resource] ?? 0) || 1));
+      Math.round((100_000 * requested(resource)) / (quantityMilliValue(status?.allocatable?.[resource] ?? 0) || 1));
     return `The resources allocatable to pods. The scheduler counts requests, not actual usage. The containers of its ${pluralize(pods.length, 'pod')} request ${part('cpu')} % of the CPU and ${part('memory')} % of the memory.`;
   },
   Kernel: 'The kernel version that its kubelet reports. All containers on it share this one kernel.',

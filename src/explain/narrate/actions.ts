@@ -140,9 +140,9 @@ export function describeAction({ key, events }: Action, log?: Log): string {
   return (events.length > 1 && together[kind]?.(events, log)) || narrate(last, log);
 }
 
-type Tell = (events: readonly TraceEvent[], log: Log | undefined) => string | undefined;
+type Narrator = (events: readonly TraceEvent[], log: Log | undefined) => string | undefined;
 
-const together: Readonly<Record<string, Tell>> = {
+const together: Readonly<Record<string, Narrator>> = {
   create: pods,
   delete: pods,
   scale: (events) => {
@@ -178,16 +178,16 @@ const together: Readonly<Record<string, Tell>> = {
     const failures = events.filter(({ detail }) => asRecord(detail)['error']);
     const failure = failures.at(-1);
     if (!failure) return undefined;
-    const said = narrate({ ...failure, component: formatList(componentsOf(failures)) }).replace(
+    const sentence = narrate({ ...failure, component: formatList(componentsOf(failures)) }).replace(
       `for ${objectOf(failure.subject)}:`,
       () => `for ${describePods(failures)}:`,
     );
     return isRepeated(failures)
-      ? said.replace(
+      ? sentence.replace(
           /\.$/,
           `. Tried ${failures.length} times so far${isNoStart(failure) ? '' : ', with exponential backoff'}.`,
         )
-      : said;
+      : sentence;
   },
   join: (events) => `${formatList(distinct(events.map(({ subject }) => subject?.name ?? '')))} joined the cluster.`,
   place: (events) => {
@@ -269,7 +269,7 @@ function pods(events: readonly TraceEvent[], log: Log | undefined): string | und
   const [verb = ''] = will.split(' ');
   const done = events
     .flatMap(({ spanId }) => log?.cameOf(spanId) ?? [])
-    .filter((came) => came.gate === 'committed' && came.will?.startsWith(`${verb} Pod `));
+    .filter((effect) => effect.gate === 'committed' && effect.will?.startsWith(`${verb} Pod `));
   if (done.length === 0) return undefined;
   // A final rejection matters more than the earlier successes.
   if (log?.cameOf(events.at(-1)?.spanId ?? '').some(({ gate }) => gate === 'request')) return undefined;

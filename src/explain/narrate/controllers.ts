@@ -17,13 +17,13 @@ interface ControllerAction {
   next?: string;
 }
 
-/** @param came the outcomes of the reconcile's span: writes and rejected requests */
-export function narrateController(event: UnplacedEvent, came: readonly TraceEvent[]): string {
+/** @param effects the outcomes of the reconcile's span: writes and rejected requests */
+export function narrateController(event: UnplacedEvent, effects: readonly TraceEvent[]): string {
   const { subject, will = 'nothing', detail } = event;
   const who = `the ${controllerName(asRecord(detail)['controller'] ?? subject?.kind ?? event.component)}`;
   const first = who.replace('the', 'The');
   if (will === 'nothing') return `${first} reconciled ${objectOf(subject)}: no change was needed.`;
-  const changes = came.filter(({ gate, subject: changed }) => gate === 'committed' && changed?.kind !== 'Event');
+  const changes = effects.filter(({ gate, subject: changed }) => gate === 'committed' && changed?.kind !== 'Event');
   const since = reconcileReason(event);
   const action = actionOf(event, changes, since);
   const about =
@@ -33,7 +33,7 @@ export function narrateController(event: UnplacedEvent, came: readonly TraceEven
   const end = `${about}${action.next ? `: ${action.next}` : ''}.`;
   if (changes.some(action.isIt ?? (() => true)))
     return `${since ? `${reconcileReason(event, 'had')}, so ${who}` : first} ${action.did}${end}`;
-  if (came.some(({ gate }) => gate === 'request'))
+  if (effects.some(({ gate }) => gate === 'request'))
     return `${since ? `${since}, but ${who}` : first} could not ${action.does}${about}: the API server rejected it.`;
   return `${since ? `${since}, so ${who}` : first} plans to ${action.does}${end}`;
 }

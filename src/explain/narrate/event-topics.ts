@@ -10,7 +10,7 @@ export interface Topic {
   describe(group: EventGroup): string;
 }
 
-const nodeNews: Readonly<Record<string, string>> = {
+const nodeEventPhrases: Readonly<Record<string, string>> = {
   NodeReady: 'is ready',
   NodeNotReady: 'is not ready',
   NodeSchedulable: 'is schedulable',
@@ -79,7 +79,7 @@ export const topics: readonly Topic[] = [
     describe: () =>
       'It was evicted, because its node has a NoExecute taint that it does not tolerate, or its toleration expired',
   },
-  { is: /^Successful(?<apart>Create|Delete): /, describe: made },
+  { is: /^Successful(?<apart>Create|Delete): /, describe: describeCreated },
   {
     is: /^Failed(?<apart>Create|Delete): /,
     describe: (group) =>
@@ -156,11 +156,11 @@ export const topics: readonly Topic[] = [
     describe: () => 'It was marked not ready because its node became NotReady',
   },
   {
-    is: new RegExp(`^(${Object.keys(nodeNews).join('|')}): `),
+    is: new RegExp(`^(${Object.keys(nodeEventPhrases).join('|')}): `),
     describe: (group) => {
       const aspects = [/^(Node(?:Not)?Ready)/, /^(\w+Schedulable)/, /^(\w+Memory)/, /^(\w+DiskPressure)/, /^(\w+PID)/];
       return `According to its latest Events, it ${formatList(
-        aspects.flatMap((aspect) => nodeNews[group.newest(aspect) ?? ''] ?? []),
+        aspects.flatMap((aspect) => nodeEventPhrases[group.newest(aspect) ?? ''] ?? []),
         5,
       )}`;
     },
@@ -176,10 +176,10 @@ const ordinal = (n: number) =>
   `${n}${(n % 100 < 11 || n % 100 > 13) && n % 10 > 0 && n % 10 < 4 ? ['st', 'nd', 'rd'][(n % 10) - 1] : 'th'}`;
 
 function unplaced(group: EventGroup): string {
-  const said = /^0\/\d+ nodes are available: (.*?)\.(?: no new claims| preemption:| not found$|$)/s.exec(
+  const message = /^0\/\d+ nodes are available: (.*?)\.(?: no new claims| preemption:| not found$|$)/s.exec(
     group.message,
   )?.[1];
-  const reasons = said?.split(/, (?=\d+ )/).map((part) => {
+  const reasons = message?.split(/, (?=\d+ )/).map((part) => {
     const [, count, reason = part] = /^(\d+) (.*)/s.exec(part) ?? [];
     return `${describeRejection(reason)}${count ? ` (${pluralize(Number(count), 'node')})` : ''}`;
   });
@@ -201,7 +201,7 @@ function started(group: EventGroup): string {
     : `${group.who} created ${group.container}`;
 }
 
-function made(group: EventGroup): string {
+function describeCreated(group: EventGroup): string {
   const parts = (['pod', 'job', 'claim'] as const).flatMap((kind) => {
     const line = new RegExp(`^\\w+: \\w+ ${kind}:? (\\S+)`, 'i');
     const [names, times] = [group.all(line), group.times(line)];

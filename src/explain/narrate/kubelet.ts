@@ -44,13 +44,13 @@ export function narrateKubelet(event: UnplacedEvent): string {
   const { component, subject, saw, detail, will = 'nothing' } = event;
   const pod = objectOf(subject);
   if (will === 'nothing') return `${component} synced ${pod}: no change was needed.`;
-  const { error, message: grounds } = asRecord(detail);
+  const { error, message: detailMessage } = asRecord(detail);
   if (error) return `${component} could not sync ${pod} and will retry: ${startError(String(error))}.`;
   const { deleted, found, running } = asRecord(saw);
   if (deleted) return `${pod} was deleted, so ${component} stops it.`;
   const because = terminationReason(event);
   // the message of an eviction has its figures
-  const more = because === ownAccount['Evicted'] && grounds ? ` ${sentence(String(grounds))}` : '';
+  const more = because === ownAccount['Evicted'] && detailMessage ? ` ${sentence(String(detailMessage))}` : '';
   if (because) return `${pod} ${because}, so ${component} stops it.${more}`;
   if (Array.isArray(running))
     return running.length === 0

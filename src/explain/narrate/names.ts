@@ -131,7 +131,7 @@ const verbs: Readonly<Record<string, string>> = {
   deletecollection: 'delete all',
 };
 
-const answers: Readonly<Record<number, string>> = {
+const statusExplanations: Readonly<Record<number, string>> = {
   401: ' Authentication failed (401).',
   403: ' It was forbidden (403).',
   404: ' The resource was not found (404).',
@@ -145,24 +145,24 @@ export function describeRequest(detail: ReturnType<typeof asRecord>, will: strin
   const verb = String(detail['verb']);
   const status = Number(detail['responseStatus']);
   const isTaken = status === 409 && verb === 'create' && !subresource;
-  const answer = isTaken
+  const outcome = isTaken
     ? ' The object already exists (409).'
-    : (answers[status] ?? (status >= 400 ? ` It failed with status ${status}.` : ''));
+    : (statusExplanations[status] ?? (status >= 400 ? ` It failed with status ${status}.` : ''));
   const who = describeUserCapitalized(detail['user']);
   if (!resource) {
     const path = will.split(' ')[1] ?? '';
-    if (/^\/(healthz|livez|readyz)/.test(path)) return `${who} checked the health of the API server.${answer}`;
-    if (/^\/(apis?|openapi|version)\b/.test(path)) return `${who} requested API discovery information.${answer}`;
-    return `${who} requested ${path} from the API server.${answer}`;
+    if (/^\/(healthz|livez|readyz)/.test(path)) return `${who} checked the health of the API server.${outcome}`;
+    if (/^\/(apis?|openapi|version)\b/.test(path)) return `${who} requested API discovery information.${outcome}`;
+    return `${who} requested ${path} from the API server.${outcome}`;
   }
   const short = singular(String(resource));
   const one = named.get(short) ?? short;
   const all = named.has(short) ? one.replace(/s?$/, 's') : resource;
-  const thing = name
+  const target = name
     ? `${one} ${String(name).replace(resource === 'events' ? noteId : '', '')}`
     : verb === 'create'
       ? `${/^[aeio]/i.test(one) ? 'an' : 'a'} ${one}`
       : all;
-  const what = subresource ? `the ${subresource} of ${thing}` : thing;
-  return `${who} sent a request to ${name && verb === 'list' ? 'read' : (verbs[verb] ?? verb)} ${what}.${answer}`;
+  const what = subresource ? `the ${subresource} of ${target}` : target;
+  return `${who} sent a request to ${name && verb === 'list' ? 'read' : (verbs[verb] ?? verb)} ${what}.${outcome}`;
 }

@@ -26,7 +26,7 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
   const component = event.pod ? `Pod ${event.pod}` : event.component;
   const detail = asRecord(event.detail);
   const object = objectOf(subject);
-  const came = log?.cameOf(event.spanId) ?? [];
+  const effects = log?.cameOf(event.spanId) ?? [];
   switch (event.gate) {
     case 'request':
       return describeRequest(detail, will);
@@ -41,8 +41,8 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
     case 'watch event': {
       const { type, count } = asRecord(event.saw);
       if (type === 'LIST') return `${component} listed all objects of kind ${subject?.kind}: ${count || 'none'}.`;
-      const news: Record<string, string> = { ADDED: 'was added', DELETED: 'was deleted' };
-      return `${component} received a watch event: ${object} ${news[String(type)] ?? 'was modified'}.`;
+      const changePhrases: Record<string, string> = { ADDED: 'was added', DELETED: 'was deleted' };
+      return `${component} received a watch event: ${object} ${changePhrases[String(type)] ?? 'was modified'}.`;
     }
     case 'dequeue':
       if (detail['controller'])
@@ -51,14 +51,14 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
         ? `The scheduler takes ${object} from its scheduling queue.`
         : `${component} dequeues ${object}.`;
     case 'reconcile':
-      return narrateController(event, came);
+      return narrateController(event, effects);
     case 'schedule':
       return scheduled(event);
     case 'schedule failed':
       return `The scheduler could not place ${object}, and will ${will}.`;
     case 'bind': {
       const node = String(detail['node'] ?? will.replace('bind to ', ''));
-      const done = came.some(({ gate, subject: bound }) => gate === 'committed' && bound?.kind === 'Pod');
+      const done = effects.some(({ gate, subject: bound }) => gate === 'committed' && bound?.kind === 'Pod');
       const choice = log?.causesOf(event).find(({ gate }) => gate === 'schedule');
       return `The scheduler ${done ? 'assigned' : 'plans to assign'} ${object} to ${node}${choice ? `: ${couldTake(choice)}` : ''}.`;
     }
@@ -199,7 +199,8 @@ const reasons: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Why a node was filtered out: "insufficient CPU". */
-export const describeRejection = (said: string): string => reasons.find(([pattern]) => pattern.test(said))?.[1] ?? said;
+export const describeRejection = (message: string): string =>
+  reasons.find(([pattern]) => pattern.test(message))?.[1] ?? message;
 
 /** That no node can take some pods, and why. */
 export function describeUnschedulable({ saw, detail }: UnplacedEvent, pods: string): string {
@@ -208,9 +209,9 @@ export function describeUnschedulable({ saw, detail }: UnplacedEvent, pods: stri
   const { rejected } = asRecord(detail);
   const counts = new Map<string, number>();
   for (const each of Array.isArray(rejected) ? rejected : [])
-    for (const said of [asRecord(each)['reasons']].flat()) {
-      if (typeof said !== 'string') continue;
-      const reason = describeRejection(said);
+    for (const message of [asRecord(each)['reasons']].flat()) {
+      if (typeof message !== 'string') continue;
+      const reason = describeRejection(message);
       counts.set(reason, (counts.get(reason) ?? 0) + 1);
     }
   // of many nodes only the first are listed
@@ -227,12 +228,12 @@ export function describeProbe({ detail }: UnplacedEvent, pods: string): string {
   const { probe, verdict } = asRecord(detail);
   const [many, passes] = [isMany(pods), verdict === 'success'];
   const their = many ? 'their' : 'its';
-  const says = `${pods} ${passes ? 'pass' : 'fail'}${many ? '' : passes ? 'es' : 's'} ${their} ${probe} probe`;
+  const sentence = `${pods} ${passes ? 'pass' : 'fail'}${many ? '' : passes ? 'es' : 's'} ${their} ${probe} probe`;
   if (probe === 'readiness')
     return passes
-      ? `${says}, so Services can route traffic to ${many ? 'them' : 'it'}.`
-      : `${says}, so Services send no traffic to ${many ? 'them' : 'it'}.`;
-  return passes ? `${says}.` : `${says}, so the kubelet kills the container.`;
+      ? `${sentence}, so Services can route traffic to ${many ? 'them' : 'it'}.`
+      : `${sentence}, so Services send no traffic to ${many ? 'them' : 'it'}.`;
+  return passes ? `${sentence}.` : `${sentence}, so the kubelet kills the container.`;
 }
 
 /** Describes an update of nodes' Service or NetworkPolicy rules. */

@@ -42,8 +42,8 @@ export function describeProcess(facts: ProcessFacts): string {
   }
 }
 
-function member(said: ReturnType<typeof asRecord>): string {
-  const { role, term, leader, revision, endpoint, version, voters, commit, applied } = said;
+function member(detail: ReturnType<typeof asRecord>): string {
+  const { role, term, leader, revision, endpoint, version, voters, commit, applied } = detail;
   if (typeof endpoint === 'string')
     return version === undefined
       ? `The etcd at ${endpoint} does not report its status.`

@@ -22,23 +22,23 @@ export function describeCache(event: UnplacedEvent, log: TraceLog, waiting: read
     waiting.flatMap((each) => (each.gate === 'watch event' && each.component === component ? each.spanId : [])),
   );
   const own = log.span(event.spanId).at(-1)?.seq ?? Number.POSITIVE_INFINITY;
-  const heard = log
+  const received = log
     .events({ gates: ['watch event'], component })
     .filter(({ seq, spanId }) => seq < own && !held.has(spanId));
-  const last = heard.at(-1);
+  const last = received.at(-1);
   if (!last) return '';
   const age = event.time - last.time;
-  const said = [
+  const sentences = [
     `It reads from its informer cache, last updated ${age < 1000 ? 'just now' : `${formatDuration(age)} ago`} (revision ${revisionOf(last)}).`,
   ];
-  if (held.size > 0) said.push(`${pluralize(held.size, 'watch event is', 'watch events are')} still pending.`);
-  const known = subject?.uid && heard.findLast((each) => each.subject?.uid === subject.uid);
+  if (held.size > 0) sentences.push(`${pluralize(held.size, 'watch event is', 'watch events are')} still pending.`);
+  const known = subject?.uid && received.findLast((each) => each.subject?.uid === subject.uid);
   if (known) {
     const [stored] = log.events({ gates: ['committed'], subject }, 1);
     if (revisionOf(stored) > revisionOf(known))
-      said.push(
+      sentences.push(
         `Its cache has ${objectOf(subject)} at revision ${revisionOf(known)}, but etcd has the newer revision ${revisionOf(stored)}.`,
       );
   }
-  return said.join(' ');
+  return sentences.join(' ');
 }

@@ -102,14 +102,14 @@ const byKind: Readonly<Record<string, (object: string, will: string, saw: Facts)
     if (will.endsWith(': its time to live is over')) return `The ttlSecondsAfterFinished of ${object} expired`;
     const reason = verdict ?? endings.find(([message]) => message.test(will))?.[1];
     if (typeof reason !== 'string') return undefined;
-    const grounds: Readonly<Record<string, string>> = {
+    const explanations: Readonly<Record<string, string>> = {
       CompletionsReached: `reached ${pluralize(Number(succeeded), 'completion')}`,
       SuccessPolicy: 'met its successPolicy',
       BackoffLimitExceeded: `has failed ${Number(failed) > 1 ? `${failed} times, ` : ''}more often than its backoffLimit allows`,
       DeadlineExceeded: 'exceeded its activeDeadlineSeconds',
       PodFailurePolicy: 'has a failed pod that matches a FailJob rule of its podFailurePolicy',
     };
-    return `${object} ${grounds[reason] ?? 'has indexes that failed too often'}`;
+    return `${object} ${explanations[reason] ?? 'has indexes that failed too often'}`;
   },
   CronJob: (object, _, { due }) => (due ? `${object} was due at ${String(due).slice(11, 16)} UTC` : undefined),
   HorizontalPodAutoscaler(object, _, { why, replicas }) {

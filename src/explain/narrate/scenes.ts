@@ -140,16 +140,16 @@ function describeEffects(effects: readonly Effect[]): string {
 /** Keeps each node's last kube-proxy sync before the user's next action. */
 function withoutEarlySyncs(events: readonly TraceEvent[]): TraceEvent[] {
   const synced = new Set<string>();
-  const kept: TraceEvent[] = [];
+  const retained: TraceEvent[] = [];
   for (const event of events.toReversed()) {
     if (isYours(event)) synced.clear();
     if (event.gate === 'sync proxy') {
       if (synced.has(event.component)) continue;
       synced.add(event.component);
     }
-    kept.push(event);
+    retained.push(event);
   }
-  return kept.reverse();
+  return retained.reverse();
 }
 
 function grouped(events: readonly TraceEvent[]): SceneAction[] {
@@ -171,7 +171,7 @@ const stageOf = ({ key }: Action): string =>
 
 /** Merges stages that repeat since the user's last action into one final scene. */
 function folded(actions: readonly SceneAction[]): SceneAction[] {
-  const told: SceneAction[] = [];
+  const result: SceneAction[] = [];
   const seen = new Map<string, SceneAction>();
   let again: SceneAction | undefined;
   for (const action of actions) {
@@ -183,17 +183,17 @@ function folded(actions: readonly SceneAction[]): SceneAction[] {
     const first = seen.get(stage);
     if (!stage || !first) {
       seen.set(stage, action);
-      told.push(action);
+      result.push(action);
       continue;
     }
-    if (again) told.splice(told.lastIndexOf(again), 1);
+    if (again) result.splice(result.lastIndexOf(again), 1);
     again ??= { key: 'again', events: [], again: [] };
     for (const event of action.events) again.events.push(event);
     again.again?.push(action);
     again.before = first;
-    told.push(again);
+    result.push(again);
   }
-  return told;
+  return result;
 }
 
 /** "The other pods follow the same steps: 2 more run now, and 2 were stopped." */
@@ -254,8 +254,8 @@ function isScene(event: TraceEvent): boolean {
 function yours(events: readonly TraceEvent[]): string {
   const things = new Map<string, string[]>();
   for (const action of new Set(events.map(describeUserAction))) {
-    const [verb = '', ...thing] = action.split(' ');
-    things.set(verb, [...(things.get(verb) ?? []), thing.join(' ')]);
+    const [verb = '', ...objectWords] = action.split(' ');
+    things.set(verb, [...(things.get(verb) ?? []), objectWords.join(' ')]);
   }
   return `You ${formatList([...things].map(([verb, done]) => `${verb} ${formatList(done)}`))}.`;
 }

@@ -36,9 +36,9 @@ async function notFound([plural = '', name = '']: string[], reader: ClusterReade
   const elsewhere = all.flatMap(({ metadata }) => (metadata.name === name && metadata.namespace) || []);
   if (elsewhere.length > 0)
     return cause(`${absent} There is one in ${formatList(elsewhere)}.`, `Add${namespaceFlag(elsewhere[0])}.`);
-  const meant = closestMatch(name, here) ?? here.find((each) => each.startsWith(`${name}-`));
+  const suggestion = closestMatch(name, here) ?? here.find((each) => each.startsWith(`${name}-`));
   return cause(
-    `${absent}${meant ? ` Did you mean ${code(meant)}?` : ''}`,
+    `${absent}${suggestion ? ` Did you mean ${code(suggestion)}?` : ''}`,
     'Correct the name, or create the object first.',
     `kubectl get ${plural}${namespace ? namespaceFlag(namespace) : ''}`,
   );

@@ -86,8 +86,8 @@ export async function explainDenial(
     const scope = binding.metadata.namespace;
     const { subjects = [] } = binding;
     const own = subjects.find((subject) => isSubject(subject, scope, user, groups));
-    const namesake = subjects.find((each) => each.name.toLowerCase() === (account ?? user).toLowerCase());
-    if (!own && !namesake) continue;
+    const sameName = subjects.find((each) => each.name.toLowerCase() === (account ?? user).toLowerCase());
+    if (!own && !sameName) continue;
     const role = await find<Role>(reader, roleKey(binding));
     const gaps = (role?.rules ?? []).map((rule) => gapOf(rule, denial));
     const title = `The ${binding.kind} ${code(binding.metadata.name)}`;
@@ -96,7 +96,7 @@ export async function explainDenial(
       misses.push({ rank, sentence: `${title} ${text}.`, about });
     const inScope = !scope || scope === namespace;
     if (!own) {
-      const subject = `the ${namesake?.kind} ${code([namesake?.kind === 'ServiceAccount' && (namesake.namespace ?? scope), namesake?.name].filter(Boolean).join('/'))}`;
+      const subject = `the ${sameName?.kind} ${code([sameName?.kind === 'ServiceAccount' && (sameName.namespace ?? scope), sameName?.name].filter(Boolean).join('/'))}`;
       if (gaps.includes('') && inScope) miss(1, `allows it for ${subject}, which is not ${who}`);
     } else if (!role) miss(2, `refers to ${roleTitle}, which does not exist`);
     else if (gaps.includes('') && inScope)

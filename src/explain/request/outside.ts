@@ -32,26 +32,26 @@ export async function unresolved(
   const [, name, namespace] =
     /^(?:[\w-]+\.(?=.*\.svc\b))??([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?$/.exec(address) ?? [];
   const services = await reader.list<Service>('Service');
-  const namesakes = services.filter(({ metadata }) => metadata.name === name);
+  const sameName = services.filter(({ metadata }) => metadata.name === name);
   const service =
-    namesakes.find(({ metadata }) => metadata.namespace === (namespace ?? home)) ??
-    (namespace ? undefined : namesakes[0]);
+    sameName.find(({ metadata }) => metadata.namespace === (namespace ?? home)) ??
+    (namespace ? undefined : sameName[0]);
   if (service) return internalName(reader, service, url);
   if (name && (!namespace || address.includes('.svc'))) {
-    const meant = closestMatch(
+    const suggestion = closestMatch(
       name,
       services.map(({ metadata }) => metadata.name),
     );
     return {
-      sentence: `There is no Service ${code(name)}${namespace ? ` in the namespace ${namespace}` : ''}, and Service names resolve only in pods.${meant && meant !== name ? ` Did you mean ${code(meant)}?` : ''}`,
+      sentence: `There is no Service ${code(name)}${namespace ? ` in the namespace ${namespace}` : ''}, and Service names resolve only in pods.${suggestion && suggestion !== name ? ` Did you mean ${code(suggestion)}?` : ''}`,
       fix: { text: 'Correct the name, and add --from POD.', command: 'kubectl get services -A' },
     };
   }
   const hosts = [...new Set(knownHosts)];
-  const meant = closestMatch(address, hosts);
+  const suggestion = closestMatch(address, hosts);
   const served = hosts.length > 0 ? ` The cluster serves ${formatList(hosts.map(code))}.` : '';
   return {
-    sentence: `No Ingress or route serves the host ${code(address)}, so it has no address.${meant ? ` Did you mean ${code(meant)}?` : served}`,
+    sentence: `No Ingress or route serves the host ${code(address)}, so it has no address.${suggestion ? ` Did you mean ${code(suggestion)}?` : served}`,
     fix: { text: 'Correct the host name, or add it to an Ingress or route.' },
   };
 }
@@ -123,11 +123,11 @@ export async function noListener(reader: ClusterReader, exchange: Exchange, home
     ? `Nothing listens on port ${port} of localhost, which is this terminal: no kubectl port-forward is running for it, and no Service has it as its nodePort.`
     : `Nothing listens on port ${port} of this node, and no Service has it as its nodePort.`;
   const own = services.filter(({ metadata }) => metadata.name !== 'kubernetes' && metadata.namespace !== 'kube-system');
-  const meant = own
+  const suggestion = own
     .flatMap((service) => (service.spec.ports ?? []).map((each) => ({ service, ...each })))
     .sort((a, b) => (b.nodePort ?? 0) - (a.nodePort ?? 0))
     .find((each) => each.port === port || each.targetPort === port);
-  if (!meant) {
+  if (!suggestion) {
     const nodePorts = own.flatMap(({ metadata, spec }) =>
       (spec.ports ?? []).flatMap(({ nodePort }) => (nodePort ? `${nodePort} (${metadata.name})` : [])),
     );
@@ -139,7 +139,7 @@ export async function noListener(reader: ClusterReader, exchange: Exchange, home
       },
     };
   }
-  const { service, nodePort } = meant;
+  const { service, nodePort } = suggestion;
   const url = Object.assign(new URL(exchange.url), { port: nodePort });
   const header = host === url.hostname ? '' : ` -H ${shellQuote(`Host: ${host}`)}`;
   return {
@@ -148,7 +148,7 @@ export async function noListener(reader: ClusterReader, exchange: Exchange, home
       ? { text: `Use its nodePort, ${nodePort}.`, command: `why ${shellQuote(url.href)}${header}` }
       : {
           text: 'Forward the port, and keep that command running.',
-          command: `kubectl port-forward service/${argsOf(service)} ${port}:${meant.port} &`,
+          command: `kubectl port-forward service/${argsOf(service)} ${port}:${suggestion.port} &`,
         },
     about: keyOf(service),
   };

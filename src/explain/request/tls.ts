@@ -18,12 +18,13 @@ export function tlsCause(
   const { url, target } = exchange;
   const serverName = new URL(url).hostname;
   const host = code(serverName);
-  const meant = hostOf(exchange);
-  const named = Object.assign(new URL(url), { hostname: meant });
-  if (meant !== serverName && /no Ingress has|hostname mismatch|subject name|unrecognized name/.test(message)) {
-    const address = target.address === 'localhost' ? '127.0.0.1' : parseIp(target.address) ? target.address : meant;
+  const intendedHost = hostOf(exchange);
+  const named = Object.assign(new URL(url), { hostname: intendedHost });
+  if (intendedHost !== serverName && /no Ingress has|hostname mismatch|subject name|unrecognized name/.test(message)) {
+    const address =
+      target.address === 'localhost' ? '127.0.0.1' : parseIp(target.address) ? target.address : intendedHost;
     return {
-      sentence: `The Host header does not set the TLS server name (SNI), because it is sent after the handshake. The certificate is chosen and verified for the URL's host, ${host}, and not for ${code(meant)}.`,
+      sentence: `The Host header does not set the TLS server name (SNI), because it is sent after the handshake. The certificate is chosen and verified for the URL's host, ${host}, and not for ${code(intendedHost)}.`,
       fix: {
         text: 'Put the host name in the URL, and choose the address with --resolve.',
         command: again(named.href, { url: named.href, authority: named.host, target: { ...target, address } }),

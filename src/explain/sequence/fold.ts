@@ -32,7 +32,7 @@ export function fold(
   groups: readonly Group[],
   keeps: (row: Row) => boolean,
 ): Row[] {
-  const kept = new Set([...rows.filter(keeps), ...groups.flatMap((group) => (group.pinned ? group.rows : []))]);
+  const retained = new Set([...rows.filter(keeps), ...groups.flatMap((group) => (group.pinned ? group.rows : []))]);
   const triggers = new Set(groups.flatMap((group) => (group.rows.length > 1 ? group.rows.filter(isWatchRow) : [])));
   const firstPods = new Map<string, string | undefined>();
   /** The first row of each request, by span. Its other rows are kept or folded with it. */
@@ -45,7 +45,7 @@ export function fold(
   for (const row of rows) {
     if (isPodRow(row) && !firstPods.has(ownerOf(row))) firstPods.set(ownerOf(row), row.object?.name);
     if (isServerEvent(row.event) && !openings.has(row.event.spanId)) openings.set(row.event.spanId, row);
-    if (kept.has(row)) kept.add(leadOf(row));
+    if (retained.has(row)) retained.add(leadOf(row));
     if (leadOf(row) === row && !row.tag && !triggers.has(row)) shapes.set(row, shapeOf(row));
   }
 
@@ -54,18 +54,18 @@ export function fold(
   for (const row of [...rows.filter(isFollowed), ...rows]) {
     if (!shapes.has(row) || examples.has(shapes.get(row))) continue;
     examples.set(shapes.get(row), row);
-    kept.add(row);
+    retained.add(row);
   }
   // Keep the direct causes of what remains. Keeping their causes too would unfold everything.
-  for (const group of groups.filter((each) => each.rows.some((row) => kept.has(row))))
+  for (const group of groups.filter((each) => each.rows.some((row) => retained.has(row))))
     for (const row of group.rows.filter(isWatchRow)) {
-      kept.add(row);
+      retained.add(row);
       const write = openings.get(index.requestByRevision.get(row.object?.resourceVersion ?? '')?.first.spanId);
-      if (write) kept.add(write);
+      if (write) retained.add(write);
     }
   for (const [row, shape] of shapes) {
     const example = examples.get(shape);
-    if (example && !kept.has(row)) example.similar = (example.similar ?? 0) + 1;
+    if (example && !retained.has(row)) example.similar = (example.similar ?? 0) + 1;
   }
-  return rows.filter((row) => kept.has(leadOf(row)));
+  return rows.filter((row) => retained.has(leadOf(row)));
 }

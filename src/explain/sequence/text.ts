@@ -11,14 +11,14 @@ export const remarksOf = ({ pending, tag, delay, similar }: Row): string =>
     .filter(Boolean)
     .join(', ');
 
-const withRemarks = (text: string, row: Row) => (remarksOf(row) ? `${text} [${remarksOf(row)}]` : text);
+const withNotes = (text: string, row: Row) => (remarksOf(row) ? `${text} [${remarksOf(row)}]` : text);
 export const labelOf = ({ type, text }: Message): string => (type === 'watch' ? `watch ${text}` : text);
 
 export function describeRow(row: Row): string {
   const parts = row.messages.map(
     (message) => `${message.from.id}${message.type === 'note' ? '' : ` to ${message.to.id}`}: ${labelOf(message)}`,
   );
-  return withRemarks(parts.join('; '), row);
+  return withNotes(parts.join('; '), row);
 }
 
 /** Mermaid's entity codes keep everything else from being read as syntax, a directive, HTML or a formula. */
@@ -35,8 +35,8 @@ export function toMermaid({ title, participants, rows }: Sequence): string {
     ...rows.flatMap((row) =>
       row.messages.map((message, i) => {
         const { type, from, to, failed } = message;
-        const hasRemarks = i === (row.pending ? row.messages.length - 1 : 0);
-        const label = escapeMermaid(hasRemarks ? withRemarks(labelOf(message), row) : labelOf(message));
+        const hasNotes = i === (row.pending ? row.messages.length - 1 : 0);
+        const label = escapeMermaid(hasNotes ? withNotes(labelOf(message), row) : labelOf(message));
         if (type === 'note') return `Note over ${alias(from)}: ${label}`;
         return `${alias(from)}${failed ? '--x' : arrows[type]}${alias(to)}: ${label}`;
       }),

@@ -43,8 +43,8 @@ export function journalKeys(database: string): string[] {
   }
 }
 
-/** The lightest groups of unstored edits that fit in `room` characters. */
-function encode(volume: StoredVolume, room: number): JournalEdit[] {
+/** The lightest groups of unstored edits that fit in `budget` characters. */
+function encode(volume: StoredVolume, budget: number): JournalEdit[] {
   const committing = new Map(volume.committing.map(({ path, after }) => [path, attributesOf(after) ?? null]));
   const edits = volume
     .unstored()
@@ -53,8 +53,8 @@ function encode(volume: StoredVolume, room: number): JournalEdit[] {
   const lengthOf = (edit: Edit) => 400 + edit.path.length + ((contentOf(edit)?.length ?? 0) * 4) / 3;
   return groupEdits(edits).flatMap((group) => {
     const length = group.reduce((sum, edit) => sum + lengthOf(edit), 0);
-    if (length > room) return [];
-    room -= length;
+    if (length > budget) return [];
+    budget -= length;
     return group.map((edit) => {
       const [before, base, after] = [edit.before, edit.base, edit.after].map(attributesOf);
       const bytes = contentOf(edit);
@@ -112,8 +112,8 @@ export function keepJournal(database: string, volume: StoredVolume, signal: Abor
 
   function write(): void {
     const isLeaving = isUnloading || globalThis.document?.hidden;
-    for (let room = isLeaving ? maxLength : maxLengthWhileVisible; room > 500; room /= 2) {
-      const edits = signal.aborted ? [] : encode(volume, room);
+    for (let budget = isLeaving ? maxLength : maxLengthWhileVisible; budget > 500; budget /= 2) {
+      const edits = signal.aborted ? [] : encode(volume, budget);
       try {
         if (edits.length > 0) localStorage.setItem(key, JSON.stringify(edits));
         else if (isWritten) localStorage.removeItem(key);

@@ -83,8 +83,9 @@ export class StoredVolume extends Volume {
     const refused = new Set(this.refused);
     this.#waiting.add(refused);
     await this.flush().finally(() => this.#waiting.delete(refused));
-    const isAsked = (path: string) => paths?.some((each) => each === '/' || `${path}/`.startsWith(`${each}/`)) ?? true;
-    const reported = [...refused].filter(isAsked);
+    const isRequested = (path: string) =>
+      paths?.some((each) => each === '/' || `${path}/`.startsWith(`${each}/`)) ?? true;
+    const reported = [...refused].filter(isRequested);
     for (const path of reported) this.refused.delete(path);
     if (reported[0]) throw new FileError('ENOSPC', reported[0]);
   }
@@ -298,8 +299,8 @@ export class StoredVolume extends Volume {
       if (before) this.trash.delete(before.version);
       for (const paths of [this.refused, ...this.#waiting]) paths.add(path);
     }
-    const kept = this.#edits(new Map()).filter(({ path }) => !undone.has(path));
-    this.notify(this.#rebase(this.#stored, kept));
+    const retained = this.#edits(new Map()).filter(({ path }) => !undone.has(path));
+    this.notify(this.#rebase(this.#stored, retained));
     const cause = "The browser's storage quota is reached. The list of sandboxes shows what uses it.";
     if (refused[0]) this.emit(this.errorListeners, new FileError('ENOSPC', refused[0].path, { cause }));
     return refused.length;

@@ -156,8 +156,10 @@ export async function uninstall(context: Context, history: Release[]): Promise<v
     const deleted = await deleteOwned(context, release, targets, cascade || undefined);
     if (waits(context)) await waitUntilDeleted(context, deleted);
     await runHooks(context, release, 'post-delete');
-    const kept = targets.filter(({ object }) => isKept(object)).map(({ object, name }) => `[${object.kind}] ${name}\n`);
-    if (kept.length > 0) io.stdout(`These resources were kept due to the resource policy:\n${kept.join('')}\n`);
+    const retained = targets
+      .filter(({ object }) => isKept(object))
+      .map(({ object, name }) => `[${object.kind}] ${name}\n`);
+    if (retained.length > 0) io.stdout(`These resources were kept due to the resource policy:\n${retained.join('')}\n`);
   } else if (flags.bool('keep-history')) throw new Error(`the release named "${release.name}" is already deleted`);
   if (flags.bool('keep-history'))
     await setStatus(context, release, 'uninstalled', flags.string('description') || 'Uninstallation complete');

@@ -219,12 +219,12 @@ export class FieldCheck {
         return;
       case 'bool': {
         if (typeof value === 'boolean') return;
-        const meant = /^(true|yes|on|1)$/i.test(String(value))
+        const suggestion = /^(true|yes|on|1)$/i.test(String(value))
           ? 'true'
           : /^(false|no|off|0)$/i.test(String(value))
             ? 'false'
             : undefined;
-        report(`takes true or false, not \`${source}\`.`, meant && put(meant));
+        report(`takes true or false, not \`${source}\`.`, suggestion && put(suggestion));
         return;
       }
       case 'quantity':

@@ -201,12 +201,12 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
       { start, end, message: `\`kind\` is missing: it names the type of object, for example \`Deployment\`.${patch}` },
     ];
   }
-  const meant = meantBy(apiVersion, kind);
-  if (!meant) return [];
+  const suggestion = meantBy(apiVersion, kind);
+  if (!suggestion) return [];
   const findings: Finding[] = [];
-  if (meant.kind) {
+  if (suggestion.kind) {
     const [start, end] = rangeOf(kindNode);
-    const { right, message } = meant.kind;
+    const { right, message } = suggestion.kind;
     findings.push({
       start,
       end,
@@ -216,8 +216,8 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
       ...(right ? { label: `Write ${right}`, edits: [{ start, end, text: right }] } : {}),
     });
   }
-  if (meant.apiVersion) {
-    const { right, message } = meant.apiVersion;
+  if (suggestion.apiVersion) {
+    const { right, message } = suggestion.apiVersion;
     const put = `apiVersion: ${right}`;
     const misspelled = pairsOf(object).find(
       (pair) => keyOf(pair).toLowerCase() === 'apiversion' && keyOf(pair) !== 'apiVersion',
@@ -239,10 +239,10 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
     });
     if (misspelled) return findings;
   }
-  if (meant.resource) {
+  if (suggestion.resource) {
     const check = new FieldCheck(text);
-    check.object(object, typeSchema(meant.resource.type), ['apiVersion', 'kind', 'status']);
-    findings.push(...check.findings, ...ruleFindings(text, object, meant.resource.kind));
+    check.object(object, typeSchema(suggestion.resource.type), ['apiVersion', 'kind', 'status']);
+    findings.push(...check.findings, ...ruleFindings(text, object, suggestion.resource.kind));
   }
   const seen = new Set<string>();
   return findings.filter(

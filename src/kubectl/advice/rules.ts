@@ -97,9 +97,9 @@ function selectorFindings(text: string, spec: YAMLMap, kind: string): Finding[] 
   const wanted = textsOf(selector);
   const missing = wanted.filter(([key, value]) => !given.some(([k, v]) => k === key && v === value));
   if (missing.length === 0 || !isMap(template)) return [];
-  const asked = missing.map(([key, value]) => `\`${key}: ${value}\``).join(', ');
+  const required = missing.map(([key, value]) => `\`${key}: ${value}\``).join(', ');
   const has = given.length === 0 ? 'none' : given.map(([key, value]) => `\`${key}: ${value}\``).join(', ');
-  const message = `The selector requires pods with ${asked}, and the template’s labels are ${has}. They must match.`;
+  const message = `The selector requires pods with ${required}, and the template’s labels are ${has}. They must match.`;
   const label = 'Correct the labels';
   const where = isMap(labels) ? labels : template;
   const pair = isMap(labels) ? pairsOf(labels)[0] : pairsOf(template)[0];

@@ -64,7 +64,7 @@ interface ApplySummary {
 /** Previously applied objects in the namespaces of `done` that this run did not apply. */
 export async function* pruneCandidates({ kube, flags }: CommandContext, done: ApplySummary) {
   const { kinds } = done;
-  const kept = new Set(done.applied.map(({ metadata }) => metadata.uid));
+  const visitedUids = new Set(done.applied.map(({ metadata }) => metadata.uid));
   const places = [
     ...[...new Set(done.namespaces)].flatMap((namespace) =>
       kinds.filter((each) => each.namespaced).map((resource) => ({ resource, namespace })),
@@ -75,7 +75,7 @@ export async function* pruneCandidates({ kube, flags }: CommandContext, done: Ap
     const { items } = await listAll(kube, resource, namespace, { selector: flags.string('selector') });
     for (const object of items) {
       const { annotations = {}, uid, name } = object.metadata;
-      if (annotations[lastApplied] !== undefined && !kept.has(uid))
+      if (annotations[lastApplied] !== undefined && !visitedUids.has(uid))
         yield { resource, namespace, object, name: name ?? '' };
     }
   }

@@ -111,10 +111,10 @@ export async function execute(
     .filter((spec) => spec.required && !flags.changed(spec.name))
     .map((spec) => JSON.stringify(spec.name));
   if (missing.length > 0) throw new CliError(`required flag(s) ${missing.join(', ')} not set`);
-  const made = await kube(flags);
-  if (command.records && flags.bool('record')) made.changeCause = causeOf(commandPath, parsed.args, flags);
-  const code = await command.run({ kube: made, flags, path: commandPath, usage, ...parsed });
-  const { warningCount } = made.client;
+  const client = await kube(flags);
+  if (command.records && flags.bool('record')) client.changeCause = causeOf(commandPath, parsed.args, flags);
+  const code = await command.run({ kube: client, flags, path: commandPath, usage, ...parsed });
+  const { warningCount } = client.client;
   if (flags.bool('warnings-as-errors') && warningCount > 0 && !code)
     throw new CliError(`${warningCount} warning${warningCount > 1 ? 's' : ''} received`);
   return code ?? 0;

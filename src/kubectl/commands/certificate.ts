@@ -42,9 +42,9 @@ const decide = (verb: 'approve' | 'deny', type: 'Approved' | 'Denied', reason: s
           throw new CliError(`certificate signing request ${JSON.stringify(info.name)} is already ${other}`);
         if (!conditions.some((each) => each.type === type) || flags.bool('force')) {
           const message = `This CSR was ${past} by kubectl certificate ${verb}.`;
-          const kept = conditions.filter((each) => each.type !== type);
+          const others = conditions.filter((each) => each.type !== type);
           const added = { type, status: 'True', reason, message, lastUpdateTime: formatTime(kube.io.clock.now()) };
-          put(request, ['status', 'conditions'], asJson([...kept, added]));
+          put(request, ['status', 'conditions'], asJson([...others, added]));
           await replaceObject(kube, info, request, { subresource: 'approval' });
         }
         print(request, past);

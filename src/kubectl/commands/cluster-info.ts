@@ -50,7 +50,7 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
         const what = `logs for container ${name} of pod ${namespace}/${metadata.name}`;
         const log = await kube.client
           .request(apiPath`/api/v1/namespaces/${namespace}/pods/${metadata.name}/log`, { query: { container: name } })
-          .then((answer) => answer.text())
+          .then((response) => response.text())
           .catch((error: unknown) => `Request log error: ${messageOf(error)}\n`);
         await put(`${namespace}/${metadata.name}/logs.txt`, `==== START ${what} ====\n${log}==== END ${what} ====\n`);
       }

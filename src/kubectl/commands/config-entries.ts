@@ -39,19 +39,19 @@ function applyPluginFlags(flags: Flags, user: { [setting: string]: Json | undefi
     const config = { ...before.config, ...Object.fromEntries(flags.list('auth-provider-arg').map(pair)) };
     user['auth-provider'] = { name: flags.string('auth-provider') || (before.name ?? ''), config };
   }
-  const told = (flag: string, name: string, value: () => Json) => (flags.changed(flag) ? { [name]: value() } : {});
+  const ifChanged = (flag: string, name: string, value: () => Json) => (flags.changed(flag) ? { [name]: value() } : {});
   const exec = {
-    ...told('exec-api-version', 'apiVersion', () => flags.string('exec-api-version')),
-    ...told('exec-arg', 'args', () => flags.list('exec-arg')),
-    ...told('exec-command', 'command', () => flags.string('exec-command')),
-    ...told('exec-env', 'env', () =>
+    ...ifChanged('exec-api-version', 'apiVersion', () => flags.string('exec-api-version')),
+    ...ifChanged('exec-arg', 'args', () => flags.list('exec-arg')),
+    ...ifChanged('exec-command', 'command', () => flags.string('exec-command')),
+    ...ifChanged('exec-env', 'env', () =>
       flags
         .list('exec-env')
         .map(pair)
         .map(([name, value]) => ({ name, value })),
     ),
-    ...told('exec-interactive-mode', 'interactiveMode', () => flags.string('exec-interactive-mode')),
-    ...told('exec-provide-cluster-info', 'provideClusterInfo', () => flags.bool('exec-provide-cluster-info')),
+    ...ifChanged('exec-interactive-mode', 'interactiveMode', () => flags.string('exec-interactive-mode')),
+    ...ifChanged('exec-provide-cluster-info', 'provideClusterInfo', () => flags.bool('exec-provide-cluster-info')),
   };
   if (Object.keys(exec).length > 0) user['exec'] = { ...(user['exec'] as object | undefined), ...exec };
 }

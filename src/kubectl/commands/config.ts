@@ -38,13 +38,13 @@ async function asFile(kube: Kube, flags: Flags): Promise<Json> {
   const minify = flags.bool('minify');
   const { clusters, users, contexts } = store.value;
   const currentContext = (minify && flags.string('context')) || store.value.currentContext;
-  const kept = minify ? contexts.filter((each) => each.name === currentContext) : contexts;
+  const selected = minify ? contexts.filter((each) => each.name === currentContext) : contexts;
   const value: Kubeconfig = {
-    clusters: clusters.filter((each) => !minify || kept.some((context) => context.cluster === each.name)),
-    contexts: kept,
+    clusters: clusters.filter((each) => !minify || selected.some((context) => context.cluster === each.name)),
+    contexts: selected,
     // The page's administrator needs no token, but users expect to see one.
     users: users
-      .filter((each) => !minify || kept.some((context) => context.user === each.name))
+      .filter((each) => !minify || selected.some((context) => context.user === each.name))
       .map((each) => (store.place || Object.keys(each).length > 1 ? each : { ...each, token: 'REDACTED' })),
     currentContext,
   };

@@ -79,7 +79,7 @@ const secret: Generator = {
       ],
       async make(context, name) {
         const { flags } = context;
-        const made = (data: { data?: { [key: string]: string } }) =>
+        const toSecret = (data: { data?: { [key: string]: string } }) =>
           named(context, {
             apiVersion: 'v1',
             kind: 'Secret',
@@ -92,7 +92,7 @@ const secret: Generator = {
           const files = flags
             .list('from-file')
             .map((file) => (file.includes('=') ? file : `.dockerconfigjson=${file}`));
-          return await made(
+          return await toSecret(
             secretData(await readDataSources(context.kube.io, { files, literals: [], envFiles: [] }, '')),
           );
         }
@@ -107,7 +107,7 @@ const secret: Generator = {
         const content = {
           auths: { [flags.string('docker-server')]: { username, password, ...(email ? { email } : {}), auth } },
         };
-        return await made({ data: { '.dockerconfigjson': toBase64(toBytes(JSON.stringify(content))) } });
+        return await toSecret({ data: { '.dockerconfigjson': toBase64(toBytes(JSON.stringify(content))) } });
       },
     },
     {

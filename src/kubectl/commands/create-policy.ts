@@ -323,7 +323,7 @@ export const token: Command = {
         ...bound,
       },
     };
-    const answer = await kube.client
+    const account = await kube.client
       .json<KubeObject>(apiPath`/api/v1/namespaces/${kube.namespace}/serviceaccounts/${args[0]}/token`, {
         method: 'POST',
         body,
@@ -332,10 +332,10 @@ export const token: Command = {
         throw new CliError(`failed to create token: ${messageOf(error)}`);
       });
     if (outputOf(flags).format !== '') {
-      kube.out((await machineFormat(kube, flags))!(asJson(withoutManagedFields(answer, flags))));
+      kube.out((await machineFormat(kube, flags))!(asJson(withoutManagedFields(account, flags))));
       return 0;
     }
-    kube.out(`${String(at(answer, 'status', 'token') ?? '')}\n`);
+    kube.out(`${String(at(account, 'status', 'token') ?? '')}\n`);
     return 0;
   },
 };

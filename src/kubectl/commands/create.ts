@@ -64,23 +64,25 @@ export async function submitGenerated(
   const { kube, flags } = context;
   const dryRun = dryRunOf(kube, flags);
   const print = await resultPrinter(kube, flags, dryRun, true);
-  const made = flags.has('save-config') && flags.bool('save-config') ? modifiedConfiguration(object).object : object;
+  const toCreate =
+    flags.has('save-config') && flags.bool('save-config') ? modifiedConfiguration(object).object : object;
   if (dryRun === 'client') {
-    if (namespaced && kube.namespaceGiven) made.metadata.namespace = kube.namespace;
-    return () => print(made, operation);
+    if (namespaced && kube.namespaceGiven) toCreate.metadata.namespace = kube.namespace;
+    return () => print(toCreate, operation);
   }
-  if (namespaced) made.metadata.namespace = kube.namespace;
-  const resource = await mappingFor(kube, made, undefined);
+  if (namespaced) toCreate.metadata.namespace = kube.namespace;
+  const resource = await mappingFor(kube, toCreate, undefined);
   const manager = flags.has('field-manager') ? flags.string('field-manager') : 'kubectl-create';
-  const created = await createObject(kube, resource, namespaced ? kube.namespace : '', made, {
+  const created = await createObject(kube, resource, namespaced ? kube.namespace : '', toCreate, {
     dryRun,
     fieldManager: manager,
     ...(flags.has('validate') && { validation: fieldValidation(flags) }),
   }).catch((error: unknown) => {
-    throw context.path.startsWith('kubectl create') ? prefixed(error, made) : error;
+    throw context.path.startsWith('kubectl create') ? prefixed(error, toCreate) : error;
   });
   // Upstream prints generated objects from Go types, which include an empty status.
-  return () => print(made['status'] ? { ...created, status: created['status'] ?? made['status'] } : created, operation);
+  return () =>
+    print(toCreate['status'] ? { ...created, status: created['status'] ?? toCreate['status'] } : created, operation);
 }
 
 export async function createGenerated(...args: Parameters<typeof submitGenerated>): Promise<void> {

@@ -266,8 +266,8 @@ export const command: Command = {
           `${JSON.stringify(`${info.resource.group ? '' : '/'}${apiVersionOf(info.resource)}, Kind=${kind}`)} not supported by debug`,
         );
       const make = kind === 'Node' ? onNode : flags.string('copy-to') ? asCopy : intoPod;
-      const made = await make(context, info);
-      if (attach) await attachToContainer(context, kind === 'Node' ? kube.namespace : info.namespace, made);
+      const created = await make(context, info);
+      if (attach) await attachToContainer(context, kind === 'Node' ? kube.namespace : info.namespace, created);
     }
     return 0;
   },

@@ -102,10 +102,10 @@ export const command: Command = {
               )
               .join(', '),
           );
-        const kept = before.filter(
+        const retained = before.filter(
           (each) => !add.some((taint) => same(each, taint)) && !remove.some((taint) => same(each, taint)),
         );
-        const taints = [...add, ...kept];
+        const taints = [...add, ...retained];
         const plain = remove.length === 0 ? 'tainted' : add.length === 0 ? 'untainted' : 'modified';
         const operation = flags.bool('overwrite') ? 'modified' : plain;
         let shown = clone(info.object);

@@ -58,11 +58,11 @@ export function stripDefaults(object: KubeObject): void {
     const fields = value as Record<string, unknown>;
     // Sorting removes the deprecated alias serviceAccount instead of serviceAccountName.
     for (const name of Object.keys(fields).sort()) {
-      const kept = fields[name];
+      const original = fields[name];
       delete fields[name];
       if (deepEqual(withDefaults(), whole)) continue;
-      fields[name] = kept;
-      if (!opaqueFields.has(name)) strip(kept);
+      fields[name] = original;
+      if (!opaqueFields.has(name)) strip(original);
     }
   };
   strip(object);

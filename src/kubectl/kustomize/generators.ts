@@ -73,7 +73,7 @@ export async function generate(
   const { data, binaryData } =
     kind === 'Secret' ? { data: wrapped(secretData(found).data), binaryData: {} } : configMapData(found);
   const { metadata }: KubeObject = existing?.object ?? head;
-  const kept = behavior === 'merge' ? existing?.object : undefined;
+  const base = behavior === 'merge' ? existing?.object : undefined;
   const object: KubeObject = {
     ...head,
     metadata: {
@@ -83,8 +83,8 @@ export async function generate(
       ...union('annotations', metadata.annotations, common.annotations, options.annotations),
     },
     ...(kind === 'Secret' && { type: args.type || 'Opaque', data: {} }),
-    ...union('data', kept?.['data'], data),
-    ...union('binaryData', kept?.['binaryData'], wrapped(binaryData)),
+    ...union('data', base?.['data'], data),
+    ...union('binaryData', base?.['binaryData'], wrapped(binaryData)),
     ...((common.immutable || options.immutable) && { immutable: true }),
   };
   const hashed = !common.disableNameSuffixHash && !options.disableNameSuffixHash;

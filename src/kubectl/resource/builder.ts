@@ -278,11 +278,11 @@ export async function withListContext<T>(
     if (!isReason(error, 'BadRequest') && !isNotFound(error)) throw error;
     const what = JSON.stringify(`${resource.group}/${resource.version}, Resource=${resource.name}`);
     const { selector = '', fieldSelector = '' } = query;
-    const asked =
+    const description =
       selector || fieldSelector
         ? `Unable to find ${what} that match label selector ${JSON.stringify(selector)}, field selector ${JSON.stringify(fieldSelector)}`
         : `Unable to list ${what}`;
-    throw new StatusError({ ...error.status, message: `${asked}: ${error.status.message ?? ''}` });
+    throw new StatusError({ ...error.status, message: `${description}: ${error.status.message ?? ''}` });
   }
 }
 

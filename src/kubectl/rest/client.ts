@@ -150,8 +150,8 @@ export class ApiClient {
 
   #limited(options: RequestOptions): { signal: AbortSignal; expired(): boolean; cancel(): void } {
     const { signal: late, cancel } = timeoutSignal(this.#io.clock, this.timeout);
-    const asked = options.signal ?? this.#io.signal;
-    return { signal: asked ? AbortSignal.any([asked, late]) : late, expired: () => late.aborted, cancel };
+    const callerSignal = options.signal ?? this.#io.signal;
+    return { signal: callerSignal ? AbortSignal.any([callerSignal, late]) : late, expired: () => late.aborted, cancel };
   }
 
   /**

@@ -122,7 +122,7 @@ function conditions(facts: NodeFacts, before: NodeCondition[]): NodeCondition[] 
 }
 
 /** Event reasons for each node condition becoming True or False. */
-const turns: Readonly<Record<string, readonly [whenTrue: string, whenFalse: string]>> = {
+const transitionReasons: Readonly<Record<string, readonly [whenTrue: string, whenFalse: string]>> = {
   MemoryPressure: ['NodeHasInsufficientMemory', 'NodeHasSufficientMemory'],
   DiskPressure: ['NodeHasDiskPressure', 'NodeHasNoDiskPressure'],
   PIDPressure: ['NodeHasInsufficientPID', 'NodeHasSufficientPID'],
@@ -133,7 +133,7 @@ const turns: Readonly<Record<string, readonly [whenTrue: string, whenFalse: stri
 export function turnsOf(before: NodeStatus | undefined, now: NodeStatus): string[] {
   return (now.conditions ?? []).flatMap(({ type, status }) => {
     const old = before?.conditions?.find((condition) => condition.type === type);
-    return old && old.status !== status ? (turns[type]?.[status === 'True' ? 0 : 1] ?? []) : [];
+    return old && old.status !== status ? (transitionReasons[type]?.[status === 'True' ? 0 : 1] ?? []) : [];
   });
 }
 

@@ -33,9 +33,9 @@ export interface PodStatusInputs extends StatusInputs {
 export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
   const { pod, runtimePod, previous, now } = inputs;
   const spec = pod.spec;
-  const init = containerStatuses(inputs, 'init').map((status) => judge(inputs, status, 'init'));
-  const known = containerStatuses(inputs, 'container').map((status) => judge(inputs, status, 'container'));
-  const initialized = known.some(hasBegun) || init.every(({ ready, started }) => ready || started);
+  const init = containerStatuses(inputs, 'init').map((status) => withProbeResults(inputs, status, 'init'));
+  const known = containerStatuses(inputs, 'container').map((status) => withProbeResults(inputs, status, 'container'));
+  const initialized = known.some(hasStarted) || init.every(({ ready, started }) => ready || started);
   const regular = inputs.terminal && initialized ? known.map(endedUnseen) : known;
   const ephemeral = containerStatuses(inputs, 'ephemeral');
 
@@ -76,7 +76,11 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
   return status;
 }
 
-function judge(inputs: PodStatusInputs, status: ContainerStatus, kind: 'init' | 'container'): ContainerStatus {
+function withProbeResults(
+  inputs: PodStatusInputs,
+  status: ContainerStatus,
+  kind: 'init' | 'container',
+): ContainerStatus {
   const { pod, readiness, runtimeName } = inputs;
   const spec = (kind === 'init' ? pod.spec?.initContainers : pod.spec?.containers)?.find((c) => c.name === status.name);
   if (kind === 'init' && spec && !isRestartableInit(spec)) {
@@ -94,7 +98,7 @@ function endedUnseen(status: ContainerStatus): ContainerStatus {
   return status.state?.terminated ? status : { ...status, state: { terminated: lost } };
 }
 
-const hasBegun = ({ state, lastState }: ContainerStatus): boolean =>
+const hasStarted = ({ state, lastState }: ContainerStatus): boolean =>
   Boolean(state?.running || state?.terminated || lastState?.terminated);
 
 /** Upstream's getPhase. */
@@ -105,10 +109,10 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
     const status = init.find((s) => s.name === container.name);
     const state = status?.state;
     if (isRestartableInit(container)) {
-      const begun = state?.running
+      const started = state?.running
         ? !container.startupProbe || status?.started
         : state?.terminated || status?.lastState?.terminated;
-      if (!begun) pendingInit++;
+      if (!started) pendingInit++;
       continue;
     }
     const ended = state?.terminated ?? (state?.waiting ? status?.lastState?.terminated : undefined);
@@ -134,7 +138,7 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
   const containers = pod.spec?.containers ?? [];
   if (failedInit > 0 && !restartsOnFailure(pod)) return 'Failed';
   // Once regular containers have started, a restarting sidecar does not return the pod to Pending.
-  const initialized = regular.some(hasBegun);
+  const initialized = regular.some(hasStarted);
   if (!initialized && (pendingInit > 0 || failedInit > 0)) return 'Pending';
   if (waiting > 0) return 'Pending';
   if (running > 0 && unknown === 0) return 'Running';
@@ -196,7 +200,7 @@ type Verdict = [ok: boolean, reason?: string, message?: string];
 function initializedCondition(pod: Pod, phase: string, init: ContainerStatus[], regular: ContainerStatus[]): Verdict {
   if (init.length === 0) return [true];
   if (phase === 'Succeeded') return [true, 'PodCompleted'];
-  if (regular.some(hasBegun)) return [true];
+  if (regular.some(hasStarted)) return [true];
   const incomplete = init.filter((status) => {
     const spec = pod.spec?.initContainers?.find((container) => container.name === status.name);
     return spec && isRestartableInit(spec) ? !status.started : !status.ready;

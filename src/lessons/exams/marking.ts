@@ -50,8 +50,8 @@ export async function markTask(
   };
   const limited =
     (check: Check): Check =>
-    (look) =>
-      withTimeout(timer, check(look), 'The check got no response from the cluster.');
+    (context) =>
+      withTimeout(timer, check(context), 'The check got no response from the cluster.');
   const checks = Object.fromEntries(criteria.map(({ id, check }) => [id, limited(check)]));
   const verdicts = await runChecks(checks, { ...lookAt(cluster), values, file });
   return criteria.map(({ id, title, points }) => {

@@ -65,7 +65,7 @@ export function writeProgress(
   student = '',
   exams: readonly ExamScore[] = [],
 ): string {
-  const begun = lessons.flatMap(({ id, source, title }) => {
+  const startedLessons = lessons.flatMap(({ id, source, title }) => {
     const { started, passed, helped, began, ended, revision, answers: latest, firstAnswers } = progressOf(id, source);
     const answers = { ...latest, ...firstAnswers };
     return started || passed.length + Object.keys(answers).length > 0
@@ -83,7 +83,7 @@ export function writeProgress(
     student,
     saved: saved.toISOString(),
     ...(exams.length > 0 && { exams }),
-    lessons: Object.fromEntries(begun),
+    lessons: Object.fromEntries(startedLessons),
   };
   // not indented, so that a whole course fits in a row of the live board
   return `${JSON.stringify(content)}\n`;
@@ -193,12 +193,12 @@ export function withDistinctNames<T extends Student>(students: readonly T[]): T[
   const sorted = students.toSorted((a, b) => a.name.localeCompare(b.name) || a.studentId.localeCompare(b.studentId));
   const names = sorted.map(({ name }) => name.toLowerCase().replace(/\s+/g, ' '));
   return sorted.map((student, at) => {
-    const namesakes = sorted.filter((_, i) => names[i] === names[at]);
-    if (namesakes.length === 1) return student;
-    const isUnique = namesakes.every((other) => other === student || other.studentId !== student.studentId);
+    const sameName = sorted.filter((_, i) => names[i] === names[at]);
+    if (sameName.length === 1) return student;
+    const isUnique = sameName.every((other) => other === student || other.studentId !== student.studentId);
     return {
       ...student,
-      name: `${student.name} (${(isUnique && student.studentId) || namesakes.indexOf(student) + 1})`,
+      name: `${student.name} (${(isUnique && student.studentId) || sameName.indexOf(student) + 1})`,
     };
   });
 }
@@ -226,7 +226,7 @@ export function formatCsv(rows: readonly (readonly (string | number)[])[]): stri
  * by a column per answered question.
  */
 export function toCsv(students: readonly Student[], lessons: readonly LessonSummary[]): string {
-  const asked = lessons.flatMap(({ id, title, questions = [] }) =>
+  const questionRows = lessons.flatMap(({ id, title, questions = [] }) =>
     questions
       .filter((question) => students.some(({ results }) => results[id]?.answers?.[question.id] !== undefined))
       .map((question) => ({ lesson: id, title, ...question })),
@@ -241,7 +241,7 @@ export function toCsv(students: readonly Student[], lessons: readonly LessonSumm
       `${title}: minutes`,
     ]),
     ...(hasExams ? ['Practice exams'] : []),
-    ...asked.map(({ title, ask }) => `${title}: ${ask}`),
+    ...questionRows.map(({ title, ask }) => `${title}: ${ask}`),
   ];
   const rows = students.map(({ name, saved, results, exams = [] }) => [
     name,
@@ -251,7 +251,7 @@ export function toCsv(students: readonly Student[], lessons: readonly LessonSumm
       return result ? [result.passed, result.helped, result.minutes] : ['', '', ''];
     }),
     ...(hasExams ? [exams.join('; ')] : []),
-    ...asked.map(({ lesson, id, choices }) => {
+    ...questionRows.map(({ lesson, id, choices }) => {
       const answer = results[lesson]?.answers?.[id];
       if (answer === undefined) return '';
       const taken = choices.filter((_, index) => [answer].flat().includes(index));

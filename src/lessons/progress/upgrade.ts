@@ -44,7 +44,7 @@ export async function replayPassed(
   optional: readonly string[],
 ): Promise<void> {
   const { clock, trace } = player.cluster;
-  const look = lookAt(player.cluster, newestEvent(trace));
+  const context = lookAt(player.cluster, newestEvent(trace));
   const answers: Record<string, string> = {};
   let deadline = clock.now() + taskTimeout;
   const replaying: Player = {
@@ -58,7 +58,7 @@ export async function replayPassed(
     },
     passed: async (task) => {
       const check = checks[task];
-      const verdict = !check || (await runChecks({ [task]: check }, look, answers))[task];
+      const verdict = !check || (await runChecks({ [task]: check }, context, answers))[task];
       if (verdict === true) deadline = clock.now() + taskTimeout;
       else if (clock.now() > deadline) throw new Error(verdict);
       return verdict === true;

@@ -48,16 +48,16 @@ async function discover(cluster: Cluster): Promise<Resource[]> {
 }
 
 /** Undefined for an unknown kind. CRDs come and go during a lesson, so a miss or a 404 repeats the discovery. */
-async function listKind(look: Look, kind: string, namespace: string) {
+async function listKind(context: Look, kind: string, namespace: string) {
   const listIn = async (resources: Resource[]) => {
     const resource = match(resources, kind);
-    const list = resource && (await look.get<{ items?: Found[] }>(collectionPathOf(resource, namespace)));
+    const list = resource && (await context.get<{ items?: Found[] }>(collectionPathOf(resource, namespace)));
     if (!resource || !list) return undefined;
     const isShadowed = match(resources, resource.kind)?.group !== resource.group;
     const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
     return { resource, kindName, items: list.items ?? [] };
   };
-  return (await listIn(known.get(look.cluster) ?? [])) ?? listIn(await discover(look.cluster));
+  return (await listIn(known.get(context.cluster) ?? [])) ?? listIn(await discover(context.cluster));
 }
 
 /** The value at a path: keys of objects, list indexes, and `[type=Ready]` for the item that has it. */
@@ -118,9 +118,9 @@ function fieldOf(object: Found, what: string, { path, steps, is }: FieldTest): s
   return `${what} has ${path} ${asText(value)}, ${lacks(is)}.`;
 }
 
-async function checkObjects(look: Look, condition: ObjectCondition): Promise<Verdict> {
+async function checkObjects(context: Look, condition: ObjectCondition): Promise<Verdict> {
   const { kind, name, labels, namespace, count, field } = condition;
-  const listed = await listKind(look, kind, namespace);
+  const listed = await listKind(context, kind, namespace);
   if (!listed) return count.number === 0 || `The server does not have a resource type ${kind}.`;
   const { resource, kindName, items } = listed;
   const all = items.filter((each) => !each.metadata.deletionTimestamp);
@@ -167,8 +167,8 @@ async function checkFile({ cluster }: Look, { node, path, negated, is }: FileCon
   return holds(text, is) !== negated || `${path} on ${node} does not have the expected content.`;
 }
 
-async function checkHomeFile(look: Look, { path, negated, is }: HomeFileCondition): Promise<Verdict> {
-  const text = (await look.file(path))?.trim();
+async function checkHomeFile(context: Look, { path, negated, is }: HomeFileCondition): Promise<Verdict> {
+  const text = (await context.file(path))?.trim();
   if (text === undefined) return negated || `There is no file ~/${path}.`;
   if (!is) return !negated || `~/${path} still exists.`;
   const found = text ? `contains "${text.length > 120 ? `${text.slice(0, 120)}…` : text}"` : 'is empty';
@@ -193,32 +193,32 @@ function checkStep(
   return happened || `This has not happened yet: ${text.replace(/^happened /, '')}.`;
 }
 
-function evaluate(look: Look, condition: Condition): Verdict | Promise<Verdict> {
+function evaluate(context: Look, condition: Condition): Verdict | Promise<Verdict> {
   switch (condition.type) {
     case 'object':
-      return checkObjects(look, condition);
+      return checkObjects(context, condition);
     case 'url':
-      return checkUrl(look, condition);
+      return checkUrl(context, condition);
     case 'file':
-      return checkFile(look, condition);
+      return checkFile(context, condition);
     case 'home file':
-      return checkHomeFile(look, condition);
+      return checkHomeFile(context, condition);
     case 'step':
-      return checkStep(look, condition);
+      return checkStep(context, condition);
     case 'answer': {
       const { operator, value } = condition.is;
-      if (look.answer === undefined) return 'The task has no answer field: add "- answer: LABEL" below it.';
-      return holds(look.answer.toLowerCase(), { operator, value: value.toLowerCase() }) || 'Incorrect.';
+      if (context.answer === undefined) return 'The task has no answer field: add "- answer: LABEL" below it.';
+      return holds(context.answer.toLowerCase(), { operator, value: value.toLowerCase() }) || 'Incorrect.';
     }
   }
 }
 
-async function check(look: Look, condition: Condition): Promise<Verdict> {
-  const { answer } = look;
+async function check(context: Look, condition: Condition): Promise<Verdict> {
+  const { answer } = context;
   const usesAnswer = answer !== undefined && condition.text.includes(answerVariable);
   // Substituted after parsing, so an answer is only ever a value. It cannot change the URL that is requested.
   const bind = (key: string, value: unknown) => (value === answerVariable && key !== 'path' ? answer : value);
-  const verdict = await evaluate(look, usesAnswer ? JSON.parse(JSON.stringify(condition), bind) : condition);
+  const verdict = await evaluate(context, usesAnswer ? JSON.parse(JSON.stringify(condition), bind) : condition);
   // the default message would reveal the correct value
   return verdict === true || condition.otherwise || (usesAnswer ? `"${answer}" is not correct.` : verdict);
 }
@@ -229,13 +229,13 @@ export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, 
   for (const { id, conditions, answerLabel } of lesson.steps.flatMap(({ tasks }) => tasks)) {
     const own = Object.hasOwn(written, id) ? written[id] : undefined;
     if (conditions.length === 0 && !own) continue;
-    checks[id] = async (look) => {
-      if (answerLabel !== undefined && !look.answer) return '';
+    checks[id] = async (context) => {
+      if (answerLabel !== undefined && !context.answer) return '';
       for (const condition of conditions) {
-        const verdict = await check(look, condition);
+        const verdict = await check(context, condition);
         if (verdict !== true) return verdict;
       }
-      return own ? own(look) : true;
+      return own ? own(context) : true;
     };
   }
   return checks;
@@ -244,10 +244,10 @@ export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, 
 /** Runs checks with the submitted answers, by task. A check that throws has failed. */
 export async function runChecks(
   checks: Record<string, Check>,
-  look: Look,
+  context: Look,
   answers: Readonly<Record<string, string>> = {},
 ): Promise<Record<string, Verdict>> {
-  const run = async (check: Check, answer: string | undefined) => check(answer ? { ...look, answer } : look);
+  const run = async (check: Check, answer: string | undefined) => check(answer ? { ...context, answer } : context);
   const verdicts = Object.entries(checks).map(async ([id, check]) => [
     id,
     await run(check, answers[id]).catch(messageOf),

@@ -87,12 +87,12 @@ export async function setProxyWait(lesson: Lesson, { commands }: Player, enabled
 
 /** Waits until a new cluster can run pods on all its nodes. */
 export async function waitForNodes({ cluster, rest }: Pick<Player, 'cluster' | 'rest'>): Promise<void> {
-  const look = lookAt(cluster);
+  const context = lookAt(cluster);
   const isUsable = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
   const isUp = async () =>
-    (await look.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
+    (await context.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
       cluster.processes().filter(({ role }) => role === 'node').length &&
-    (await look.get('/api/v1/namespaces/default/serviceaccounts/default'));
+    (await context.get('/api/v1/namespaces/default/serviceaccounts/default'));
   while (!(await isUp().catch(() => false))) await rest();
 }
 

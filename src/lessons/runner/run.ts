@@ -344,8 +344,8 @@ export class LessonRun {
   #report(action: Action): void {
     if (!this.#showing) return;
     if (this.#closed) throw new Error('the lesson was left');
-    const told = describeAction(action);
-    if (told) this.#set({ shown: [...this.#view.shown, told] });
+    const description = describeAction(action);
+    if (description) this.#set({ shown: [...this.#view.shown, description] });
     const words = 'run' in action.operation ? action.operation.run : [];
     const file = this.#lesson.solution.find(({ name }) => words.includes(name));
     if (file && this.#lesson.files.some(({ name }) => name === file.name)) this.#host.put(file);

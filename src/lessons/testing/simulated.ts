@@ -20,9 +20,9 @@ const sleep = (cluster: SimulatedCluster, milliseconds: number) =>
   new Promise<void>((resolve) => cluster.simulation.after(milliseconds, resolve));
 
 async function nodesReady(cluster: SimulatedCluster): Promise<void> {
-  const look = lookAt(cluster);
+  const context = lookAt(cluster);
   for (;;) {
-    const nodes = await look.list<Parameters<typeof isReady>[0]>('/api/v1/nodes').catch(() => []);
+    const nodes = await context.list<Parameters<typeof isReady>[0]>('/api/v1/nodes').catch(() => []);
     if (nodes.length > 0 && nodes.length === cluster.processes().filter(({ role }) => role === 'node').length)
       if (nodes.every(isReady)) return;
     await sleep(cluster, 500);

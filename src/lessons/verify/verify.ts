@@ -57,12 +57,12 @@ export async function runScenario(
   cluster: Cluster,
   { commands, wait }: VerifyOptions,
 ): Promise<void> {
-  let look = lookAt(cluster);
+  let context = lookAt(cluster);
   let answers: Record<string, string> = {};
   const since = Math.floor(cluster.clock.now() / 1000) * 1000;
   const verdictOf = async (task: string) => {
     const check = checks[task];
-    return check ? ((await runChecks({ [task]: check }, look, answers))[task] ?? '') : 'it has no check';
+    return check ? ((await runChecks({ [task]: check }, context, answers))[task] ?? '') : 'it has no check';
   };
   // as in the page, a task that has passed stays passed
   const done = new Set<string>();
@@ -134,7 +134,7 @@ export async function runScenario(
   };
 
   const go = async () => {
-    look = lookAt(cluster, newestEvent(cluster.trace));
+    context = lookAt(cluster, newestEvent(cluster.trace));
     done.clear();
     for (const [at, { wrong, early = [], right }] of scenario.steps.entries()) {
       const step = lesson.steps[at];
@@ -163,7 +163,7 @@ export async function runScenario(
 
   await resetLesson(lesson, player);
   answers = {};
-  look = lookAt(cluster, newestEvent(cluster.trace));
+  context = lookAt(cluster, newestEvent(cluster.trace));
   const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
   try {
     if (scenario.kind === 'solution') await go();

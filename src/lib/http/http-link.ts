@@ -101,7 +101,7 @@ export class HttpClientLink {
     if (!exchange) return;
     switch (message.type) {
       case 'response':
-        this.#answered(exchange, message);
+        this.#onResponse(exchange, message);
         return;
       case 'chunk':
         if (!message.up) exchange.receiver?.chunk(message.bytes);
@@ -123,7 +123,7 @@ export class HttpClientLink {
     }
   }
 
-  #answered(exchange: ClientExchange, message: MessageOf<'response'>): void {
+  #onResponse(exchange: ClientExchange, message: MessageOf<'response'>): void {
     const { status, statusText, headers, body } = message;
     const init = { status, statusText, headers };
     if (!message.streaming) {
@@ -212,12 +212,12 @@ export class HttpServerLink {
   async #serve(message: MessageOf<'request'>): Promise<void> {
     const exchange: ServerExchange = {};
     this.#exchanges.set(message.id, exchange);
-    await this.#answer(message, exchange);
+    await this.#handleRequest(message, exchange);
     // End the request body, because a browser never garbage-collects a pending reader or what it references.
     exchange.receiver?.end('the request was answered');
   }
 
-  async #answer(message: MessageOf<'request'>, exchange: ServerExchange): Promise<void> {
+  async #handleRequest(message: MessageOf<'request'>, exchange: ServerExchange): Promise<void> {
     const { id } = message;
     let response: Response;
     try {

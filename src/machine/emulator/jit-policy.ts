@@ -78,19 +78,19 @@ export function translateUnderLoad(translations: Translations): (instructions: n
 
 function evictionPolicy({ count, clear }: Translations): (instructions: number, now: number) => void {
   let done = { instructions: 0, since: 0 };
-  let kept = { count: 0, since: 0 };
+  let sustained = { count: 0, since: 0 };
   let totalGraceMs = 0;
   return (instructions, now) => {
     done.instructions += instructions;
     if (now - done.since < cpuBound.ms) return;
-    if (done.instructions >= cpuBound.instructions) kept = { count: count(), since: now };
-    const inGracePeriod = now - kept.since < graceMs;
+    if (done.instructions >= cpuBound.instructions) sustained = { count: count(), since: now };
+    const inGracePeriod = now - sustained.since < graceMs;
     if (inGracePeriod) totalGraceMs += now - done.since;
-    const isExpired = totalGraceMs >= forcedEviction.ms && kept.count > forcedEviction.count;
-    if (isExpired || (!inGracePeriod && count() > kept.count + maxExtraTranslations)) {
+    const isExpired = totalGraceMs >= forcedEviction.ms && sustained.count > forcedEviction.count;
+    if (isExpired || (!inGracePeriod && count() > sustained.count + maxExtraTranslations)) {
       clear();
       totalGraceMs = 0;
-      kept = { count: 0, since: now };
+      sustained = { count: 0, since: now };
     }
     done = { instructions: 0, since: now };
   };

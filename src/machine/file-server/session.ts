@@ -221,7 +221,7 @@ export class Session {
   readdir(input: FieldReader): Reply {
     const { inode: directory } = this.#fid(input);
     const after = input.int(8);
-    let room = input.int(4);
+    let maxBytes = input.int(4);
     const rest = [
       { name: '.', offset: 1, inode: directory },
       { name: '..', offset: 2, inode: directory.parent ?? directory },
@@ -230,8 +230,8 @@ export class Session {
     const listed: Uint8Array[] = [];
     for (const { name, offset, inode } of rest.sort((a, b) => a.offset - b.offset)) {
       const entry = concat([qid(inode), u64(offset), u8(inode.mode >> 12), string(name)]);
-      room -= entry.length;
-      if (room < 0) break;
+      maxBytes -= entry.length;
+      if (maxBytes < 0) break;
       listed.push(entry);
     }
     return counted(concat(listed));

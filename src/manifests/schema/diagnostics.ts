@@ -73,7 +73,7 @@ export async function schemaDiagnostics(
   file: ManifestFile,
   project: readonly ManifestFile[],
   catalog: SchemaCatalog,
-  turn?: () => Promise<void>,
+  yieldToEventLoop?: () => Promise<void>,
 ): Promise<Diagnostic[]> {
   const tool = toolOf(file.name, file.manifests[0]?.object.apiVersion);
   if (tool) return checkToolFile(tool, file.text);
@@ -88,7 +88,7 @@ export async function schemaDiagnostics(
   for (const [index, { object, locate }] of manifests.entries()) {
     const node = schemas[index];
     if (!node || validAgainst.get(object) === node.schema) continue;
-    await turn?.();
+    await yieldToEventLoop?.();
     validAgainst.set(object, node.schema);
     for (const each of violations(object, node)) {
       validAgainst.delete(object);

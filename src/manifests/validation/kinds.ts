@@ -23,9 +23,9 @@ export async function unknownKindFindings(
   { apiVersion, kind }: Manifest['object'],
   error: string,
 ): Promise<Finding[]> {
-  const meant = meantBy(apiVersion, kind);
+  const suggestion = meantBy(apiVersion, kind);
   const builtIn = (['apiVersion', 'kind'] as const).flatMap((key) =>
-    meant?.[key] ? { ...errorAt([key], meant[key].message), replacement: meant[key].right } : [],
+    suggestion?.[key] ? { ...errorAt([key], suggestion[key].message), replacement: suggestion[key].right } : [],
   );
   if (builtIn.length > 0) return builtIn;
   const [hint] = await addonHints({ fetch: api.fetch }, [], error);

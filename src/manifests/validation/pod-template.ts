@@ -42,9 +42,9 @@ function* quotaShortfalls(pod: KubeObject, count: number, quotas: ResourceQuota[
     for (const [resource, { nanos }] of usageOf(pods, pod, 0)) {
       const hard = quota.status?.hard?.[resource];
       const used = quota.status?.used?.[resource] ?? '0';
-      const room = hard && nanos > 0n ? Number(subQuantity(hard, used).nanos / nanos) : count;
-      if (room < count)
-        yield `ResourceQuota ${quota.metadata.name} has room for ${room} of the ${count} new pods (${resource}: ${used} of ${hard} used).`;
+      const fitting = hard && nanos > 0n ? Number(subQuantity(hard, used).nanos / nanos) : count;
+      if (fitting < count)
+        yield `ResourceQuota ${quota.metadata.name} has room for ${fitting} of the ${count} new pods (${resource}: ${used} of ${hard} used).`;
     }
 }
 

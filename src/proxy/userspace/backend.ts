@@ -44,8 +44,8 @@ export function userspaceBackend(os: NodeOs, ports: NodePorts, clock: Clock, sto
     }
   }
 
-  function closeAllBut(kept: readonly Route[]): void {
-    const keys = new Set(kept.map(portKey));
+  function closeAllBut(retained: readonly Route[]): void {
+    const keys = new Set(retained.map(portKey));
     for (const [key, { closing }] of portals) {
       if (keys.has(key)) continue;
       closing.abort();

@@ -123,7 +123,7 @@ export class SchedulerCache {
     this.#pods.set(uid, known);
     const info = this.#info(known.nodeName);
     if (before?.nodeName !== known.nodeName) this.journal.note(known.pod, info, 1);
-    else if (isNews(before.pod, known.pod)) {
+    else if (hasChanged(before.pod, known.pod)) {
       this.journal.note(before.pod, info, -1);
       this.journal.note(known.pod, info, 1);
     }
@@ -159,7 +159,7 @@ export class SchedulerCache {
 const placeOf = ({ metadata, spec }: Node) => JSON.stringify([metadata.labels, spec.taints]);
 
 /** Whether a pod update affects topology counts. */
-function isNews(old: Pod, pod: Pod): boolean {
+function hasChanged(old: Pod, pod: Pod): boolean {
   if (old === pod) return false;
   const [before, now] = [old.metadata, pod.metadata];
   return (

@@ -133,13 +133,13 @@ export class Framework {
 
   /** The pod must fit both with and without the nominated pods of equal or higher priority. */
   filterWithNominated(state: CycleState, pod: Pod, node: NodeInfo, nominated: readonly Pod[]): Status | undefined {
-    const rivals = nominated.filter(
+    const nominatedPods = nominated.filter(
       (other) => other.metadata.uid !== pod.metadata.uid && podPriority(other) >= podPriority(pod),
     );
-    if (rivals.length > 0) {
+    if (nominatedPods.length > 0) {
       const trial = node.clone();
       const trialState = state.clone();
-      for (const rival of rivals) this.addPod(trialState, pod, rival, trial);
+      for (const nominatedPod of nominatedPods) this.addPod(trialState, pod, nominatedPod, trial);
       const status = this.filter(trialState, pod, trial);
       if (status) return status;
     }

@@ -26,9 +26,9 @@ export class Tallies<T extends Tally> {
   get(key: string, count: () => T): T {
     const known = this.#known.get(key);
     this.#known.delete(key);
-    const news = known && this.#journal.since(known.upTo);
-    if (news) for (const { pod, node, by } of news) known.tally.change(pod, node, by);
-    const tally = known && news ? known.tally : count();
+    const changes = known && this.#journal.since(known.upTo);
+    if (changes) for (const { pod, node, by } of changes) known.tally.change(pod, node, by);
+    const tally = known && changes ? known.tally : count();
     this.#known.set(key, { tally, upTo: this.#journal.next });
     if (this.#known.size > maxEntries) this.#known.delete(this.#known.keys().next().value as string);
     return tally;

@@ -176,9 +176,9 @@ export class Extenders {
     const { rejected, rejectedBy } = found.diagnosis;
     const plugin = extender.urlPrefix;
     // An extender may drop a node without giving a reason.
-    const kept = new Set(passed);
+    const passedNames = new Set(passed);
     for (const name of before.keys())
-      if (!kept.has(name)) rejected.set(name, { code: 'UnschedulableAndUnresolvable', reasons: [], plugin });
+      if (!passedNames.has(name)) rejected.set(name, { code: 'UnschedulableAndUnresolvable', reasons: [], plugin });
     for (const [name, reason] of texts(field(response, 'FailedNodes')))
       rejected.set(name, { code: 'Unschedulable', reasons: [reason], plugin });
     for (const [name, reason] of texts(field(response, 'FailedAndUnresolvableNodes')))

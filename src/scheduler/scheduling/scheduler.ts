@@ -49,16 +49,16 @@ export interface SchedulerParts {
 }
 
 /** Time slice bounds in ms. The loop yields to watches and Lease renewal, then runs for as long as they took. */
-const shortestTurn = 10;
-const longestTurn = 200;
+const minTimeSlice = 10;
+const maxTimeSlice = 200;
 
 export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): Promise<void> {
   const { clock } = parts.env;
-  for (let ends = clock.now() + shortestTurn; !signal.aborted; ) {
+  for (let ends = clock.now() + minTimeSlice; !signal.aborted; ) {
     const paused = clock.now();
     if (paused > ends) {
       await sleep(clock, 0, signal).catch(() => {});
-      ends = clock.now() + Math.min(Math.max(clock.now() - paused, shortestTurn), longestTurn);
+      ends = clock.now() + Math.min(Math.max(clock.now() - paused, minTimeSlice), maxTimeSlice);
     }
     let queued: QueuedPod;
     try {
@@ -217,7 +217,7 @@ async function failed(
 ): Promise<void> {
   const { cache, queue, actions, env } = parts;
   const nodeCount = cache.nodes().length;
-  const { message: postFilterMessage, nominatedNodeName } = await makeRoom(parts, pod, state, diagnosis);
+  const { message: postFilterMessage, nominatedNodeName } = await preempt(parts, pod, state, diagnosis);
   const message =
     nodeCount === 0 ? 'no nodes available to schedule pods' : fitErrorMessage(nodeCount, diagnosis, postFilterMessage);
   if (env.trace.wants('schedule failed')) {
@@ -252,7 +252,7 @@ async function failed(
 }
 
 /** Runs PostFilter. Upstream's DynamicResources fails with "not found" if an earlier PreFilter rejected the pod. */
-async function makeRoom(
+async function preempt(
   { cache, profileOf }: SchedulerParts,
   pod: Pod,
   state: CycleState,

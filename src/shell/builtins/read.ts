@@ -31,10 +31,10 @@ const read: ShellCommand = async (args, run) => {
   if (given['p'] && input.terminal) err(run, given['p']);
   const most = Number(given['n'] ?? given['N'] ?? Number.POSITIVE_INFINITY);
   let late = false;
-  const asked = input.line({ end: given['N'] ? '' : delimiterOf(given['d']), most, wanted: () => !late });
+  const pendingLine = input.line({ end: given['N'] ? '' : delimiterOf(given['d']), most, wanted: () => !late });
   const line = given['t']
     ? await Promise.race([
-        asked,
+        pendingLine,
         sleep(run.io.clock, Number(given['t']) * 1000, run.signal).then(
           () => {
             late = true;
@@ -43,7 +43,7 @@ const read: ShellCommand = async (args, run) => {
           () => undefined,
         ),
       ])
-    : await asked;
+    : await pendingLine;
   let text = line?.text ?? '';
   if (!raw)
     while (/(^|[^\\])(\\\\)*\\$/.test(text) && line?.ended) {

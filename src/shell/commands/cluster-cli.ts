@@ -20,7 +20,7 @@ export async function connect(io: KubectlIo, flags: Flags): Promise<Kube> {
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
 export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {
   const { io, state } = run;
-  const lent = run.input.lend();
+  const borrowed = run.input.lend();
   const keys = run.input.terminal ? io.tty : undefined;
   const tty = keys && {
     get columns() {
@@ -42,7 +42,7 @@ export async function runClient(run: CommandContext, client: (io: ShellIo) => Pr
     searchPath: state.get('PATH'),
     stdout: (data) => out(run, data),
     stderr: (data) => err(run, data),
-    stdin: run.input.given ? lent.stream : undefined,
+    stdin: run.input.given ? borrowed.stream : undefined,
     tty,
     signal: run.signal,
   };
@@ -50,7 +50,7 @@ export async function runClient(run: CommandContext, client: (io: ShellIo) => Pr
     const code = await client(own);
     return run.signal?.aborted && code === 0 ? 130 : code;
   } finally {
-    lent.end();
+    borrowed.end();
     state.machine.commands++;
   }
 }

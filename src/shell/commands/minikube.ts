@@ -74,9 +74,9 @@ async function addon(args: readonly string[], run: CommandContext): Promise<numb
 }
 
 export const minikube: ShellCommand = async ([word = '', ...args], run) => {
-  const answer = there[word];
-  if (answer) {
-    out(run, `${answer}\n`);
+  const output = there[word];
+  if (output) {
+    out(run, `${output}\n`);
     return 0;
   }
   if (word === 'status') return await status(run);

@@ -13,8 +13,8 @@ export function startCoprocess(
 ): number {
   const { state, inputs, outputs } = run;
   const { closers } = state.machine;
-  const said = new Pipe(() => {});
-  const told = new Pipe(() => {});
+  const fromCoprocess = new Pipe(() => {});
+  const toCoprocess = new Pipe(() => {});
   let reads = 63;
   while (inputs.has(reads) || outputs.has(reads)) reads--;
   let writes = reads - 1;
@@ -22,8 +22,8 @@ export function startCoprocess(
   const inner: CommandContext = {
     ...run,
     state: state.fork(),
-    input: told.input,
-    outputs: new Map(outputs).set(1, said.write.bind(said)),
+    input: toCoprocess.input,
+    outputs: new Map(outputs).set(1, fromCoprocess.write.bind(fromCoprocess)),
   };
   const statements: readonly Statement[] =
     body.type === 'CompoundList'
@@ -31,15 +31,15 @@ export function startCoprocess(
       : [{ type: 'Statement', pos: 0, end: 0, command: body, background: undefined }];
   const { pid } = startJob(run, 'coproc', (signal) =>
     inSubshell(statements, { ...inner, signal }).finally(() => {
-      said.close();
-      told.leave();
+      fromCoprocess.close();
+      toCoprocess.leave();
     }),
   );
-  inputs.set(reads, said.input);
-  outputs.set(writes, told.write.bind(told));
-  closers.set(writes, () => told.close());
+  inputs.set(reads, fromCoprocess.input);
+  outputs.set(writes, toCoprocess.write.bind(toCoprocess));
+  closers.set(writes, () => toCoprocess.close());
   // A coprocess ends with its script, but persists in an interactive shell.
-  if (!state.interactive) state.opened.push(async () => told.close());
+  if (!state.interactive) state.opened.push(async () => toCoprocess.close());
   const list = name?.value ?? 'COPROC';
   state.set(list, [String(reads), String(writes)]);
   state.set(`${list}_PID`, String(pid));

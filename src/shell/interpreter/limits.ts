@@ -6,7 +6,7 @@ import { type CommandContext, ControlFlow, err, FatalError } from '../command.ts
 
 const maxLength = 16 * 2 ** 20;
 const maxWords = 100_000;
-const commandsPerTurn = 50;
+const commandsPerSlice = 50;
 
 export function checkLength(length: number, subject = 'expansion'): void {
   if (length > maxLength) throw new FatalError(`${subject} exceeds the limit of ${maxLength / 2 ** 20} MiB`);
@@ -25,7 +25,7 @@ export function abortLine(run: CommandContext, message: string): never {
 
 /** Counts a command. Returns a promise while all jobs of the shell must yield to the event loop. */
 export function throttle({ state: { machine }, io }: CommandContext): Promise<void> | undefined {
-  if (++machine.commands % commandsPerTurn === 0)
+  if (++machine.commands % commandsPerSlice === 0)
     machine.pause ??= sleep(io.clock, 0).then(() => {
       machine.pause = undefined;
     });

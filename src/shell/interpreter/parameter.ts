@@ -81,8 +81,8 @@ export async function expandParameter(
     if (length < (isList() ? 0 : -rest.length) && values.length > 0)
       throw new ExpansionError(`${length}: substring expression < 0`);
     if (typeof rest === 'string') return result([rest.slice(0, length)]);
-    const kept = Object.values(rest).slice(0, length);
-    return result(isList() ? kept : [kept.join('')]);
+    const selected = Object.values(rest).slice(0, length);
+    return result(isList() ? selected : [selected.join('')]);
   }
   if (operation.type === 'Transform' && operation.operand.value === 'a') return [piece(state.attributesOf(name))];
   if (operation.type === 'Transform' && operation.operand.value === 'A')

@@ -29,18 +29,18 @@ function openHereDocument(text: string): boolean {
   // A placeholder for further lines. If it lands in a here-document, that is unterminated.
   const mark = '\u0001';
   let open = false;
-  const look = (value: unknown): void => {
+  const visit = (value: unknown): void => {
     if (open || typeof value !== 'object' || value === null) return;
     if (Array.isArray(value)) {
-      value.forEach(look);
+      value.forEach(visit);
       return;
     }
     const node = value as { type?: string; body?: { text?: string }; delimiter?: { value?: string } };
     if (node.type === 'HereDoc' && node.body?.text?.includes(mark)) open = true;
-    for (const [key, child] of Object.entries(node)) if (key !== 'text') look(child);
+    for (const [key, child] of Object.entries(node)) if (key !== 'text') visit(child);
   };
   if (!text.includes('<<')) return false;
-  look(parse(`${text}\n${mark}`));
+  visit(parse(`${text}\n${mark}`));
   return open;
 }
 

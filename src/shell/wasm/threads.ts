@@ -11,7 +11,7 @@ import { startInstance } from './thread/instance.ts';
 const maxIdleWorkers = 6;
 /** A worker that has used more is not reused, because an idle one may not collect its garbage. */
 const maxIdleMemory = 32 * 2 ** 20;
-const callsPerTurn = 512;
+const callsPerSlice = 512;
 /**
  * These run scripts or patterns, and may compute indefinitely. Under Node.js, the others do without a worker, which is
  * faster.
@@ -62,7 +62,7 @@ export function startProgram(launch: Launch, kernel: Kernel, clock: Clock): () =
   let calls = 0;
   startInstance(launch, async (call) => {
     // Not 0 ms, so that virtual time passes and `timeout` expires.
-    if (++calls % callsPerTurn === 0) await sleep(clock, 1);
+    if (++calls % callsPerSlice === 0) await sleep(clock, 1);
     return kernel(call);
   });
   return () => {};

@@ -20,7 +20,7 @@ export const isForEditor = ({ dataTransfer, target }: DragEvent): boolean =>
 
 /** Lists dropped files and empty folders. Call it synchronously in the event, before the items expire. */
 export async function droppedFiles(items: DataTransferItemList, limit = maxImportedFiles): Promise<LocalFile[]> {
-  const asked = [...items]
+  const pending = [...items]
     .filter((item) => item.kind === 'file')
     .map((item) => ({
       entry: item.webkitGetAsEntry(),
@@ -28,11 +28,15 @@ export async function droppedFiles(items: DataTransferItemList, limit = maxImpor
       handle: (item as WithHandle).getAsFileSystemHandle?.().catch(() => null),
     }));
   const found: LocalFile[] = [];
-  for (const { entry, file, handle } of asked) {
+  for (const { entry, file, handle } of pending) {
     if (entry?.isDirectory) await walk(entry as FileSystemDirectoryEntry, `${entry.name}/`, found, limit);
     else if (file) {
-      const kept = await handle;
-      found.push({ name: file.name, file, handle: kept?.kind === 'file' ? (kept as FileSystemFileHandle) : undefined });
+      const resolved = await handle;
+      found.push({
+        name: file.name,
+        file,
+        handle: resolved?.kind === 'file' ? (resolved as FileSystemFileHandle) : undefined,
+      });
     }
   }
   return found;

@@ -19,7 +19,7 @@ export function preserveFocus(): () => void {
   let byKey = false;
   let stopWaiting = () => {};
 
-  function came({ target }: FocusEvent) {
+  function onFocusIn({ target }: FocusEvent) {
     stopWaiting();
     byKey = (target as Element).matches(':focus-visible');
   }
@@ -60,11 +60,11 @@ export function preserveFocus(): () => void {
     }
   }
 
-  document.addEventListener('focusin', came);
+  document.addEventListener('focusin', onFocusIn);
   document.addEventListener('focusout', went);
   return () => {
     stopWaiting();
-    document.removeEventListener('focusin', came);
+    document.removeEventListener('focusin', onFocusIn);
     document.removeEventListener('focusout', went);
   };
 }

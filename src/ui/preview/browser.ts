@@ -48,7 +48,7 @@ export class Browser {
     site: Site,
   ): Promise<{ response: Response; url: URL }> {
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-      const response = await this.#ask({ url, posted, request, isTyped: isTyped && redirects === 0 }, site);
+      const response = await this.#request({ url, posted, request, isTyped: isTyped && redirects === 0 }, site);
       const to = redirectOf(response, url);
       if (!to) return { response, url };
       await response.body?.cancel();
@@ -97,7 +97,7 @@ export class Browser {
     };
   }
 
-  async #ask({ url, posted, request, isTyped }: PageRequest, site: Site): Promise<Response> {
+  async #request({ url, posted, request, isTyped }: PageRequest, site: Site): Promise<Response> {
     const io = this.#io();
     const target = await targetOf(url, site, io, isTyped && !posted && !request);
     const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });

@@ -36,8 +36,8 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
     await work().finally(() => open--);
   }
 
-  async function answer(asked: Extract<FromFrame, { type: 'fetch' }>, line: MessagePort): Promise<void> {
-    const say = (answered: ResponseMessage) => line.postMessage(answered);
+  async function handleFetch(message: Extract<FromFrame, { type: 'fetch' }>, line: MessagePort): Promise<void> {
+    const reply = (response: ResponseMessage) => line.postMessage(response);
     const own = new AbortController();
     const ended = AbortSignal.any([signal, own.signal]);
     let more = () => {};
@@ -46,27 +46,27 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
     try {
       await counted(async () => {
         const request = {
-          method: asked.method,
-          headers: asked.headers,
-          body: new Uint8Array(asked.body),
+          method: message.method,
+          headers: message.headers,
+          body: new Uint8Array(message.body),
           signal: ended,
         };
-        const { response, url: at } = await browser.open({ url: new URL(asked.url), request }, site);
+        const { response, url: at } = await browser.open({ url: new URL(message.url), request }, site);
         const headers = [...response.headers].filter(([name]) => !name.startsWith('x-drydock-'));
-        say({ type: 'head', status: response.status, headers, url: at.href, cookies: browser.scriptCookies(url) });
+        reply({ type: 'head', status: response.status, headers, url: at.href, cookies: browser.scriptCookies(url) });
         const reader = response.body?.getReader();
         for (let next = await reader?.read(); next?.value && !ended.aborted; next = await reader?.read()) {
           const bytes = next.value;
           await new Promise<void>((resolve) => {
             more = resolve;
-            say({ type: 'chunk', bytes });
+            reply({ type: 'chunk', bytes });
           });
         }
         await reader?.cancel();
-        say({ type: 'end' });
+        reply({ type: 'end' });
       });
     } catch (error) {
-      say({ type: 'error', message: messageOf(error) });
+      reply({ type: 'error', message: messageOf(error) });
       if (!ended.aborted) hosting.onError(messageOf(error));
     }
     own.abort();
@@ -74,10 +74,10 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
   }
 
   async function connect({ url: to, protocols }: Extract<FromFrame, { type: 'socket' }>, line: MessagePort) {
-    const hear = (news: SocketMessage) => {
-      line.postMessage(news);
-      if (news.type === 'close' && news.code === 1006 && !signal.aborted)
-        hosting.onError(`WebSocket to ${to}: ${news.reason}`);
+    const onMessage = (message: SocketMessage) => {
+      line.postMessage(message);
+      if (message.type === 'close' && message.code === 1006 && !signal.aborted)
+        hosting.onError(`WebSocket to ${to}: ${message.reason}`);
     };
     try {
       await counted(async () => {
@@ -91,23 +91,23 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
         if (signal.aborted) return connection.close();
         signal.addEventListener('abort', connection.close);
         await new Promise<void>((resolve) => {
-          const say = openWebSocket(connection, at, all, (news) => {
-            hear(news);
-            if (news.type === 'close') resolve();
+          const send = openWebSocket(connection, at, all, (message) => {
+            onMessage(message);
+            if (message.type === 'close') resolve();
           });
-          line.onmessage = ({ data }) => say(data);
+          line.onmessage = ({ data }) => send(data);
         });
         signal.removeEventListener('abort', connection.close);
       });
     } catch (error) {
-      hear({ type: 'close', code: 1006, reason: messageOf(error) });
+      onMessage({ type: 'close', code: 1006, reason: messageOf(error) });
     }
     line.close();
   }
 
   port.onmessage = ({ data, ports: [line] }: MessageEvent<FromFrame>) => {
     if (data.type === 'leaving') hosting.leaving();
-    else if (data.type === 'fetch' && line) void answer(data, line);
+    else if (data.type === 'fetch' && line) void handleFetch(data, line);
     else if (data.type === 'socket' && line) void connect(data, line);
     else if (data.type === 'cookie') browser.setScriptCookie(String(data.text), url);
     else if (data.type === 'blocked')

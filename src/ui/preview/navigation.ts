@@ -13,15 +13,15 @@ export function interceptNavigation(
 ): (form: HTMLFormElement) => void {
   const resolve = (link: string) => (URL.canParse(link, shown) ? new URL(link, shown) : undefined);
   const send = (form: HTMLFormElement, submitter: HTMLElement | null = null) => {
-    const said = (name: string) => submitter?.getAttribute(`form${name}`) ?? form.getAttribute(name) ?? '';
-    const url = resolve(said('action'));
+    const attribute = (name: string) => submitter?.getAttribute(`form${name}`) ?? form.getAttribute(name) ?? '';
+    const url = resolve(attribute('action'));
     if (!url) return;
     const data = new FormData(form, submitter);
     const texts = new URLSearchParams(
       [...data].map(([name, value]) => [name, typeof value === 'string' ? value : value.name]),
     );
-    if (said('method').toLowerCase() === 'post')
-      go({ url, posted: said('enctype').toLowerCase() === 'multipart/form-data' ? data : texts });
+    if (attribute('method').toLowerCase() === 'post')
+      go({ url, posted: attribute('enctype').toLowerCase() === 'multipart/form-data' ? data : texts });
     else go({ url: new URL(`?${texts}`, url) });
   };
   // at the window: after the page's own listeners, which may have dealt with it

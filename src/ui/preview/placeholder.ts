@@ -6,11 +6,11 @@ import type { PreviewTarget } from '../state/layout.svelte.ts';
 
 const escaped = (text: string) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-/** HTML. `turn`: each request may go to another pod. */
+/** HTML. `requestIndex`: each request may go to another pod. */
 export function placeholderFor(
   page: Pick<Features, 'lists'>,
   { kind, namespace, name }: PreviewTarget,
-  turn: number,
+  requestIndex: number,
 ): string {
   const ready = page.lists.endpointSlices.allNow
     .filter(
@@ -19,7 +19,7 @@ export function placeholderFor(
     .flatMap(({ endpoints }) => endpoints ?? [])
     .flatMap(({ conditions, targetRef }) => (conditions?.ready !== false && targetRef?.name ? targetRef.name : []));
   const pods = kind === 'pods' ? [name] : ready.sort();
-  const chosen = pods[turn % pods.length] ?? '';
+  const chosen = pods[requestIndex % pods.length] ?? '';
   const pod: Pod | undefined = page.lists.pods.now.get(`${namespace}/${chosen}`);
   const service = page.lists.services.now.get(`${namespace}/${name}`);
   const address = service?.spec?.clusterIP;

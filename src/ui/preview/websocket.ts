@@ -23,15 +23,15 @@ const [noCode, broken] = [1005, 1006];
 const randomBytes = (length: number) => Uint8Array.from({ length }, () => randomInt(systemRandom, 256));
 
 /**
- * Opens a WebSocket to `url` and passes its events to `hear`.
+ * Opens a WebSocket to `url` and passes its events to `onMessage`.
  * @returns a function that sends a message or a close request
  */
 export function openWebSocket(
   connection: Connection,
   url: URL,
   headers: Readonly<Record<string, string>>,
-  hear: (news: SocketMessage) => void,
-): (news: SocketMessage) => void {
+  onMessage: (message: SocketMessage) => void,
+): (message: SocketMessage) => void {
   const writer = connection.stdin.getWriter();
   const reader = new ByteReader(connection.stdout, 'response');
   const write = (bytes: Uint8Array) => writer.write(bytes).catch(() => {});
@@ -74,18 +74,18 @@ export function openWebSocket(
     if (!(await reader.hasMore().catch(() => false))) throw new Error('the server did not respond');
     const { status, reason } = await readStatusLine(reader);
     if (status !== 101) throw new Error(`the server responded with ${status} ${reason}`);
-    const answered = await readLenientHeaders(reader);
+    const response = await readLenientHeaders(reader);
     const proof = await crypto.subtle.digest(
       'SHA-1',
       new TextEncoder().encode(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`),
     );
-    if (answered.get('sec-websocket-accept') !== base64OfBytes(new Uint8Array(proof)))
+    if (response.get('sec-websocket-accept') !== base64OfBytes(new Uint8Array(proof)))
       throw new Error('the server’s Sec-WebSocket-Accept is invalid');
-    return answered.get('sec-websocket-protocol') ?? '';
+    return response.get('sec-websocket-protocol') ?? '';
   }
 
   async function listen(): Promise<{ code: number; reason: string }> {
-    hear({ type: 'open', protocol: await shakeHands() });
+    onMessage({ type: 'open', protocol: await shakeHands() });
     const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
     let message = { isText: false, size: 0, parts: [] as Uint8Array[] };
     for (;;) {
@@ -108,7 +108,7 @@ export function openWebSocket(
       message.parts.push(payload);
       if (!(first & 0x80)) continue;
       const bytes = concat(message.parts);
-      hear({ type: 'message', data: message.isText ? decoder.decode(bytes) : bytes });
+      onMessage({ type: 'message', data: message.isText ? decoder.decode(bytes) : bytes });
       message = { isText: false, size: 0, parts: [] };
     }
   }
@@ -117,14 +117,15 @@ export function openWebSocket(
     .catch((error) => ({ code: broken, reason: messageOf(error) }))
     .then((end) => {
       connection.close();
-      hear({ type: 'close', ...end });
+      onMessage({ type: 'close', ...end });
     });
 
-  return (news) => {
-    if (news.type === 'message')
-      void send(typeof news.data === 'string' ? opcodes.text : opcodes.binary, toBytes(news.data));
-    if (news.type !== 'close') return;
-    const said = news.code === noCode ? [] : [Uint8Array.of(news.code >> 8, news.code & 255), toBytes(news.reason)];
-    void send(opcodes.close, concat(said));
+  return (message) => {
+    if (message.type === 'message')
+      void send(typeof message.data === 'string' ? opcodes.text : opcodes.binary, toBytes(message.data));
+    if (message.type !== 'close') return;
+    const payload =
+      message.code === noCode ? [] : [Uint8Array.of(message.code >> 8, message.code & 255), toBytes(message.reason)];
+    void send(opcodes.close, concat(payload));
   };
 }

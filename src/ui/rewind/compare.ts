@@ -64,9 +64,9 @@ async function read(fetch: Fetch, path: string): Promise<Map<string, KubeObject>
   if (response.status === 410) throw new Expired();
   // a kind that was not defined yet has no objects
   if (response.status === 404) return new Map();
-  const answer = (await response.json()) as { items?: KubeObject[]; message?: string };
-  if (!response.ok) throw new Error(answer.message ?? `the server responded with status ${response.status}`);
-  return new Map((answer.items ?? []).map((item) => [keyOf(item), item]));
+  const body = (await response.json()) as { items?: KubeObject[]; message?: string };
+  if (!response.ok) throw new Error(body.message ?? `the server responded with status ${response.status}`);
+  return new Map((body.items ?? []).map((item) => [keyOf(item), item]));
 }
 
 function changesOf(

@@ -10,11 +10,11 @@ type Words = (change: FieldChange, found: readonly string[], kind: string) => st
 
 /** At least one sentence about an object's changes: the spec first, then the status. */
 export function describeChanges(kind: string, fields: readonly FieldChange[]): string[] {
-  const sentences = [...new Set([...fields.flatMap((field) => told(kind, field)), ...countsInWords(fields)])];
+  const sentences = [...new Set([...fields.flatMap((field) => describeField(kind, field)), ...countsInWords(fields)])];
   return sentences.length > 0 ? sentences : ['Only system-managed fields changed.'];
 }
 
-function told(kind: string, field: FieldChange): string[] {
+function describeField(kind: string, field: FieldChange): string[] {
   if (countOf(field)) return [];
   for (const [pattern, words] of rules) {
     const found = pattern.exec(field.path);

@@ -289,9 +289,9 @@ export class Rewind {
   }
 }
 
-const made = new WeakMap<Features['connection'], Rewind>();
+const instances = new WeakMap<Features['connection'], Rewind>();
 
 /** The workspace's single Rewind instance. */
 export function rewindOf(page: Dependencies): Rewind {
-  return getOrInsert(made, page.connection, () => new Rewind(page));
+  return getOrInsert(instances, page.connection, () => new Rewind(page));
 }

@@ -74,11 +74,11 @@ function contentsOfExams(content: SandboxContent): string[] {
 
 /** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
 function writtenNames(sandbox: SandboxContent | SandboxRecipe): string[] {
-  const kept = 'store' in sandbox ? sandbox.kept : {};
+  const settings = 'store' in sandbox ? sandbox.kept : {};
   return [
     ...entriesOf(sandbox).flatMap(({ path, target = '' }) => [path, target]),
-    ...Object.keys(kept),
-    ...Object.keys(attempt(() => JSON.parse(kept['drydock/lesson-files-away'] ?? '')) ?? {}),
+    ...Object.keys(settings),
+    ...Object.keys(attempt(() => JSON.parse(settings['drydock/lesson-files-away'] ?? '')) ?? {}),
   ];
 }
 
@@ -224,7 +224,7 @@ export function describeFaults({ killed, cuts, troubles = {}, router = {} }: Fau
       ({ a, b }) =>
         `disconnects ${a === '*' || b === '*' ? `${a === '*' ? b : a} from the network` : `${a} from ${b}`}`,
     ),
-    ...Object.entries(troubles).flatMap(([name, trouble]) => suffering(name, trouble).flatMap((words) => words || [])),
+    ...Object.entries(troubles).flatMap(([name, faults]) => suffering(name, faults).flatMap((words) => words || [])),
     ...describeRouterFaults(router).map((words) => `${words} at the router`),
   ];
 }

@@ -58,13 +58,13 @@ async function initialSteps(
 /** The steps to the final state, limited by etcd's history and `maxActions`. */
 export async function reconstructSteps(traces: HistorySource): Promise<RecipeSteps> {
   const { io, history, until, processes } = traces;
-  const turns = turnsOf(traces).slice(1 - maxActions);
+  const groups = actionGroupsOf(traces).slice(1 - maxActions);
   const before = (time: number | undefined) => {
     const moment = time === undefined ? undefined : history.before(time);
     return moment ? fetchAt(traces.fetch, moment) : io.fetch;
   };
   const state = (fetch: KubectlIo['fetch']) => stateOf({ ...io, fetch }, (node) => processes.has(node), traces.zoneOf);
-  const [first] = turns;
+  const [first] = groups;
   if (!first) return stateAt(traces);
 
   const differ = new StateDiffer();
@@ -76,14 +76,14 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
     actions.push({ after: Math.max(0, Math.round(time - last)), ready: readyPods(items), ...action });
     last = time;
   };
-  for (const [i, { time, marks }] of turns.entries()) {
+  for (const [i, { time, marks }] of groups.entries()) {
     const known = {
       created: marks.flatMap(({ wrote }) => (wrote?.verb === 'create' ? wrote.object : [])),
       deleted: marks.flatMap(({ wrote }) => (wrote?.verb === 'delete' ? wrote.object : [])),
     };
     const action =
       marks.length > 0
-        ? textsOf(differ.to(await state(before(turns[i + 1]?.time)), known))
+        ? textsOf(differ.to(await state(before(groups[i + 1]?.time)), known))
         : { faults: brokenAt(traces, time) };
     if (Object.keys(action).length > 0) await add(time, before(time), action);
   }
@@ -97,29 +97,29 @@ const textsOf = ({ apply, remove }: Changes): Partial<Action> => ({
 });
 
 /** A group of the user's writes or, without any, a change of faults. */
-interface Turn {
+interface ActionGroup {
   time: number;
   marks: Mark[];
 }
 
-function turnsOf(traces: HistorySource): Turn[] {
+function actionGroupsOf(traces: HistorySource): ActionGroup[] {
   const { history, until } = traces;
   const within = ({ time }: { time: number }) => time <= until && history.before(time) !== undefined;
   const breaks = history.surroundings.filter(
     ({ time }) => JSON.stringify(brokenAt(traces, time)) !== JSON.stringify(brokenAt(traces, time - 0.001)),
   );
-  const all: Turn[] = [
+  const all: ActionGroup[] = [
     ...history.marks.filter(({ kind }) => kind === 'you').map((mark) => ({ time: mark.time, marks: [mark] })),
     ...breaks.map(({ time }) => ({ time, marks: [] })),
   ];
-  const turns: Turn[] = [];
-  for (const turn of all.filter(within).sort((a, b) => a.time - b.time)) {
-    const [mark] = turn.marks;
-    const open = turns.at(-1)?.marks ?? [];
+  const groups: ActionGroup[] = [];
+  for (const group of all.filter(within).sort((a, b) => a.time - b.time)) {
+    const [mark] = group.marks;
+    const open = groups.at(-1)?.marks ?? [];
     if (mark && belongs(mark, open)) open.push(mark);
-    else turns.push(turn);
+    else groups.push(group);
   }
-  return turns;
+  return groups;
 }
 
 /** Whether a write joins the preceding action. Node writes stay separate, because cordon order affects scheduling. */
@@ -140,11 +140,11 @@ function brokenAt({ history, processes, isStaticPod }: HistorySource, time: numb
   const { down = [], troubles = {}, router = {} } = around ?? {};
   // History from earlier releases has no `cuts`.
   const cuts = around?.cuts ?? around?.cut.map((a) => ({ a, b: '*' })) ?? [];
-  const suffering = Object.entries(troubles).filter(([name]) => processes.has(name));
+  const faulty = Object.entries(troubles).filter(([name]) => processes.has(name));
   return {
     killed: down.filter((name) => processes.has(name) && !isStaticPod?.(name)),
     cuts: cuts.filter(({ a, b }) => [a, b].every((end) => end === '*' || processes.has(end))),
-    ...(suffering.length > 0 && { troubles: Object.fromEntries(suffering) }),
+    ...(faulty.length > 0 && { troubles: Object.fromEntries(faulty) }),
     ...(Object.keys(router).length > 0 && { router }),
   };
 }

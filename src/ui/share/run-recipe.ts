@@ -66,8 +66,8 @@ export async function nodesJoined(context: RecipeContext): Promise<void> {
 export async function runAction(context: RecipeContext, action: Action): Promise<string> {
   const { clock } = context.cluster;
   const { after, ready, apply, remove, faults } = action;
-  const begun = clock.now();
-  const left = (most: number) => begun + Math.min(after, most) - clock.now();
+  const startTime = clock.now();
+  const left = (most: number) => startTime + Math.min(after, most) - clock.now();
   const areReady = async () => readyPods(await list<Pod>(context, 'pods')) >= ready;
   await until(context, Math.min(after, faults ? headStart : hearing), async () => false);
   // a pod that crashes may have been ready for that moment only
@@ -75,16 +75,16 @@ export async function runAction(context: RecipeContext, action: Action): Promise
   if (describeFaults(brokenIn(context.cluster)).length > 0 && left(evicting) > 0)
     await clock.fastForward(left(evicting));
   if (faults) breakAs(context.cluster, faults);
-  const said = [
-    apply && (await insist(context, ['apply', '--force', '--timeout=45s'], apply)),
-    remove && (await insist(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
+  const errors = [
+    apply && (await runWithRetries(context, ['apply', '--force', '--timeout=45s'], apply)),
+    remove && (await runWithRetries(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
   ];
   for (const { apiVersion, load } of addonLinkSteps) {
     if (!apply?.includes(`apiVersion: ${apiVersion}`)) continue;
     const { isSettled } = await loadModule(load);
     await until(context, needed, () => isSettled(context.io.fetch).catch(() => false));
   }
-  return said.filter(Boolean).join('\n');
+  return errors.filter(Boolean).join('\n');
 }
 
 /** Injects the faults that were active after the `completed` actions, since a reload clears them. */
@@ -116,7 +116,7 @@ function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {
 }
 
 /** Retries kubectl until it succeeds or times out. Returns the last error, or ''. */
-async function insist(context: RecipeContext, command: readonly string[], manifests: string): Promise<string> {
+async function runWithRetries(context: RecipeContext, command: readonly string[], manifests: string): Promise<string> {
   const name = 'shared.yaml';
   const io = { ...context.io, files: { read: async () => manifests, list: async () => [name] } };
   let against = '';
@@ -137,9 +137,13 @@ async function list<T>({ cluster }: RecipeContext, plural: string): Promise<T[]>
   return (await read().catch(() => undefined)) ?? [];
 }
 
-/** Polls until `ask` returns true or the timeout passes on the cluster's clock. */
-async function until({ cluster, io }: RecipeContext, timeoutMs: number, ask: () => Promise<boolean>): Promise<void> {
+/** Polls until `condition` returns true or the timeout passes on the cluster's clock. */
+async function until(
+  { cluster, io }: RecipeContext,
+  timeoutMs: number,
+  condition: () => Promise<boolean>,
+): Promise<void> {
   const end = cluster.clock.now() + timeoutMs;
-  while (!(await ask()) && cluster.clock.now() < end)
+  while (!(await condition()) && cluster.clock.now() < end)
     await new Promise<void>((resolve) => io.clock.after(400, resolve));
 }

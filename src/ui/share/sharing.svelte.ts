@@ -152,9 +152,9 @@ export class Sharing {
   }
 }
 
-const made = new WeakMap<Features['connection'], Sharing>();
+const instances = new WeakMap<Features['connection'], Sharing>();
 
 /** One instance per workspace. */
 export function sharingOf(page: Dependencies): Sharing {
-  return getOrInsert(made, page.connection, () => new Sharing(page));
+  return getOrInsert(instances, page.connection, () => new Sharing(page));
 }

@@ -78,13 +78,13 @@ export class Diagnostics {
     const { pods, deployments } = this.#page.lists;
     let busy = false;
     let changed = false;
-    const look = async () => {
+    const refresh = async () => {
       if (busy || document.visibilityState === 'hidden') return;
       busy = true;
       let wait = 200;
       do {
         changed = false;
-        await this.#look().catch(() => {});
+        await this.#refresh().catch(() => {});
         // A result computed during a change may be stale.
         if (changed) await pause(wait);
         // Back off to the normal interval under constant change.
@@ -92,17 +92,17 @@ export class Diagnostics {
       } while (changed && this.stuck);
       busy = false;
     };
-    const news = () => {
+    const onChange = () => {
       changed = true;
-      if (this.stuck) void look();
+      if (this.stuck) void refresh();
     };
-    const ends = [repeat(interval, () => void look()), pods.subscribe(news), deployments.subscribe(news)];
+    const ends = [repeat(interval, () => void refresh()), pods.subscribe(onChange), deployments.subscribe(onChange)];
     return () => {
       for (const end of ends) end();
     };
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const page = this.#page;
     if (!page.connection.cluster || !page.lists.serving || page.stepping.conductor.paused || page.connection.past)
       return;

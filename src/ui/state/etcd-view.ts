@@ -16,10 +16,10 @@ export interface EtcdView {
 }
 
 /** Returns undefined if the member reported no status. */
-function viewEtcd(said: Json | undefined): EtcdView | undefined {
-  if (!said || typeof said !== 'object' || Array.isArray(said)) return undefined;
-  const flat: Record<string, Json> = { ...said };
-  for (const inner of [said['raft'], said['status']])
+function viewEtcd(status: Json | undefined): EtcdView | undefined {
+  if (!status || typeof status !== 'object' || Array.isArray(status)) return undefined;
+  const flat: Record<string, Json> = { ...status };
+  for (const inner of [status['raft'], status['status']])
     if (inner && typeof inner === 'object' && !Array.isArray(inner)) Object.assign(flat, inner);
   const number = (...names: string[]) => {
     for (const name of names) {
@@ -46,7 +46,7 @@ function viewEtcd(said: Json | undefined): EtcdView | undefined {
 export class MemberViews {
   told: Readonly<Record<string, EtcdView>> = {};
   readonly #cluster: Pick<Cluster, 'processes' | 'inspect'>;
-  #turn = 0;
+  #nextIndex = 0;
 
   constructor(cluster: Pick<Cluster, 'processes' | 'inspect'>) {
     this.#cluster = cluster;
@@ -58,14 +58,14 @@ export class MemberViews {
    */
   async ask(all: boolean): Promise<void> {
     const members = this.#cluster.processes().filter(({ role, state }) => role === 'etcd' && state === 'running');
-    const turn = this.#turn++ % members.length;
-    const said = await Promise.all(
+    const polledIndex = this.#nextIndex++ % members.length;
+    const statuses = await Promise.all(
       members.map(async ({ name }, at) => {
-        const known = all || at === turn ? undefined : this.told[name];
+        const known = all || at === polledIndex ? undefined : this.told[name];
         const view = known ?? viewEtcd(await this.#cluster.inspect(name).catch(() => undefined));
         return view ? [[name, view] as const] : [];
       }),
     );
-    this.told = Object.fromEntries(said.flat());
+    this.told = Object.fromEntries(statuses.flat());
   }
 }

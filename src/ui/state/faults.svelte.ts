@@ -75,8 +75,8 @@ export class FaultControls {
 
   /** Merges a change into the faults of a process. */
   update(name: string, change: ProcessFaults): void {
-    const trouble = Object.entries({ ...this.troubles.get(name), ...change }).filter(([, value]) => value);
-    this.#connection.cluster?.faults.setTrouble?.(name, Object.fromEntries(trouble));
+    const faults = Object.entries({ ...this.troubles.get(name), ...change }).filter(([, value]) => value);
+    this.#connection.cluster?.faults.setTrouble?.(name, Object.fromEntries(faults));
     this.read();
   }
 
@@ -167,16 +167,16 @@ export class FaultControls {
   }
 }
 
-function faultKindOf(state: string, away: boolean, trouble: ProcessFaults | undefined): FaultKind | undefined {
-  if (trouble?.diskFull) return 'full';
+function faultKindOf(state: string, away: boolean, faults: ProcessFaults | undefined): FaultKind | undefined {
+  if (faults?.diskFull) return 'full';
   // ClusterBanners reports failures that were not injected.
   if (state === 'failed') return undefined;
   if (state === 'killed') return 'off';
-  if (trouble?.frozen) return 'frozen';
+  if (faults?.frozen) return 'frozen';
   if (away) return 'cut';
-  if (trouble?.delay) return 'slow';
-  if (trouble?.loss) return 'lossy';
-  return trouble?.skew ? 'skewed' : undefined;
+  if (faults?.delay) return 'slow';
+  if (faults?.loss) return 'lossy';
+  return faults?.skew ? 'skewed' : undefined;
 }
 
 /** The processes outside the largest connected component. */

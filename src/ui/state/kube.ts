@@ -86,10 +86,10 @@ export function viewPod(pod: Pod): PodView {
   const waiting = [...(pod.status?.initContainerStatuses ?? []), ...statuses].find(
     (status) => status.state?.waiting?.reason && status.state.waiting.reason !== 'PodInitializing',
   );
-  const trouble = waiting?.state?.waiting;
+  const waitingState = waiting?.state?.waiting;
   const init = initializing(pod);
-  if (trouble?.reason && trouble.reason !== 'ContainerCreating')
-    return { tone: 'failed', word: init || trouble.reason, message: trouble.message, ...counts };
+  if (waitingState?.reason && waitingState.reason !== 'ContainerCreating')
+    return { tone: 'failed', word: init || waitingState.reason, message: waitingState.message, ...counts };
   if (phase === 'Succeeded') return { tone: 'ended', word: 'Completed', ...counts };
   if (phase === 'Failed')
     return { tone: 'failed', word: init || (pod.status?.reason ?? ended(statuses) ?? 'Error'), ...counts };

@@ -41,7 +41,7 @@ export class ServiceLoad {
     const load = this.#page.serviceLoad.current;
     if (load !== this) load?.set(0);
     for (const end of this.#ends) end();
-    this.#ends = rate > 0 ? [repeat(1000 / rate, () => void this.#ask()), repeat(1000, () => this.#count())] : [];
+    this.#ends = rate > 0 ? [repeat(1000 / rate, () => void this.#poll()), repeat(1000, () => this.#count())] : [];
     this.rate = rate;
     this.#page.serviceLoad.current = rate > 0 ? this : undefined;
     if (rate > 0) return;
@@ -49,7 +49,7 @@ export class ServiceLoad {
     this.#ending = new AbortController();
   }
 
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     const { cluster } = this.#page.connection;
     const { stopped } = this.#page.clock;
     if (!cluster || stopped || this.#underWay >= most) return;

@@ -37,7 +37,7 @@ export const isThrottled = (): boolean => backlog() > bucket.busy && hasFewCores
 
 /** Batching delay in ms: after an idle period, during continuous updates, and while throttled. */
 const gathering = { first: 30, further: hasFewCores() ? 200 : 120, throttled: 500 };
-const news = new Set<() => void>();
+const pendingUpdates = new Set<() => void>();
 let isGathering = false;
 
 /**
@@ -45,14 +45,14 @@ let isGathering = false;
  * frame even for an invisible change such as a Lease renewal.
  */
 export function batchUpdate(show: () => void): void {
-  news.add(show);
+  pendingUpdates.add(show);
   if (!isGathering) later(gathering.first, flushUpdates);
   isGathering = true;
 }
 
 function flushUpdates(): void {
-  const due = [...news];
-  news.clear();
+  const due = [...pendingUpdates];
+  pendingUpdates.clear();
   isGathering = due.length > 0;
   if (isGathering) later(isThrottled() ? gathering.throttled : gathering.further, flushUpdates);
   // one that throws must not keep the others from being shown

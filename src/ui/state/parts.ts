@@ -22,8 +22,8 @@ export const viewIn = (query: string): ViewId => wordsIn(query).find(isViewId) ?
 /** The parts that a query string names, or all of them if it names no valid pane. */
 export function partsIn(query: string): readonly Part[] {
   const all = Object.keys(parts) as Part[];
-  const asked = wordsIn(query).map((word) => (isViewId(word) ? 'picture' : word));
-  const found = all.filter((part) => asked.includes(part));
+  const requested = wordsIn(query).map((word) => (isViewId(word) ? 'picture' : word));
+  const found = all.filter((part) => requested.includes(part));
   return found.some((part) => part !== 'bar') ? found : all;
 }
 

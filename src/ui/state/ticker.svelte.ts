@@ -40,7 +40,7 @@ export class Ticker {
     const page = this.#page;
     // Responses are shown on the next tick.
     const members = new MemberViews(cluster);
-    const askMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.ask(all);
+    const pollMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.ask(all);
     this.#beat = () => {
       const isAtRest = page.clock.rate === 1 && !page.clock.stopped && page.traffic.isCalm;
       this.#quietBeats = isAtRest && !this.#isWatched ? this.#quietBeats + 1 : 0;
@@ -53,10 +53,10 @@ export class Ticker {
       page.lists.leases.catchUp();
       if (JSON.stringify(members.told) !== JSON.stringify(page.connection.etcdNow))
         page.connection.etcdNow = members.told;
-      askMembers(!isAtRest);
+      pollMembers(!isAtRest);
     };
     page.clock.read(cluster);
-    askMembers(true);
+    pollMembers(true);
     const ends = [cluster.clock.subscribe(() => page.clock.read(cluster)), repeat(period, this.#beat)];
     return () => {
       for (const end of ends) end();

@@ -35,7 +35,7 @@ export class Traffic {
   active = $state.raw<ReadonlyMap<string, string>>(new Map());
   /** Suppresses live traffic while rewound. */
   still = false;
-  #heard = new Set<string>();
+  #activeLinks = new Set<string>();
   readonly #doing = new Map<string, { what: string; cancel: () => void }>();
   readonly #waiting = new Map<string, Found>();
   #nextId = 1;
@@ -63,7 +63,7 @@ export class Traffic {
     const found: Found[] = [];
     for (const event of events) this.#read(event, log, store, found);
     if (!asBeats) this.#send(found.filter(({ heartbeat }) => !heartbeat));
-    for (const { heartbeat, from, to } of found) if (heartbeat || asBeats) this.#heard.add(linkKey(from, to));
+    for (const { heartbeat, from, to } of found) if (heartbeat || asBeats) this.#activeLinks.add(linkKey(from, to));
   }
 
   #read(
@@ -133,9 +133,9 @@ export class Traffic {
 
   /** Shows the heartbeats since the last pulse. */
   pulse(): void {
-    if (this.#heard.size === 0 && this.beats.size === 0) return;
-    this.beats = this.#heard;
-    this.#heard = new Set();
+    if (this.#activeLinks.size === 0 && this.beats.size === 0) return;
+    this.beats = this.#activeLinks;
+    this.#activeLinks = new Set();
   }
 }
 

@@ -16,13 +16,13 @@ export interface Screen {
 
 export class Command {
   readonly #screen: Screen;
-  readonly #remarks: ConnectionHints;
+  readonly #hints: ConnectionHints;
   readonly #abort = new AbortController();
   readonly #resizes = new Set<(columns: number, rows: number) => void>();
   #stdin: ReadableStreamDefaultController<Uint8Array> | undefined;
   /** Input that the command has not read yet. */
   #typed = '';
-  #asked = false;
+  #inputRequested = false;
   #ended = false;
   #closed = false;
   #raw = false;
@@ -31,7 +31,7 @@ export class Command {
 
   constructor(screen: Screen, explain: ExplainCall) {
     this.#screen = screen;
-    this.#remarks = new ConnectionHints((data) => screen.write(data), explain);
+    this.#hints = new ConnectionHints((data) => screen.write(data), explain);
   }
 
   /** Runs to the end; resolves with the exit code. */
@@ -41,7 +41,7 @@ export class Command {
     io: Omit<ShellIo, 'stdout' | 'stderr'>,
   ): Promise<number> {
     const screen = this.#screen;
-    const remarks = this.#remarks;
+    const hints = this.#hints;
     const tty: KubectlTty = {
       get columns() {
         return screen.columns();
@@ -63,7 +63,7 @@ export class Command {
           this.#stdin = controller;
         },
         pull: () => {
-          this.#asked = true;
+          this.#inputRequested = true;
           this.#deliver();
         },
       },
@@ -74,15 +74,15 @@ export class Command {
       stdin,
       tty,
       signal: this.#abort.signal,
-      stdout: (data) => remarks.write(data),
-      stderr: (data) => remarks.write(data),
+      stdout: (data) => hints.write(data),
+      stderr: (data) => hints.write(data),
       hint: (sentence) => {
-        if (!examMode.on) remarks.write(formatHint(sentence));
+        if (!examMode.on) hints.write(formatHint(sentence));
       },
-      quoting: (speaker) => {
-        remarks.speaker = speaker;
+      quoting: (source) => {
+        hints.speaker = source;
       },
-    }).finally(() => remarks.shown);
+    }).finally(() => hints.shown);
   }
 
   /** Keys typed while it runs. */
@@ -164,12 +164,12 @@ export class Command {
   }
 
   #deliver(): void {
-    if (this.#asked && this.#typed) {
+    if (this.#inputRequested && this.#typed) {
       // In canonical mode, a read returns one line.
       const end = this.#raw ? 0 : this.#typed.indexOf('\n') + 1;
       const text = end > 0 ? this.#typed.slice(0, end) : this.#typed;
       this.#typed = this.#typed.slice(text.length);
-      this.#asked = false;
+      this.#inputRequested = false;
       this.#stdin?.enqueue(new TextEncoder().encode(text));
     }
     if (this.#ended && !this.#typed) this.#close();

@@ -33,7 +33,7 @@ export class ConnectionHints {
   readonly #show: (data: Output) => void;
   readonly #explain: ExplainCall;
   readonly #decoder = new TextDecoder();
-  readonly #made = new Set<string>();
+  readonly #shownHints = new Set<string>();
   #diagnosisCount = 0;
   #printed = '';
   #waiting: Promise<void> | undefined;
@@ -51,14 +51,14 @@ export class ConnectionHints {
   write(data: Output): void {
     const calls = this.#callsIn(data);
     if (calls.length === 0) {
-      this.#inTurn(data);
+      this.#enqueue(data);
       return;
     }
     // a prompt may follow in the same piece
     const end = (typeof data === 'string' ? data.lastIndexOf('\n') : data.lastIndexOf(10)) + 1;
-    this.#inTurn(data.slice(0, end));
-    for (const call of calls) this.#inTurn(this.#remarkOn(call));
-    this.#inTurn(data.slice(end));
+    this.#enqueue(data.slice(0, end));
+    for (const call of calls) this.#enqueue(this.#remarkOn(call));
+    this.#enqueue(data.slice(end));
   }
 
   #callsIn(data: Output): FailedConnection[] {
@@ -81,12 +81,12 @@ export class ConnectionHints {
 
   async #remarkOn(call: FailedConnection): Promise<string> {
     const sentence = await Promise.race([this.#explain(call).catch(() => undefined), pause(timeoutMs)]);
-    if (!sentence || this.#made.has(sentence)) return '';
-    this.#made.add(sentence);
+    if (!sentence || this.#shownHints.has(sentence)) return '';
+    this.#shownHints.add(sentence);
     return formatHint(sentence);
   }
 
-  #inTurn(output: Output | Promise<string>): void {
+  #enqueue(output: Output | Promise<string>): void {
     const show = (data: Output) => void (data.length > 0 && this.#show(data));
     if (!this.#waiting && !(output instanceof Promise)) {
       show(output);

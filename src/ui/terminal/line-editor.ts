@@ -275,18 +275,18 @@ export class LineEditor {
 
   async #complete(): Promise<void> {
     const before = this.#line.slice(0, this.#cursor);
-    const answer = await this.#host.complete?.(before).catch(() => undefined);
+    const completions = await this.#host.complete?.(before).catch(() => undefined);
     // The user kept typing during the lookup.
-    if (!answer || this.#busy || this.#line.slice(0, this.#cursor) !== before) return;
-    const word = before.slice(answer.start);
-    const found = answer.candidates;
+    if (!completions || this.#busy || this.#line.slice(0, this.#cursor) !== before) return;
+    const word = before.slice(completions.start);
+    const found = completions.candidates;
     if (found.length === 0) return;
     const common = found.reduce((shared, each) => {
       let i = 0;
       while (i < shared.length && shared[i] === each[i]) i++;
       return shared.slice(0, i);
     });
-    const only = found.length === 1 && answer.space;
+    const only = found.length === 1 && completions.space;
     if (common.length > word.length || only) {
       const added = common.slice(word.length) + (only && this.#line[this.#cursor] !== ' ' ? ' ' : '');
       this.#line = before + added + this.#line.slice(this.#cursor);
@@ -344,9 +344,9 @@ export class LineEditor {
 
   #draw(): void {
     const columns = Math.max(8, this.#host.columns());
-    const asked = this.#search && `(reverse-i-search)\`${this.#search.text}': `;
-    const prompt = asked
-      ? { text: asked, width: asked.length }
+    const searchPrompt = this.#search && `(reverse-i-search)\`${this.#search.text}': `;
+    const prompt = searchPrompt
+      ? { text: searchPrompt, width: searchPrompt.length }
       : this.#open
         ? { text: '> ', width: 2 }
         : this.#prompt();

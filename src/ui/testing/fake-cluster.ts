@@ -53,7 +53,7 @@ export class FakeCluster implements Cluster {
   #processes: ProcessStatus[];
   #held: readonly Gate[] = [];
   readonly #cuts = new Partitions([], () => {});
-  readonly #troubles = new Map<string, ProcessFaults>();
+  readonly #faults = new Map<string, ProcessFaults>();
   readonly #onProcesses = new Set<(processes: readonly ProcessStatus[]) => void>();
   readonly #onClock = new Set<() => void>();
   readonly delay: number;
@@ -135,8 +135,8 @@ export class FakeCluster implements Cluster {
     router: {},
     setRouter: (router) => void Object.assign(this.faults, { router }),
     cuts: this.#cuts.cuts,
-    troubles: this.#troubles,
-    setTrouble: (name, trouble) => void this.#troubles.set(name, trouble),
+    troubles: this.#faults,
+    setTrouble: (name, faults) => void this.#faults.set(name, faults),
     kill: (name) => {
       this.#set(name, 'killed');
       if (name === this.#leader) {
@@ -215,7 +215,7 @@ export class FakeCluster implements Cluster {
       },
     };
     this.objects.set(key, stored);
-    this.#tell(resource, before ? 'MODIFIED' : 'ADDED', stored);
+    this.#notify(resource, before ? 'MODIFIED' : 'ADDED', stored);
     const { name, namespace, uid } = stored.metadata;
     void this.gate('kube-apiserver-1', {
       gate: 'committed',
@@ -231,11 +231,11 @@ export class FakeCluster implements Cluster {
     const object = this.objects.get(key);
     if (!object) return false;
     this.objects.delete(key);
-    this.#tell(resource, 'DELETED', object);
+    this.#notify(resource, 'DELETED', object);
     return true;
   }
 
-  #tell(resource: string, type: string, object: Any): void {
+  #notify(resource: string, type: string, object: Any): void {
     for (const watcher of this.#watchers)
       if (watcher.resource === resource) watcher.push(`${JSON.stringify({ type, object })}\n`);
   }

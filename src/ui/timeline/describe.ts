@@ -44,7 +44,7 @@ function isDetail(event: UnplacedEvent): boolean {
     case 'reconcile':
       // Legacy Endpoints duplicate the EndpointSlices.
       return (
-        !isDecision(event) || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewcomer(event)
+        !isDecision(event) || will.includes(' Endpoints ') || subject?.kind === 'ResourceQuota' || isNewNode(event)
       );
     case 'schedule':
       // then the scheduler binds it
@@ -59,7 +59,7 @@ function isDetail(event: UnplacedEvent): boolean {
 }
 
 /** A new node starts with the not-ready taint, so keeping it is not worth a row. */
-function isNewcomer({ will = '', saw }: UnplacedEvent): boolean {
+function isNewNode({ will = '', saw }: UnplacedEvent): boolean {
   const taint = 'node.kubernetes.io/not-ready:NoSchedule';
   return will.startsWith('taint Node ') && will.includes(taint) && [plain(saw)?.['taints']].flat().includes(taint);
 }
@@ -105,9 +105,9 @@ export function describeEvent(event: UnplacedEvent): string {
       return typeof pid === 'number' && pid > 0 ? `${will} as process ${pid}` : (will ?? subject);
     }
     case 'raft': {
-      const said = plain(event.detail);
+      const detail = plain(event.detail);
       if (will) return will;
-      return said ? `${String(said['role'] ?? 'member')}, commit index ${String(said['commit'] ?? '?')}` : '';
+      return detail ? `${String(detail['role'] ?? 'member')}, commit index ${String(detail['commit'] ?? '?')}` : '';
     }
     default:
       return will ?? subject;
@@ -155,18 +155,18 @@ export function keyEventsOf(
   causesOf: (event: TraceEvent) => readonly TraceEvent[],
 ): TraceEvent[] {
   const within = new Set(chain);
-  const kept = new Set(chain.filter((event, i) => i === 0 || i === chain.length - 1 || weightOf(event) === 'main'));
+  const retained = new Set(chain.filter((event, i) => i === 0 || i === chain.length - 1 || weightOf(event) === 'main'));
   const seen = new Set<TraceEvent>();
-  const open = [...kept];
+  const open = [...retained];
   for (let next = open.pop(); next; next = open.pop()) {
     for (const cause of causesOf(next)) {
-      if (seen.has(cause) || kept.has(cause) || !within.has(cause)) continue;
+      if (seen.has(cause) || retained.has(cause) || !within.has(cause)) continue;
       seen.add(cause);
-      if (cause.gate === 'watch event') kept.add(cause);
+      if (cause.gate === 'watch event') retained.add(cause);
       open.push(cause);
     }
   }
-  return chain.filter((event) => kept.has(event));
+  return chain.filter((event) => retained.has(event));
 }
 
 function plain(value: Json | undefined): Readonly<Record<string, Json>> | undefined {

@@ -36,7 +36,7 @@ export interface BackgroundRow {
 export type Row = ActionRow | BackgroundRow;
 
 /** Cluster ms without a row after which the cluster counts as idle. */
-const calm = 8000;
+const quietPeriodMs = 8000;
 /** How many rows back an event may join an action (`far` for a failing one), and within how many cluster ms. */
 const near = 12;
 const far = 200;
@@ -78,7 +78,7 @@ export class Rows {
       if (this.#folds) this.#hush(event);
       return;
     }
-    if (this.#quiet.events.length > 0 && event.time - this.#last > calm) {
+    if (this.#quiet.events.length > 0 && event.time - this.#last > quietPeriodMs) {
       this.#rows.push(this.#quiet);
       this.#quiet = { after: event.seq, counts: {}, events: [] };
     } else if (this.#quiet.events.length === 0) this.#quiet.after = event.seq;
@@ -131,17 +131,17 @@ export class Rows {
   #actionOf(event: TraceEvent): ActionRow | undefined {
     if (isYours(event)) return undefined;
     const actions: ActionRow[] = [];
-    let calmSince = false;
+    let quietSince = false;
     for (const [back, row] of this.#rows.slice(-far).reverse().entries()) {
       if (!('key' in row)) {
-        calmSince = true;
+        quietSince = true;
         continue;
       }
       const newest = row.events.at(-1)!;
       if (isYours(newest)) {
         if (event.time - newest.time > oneApply) break;
       } else if (isFailing(row.key)) actions.push(row);
-      else if (back < near && (isRetried(row.key) || (!calmSince && event.time - newest.time < together)))
+      else if (back < near && (isRetried(row.key) || (!quietSince && event.time - newest.time < together)))
         actions.push(row);
     }
     return findAction(event, actions);

@@ -19,7 +19,7 @@ export class TimelineView {
   /** There may be more that matches the filter. */
   searching = $state(false);
   readonly #timeline: TimelineState;
-  #made: Rows | undefined;
+  #cachedRows: Rows | undefined;
   #search: Search | undefined;
   #rest = () => {};
   #read = 0;
@@ -34,7 +34,7 @@ export class TimelineView {
   begin(log: TraceLog): void {
     const { asked, text, gate, detail } = this.#timeline;
     this.#rest();
-    this.#made = undefined;
+    this.#cachedRows = undefined;
     this.#search = undefined;
     this.searching = false;
     this.#whole = new Set();
@@ -44,7 +44,7 @@ export class TimelineView {
     }
     const wanted = text.trim().toLowerCase();
     if (detail === 'main' && !wanted && !gate) {
-      this.#made = new Rows({ folds: true, keeps: (event) => this.#shows(event, false) });
+      this.#cachedRows = new Rows({ folds: true, keeps: (event) => this.#shows(event, false) });
       this.#read = 0;
       this.update(log);
       return;
@@ -58,17 +58,17 @@ export class TimelineView {
         this.#shows(event, wanted !== '') &&
         (!wanted || `${lineOf(event)} ${narrate(event, log)}`.toLowerCase().includes(wanted)),
     );
-    this.#look(this.#search);
+    this.#runSearch(this.#search);
   }
 
   /** Searches until there are enough rows, yielding between slices. */
-  #look(search: Search): void {
+  #runSearch(search: Search): void {
     this.#rest();
     this.searching = !search.look(slice, this.#timeline.limit);
     const rows = new Rows({ folds: false, keeps: () => true });
     rows.add(search.newest(this.#timeline.limit));
     this.rows = rows.newest(this.#timeline.limit);
-    if (this.searching) this.#rest = later(0, () => this.#look(search));
+    if (this.searching) this.#rest = later(0, () => this.#runSearch(search));
   }
 
   /** Cancels the search. */
@@ -80,12 +80,12 @@ export class TimelineView {
   update(log: TraceLog): void {
     const fresh = log.events({ afterSeq: this.#read });
     this.#read = fresh.at(-1)?.seq ?? this.#read;
-    if (this.#made) {
-      this.#made.add(fresh);
-      this.rows = this.#made.newest(this.#timeline.limit);
+    if (this.#cachedRows) {
+      this.#cachedRows.add(fresh);
+      this.rows = this.#cachedRows.newest(this.#timeline.limit);
     } else if (this.#search) {
       this.#search.add(fresh);
-      this.#look(this.#search);
+      this.#runSearch(this.#search);
     } else if (
       this.#timeline.asked?.direction === 'outcome' &&
       fresh.some((event) => log.causesOf(event).some((cause) => this.#whole.has(cause)))

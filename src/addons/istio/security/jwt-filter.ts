@@ -36,11 +36,11 @@ const defaultLocations: Partial<JwtProvider> = {
 
 function removeParameter(request: HttpRequest, name: string): void {
   const path = pathOf(request);
-  const kept = request.target
+  const retained = request.target
     .slice(path.length + 1)
     .split('&')
     .filter((pair) => !new URLSearchParams(pair).has(name));
-  request.target = kept.length > 0 ? `${path}?${kept.join('&')}` : path;
+  request.target = retained.length > 0 ? `${path}?${retained.join('&')}` : path;
 }
 
 /** Repeated values are joined into one malformed token, so that the application never gets an unverified one. */

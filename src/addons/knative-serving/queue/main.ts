@@ -47,7 +47,7 @@ export async function runQueueProxy(env: Env, host: ContainerHost): Promise<void
   const client = new HttpClient(host);
   const isReady = readinessProber(host, JSON.parse(host.env['SERVING_READINESS_PROBE'] ?? '{}'), user.port);
 
-  async function answerProbe(name: string) {
+  async function handleProbe(name: string) {
     if (name !== 'queue') return textResponse(400, `unexpected probe header value: ${name}\n`);
     if (drainer.draining) return textResponse(503, 'shutting down\n');
     return (await isReady()) ? textResponse(200, 'queue') : textResponse(503);
@@ -56,7 +56,7 @@ export async function runQueueProxy(env: Env, host: ContainerHost): Promise<void
   function handle(request: ServerRequest) {
     const { headers } = request;
     const probe = headers.get(probeHeader);
-    if (probe) return answerProbe(probe);
+    if (probe) return handleProbe(probe);
     drainer.recordRequest();
     headers.delete(revisionHeader);
     headers.delete(namespaceHeader);

@@ -19,12 +19,12 @@ export interface AuthorizationQuestion {
   serviceAccount?: { namespace: string; name: string };
 }
 
-interface AuthorizationAnswer {
+interface AuthorizationDecision {
   allowed: boolean;
   reason: string;
 }
 
-type Authorize = (question: AuthorizationQuestion) => AuthorizationAnswer;
+type Authorize = (question: AuthorizationQuestion) => AuthorizationDecision;
 type Part = Partial<AuthorizationQuestion>;
 
 abstract class Builder extends OpaqueValue {
@@ -54,8 +54,8 @@ export class ResourceCheck extends Builder {
 }
 class Decision extends OpaqueValue {
   readonly typeName = 'kubernetes.authorization.Decision';
-  readonly answer: AuthorizationAnswer;
-  constructor(answer: AuthorizationAnswer) {
+  readonly answer: AuthorizationDecision;
+  constructor(answer: AuthorizationDecision) {
     super();
     this.answer = answer;
   }

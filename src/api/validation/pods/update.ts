@@ -75,10 +75,10 @@ function checkDeadline(errors: FieldErrorList, now: number | undefined, old: num
 }
 
 function checkTolerations(errors: FieldErrorList, now: readonly Toleration[], old: readonly Toleration[]): void {
-  const kept = old.every((toleration) =>
+  const preserved = old.every((toleration) =>
     now.some((each) => same({ ...each, tolerationSeconds: 0 }, { ...toleration, tolerationSeconds: 0 })),
   );
-  if (!kept)
+  if (!preserved)
     errors.push(
       forbidden(specPath.child('tolerations'), 'existing toleration can not be modified except its tolerationSeconds'),
     );

@@ -271,10 +271,10 @@ const restricted: Check[] = [
       if (windows(pod)) return undefined;
       const extra = ({ securityContext: own }: Container) =>
         (own?.capabilities?.add ?? []).filter((name) => name !== 'NET_BIND_SERVICE');
-      const kept = pod.containers.filter(({ securityContext: own }) => !own?.capabilities?.drop?.includes('ALL'));
+      const violating = pod.containers.filter(({ securityContext: own }) => !own?.capabilities?.drop?.includes('ALL'));
       const added = pod.containers.filter((container) => extra(container).length > 0);
       const parts = [
-        ...(kept.length > 0 ? [`${named(kept)} must set securityContext.capabilities.drop=["ALL"]`] : []),
+        ...(violating.length > 0 ? [`${named(violating)} must set securityContext.capabilities.drop=["ALL"]`] : []),
         ...(added.length > 0
           ? [
               `${named(added)} must not include ${quoted(distinct(added.flatMap(extra)))} in securityContext.capabilities.add`,

@@ -12,7 +12,7 @@ const volumePrefix = 'kube-api-access-';
 
 export function serviceAccount(catalog: Catalog): AdmissionPlugin {
   /** For a pod creation, returns the pod and a factory for Forbidden errors. */
-  function made(attributes: AdmissionAttributes) {
+  function podCreation(attributes: AdmissionAttributes) {
     const { operation, resource, subresource, object } = attributes;
     const pod = object as unknown as Pod | undefined;
     if (operation !== 'CREATE' || subresource !== '' || resource.group !== '' || resource.resource !== 'pods') return;
@@ -20,9 +20,9 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
       pod?.spec && { pod, refuse: (why: string) => newForbidden(resource.groupResource, calledIn(attributes), why) }
     );
   }
-  type Made = NonNullable<ReturnType<typeof made>>;
+  type PodCreation = NonNullable<ReturnType<typeof podCreation>>;
   async function accountOf(
-    { pod, refuse }: Made,
+    { pod, refuse }: PodCreation,
     { namespace, context }: AdmissionAttributes,
   ): Promise<ServiceAccount> {
     const name = pod.spec.serviceAccountName as string;
@@ -42,7 +42,7 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
     name: 'ServiceAccount',
     resources: ['pods'],
     async mutate(attributes) {
-      const it = made(attributes);
+      const it = podCreation(attributes);
       if (!it) return undefined;
       const { pod } = it;
       if (isMirror(pod)) return checkMirror(it);
@@ -57,7 +57,7 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
       return attributes.object;
     },
     async validate(attributes) {
-      const it = made(attributes);
+      const it = podCreation(attributes);
       if (!it) return;
       if (isMirror(it.pod)) return void checkMirror(it);
       const { namespace } = attributes;

@@ -43,7 +43,7 @@ function compilePolicy(policy: MutatingAdmissionPolicy): CompiledPolicy {
   const { spec } = policy;
   const { scope, variables } = preparedVariables(spec ?? {}, true);
   const plain = { ...scope, variables: new Map() };
-  const made: CompiledPolicy = {
+  const compiledPolicy: CompiledPolicy = {
     variables,
     conditions: (spec?.matchConditions ?? []).map(({ expression }) => prepare(expression, plain, ['bool'])),
     mutations: (spec?.mutations ?? []).map((mutation) => {
@@ -51,8 +51,8 @@ function compilePolicy(policy: MutatingAdmissionPolicy): CompiledPolicy {
       return { patchType: mutation.patchType, expression: prepare(text, scope, [type]) };
     }),
   };
-  compiled.set(policy, made);
-  return made;
+  compiled.set(policy, compiledPolicy);
+  return compiledPolicy;
 }
 
 export function mutatingPolicies(catalog: Catalog, authorizer: () => Authorizer): AdmissionPlugin {

@@ -31,7 +31,7 @@ function compilePolicy(policy: ValidatingAdmissionPolicy): CompiledPolicy {
   const { spec } = policy;
   const { scope, variables } = preparedVariables(spec);
   const plain = { ...scope, variables: new Map() };
-  const made: CompiledPolicy = {
+  const compiledPolicy: CompiledPolicy = {
     variables,
     conditions: (spec.matchConditions ?? []).map(({ expression }) => prepare(expression, plain, ['bool'])),
     validations: (spec.validations ?? []).map((its) => ({
@@ -46,8 +46,8 @@ function compilePolicy(policy: ValidatingAdmissionPolicy): CompiledPolicy {
       value: prepare(valueExpression, scope, ['string', 'null', 'dyn']),
     })),
   };
-  compiled.set(policy, made);
-  return made;
+  compiled.set(policy, compiledPolicy);
+  return compiledPolicy;
 }
 
 interface Decision {

@@ -6,7 +6,7 @@ export class ProtobufWriter {
   #bytes = new Uint8Array(256);
   #length = 0;
 
-  #room(more: number): void {
+  #reserve(more: number): void {
     if (this.#length + more <= this.#bytes.length) return;
     const grown = new Uint8Array(Math.max(this.#bytes.length * 2, this.#length + more));
     grown.set(this.#bytes.subarray(0, this.#length));
@@ -15,7 +15,7 @@ export class ProtobufWriter {
 
   /** A number from 0 to 2^53, or any bigint as 64 bits in two's complement. */
   varint(value: number | bigint): void {
-    this.#room(10);
+    this.#reserve(10);
     if (typeof value === 'number' && value >= 0) {
       let rest = value;
       while (rest > 127) {
@@ -48,7 +48,7 @@ export class ProtobufWriter {
 
   double(field: number, value: number): void {
     this.#tag(field, 1);
-    this.#room(8);
+    this.#reserve(8);
     new DataView(this.#bytes.buffer).setFloat64(this.#length, value, true);
     this.#length += 8;
   }
@@ -72,7 +72,7 @@ export class ProtobufWriter {
 
   /** Appends bytes without a tag or length. */
   raw(value: Uint8Array): void {
-    this.#room(value.length);
+    this.#reserve(value.length);
     this.#bytes.set(value, this.#length);
     this.#length += value.length;
   }

@@ -77,10 +77,10 @@ export async function pairWithAgent(file: string, address: string, code: string,
       socket.once('secureConnect', () => {
         const { raw, fingerprint256: agent } = (socket as TLSSocket).getPeerCertificate();
         const certificates = { agent, server };
-        outgoing.once('response', (answer) => {
-          text(answer).then((said) => {
-            if (answer.statusCode !== 200) reject(new Error(`the agent at ${address} responded: ${said.trim()}`));
-            else if (sameSecret(said, proofOf('agent', code, certificates))) resolve(pemOf(raw));
+        outgoing.once('response', (response) => {
+          text(response).then((body) => {
+            if (response.statusCode !== 200) reject(new Error(`the agent at ${address} responded: ${body.trim()}`));
+            else if (sameSecret(body, proofOf('agent', code, certificates))) resolve(pemOf(raw));
             else reject(new Error(`the server at ${address} does not know the code`));
           }, failed);
         });

@@ -78,7 +78,7 @@ function parse(bytes: Uint8Array): SpdyHeaders {
 
 /** Encodes header blocks without compression, because a stream server's replies are empty. */
 export class HeaderEncoder {
-  #begun = false;
+  #started = false;
 
   /** Throws a RangeError when the headers need more than 65,535 bytes. */
   encode(headers: SpdyHeaders): Uint8Array {
@@ -97,8 +97,8 @@ export class HeaderEncoder {
     // A sync flush, which Go's zlib waits for.
     const flush = Uint8Array.of(0, 0, 0, 0xff, 0xff);
     // The zlib header: compression method, preset dictionary flag and dictionary ID.
-    const head = this.#begun ? [] : [Uint8Array.of(0x78, 0x20), uint32(dictionaryAdler32)];
-    this.#begun = true;
+    const head = this.#started ? [] : [Uint8Array.of(0x78, 0x20), uint32(dictionaryAdler32)];
+    this.#started = true;
     return Buffer.concat([...head, stored, ...content, flush]);
   }
 }

@@ -115,9 +115,9 @@ async function rebuildMembers(cluster: WorkerCluster, store: string): Promise<vo
   const { createMemoryDisks } = await import('../../../env/simulated/memory-disk.ts');
   const { config } = cluster;
   await restoreMembers(store, config, createMemoryDisks().open);
-  const kept = backupDisk(cluster);
-  await kept.put(returning, new TextEncoder().encode(store));
+  const backup = backupDisk(cluster);
+  await backup.put(returning, new TextEncoder().encode(store));
   await deleteIndexedDbDisks(diskOf(config.name, 'etcd-'));
   await restoreMembers(store, config, (process) => openIndexedDbDisk(diskOf(config.name, process)));
-  await kept.delete(returning);
+  await backup.delete(returning);
 }

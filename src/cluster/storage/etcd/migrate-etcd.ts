@@ -40,7 +40,10 @@ const arriving = (holder: string) => `${holder}#arrives`;
 export const sandboxOf = (mark: string) => mark.split('#', 1)[0];
 
 /** Runs `work` against an etcd, giving up if it stops responding. */
-async function ask<T>(store: EtcdAccess, work: (client: EtcdClient, calls: Transport) => Promise<T>): Promise<T> {
+async function withClient<T>(
+  store: EtcdAccess,
+  work: (client: EtcdClient, calls: Transport) => Promise<T>,
+): Promise<T> {
   const clock = new ScaledClock();
   try {
     const calls = new HttpTransport({ ...store, clock, random: systemRandom });
@@ -53,15 +56,15 @@ async function ask<T>(store: EtcdAccess, work: (client: EtcdClient, calls: Trans
 async function read(store: EtcdAccess, at?: number): Promise<Content> {
   const kvs: KeyValue[] = [];
   const leases: Content['leases'] = new Map();
-  const revision = await ask(store, async (client, calls) => {
+  const revision = await withClient(store, async (client, calls) => {
     let { key } = objects;
     let revision = at;
     for (;;) {
-      const answer = await client.range({ ...objects, key, limit: page, ...(revision ? { revision } : {}) });
-      revision ??= answer.revision;
-      kvs.push(...answer.kvs);
-      if (!answer.more) break;
-      key = `${answer.kvs.at(-1)?.key}\0`;
+      const response = await client.range({ ...objects, key, limit: page, ...(revision ? { revision } : {}) });
+      revision ??= response.revision;
+      kvs.push(...response.kvs);
+      if (!response.more) break;
+      key = `${response.kvs.at(-1)?.key}\0`;
     }
     for (const ID of new Set(kvs.map(({ lease }) => lease))) {
       if (ID === '0') continue;
@@ -103,12 +106,12 @@ export async function openTarget(server: LocalServer, addresses: readonly string
     /** The owner marker of an earlier complete migration, by this sandbox or another, if any. */
     holds,
     /** Takes ownership from the previous holder and keeps the data. */
-    takeUp: () => ask(target, (client) => writeIf(client, markedAt(revision), mark(holder))),
+    takeUp: () => withClient(target, (client) => writeIf(client, markedAt(revision), mark(holder))),
     /** Replaces the target's data with the source's. */
     async fill(source: EtcdAccess): Promise<void> {
       const content = await read(source);
       await Promise.race([
-        ask(target, (client) => write(client, content, holder, revision)),
+        withClient(target, (client) => write(client, content, holder, revision)),
         closed.then((error) => Promise.reject(error)),
       ]);
     },
@@ -126,11 +129,11 @@ async function check(target: EtcdAccess, holder: string): Promise<{ revision: nu
   const clusters = new Set<string | undefined>();
   for (const endpoint of target.endpoints) {
     const one = { ...target, endpoints: [endpoint] };
-    const status = await ask(one, (_, calls) => calls.call<StatusResponse>('/v3/maintenance/status', {}));
+    const status = await withClient(one, (_, calls) => calls.call<StatusResponse>('/v3/maintenance/status', {}));
     clusters.add(status.header?.clusterId);
   }
   if (clusters.size > 1) throw new Error(`${target.endpoints.join(' and ')} are not members of the same etcd cluster`);
-  return ask(target, async (client) => {
+  return withClient(target, async (client) => {
     const [held, mark] = [await client.range({ ...objects, limit: 1 }), await client.range({ key: holderKey })];
     const { value = '', modRevision = 0 } = mark.kvs[0] ?? {};
     const holds = held.kvs.length === 0 || value.endsWith(arriving('')) ? '' : value;

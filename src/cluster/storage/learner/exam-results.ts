@@ -47,13 +47,13 @@ export const removeResult = (id: string): void => localStorage.removeItem(prefix
 /** The setting in which a sandbox file carries all results. It is never in localStorage. */
 export const resultsSetting = 'drydock/exam-results';
 
-export const resultsInFile = (kept: Readonly<Settings>): Entry[] =>
-  resultsIn(attempt(() => JSON.parse(kept[resultsSetting] ?? '')));
+export const resultsInFile = (stored: Readonly<Settings>): Entry[] =>
+  resultsIn(attempt(() => JSON.parse(stored[resultsSetting] ?? '')));
 
 /** The results that the learner must be asked about, because they may be someone else's. */
-export function newResultsInFile(kept: Readonly<Settings>): Entry[] {
+export function newResultsInFile(stored: Readonly<Settings>): Entry[] {
   const own = new Set(storedResults().map(([, result]) => withoutTexts(result)));
-  return resultsInFile(kept).filter(([, result]) => !own.has(withoutTexts(result)));
+  return resultsInFile(stored).filter(([, result]) => !own.has(withoutTexts(result)));
 }
 
 export const examResultsData: LearnerData = {

@@ -34,10 +34,10 @@ export function renameLessons(content: SandboxContent, ids: LessonIds): SandboxC
       .map((name, at, all) => (all[at - 1] === basename(lessonStash) ? rename(name) : name))
       .join('/');
   const inValues = (json: string) => json.replace(/(?<=")~[\w.~-]+(?="(?!:))/g, rename);
-  const kept = Object.entries(content.kept).map(([key, json]) => [
+  const settings = Object.entries(content.kept).map(([key, json]) => [
     inPath(key),
     settingsWithIds.includes(key) ? inValues(json) : json,
   ]);
   const entries = content.entries?.map((entry) => ({ ...entry, path: inPath(entry.path) }));
-  return { ...content, kept: Object.fromEntries(kept), ...(entries && { entries }) };
+  return { ...content, kept: Object.fromEntries(settings), ...(entries && { entries }) };
 }

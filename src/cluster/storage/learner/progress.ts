@@ -170,9 +170,9 @@ const achievements = (settings: Settings): string[] =>
   });
 
 /** Whether this browser has progress of its own, to which the file would add. */
-export function needsProgressConsent(kept: Settings): boolean {
+export function needsProgressConsent(stored: Settings): boolean {
   const own = new Set(achievements(storedSettings()));
-  return own.size > 0 && achievements(kept).some((each) => !own.has(each));
+  return own.size > 0 && achievements(stored).some((each) => !own.has(each));
 }
 
 /** Titles by progress key. Of two versions in an old file, the first has the progress. */
@@ -191,19 +191,19 @@ function mergePath(settings: Settings): void {
 }
 
 /** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
-export async function mergeProgress(kept: Settings, sandboxId: string): Promise<void> {
+export async function mergeProgress(stored: Settings, sandboxId: string): Promise<void> {
   upgradeRecords();
   const merge = (entry: Entry, target = entry) => {
-    const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(kept[stateKeyOf(entry)]));
+    const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(stored[stateKeyOf(entry)]));
     const key = scopedKey(stateKeyOf(target), sandboxId);
     if ((state.started || isLegacyProgress(entry.stored)) && localStorage.getItem(key) === null) write(key, state);
     addProgress(target, state.started ? sandboxId : '');
   };
-  const entries = entriesIn(kept);
+  const entries = entriesIn(stored);
   // before the lessons, which are large and may not fit
   for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
-  mergePath(kept);
-  const lessons = lessonsIn(kept);
+  mergePath(stored);
+  const lessons = lessonsIn(stored);
   await importedLessonsData.merge(lessons, () => undefined);
   const [titles, own] = [titlesOf(lessons), await listImportedLessons()];
   for (const entry of entries) if (entry.id.startsWith('~')) merge(entry, relocate(entry, titles, own));

@@ -44,10 +44,13 @@ export function findTask(list: readonly ImportedLesson[], id: string, origin: Ta
 }
 
 /** Adds origins to the sitting of an earlier release, before it leaves the browser in which its IDs are valid. */
-export function withTaskOrigins(kept: Record<string, string>, list: readonly ImportedLesson[]): Record<string, string> {
-  const sitting = attempt(() => JSON.parse(kept[sittingSetting] ?? ''));
-  if (!Array.isArray(sitting?.tasks) || sitting.origins) return kept;
+export function withTaskOrigins(
+  retained: Record<string, string>,
+  list: readonly ImportedLesson[],
+): Record<string, string> {
+  const sitting = attempt(() => JSON.parse(retained[sittingSetting] ?? ''));
+  if (!Array.isArray(sitting?.tasks) || sitting.origins) return retained;
   const origins = list.filter(({ id }) => sitting.tasks.includes(id)).map((task) => [task.id, originOf(task)]);
-  if (origins.length === 0) return kept;
-  return { ...kept, [sittingSetting]: JSON.stringify({ ...sitting, origins: Object.fromEntries(origins) }) };
+  if (origins.length === 0) return retained;
+  return { ...retained, [sittingSetting]: JSON.stringify({ ...sitting, origins: Object.fromEntries(origins) }) };
 }

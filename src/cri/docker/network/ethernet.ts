@@ -67,7 +67,7 @@ export class HostEthernet {
 
   /** Updates the routes to other nodes' pod CIDRs. */
   async syncRoutes(agent: Agent, { routes }: NodeNetworkConfig): Promise<void> {
-    const stale = this.routes.filter(({ podCidr }) => !routes.some((kept) => kept.podCidr === podCidr));
+    const stale = this.routes.filter(({ podCidr }) => !routes.some((desired) => desired.podCidr === podCidr));
     await agent.batch([
       ...stale.flatMap(({ podCidr }) => ['route-delete', podCidr]),
       ...routes.flatMap(({ podCidr, via }) => ['route', podCidr, via]),

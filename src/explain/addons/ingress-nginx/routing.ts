@@ -100,8 +100,8 @@ async function takenByOlder(reader: ClusterReader, ingress: Ingress): Promise<Ex
       (http?.paths ?? []).map(({ path = '/', pathType }) => `${host}${path}${pathType === 'Exact' ? '$' : ''}`),
     );
   for (const other of await reader.list<Ingress>('Ingress')) {
-    const isRival = isOlder(other, ingress) && !isCanary(other) && other.status?.loadBalancer?.ingress?.length;
-    const taken = isRival && claims(other).find((claim) => claims(ingress).includes(claim));
+    const hasPrecedence = isOlder(other, ingress) && !isCanary(other) && other.status?.loadBalancer?.ingress?.length;
+    const taken = hasPrecedence && claims(other).find((claim) => claims(ingress).includes(claim));
     if (taken)
       return {
         state: 'stuck',

@@ -84,11 +84,11 @@ function hostFix({ services }: Snapshot, host: string, object: KubeObject) {
     services.map(({ metadata }) => metadata.name),
   );
   const similar = services.filter(({ metadata }) => metadata.name === name).map(serviceHostname);
-  const meant = similar.find((each) => each.startsWith(`${host}.`)) ?? similar[0];
+  const suggestion = similar.find((each) => each.startsWith(`${host}.`)) ?? similar[0];
   return edit(
     object,
-    meant
-      ? `Did you mean ${code(meant)}? Only a name without dots is expanded, and only within this object's namespace.`
+    suggestion
+      ? `Did you mean ${code(suggestion)}? Only a name without dots is expanded, and only within this object's namespace.`
       : 'Correct the host, or create a Service or ServiceEntry for it.',
   );
 }
@@ -176,9 +176,11 @@ export function* checkMeshHosts(snapshot: Snapshot): Messages {
     isExportedTo(b, a.metadata.namespace ?? '', snapshot.mesh.defaultVirtualServiceExportTo);
   for (const object of all)
     for (const host of hostsOf(object)) {
-      const rivals = all.filter((other) => hostsOf(other).includes(host) && sees(object, other) && sees(other, object));
-      const names = rivals.map(fullName);
-      if (rivals.length > 1)
+      const conflicting = all.filter(
+        (other) => hostsOf(other).includes(host) && sees(object, other) && sees(other, object),
+      );
+      const names = conflicting.map(fullName);
+      if (conflicting.length > 1)
         yield {
           type: 'ConflictingMeshGatewayVirtualServiceHosts',
           object,

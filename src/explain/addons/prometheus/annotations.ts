@@ -17,9 +17,9 @@ function misspellings({ annotations = {} }: Metadata): Finding[] {
     const [, prefix = '', suffix = ''] = /^(.+)_(.+)$/.exec(sanitized(key)) ?? [];
     const setting =
       closestMatch(prefix, ['prometheus_io']) && closestMatch(suffix, ['scrape', 'port', 'path', 'scheme']);
-    const meant = `prometheus.io/${setting}`;
-    if (!setting || sanitized(key) === sanitized(meant) || meant in annotations) return [];
-    return finding(`Prometheus ignores the annotation ${code(key)}.`, `Rename it to ${code(meant)}.`);
+    const suggestion = `prometheus.io/${setting}`;
+    if (!setting || sanitized(key) === sanitized(suggestion) || suggestion in annotations) return [];
+    return finding(`Prometheus ignores the annotation ${code(key)}.`, `Rename it to ${code(suggestion)}.`);
   });
 }
 

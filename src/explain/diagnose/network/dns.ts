@@ -215,10 +215,10 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
           show,
         );
   const services = await reader.list<Service>('Service');
-  const namesakes = services.filter(({ metadata }) => metadata.name === name).map(({ metadata }) => metadata.namespace);
+  const sameName = services.filter(({ metadata }) => metadata.name === name).map(({ metadata }) => metadata.namespace);
   const looksInternal =
     second === undefined || (hasNamespace && suffix.length === 0) || /\.(?:svc|cluster)(?:\.|$)/.test(host);
-  if (!looksInternal && !(hasNamespace && namesakes.length > 0))
+  if (!looksInternal && !(hasNamespace && sameName.length > 0))
     return (
       (await resolverFault(reader, pod)) ??
       finding(
@@ -227,7 +227,7 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
         show,
       )
     );
-  if (namesakes.includes(namespace))
+  if (sameName.includes(namespace))
     return finding(
       `${code(host)} is not a DNS name of the Service ${code(name)}; its full name is \`${name}.${namespace}.svc.cluster.local\`.`,
       'Use that name.',
@@ -239,12 +239,12 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
       'The containers of a pod reach each other on localhost.',
     );
   const here = services.filter(({ metadata }) => metadata.namespace === namespace).map(({ metadata }) => metadata.name);
-  const meant =
+  const suggestion =
     closestMatch(name, here) ?? here.find((each) => each.startsWith(`${name}-`) || name.startsWith(`${each}-`));
-  const guess = meant ? ` Did you mean ${code(meant)}?` : '';
-  if (namesakes[0])
+  const guess = suggestion ? ` Did you mean ${code(suggestion)}?` : '';
+  if (sameName[0])
     return finding(
-      `${absent} There is one in ${namesakes[0]}, whose name from here is \`${name}.${namesakes[0]}\`.${guess}`,
+      `${absent} There is one in ${sameName[0]}, whose name from here is \`${name}.${sameName[0]}\`.${guess}`,
       'Correct the name.',
       'kubectl get services -A',
     );

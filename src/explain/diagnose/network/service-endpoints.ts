@@ -95,14 +95,14 @@ async function checkExternalName(reader: ClusterReader, name: string): Promise<E
         'For an IP address, use a Service without a selector and create an EndpointSlice for it.',
       ),
     );
-  const meant = (await reader.list('Service'))
+  const suggestion = (await reader.list('Service'))
     .map(({ metadata }) => `${metadata.name}.${metadata.namespace}.svc.cluster.local`)
     .find((full) => full.startsWith(`${name}.`));
-  if (meant)
+  if (suggestion)
     return stuckOn(
       finding(
         `Its externalName ${code(name)} is not fully qualified, and search domains do not apply to a CNAME.`,
-        `Use ${meant}.`,
+        `Use ${suggestion}.`,
       ),
     );
   return {

@@ -199,10 +199,10 @@ async function explainConfig(reader: ClusterReader, pod: Pod, who: string, messa
     const object = await find<KubeObject & { data?: Record<string, string> }>(reader, { kind, namespace, name });
     const keys = Object.keys(object?.data ?? {});
     if (keys.includes(wanted)) return willRetry(who, `the ${kind} \`${name}\` has the key \`${wanted}\` now`);
-    const meant = closestMatch(wanted, keys);
+    const suggestion = closestMatch(wanted, keys);
     return {
       state: 'stuck',
-      sentence: `${who} cannot start: the ${kind} \`${name}\` has no key \`${wanted}\`${keys.length > 0 ? ` (it has ${formatList(keys.map((each) => `\`${each}\``))})` : ''}.${meant ? ` Did you mean \`${meant}\`?` : ''}`,
+      sentence: `${who} cannot start: the ${kind} \`${name}\` has no key \`${wanted}\`${keys.length > 0 ? ` (it has ${formatList(keys.map((each) => `\`${each}\``))})` : ''}.${suggestion ? ` Did you mean \`${suggestion}\`?` : ''}`,
       fix: {
         text: `Add the key to the ${kind}, or refer to an existing key. The container then starts automatically.`,
       },
@@ -253,11 +253,11 @@ async function missingSource(
   const namespace = pod.metadata.namespace;
   const there = (await reader.list(kind, namespace)).map(({ metadata }) => metadata.name);
   if (there.includes(name)) return willRetry(who, `the ${kind} \`${name}\` exists now`);
-  const meant = closestMatch(name, there);
+  const suggestion = closestMatch(name, there);
   const elsewhere = (await reader.list(kind)).find(({ metadata }) => metadata.name === name)?.metadata.namespace;
   return {
     state: 'stuck',
-    sentence: `${who} cannot start: there is no ${kind} \`${name}\` in the namespace ${namespace}${elsewhere ? `, only in ${elsewhere}` : ''}.${meant ? ` Did you mean \`${meant}\`?` : ''}`,
+    sentence: `${who} cannot start: there is no ${kind} \`${name}\` in the namespace ${namespace}${elsewhere ? `, only in ${elsewhere}` : ''}.${suggestion ? ` Did you mean \`${suggestion}\`?` : ''}`,
     fix: {
       text: `Correct the name, or create the ${kind}: the container then starts automatically.`,
       command: `kubectl get ${kind.toLowerCase()}s -n ${namespace}`,

@@ -52,8 +52,8 @@ async function similarImage(reader: ClusterReader, name: string): Promise<string
     .flatMap((node) => node.status?.images ?? [])
     .flatMap(({ names }) => names ?? []);
   const short = (each: string) => each.replace(/^docker\.io\/(library\/)?/, '').split(/[:@]/)[0] ?? '';
-  const meant = closestMatch(short(name), new Set(had.map(short)));
-  return meant === short(name) ? undefined : meant;
+  const suggestion = closestMatch(short(name), new Set(had.map(short)));
+  return suggestion === short(name) ? undefined : suggestion;
 }
 
 export async function explainPull(reader: ClusterReader, of: ContainerOf, message: string): Promise<Explanation> {
@@ -91,12 +91,12 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
   const advice = adviceIn(message) ?? '';
   // The image may exist in a registry that requires credentials.
   const isLocked = password.test(message);
-  const meant =
+  const suggestion =
     /^(?:did you mean|this cluster has it as) ([^?]*)/.exec(advice)?.[1] ??
     (advice ? undefined : await similarImage(reader, name));
   // The list of all images goes into the facts; advice about this image is the cause.
-  const particular = !meant && !isLocked && !/^(?:available images|images that can be had)/.test(advice) && advice;
-  const corrected = meant && !isLocked ? `${meant}${tag ? `:${tag}` : ''}` : '';
+  const particular = !suggestion && !isLocked && !/^(?:available images|images that can be had)/.test(advice) && advice;
+  const corrected = suggestion && !isLocked ? `${suggestion}${tag ? `:${tag}` : ''}` : '';
   const guess = corrected && ` Did you mean \`${corrected}\`?`;
   const absent: string[] = [];
   for (const { name: secret = '' } of pod.spec.imagePullSecrets ?? []) {

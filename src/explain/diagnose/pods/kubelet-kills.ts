@@ -14,12 +14,12 @@ export interface KubeletKill {
   fix: Fix;
 }
 
-/** `said`: the hook's output, if the kubelet reported it. */
-export function hookFails({ exec, httpGet }: LifecycleHandler = {}, said?: string): KubeletKill {
+/** `output`: the hook's output, if the kubelet reported it. */
+export function hookFails({ exec, httpGet }: LifecycleHandler = {}, output?: string): KubeletKill {
   const what = exec?.command ? `, \`${exec.command.join(' ').trim()}\`,` : '';
   const mistake = argvMistake(exec?.command ?? []);
   return {
-    because: `its postStart hook${said ? '' : what} fails${said ? `: ${sentence(said)}` : '.'}${mistake ? ` ${mistake.text}` : ''}`,
+    because: `its postStart hook${output ? '' : what} fails${output ? `: ${sentence(output)}` : '.'}${mistake ? ` ${mistake.text}` : ''}`,
     fix: mistake?.fix ?? {
       text: httpGet
         ? 'The hook sends one request as soon as the container starts, when the server may not be listening yet.'

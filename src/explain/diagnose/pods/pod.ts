@@ -194,8 +194,8 @@ async function explainLeaving(reader: ClusterReader, pod: Pod): Promise<Explanat
   const held = explainDeletion(pod);
   if (held) return held;
   const node = await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' });
-  const answers = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  if (pod.spec.nodeName && !answers)
+  const isNodeReady = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  if (pod.spec.nodeName && !isNodeReady)
     return {
       state: 'stuck',
       sentence: `It was deleted, but its node ${pod.spec.nodeName} is not Ready, so no kubelet has confirmed that its containers stopped.`,

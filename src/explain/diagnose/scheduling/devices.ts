@@ -71,7 +71,7 @@ async function explainRequests(
   const devices = slices.reduce((sum, each) => sum + (each.spec.devices?.length ?? 0), 0);
   const claims = await reader.list<ResourceV1ResourceClaim>('ResourceClaim');
   const taken = claims.filter(({ status }) => status?.allocation).map((each) => each.metadata.name);
-  const asked = options.map(({ allocationMode, count = 1, deviceClassName }) =>
+  const requested = options.map(({ allocationMode, count = 1, deviceClassName }) =>
     allocationMode === 'All' ? `all of \`${deviceClassName}\`` : `${count} of \`${deviceClassName}\``,
   );
   const have =
@@ -80,7 +80,7 @@ async function explainRequests(
       : `of the ${pluralize(devices, 'device')} in ResourceSlices no node has enough that match and are free`;
   return {
     state: 'stuck',
-    sentence: `Its ResourceClaim \`${metadata.name}\` requests devices (${formatList([...new Set(asked)])}), and ${have}.`,
+    sentence: `Its ResourceClaim \`${metadata.name}\` requests devices (${formatList([...new Set(requested)])}), and ${have}.`,
     facts: [
       ...(taken.length > 0 ? [`Devices are allocated to the ResourceClaims ${formatList(taken)}.`] : []),
       `The scheduler reports: ${message}`,

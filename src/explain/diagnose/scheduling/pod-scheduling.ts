@@ -124,8 +124,8 @@ function explainNodes(pod: Pod, nodes: readonly Node[], pods: readonly Pod[], me
   const fix = closestFix(nodes, refusals, whole);
   if (whole)
     return { state: 'stuck', ...whole.whole, facts: [...(whole.whole.facts ?? []), ...facts], ...(fix && { fix }) };
-  const said = refusals.map((refusal) => `${formatList(refusal.nodes)} ${refusal.text}`);
-  return { state: 'stuck', sentence: `It is unschedulable: ${said.join('; ')}.`, facts, ...(fix && { fix }) };
+  const reasons = refusals.map((refusal) => `${formatList(refusal.nodes)} ${refusal.text}`);
+  return { state: 'stuck', sentence: `It is unschedulable: ${reasons.join('; ')}.`, facts, ...(fix && { fix }) };
 }
 
 /** Advice for the node that is closest to accepting the pod. A change to another node would leave the pod Pending. */
@@ -220,18 +220,18 @@ function tooSmall(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Refus
     return { name: nameOf(node), all, left, full: here.length >= (all.get('pods') ?? 110) };
   });
   const refusals: Refusal[] = [];
-  for (const [resource, asked] of podRequests(pod)) {
-    const short = free.filter(({ left }) => asked > 0 && (left.get(resource) ?? 0) < asked);
+  for (const [resource, requested] of podRequests(pod)) {
+    const short = free.filter(({ left }) => requested > 0 && (left.get(resource) ?? 0) < requested);
     if (short.length === 0) continue;
     const largest = Math.max(...free.map(({ all }) => all.get(resource) ?? 0));
     const unit = units[resource] ?? ((text: string) => `${text} ${resource}`);
-    const wants = unit(amount(resource, asked));
+    const wants = unit(amount(resource, requested));
     const have = short
       .slice(0, 5)
       .map(({ name, left }) => `${name}: ${amount(resource, Math.max(0, left.get(resource) ?? 0))} free`)
       .join(', ');
-    const never = asked > largest;
-    const told =
+    const never = requested > largest;
+    const description =
       largest === 0
         ? `No node has any ${resource}, and it requests ${wants}.`
         : never
@@ -242,7 +242,7 @@ function tooSmall(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Refus
       nodes: short.map(({ name }) => name),
       text: `${short.length === 1 ? 'has' : 'have'} less than ${wants} free`,
       whole: {
-        sentence: mistake ? `${told} ${mistake.text}` : told,
+        sentence: mistake ? `${description} ${mistake.text}` : description,
         fix: never
           ? (mistake?.fix ?? {
               text: `Lower resources.requests.${resource}. If only a limit is set, the request defaults to it.`,

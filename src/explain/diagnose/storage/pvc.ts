@@ -56,10 +56,10 @@ export async function explainClaim(reader: ClusterReader, object: KubeObject): P
     const found = classes.find((each) => each.metadata.name === name);
     if (!found && !volumes.some((volume) => volume.spec?.storageClassName === name)) {
       const names = classes.map((each) => each.metadata.name);
-      const meant = closestMatch(name, names);
+      const suggestion = closestMatch(name, names);
       return {
         state: 'stuck',
-        sentence: `It requests the StorageClass \`${name}\`, which does not exist${names.length > 0 ? ` (there is ${formatList(names.map((each) => `\`${each}\``))})` : ''}.${meant ? ` Did you mean \`${meant}\`?` : ''}`,
+        sentence: `It requests the StorageClass \`${name}\`, which does not exist${names.length > 0 ? ` (there is ${formatList(names.map((each) => `\`${each}\``))})` : ''}.${suggestion ? ` Did you mean \`${suggestion}\`?` : ''}`,
         fix: {
           text: `Delete the PVC and create it again with a class that exists, or with none; or create a PersistentVolume with the storageClassName ${name}.`,
           command: 'kubectl get storageclass',

@@ -25,11 +25,11 @@ export async function explainAutoscaler(reader: ClusterReader, hpa: V2Horizontal
   const why = explainConditions(hpa);
   const unable =
     hpa.status?.conditions?.find(({ type, status }) => type === 'AbleToScale' && status === 'False')?.message ?? '';
-  const meant = /no matches for kind/.test(unable) && closestMatch(kind, scalableKinds);
-  if (meant)
+  const suggestion = /no matches for kind/.test(unable) && closestMatch(kind, scalableKinds);
+  if (suggestion)
     return stuckOn(
       finding(
-        `Its scaleTargetRef is the kind ${code(kind)} in ${code(apiVersion ?? '')}, which the cluster does not serve. Did you mean ${code(meant)} in \`apps/v1\`?`,
+        `Its scaleTargetRef is the kind ${code(kind)} in ${code(apiVersion ?? '')}, which the cluster does not serve. Did you mean ${code(suggestion)} in \`apps/v1\`?`,
         'Correct scaleTargetRef.',
       ),
     );

@@ -36,7 +36,7 @@ export async function explainJob(reader: ClusterReader, job: Job): Promise<Expla
   if (failed) {
     const last = pods.find((pod) => pod.status?.phase === 'Failed');
     const why = last ? ` ${last.metadata.name}: ${(await explainPod(reader, last)).sentence}` : '';
-    const said: Record<string, string> = {
+    const explanations: Record<string, string> = {
       BackoffLimitExceeded:
         spec.template.spec?.restartPolicy === 'OnFailure' && !last
           ? `Its container failed until backoffLimit (${spec.backoffLimit ?? 6}) was reached. With restartPolicy OnFailure the pod is then deleted with its log; Never keeps both.`
@@ -46,7 +46,8 @@ export async function explainJob(reader: ClusterReader, job: Job): Promise<Expla
     return {
       state: 'stuck',
       sentence:
-        (said[failed.reason ?? ''] ?? `It has failed: ${sentence(failed.message ?? failed.reason ?? '')}`) + why,
+        (explanations[failed.reason ?? ''] ?? `It has failed: ${sentence(failed.message ?? failed.reason ?? '')}`) +
+        why,
       fix: await rerun(reader, job),
       ...(last ? { about: keyOf(last) } : {}),
     };

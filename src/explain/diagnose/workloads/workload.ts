@@ -51,7 +51,7 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const why = await explainPods(reader, newest, pods, { wanted, ready, what: rolling ? 'new pod' : 'pod' });
   if (why.state === 'ok') return why;
   const old = (status.readyReplicas ?? 0) - pods.filter(isReady).length;
-  const kept =
+  const oldPodsNote =
     sets.length > 1 && old > 0
       ? ` The ${pluralize(old, 'pod')} of the previous revision ${old === 1 ? 'is' : 'are'} still ready.`
       : '';
@@ -59,14 +59,15 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const working = sets
     .filter((set) => set !== newest && set.status?.readyReplicas)
     .sort((a, b) => revision(b) - revision(a))[0];
-  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0) return { ...why, sentence: why.sentence + kept };
+  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0)
+    return { ...why, sentence: why.sentence + oldPodsNote };
   const back = `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revision(working)}`;
   const changes = revisionChanges(working, newest);
   const pending = pods.find((pod) => !pod.spec.nodeName && pod.metadata.name === why.about?.name);
   const deadlock = pending && (await rolloutDeadlock(reader, deployment, pending, await podsOf(reader, working)));
   return {
     ...why,
-    sentence: `${why.sentence}${kept}${deadlock ? ` ${deadlock.text}` : ''}`,
+    sentence: `${why.sentence}${oldPodsNote}${deadlock ? ` ${deadlock.text}` : ''}`,
     ...(deadlock && { fix: deadlock.fix }),
     facts: [
       ...(why.facts ?? []),
@@ -192,8 +193,8 @@ async function explainPods(
   if (ready >= wanted && pods.length >= wanted) return explainReady(reader, owner, pods, wanted);
   if (pods.length < wanted) {
     const refused = (await eventsAbout(reader, owner)).find(({ reason }) => reason === 'FailedCreate');
-    const made = pods.filter(isReady).length === pods.length;
-    if (refused && made)
+    const allReady = pods.filter(isReady).length === pods.length;
+    if (refused && allReady)
       return explainRefusal(
         reader,
         refused,
@@ -201,23 +202,23 @@ async function explainPods(
       );
   }
   // a rollout makes the next ones when these are ready
-  const made = what !== 'pod' && pods.some((pod) => !isReady(pod)) ? pods.length : wanted;
+  const total = what !== 'pod' && pods.some((pod) => !isReady(pod)) ? pods.length : wanted;
   const share =
-    made === 1
+    total === 1
       ? `Its ${what} is not ready`
-      : `${ready || 'None'} of its ${pluralize(made, what)} ${ready > 1 ? 'are' : 'is'} ready`;
+      : `${ready || 'None'} of its ${pluralize(total, what)} ${ready > 1 ? 'are' : 'is'} ready`;
   let first: Explanation | undefined;
   for (const pod of pods.filter((each) => !isReady(each)).slice(0, 10)) {
     const why = await explainPod(reader, pod);
     if (why.state === 'ok') continue;
     const about = why.about ?? keyOf(pod);
-    const told = {
+    const diagnosis = {
       ...why,
       about,
       sentence: `${share}. ${pod.metadata.name}: ${why.sentence}`,
     };
-    if (why.state === 'stuck') return told;
-    first ??= told;
+    if (why.state === 'stuck') return diagnosis;
+    first ??= diagnosis;
   }
   return (
     first ?? {

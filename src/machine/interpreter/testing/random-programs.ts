@@ -84,8 +84,8 @@ class Writer {
         return [...head.slice(prefix.length), ...this.bytes(1, opcode < 0x80 || opcode === 0xeb ? 1 : 4), 0x43];
       case 'leap': {
         // push or mov eax, then a branch to 0 or over an inc ebx
-        const leap = [...head.slice(prefix.length), ...(opcode === 0xc2 ? [this.below(16), 0] : []), 0x43];
-        return [opcode > 255 ? 0xb8 : 0x68, ...this.bytes(this.below(8) ? at + 5 + leap.length : 0, 4), ...leap];
+        const jump = [...head.slice(prefix.length), ...(opcode === 0xc2 ? [this.below(16), 0] : []), 0x43];
+        return [opcode > 255 ? 0xb8 : 0x68, ...this.bytes(this.below(8) ? at + 5 + jump.length : 0, 4), ...jump];
       }
     }
   }

@@ -81,7 +81,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
     return (node) => known.at(node.index, pod, select);
   }
 
-  function makeRoom(pod: Pod, { nodeName, victims }: Candidate): void {
+  function evictVictims(pod: Pod, { nodeName, victims }: Candidate): void {
     const uid = pod.metadata.uid ?? '';
     const outdone = handle.nominatedPods(nodeName).filter((other) => podPriority(other) < podPriority(pod));
     busy.add(uid);
@@ -136,7 +136,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
       state.write(dryRunKey, { candidates: left, refusals } satisfies DryRun);
       const best = pickOne(left);
       if (!best) return { message: 'preemption: no candidate node for preemption' };
-      makeRoom(pod, best);
+      evictVictims(pod, best);
       return { nominatedNodeName: best.nodeName, message: '' };
     },
   };

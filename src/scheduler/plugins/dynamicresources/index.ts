@@ -99,7 +99,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
   /** Resolves when all binding conditions are met, or with an error status if one fails or times out. */
   function allReady(cycle: Cycle): Promise<Status | undefined> {
     return new Promise((resolve) => {
-      const look = () => {
+      const check = () => {
         const claims = cycle.claims.map((claim) => view.claims.get(keyOf(claim)) ?? claim);
         const states = claims.map(stateOf);
         const problem = states.find((state) => state instanceof Error);
@@ -108,9 +108,9 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
         cancel();
         resolve(problem && failed(problem.message));
       };
-      const unsubscribe = view.onClaimChange(look);
-      const cancel = clock.after(bindingMs + 1000, look);
-      look();
+      const unsubscribe = view.onClaimChange(check);
+      const cancel = clock.after(bindingMs + 1000, check);
+      check();
     });
   }
 

@@ -92,21 +92,21 @@ export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOpt
         annotations: { 'resource.kubernetes.io/extended-resource-claim': 'true' },
         ownerReferences: [newControllerRef(pod, pods)],
       };
-      const made = await client.create(resourceClaims, { metadata, spec }, options);
+      const created = await client.create(resourceClaims, { metadata, spec }, options);
       const requestMappings = requests.map(({ containerName, resourceName, requestName }) => ({
         ...{ containerName, resourceName, requestName },
       }));
       const status = {
-        extendedResourceClaimStatus: { requestMappings, resourceClaimName: made.metadata.name },
+        extendedResourceClaimStatus: { requestMappings, resourceClaimName: created.metadata.name },
       };
       const type = 'application/merge-patch+json';
       try {
-        const reserved = await reserve(made, pod, allocation);
+        const reserved = await reserve(created, pod, allocation);
         await client.patch(pods, pod.metadata, type, { status }, { subresource: 'status', ...options });
         return reserved;
       } catch (error) {
         // Free the devices for the claim that the next attempt creates.
-        await drop(made, pod).catch(() => {});
+        await drop(created, pod).catch(() => {});
         throw error;
       }
     },

@@ -105,14 +105,14 @@ function allBound(
       unsubscribe();
       resolve(status);
     };
-    const look = () => {
+    const check = () => {
       const claims = keys.map((key) => view.claims.get(key));
       if (claims.includes(undefined)) end(failed('a claim was deleted meanwhile'));
       else if (claims.every((claim) => claim && hasAnnotation(claim, volumeAnnotations.bindCompleted))) end();
     };
     const cancel = clock.after(bindTimeoutSeconds * 1000, () => end(failed('context deadline exceeded')));
-    const unsubscribe = view.onClaimChange(look);
-    look();
+    const unsubscribe = view.onClaimChange(check);
+    check();
   });
 }
 

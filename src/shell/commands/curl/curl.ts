@@ -161,7 +161,7 @@ export const curl: ShellCommand = async (args, run) => {
   const finished = new AbortController();
   let signal = AbortSignal.any([finished.signal, ...(run.signal ? [run.signal] : [])]);
   let format = '';
-  let begun = 0;
+  let startTime = 0;
   const attempts: Attempt[] = [];
   const sendNext = async (request: Request) => {
     const attempt: Attempt = { request: copyOf(request), time: run.io.clock.now() };
@@ -195,12 +195,12 @@ export const curl: ShellCommand = async (args, run) => {
       timers.push(timer.cancel);
       signal = AbortSignal.any([signal, timer.signal]);
     }
-    begun = run.io.clock.now();
+    startTime = run.io.clock.now();
     format = request.write ?? '';
     Object.assign(values, { url: request.url, url_effective: request.url, method: methodOf(request) });
     let { response, url } = await sendNext(request);
     let heads = '';
-    const tell = () => {
+    const recordResponse = () => {
       Object.assign(values, {
         http_code: String(response.status),
         url_effective: url.href,
@@ -219,7 +219,7 @@ export const curl: ShellCommand = async (args, run) => {
       heads += head;
       if (request.head || request.include || request.headerFile === '-') out(run, head);
     };
-    tell();
+    recordResponse();
     for (let to = redirectOf(response, url); request.follow && to; to = redirectOf(response, url)) {
       if (values.num_redirects++ === 50) throw new Error('(47) Maximum (50) redirects followed');
       await response.body?.cancel();
@@ -233,7 +233,7 @@ export const curl: ShellCommand = async (args, run) => {
         for (const name of ['authorization', 'cookie', 'host']) request.headers.delete(name);
       request.url = to;
       ({ response, url } = await sendNext(request));
-      tell();
+      recordResponse();
     }
     if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile))
       await filesIn(run.state, run.io.files).write(request.headerFile, heads);
@@ -242,16 +242,16 @@ export const curl: ShellCommand = async (args, run) => {
     else if (request.cookieFile)
       await filesIn(run.state, run.io.files).write(request.cookieFile, new TextEncoder().encode(jar));
     const file = request.remoteName ? (url.pathname.split('/').at(-1) ?? '') : request.output;
-    const kept = file === undefined || file === '-' ? undefined : collector();
+    const sink = file === undefined || file === '-' ? undefined : collector();
     if (request.fail && response.status >= 400)
       throw new Error(`(22) The requested URL returned error: ${response.status}`);
     if (!request.head)
       for await (const chunk of bodyOf(response, signal)) {
         values.size_download += chunk.length;
-        if (!kept) out(run, chunk);
-        else if (file !== '/dev/null') kept.write(chunk);
+        if (!sink) out(run, chunk);
+        else if (file !== '/dev/null') sink.write(chunk);
       }
-    if (kept && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', kept.bytes());
+    if (sink && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', sink.bytes());
     return 0;
   } catch (error) {
     if (run.signal?.aborted) return 130;
@@ -273,7 +273,7 @@ export const curl: ShellCommand = async (args, run) => {
     } else if (first && values.exitcode === 0) recordSuccess(run, first.request);
     if (values.exitcode !== 0) finished.abort();
     if (format && !run.signal?.aborted) {
-      const time_total = ((run.io.clock.now() - begun) / 1000).toFixed(6);
+      const time_total = ((run.io.clock.now() - startTime) / 1000).toFixed(6);
       const all = new Map(Object.entries({ ...values, response_code: values.http_code, time_total }));
       out(
         run,

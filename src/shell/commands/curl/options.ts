@@ -95,7 +95,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     return content;
   };
   const textOf = async (file: string) => new TextDecoder().decode(await contentOf(file));
-  let keptCookies: string | undefined;
+  let cookieJarPath: string | undefined;
   const take = async (option: string, value: string) => {
     if (option === 'request') request.method = value;
     else if (option === 'header') {
@@ -117,7 +117,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
       else request.form.append(name, sign ? await textOf(file) : text);
     } else if (option === 'cookie') {
       if (value.includes('=')) request.headers.set('cookie', value);
-      else keptCookies = await textOf(value).catch(() => '');
+      else cookieJarPath = await textOf(value).catch(() => '');
     } else if (option === 'upload-file')
       throw new Error('(2) option -T is not supported: -X PUT --data-binary @FILE sends a file');
     else if (option === 'data-raw') request.data.push(value);
@@ -156,7 +156,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (token.type === 'error' && token.spec) await take(token.spec.name, '');
     else if (token.type === 'error') ignore(token.error.flag, run);
   }
-  if (keptCookies !== undefined || request.cookieFile)
-    request.cookies = new (await import('./cookies.ts')).Cookies(keptCookies);
+  if (cookieJarPath !== undefined || request.cookieFile)
+    request.cookies = new (await import('./cookies.ts')).Cookies(cookieJarPath);
   return request;
 }

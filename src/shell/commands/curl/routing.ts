@@ -254,16 +254,16 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   };
   const byAddress = await toService((local && serviceOnLocalhost(services, port)?.spec?.clusterIP) || address);
   if (byAddress) return byAddress;
-  const answering = ingresses.filter((each) => (each.status?.loadBalancer?.ingress ?? []).length > 0);
-  const atIngress = answering.some((each) =>
+  const admitted = ingresses.filter((each) => (each.status?.loadBalancer?.ingress ?? []).length > 0);
+  const atIngress = admitted.some((each) =>
     each.status?.loadBalancer?.ingress?.some((at) => at.ip === address || at.hostname === name),
   );
   const naming = ingresses.filter((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', name)));
-  const named = naming.some((each) => answering.includes(each));
+  const named = naming.some((each) => admitted.includes(each));
   const isWebPort = port === 80 || port === 443;
   // As with kind's port mappings, localhost leads to whichever proxy serves the Host header.
   const virtualHost = local ? host.toLowerCase().replace(/:\d+$/, '') : name;
-  const isIngressHost = answering.some((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', virtualHost)));
+  const isIngressHost = admitted.some((each) => each.spec?.rules?.some((rule) => fits(rule.host ?? '', virtualHost)));
   if (isOwnCluster && !(isIngressHost && isWebPort) && (local || !(isIp || onNode))) {
     const published = findHost(await publishedHosts(list, services), virtualHost, port);
     if (published && !published.listener && !local)
@@ -273,9 +273,9 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     const at = published?.listener?.address ?? fallback?.spec?.clusterIP;
     if (at) return (await toService(at)) ?? refused(name, port);
   }
-  if (isWebPort && (atIngress || named || (onNode && answering.length > 0))) {
+  if (isWebPort && (atIngress || named || (onNode && admitted.length > 0))) {
     if (inSandbox) return toController();
-    const found = backend(answering, host.replace(/:\d+$/, ''), url.pathname);
+    const found = backend(admitted, host.replace(/:\d+$/, ''), url.pathname);
     if (!found?.service) return { problem: '404' };
     const to = found.service.port?.name ?? found.service.port?.number ?? 80;
     return {

@@ -102,8 +102,8 @@ export const jq: ShellCommand = async (args, run) => {
     texts.push(text);
   }
   // With -n, stdin is read only if the filter uses `input` or `inputs`.
-  const asks = !has(flags, '-n') || /\binputs?\b/.test(filter);
-  if (names.length === 0 && asks) texts.push(new TextDecoder().decode(await run.input.bytes()));
+  const readsInput = !has(flags, '-n') || /\binputs?\b/.test(filter);
+  if (names.length === 0 && readsInput) texts.push(new TextDecoder().decode(await run.input.bytes()));
 
   // With these options, strings stay quoted or values cannot be told apart.
   const convertsOutput =
@@ -111,19 +111,19 @@ export const jq: ShellCommand = async (args, run) => {
   const own = flags
     .filter((flag) => !has([flag], '--slurpfile', '--rawfile', ...(convertsOutput ? rawFlags : [])))
     .flat();
-  const answer = await runJq(
+  const result = await runJq(
     { input: texts.join(has(flags, '-R') ? '' : '\n'), filter, flags: [...own, ...given] },
     run.signal,
   );
-  if (!answer) return 130;
+  if (!result) return 130;
   const end = has(flags, '-j', '--raw-output0') ? '' : '\n';
-  if (answer.stdout)
-    out(run, convertsOutput ? toRaw(answer.stdout, has(flags, '--raw-output0') ? '\0' : end) : answer.stdout + end);
-  if (answer.stderr)
+  if (result.stdout)
+    out(run, convertsOutput ? toRaw(result.stdout, has(flags, '--raw-output0') ? '\0' : end) : result.stdout + end);
+  if (result.stderr)
     err(
       run,
-      `${answer.stderr.replaceAll('/dev/stdin', () => (names.length === 1 ? names[0]! : '<stdin>')).trimEnd()}\n`,
+      `${result.stderr.replaceAll('/dev/stdin', () => (names.length === 1 ? names[0]! : '<stdin>')).trimEnd()}\n`,
     );
-  return answer.exitCode;
+  return result.exitCode;
 };
 jq.tree = { use: 'jq FILTER FILE...', style: 'getopt', flags: specs };

@@ -94,12 +94,12 @@ async function request(found: Options, run: CommandContext): Promise<void> {
   const added = sectionOf(parseConfig(found.get('-addext') ?? ''), '');
   const extensions = extensionsOf(new Map([...configured, ...added]), config);
   const wanted = found.get('-newkey');
-  const made =
+  const generated =
     wanted === undefined && found.has('-key')
       ? undefined
       : await makeKeys(/^rsa/.test(wanted ?? 'rsa') ? rsa(Number(wanted?.split(':')[1] ?? 2048)) : elliptic);
-  const { keys, algorithm } = made ?? (await readKeys(found.get('-key'), run));
-  if (made) await write(found.get('-keyout') ?? 'privkey.pem', made.pem, run);
+  const { keys, algorithm } = generated ?? (await readKeys(found.get('-key'), run));
+  if (generated) await write(found.get('-keyout') ?? 'privkey.pem', generated.pem, run);
   const name = subjectOf(subject, run);
   if (isCertificate) {
     // the default configuration file makes it a CA

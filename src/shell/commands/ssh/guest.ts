@@ -35,7 +35,7 @@ export async function runInGuest(node: NodeClient, words: string[], run: Command
   const stdin = input.given && readsInput(words);
   const variables = Object.entries(state.environment()).map(([name, value]) => `${name}=${value}`);
   const command = ['/bin/sh', '-c', launcher, 'bash', state.folder, ...variables, '--', ...words];
-  const lent = input.lend();
+  const borrowed = input.lend();
   const done = new AbortController();
   let stopResizing: (() => void) | undefined;
   let hasOutput = false;
@@ -51,7 +51,7 @@ export async function runInGuest(node: NodeClient, words: string[], run: Command
     const process = await node.exec({ command, tty: tty !== undefined, stdin });
     if (tty) process.resize(tty.columns, tty.rows);
     stopResizing = tty?.onResize(process.resize);
-    if (stdin) lent.stream.pipeTo(process.stdin).catch(() => {}); // the program exited first
+    if (stdin) borrowed.stream.pipeTo(process.stdin).catch(() => {}); // the program exited first
     const interrupted = new Promise<number>((resolve) => {
       const interrupt = () => {
         process.kill();
@@ -66,7 +66,7 @@ export async function runInGuest(node: NodeClient, words: string[], run: Command
     return code === notFound && !hasOutput ? undefined : code;
   } finally {
     done.abort();
-    lent.end();
+    borrowed.end();
     stopResizing?.();
     if (stdin) tty?.setRaw?.(false);
   }

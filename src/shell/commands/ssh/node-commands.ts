@@ -113,17 +113,17 @@ export async function runOnNode(
     if (code !== undefined) return code;
   }
   if (node.kind === 'linux') {
-    const sought = args.filter((arg) => !arg.startsWith('-'));
-    if (name === 'which' && sought.length > 1) {
+    const names = args.filter((arg) => !arg.startsWith('-'));
+    if (name === 'which' && names.length > 1) {
       let code = 0;
-      for (const each of sought) code = (await run.words([name, each], run)) || code;
+      for (const each of names) code = (await run.words([name, each], run)) || code;
       return code;
     }
     if (
       /^(which|type)$/.test(name) &&
-      !sought.some((each) => lookUp(each) || run.state.functions.has(each) || run.state.aliases.has(each))
+      !names.some((each) => lookUp(each) || run.state.functions.has(each) || run.state.aliases.has(each))
     )
-      return runInGuest(node, ['which', ...sought], run);
+      return runInGuest(node, ['which', ...names], run);
     if (name.includes('/')) {
       const content = await node.files.read(absolute(name, folder));
       if (!content || textOf(content) !== undefined) return undefined;

@@ -34,9 +34,9 @@ export async function listProcesses(
   node: NodeClient,
 ): Promise<number | undefined> {
   if (name !== 'ps') {
-    const sought = args.find((arg) => /^(kubelet|containerd)$/.test(arg) || isComponent(arg));
-    if (!sought) return undefined;
-    const found = (await hostProcesses(node, run)).find((each) => each.name === sought);
+    const target = args.find((arg) => /^(kubelet|containerd)$/.test(arg) || isComponent(arg));
+    if (!target) return undefined;
+    const found = (await hostProcesses(node, run)).find((each) => each.name === target);
     if (!found) return node.kind === 'linux' ? undefined : 1;
     out(run, `${[found.pid, ...(args.some((arg) => /^-\w*[al]/.test(arg)) ? found.argv : [])].join(' ')}\n`);
     return 0;

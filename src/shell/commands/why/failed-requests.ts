@@ -64,10 +64,10 @@ export const isFailureLine = (line: string): boolean =>
   (parseClientError(line)?.of ?? 'nxdomain') !== 'nxdomain';
 
 export async function runRecordedKubectl(args: string[], io: KubectlIo, run: CommandContext): Promise<number> {
-  let speaker: OutputSource | undefined;
+  let source: OutputSource | undefined;
   let output = '';
   const tee = (stream: 'stdout' | 'stderr') => (data: string | Uint8Array) => {
-    if (speaker || stream === 'stderr') {
+    if (source || stream === 'stderr') {
       const text = typeof data === 'string' ? data : new TextDecoder().decode(data.subarray(-tailLength));
       output = (output + text).slice(-tailLength);
     }
@@ -78,18 +78,20 @@ export async function runRecordedKubectl(args: string[], io: KubectlIo, run: Com
     stdout: tee('stdout'),
     stderr: tee('stderr'),
     quoting(next) {
-      speaker = next ?? speaker;
+      source = next ?? source;
       io.quoting?.(next);
     },
   });
   if (code === 0) recordSuccess(run, args);
   const errorAt = code === 0 ? -1 : output.search(apiError);
-  if (speaker && output.split('\n').some(isFailureLine)) recordFailure(run, { from: 'pod', args, speaker, output });
+  if (source && output.split('\n').some(isFailureLine))
+    recordFailure(run, { from: 'pod', args, speaker: source, output });
   else if (errorAt >= 0) recordFailure(run, { from: 'api', args, message: output.slice(errorAt) });
   // With 126 and 127, the client did not run.
-  else if (speaker && code < 126 && /\b(?:curl|wget) /.test(args.slice(args.indexOf('--')).join(' ')))
-    recordFailure(run, { from: 'pod', args, speaker, output }, code === 0 ? 'unverified' : 'last');
+  else if (source && code < 126 && /\b(?:curl|wget) /.test(args.slice(args.indexOf('--')).join(' ')))
+    recordFailure(run, { from: 'pod', args, speaker: source, output }, code === 0 ? 'unverified' : 'last');
   // `auth can-i` and `diff` answer with their exit code, and print no error.
-  else if (code !== 0 && (speaker || /^error/im.test(output))) recordFailure(run, { from: 'command', args, speaker });
+  else if (code !== 0 && (source || /^error/im.test(output)))
+    recordFailure(run, { from: 'command', args, speaker: source });
   return code;
 }

@@ -133,7 +133,7 @@ function patch(node: unknown, before: unknown, after: unknown, style: YamlStyle)
   if (isMap(node) && before instanceof Map && after instanceof Map) {
     const pairs = new Map(node.items.map((pair) => [keyOf(pair), pair]));
     const merges = explode ? [] : [...node.items.entries()].filter(([, pair]) => isMergeKey(pair));
-    const keptBefore = (at: number) =>
+    const retainedBefore = (at: number) =>
       node.items.slice(0, at).filter((pair) => isMergeKey(pair) || after.has(keyOf(pair)));
     const items: Pair[] = [];
     // Merging changes the order of the keys, and their position relative to a merge key decides which value wins.
@@ -150,7 +150,7 @@ function patch(node: unknown, before: unknown, after: unknown, style: YamlStyle)
         if (isNode(key) && isNode(old) && !key.range)
           [key.commentBefore, key.comment] = [old.commentBefore ?? null, old.comment ?? null];
       }
-    for (const [at, pair] of merges) items.splice(keptBefore(at).length, 0, pair);
+    for (const [at, pair] of merges) items.splice(retainedBefore(at).length, 0, pair);
     node.items = items;
     return node;
   }

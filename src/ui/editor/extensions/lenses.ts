@@ -96,9 +96,9 @@ export function showLenses(editor: monaco.editor.IStandaloneCodeEditor): monaco.
     for (const [line, lenses] of byLine) {
       const row = rows.get(line) ?? new Row(line);
       row.column = line === 0 ? 1 : model.getLineMaxColumn(line);
-      const room = contentWidth - verticalScrollbarWidth - (row.column - 1) * spaceWidth;
-      if (line > 0 && room < minWidth) crowded.push(new monaco.Range(line, 1, line, row.column));
-      row.node.style.width = room < minWidth ? '' : `${room}px`;
+      const availableWidth = contentWidth - verticalScrollbarWidth - (row.column - 1) * spaceWidth;
+      if (line > 0 && availableWidth < minWidth) crowded.push(new monaco.Range(line, 1, line, row.column));
+      row.node.style.width = availableWidth < minWidth ? '' : `${availableWidth}px`;
       row.node.style.lineHeight = `${lineHeight}px`;
       row.show(lenses, () => {
         editor.setPosition(row.getPosition().position);

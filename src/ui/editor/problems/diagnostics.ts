@@ -26,13 +26,13 @@ const overlap = (a: Place, b: Place) =>
 export function mergeDiagnostics(all: readonly SourcedDiagnostic[]): SourcedDiagnostic[] {
   const byLine = new Map<number, SourcedDiagnostic[]>();
   for (const next of all.toSorted((a, b) => rank(a) - rank(b) || a.source.localeCompare(b.source))) {
-    const kept = byLine.get(next.line) ?? [];
-    byLine.set(next.line, kept);
-    const better = kept.find(
+    const onLine = byLine.get(next.line) ?? [];
+    byLine.set(next.line, onLine);
+    const better = onLine.find(
       (each) => each.message === next.message || (each.source !== next.source && overlap(each, next)),
     );
     if (better) better.fix ??= next.fix;
-    else kept.push({ ...next });
+    else onLine.push({ ...next });
   }
   return [...byLine.values()].flat().sort((a, b) => a.line - b.line || a.column - b.column);
 }

@@ -96,10 +96,10 @@ export class Operations {
     for (const path of roots) this.#checkSource(path);
     const names = files.names.filter((name) => isCovered(pathOf(name), roots));
     const bytes = names.reduce((sum, name) => sum + files.get(name)!.bytes.length, 0);
-    const isKept = bytes <= trashLimits.bytes && names.length <= trashLimits.items && !files.storageFailed;
+    const fitsInTrash = bytes <= trashLimits.bytes && names.length <= trashLimits.items && !files.storageFailed;
     const hasFolder = names.some((name) => !roots.has(pathOf(name)));
     const subject = summarize([...roots]) + (hasFolder ? ` (${counted(names.length, 'file')})` : '');
-    const recovery = isKept
+    const recovery = fitsInTrash
       ? 'To undo this, use Files > Recover files.'
       : 'The trash has no room, so this may be permanent.';
     if (bytes > 0 && !confirm(`Delete ${subject}? ${recovery} Objects remain in the cluster.`)) return '';
@@ -119,7 +119,7 @@ export class Operations {
       for (const [path, target] of links) if (!this.#targetProblem(path)) tree.symlink(target, path);
       return restored.length > 0 ? `Restored ${summarize(restored)}.` : '';
     };
-    return { text: `Deleted ${subject}.`, undo: isKept ? undo : undefined };
+    return { text: `Deleted ${subject}.`, undo: fitsInTrash ? undo : undefined };
   }
 
   /** Checks every move before making the first. */

@@ -12,11 +12,11 @@ import { xmlHttpRequestOver } from './xml-http-request.ts';
 
 function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): void {
   const shown = new URL(url);
-  const say = (message: FromFrame, ...ports: MessagePort[]) => port.postMessage(message, ports);
+  const post = (message: FromFrame, ...ports: MessagePort[]) => port.postMessage(message, ports);
   const line: Line = {
     open(message) {
       const { port1, port2 } = new MessageChannel();
-      say(message, port2);
+      post(message, port2);
       return port1;
     },
     resolve(link) {
@@ -28,7 +28,7 @@ function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): voi
         `${scheme}//${shown.host}${to.pathname === location.pathname ? shown.pathname : to.pathname}${to.search}`,
       );
     },
-    setCookies: installCookies(cookies, (text) => say({ type: 'cookie', text })),
+    setCookies: installCookies(cookies, (text) => post({ type: 'cookie', text })),
   };
   const fetch = fetchOver(line);
   Object.assign(window, {
@@ -47,7 +47,7 @@ function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): voi
       } catch (error) {
         if (!link || (error as Error).name !== 'SecurityError') throw error;
       }
-      if (link) say({ type: 'moved', url: line.resolve(link).href });
+      if (link) post({ type: 'moved', url: line.resolve(link).href });
     };
   }
 
@@ -55,16 +55,16 @@ function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): voi
   document.open();
   const send = interceptNavigation(document, shown, ({ url: to, posted }) => {
     const form = posted && { multipart: posted instanceof FormData, entries: [...posted] };
-    say({ type: 'go', url: line.resolve(to).href, ...(form && { posted: form }) });
+    post({ type: 'go', url: line.resolve(to).href, ...(form && { posted: form }) });
   });
   HTMLFormElement.prototype.submit = function (this: HTMLFormElement) {
     send(this);
   };
   document.addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI }) => {
-    if (effectiveDirective !== 'img-src') say({ type: 'blocked', url: blockedURI });
+    if (effectiveDirective !== 'img-src') post({ type: 'blocked', url: blockedURI });
   });
   fetchImages(fetch);
-  addEventListener('pagehide', () => say({ type: 'leaving' }));
+  addEventListener('pagehide', () => post({ type: 'leaving' }));
   document.write(html);
   document.close();
 }

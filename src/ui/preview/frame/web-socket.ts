@@ -21,35 +21,35 @@ export const webSocketOver = (line: Line) =>
         super();
         this.url = line.resolve(url).href.replace(/^http/, 'ws');
         this.#port = line.open({ type: 'socket', url: this.url, protocols: [protocols].flat() });
-        this.#port.onmessage = ({ data }: MessageEvent<SocketMessage>) => this.#hear(data);
+        this.#port.onmessage = ({ data }: MessageEvent<SocketMessage>) => this.#receive(data);
       }
 
-      #hear(news: SocketMessage): void {
-        if (news.type === 'close') {
+      #receive(message: SocketMessage): void {
+        if (message.type === 'close') {
           this.readyState = 3;
-          const wasClean = news.code !== 1006;
+          const wasClean = message.code !== 1006;
           if (!wasClean) this.tell(new Event('error'));
-          this.tell(new CloseEvent('close', { code: news.code, reason: wasClean ? news.reason : '', wasClean }));
-        } else if (news.type === 'open' && this.readyState === 0) {
-          [this.readyState, this.protocol] = [1, news.protocol];
+          this.tell(new CloseEvent('close', { code: message.code, reason: wasClean ? message.reason : '', wasClean }));
+        } else if (message.type === 'open' && this.readyState === 0) {
+          [this.readyState, this.protocol] = [1, message.protocol];
           this.tell(new Event('open'));
-        } else if (news.type === 'message' && this.readyState === 1) {
-          const { data: got } = news;
+        } else if (message.type === 'message' && this.readyState === 1) {
+          const { data: got } = message;
           const data = typeof got === 'string' ? got : this.binaryType === 'blob' ? new Blob([got]) : got.buffer;
           this.tell(new MessageEvent('message', { data, origin: new URL(this.url).origin }));
         }
       }
 
-      #say(news: SocketMessage | Promise<SocketMessage>): void {
-        this.#sent = this.#sent.then(async () => this.#port.postMessage(await news));
+      #post(message: SocketMessage | Promise<SocketMessage>): void {
+        this.#sent = this.#sent.then(async () => this.#port.postMessage(await message));
       }
 
       send(what: unknown): void {
         if (this.readyState === 0) throw new DOMException('Still in CONNECTING state.', 'InvalidStateError');
         const isBytes = what instanceof Blob || what instanceof ArrayBuffer || ArrayBuffer.isView(what);
-        if (!isBytes) this.#say({ type: 'message', data: String(what) });
+        if (!isBytes) this.#post({ type: 'message', data: String(what) });
         else
-          this.#say(
+          this.#post(
             new Blob([what as BlobPart])
               .arrayBuffer()
               .then((bytes) => ({ type: 'message', data: new Uint8Array(bytes) })),
@@ -59,7 +59,7 @@ export const webSocketOver = (line: Line) =>
       close(code = 1005, reason = ''): void {
         if (this.readyState > 1) return;
         this.readyState = 2;
-        this.#say({ type: 'close', code, reason });
+        this.#post({ type: 'close', code, reason });
       }
     },
     'CONNECTING',

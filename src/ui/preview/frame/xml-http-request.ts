@@ -20,27 +20,27 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
       onload = null;
       onloadend = null;
       onabort = null;
-      #asked = { method: 'GET', url: '', headers: new Headers() };
-      #answered = new Headers();
+      #request = { method: 'GET', url: '', headers: new Headers() };
+      #responseHeaders = new Headers();
       #sending: AbortController | undefined;
 
       open(method: string, url: string | URL, async = true): void {
         if (!async) throw new DOMException('The preview does not support synchronous requests.', 'NotSupportedError');
         this.#sending?.abort('replaced');
-        this.#asked = { method: method.toUpperCase(), url: String(url), headers: new Headers() };
+        this.#request = { method: method.toUpperCase(), url: String(url), headers: new Headers() };
         this.#reach(1);
       }
 
       setRequestHeader(name: string, value: string): void {
-        this.#asked.headers.append(name, value);
+        this.#request.headers.append(name, value);
       }
 
       getResponseHeader(name: string): string | null {
-        return this.#answered.get(name);
+        return this.#responseHeaders.get(name);
       }
 
       getAllResponseHeaders(): string {
-        return [...this.#answered].map(([name, value]) => `${name}: ${value}\r\n`).join('');
+        return [...this.#responseHeaders].map(([name, value]) => `${name}: ${value}\r\n`).join('');
       }
 
       abort(): void {
@@ -67,9 +67,9 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
       }
 
       async #exchange(body: BodyInit | null, signal: AbortSignal): Promise<void> {
-        const { method, url, headers } = this.#asked;
+        const { method, url, headers } = this.#request;
         const response = await fetch(url, { method, headers, signal, body: /^(GET|HEAD)$/.test(method) ? null : body });
-        [this.status, this.responseURL, this.#answered] = [response.status, response.url, response.headers];
+        [this.status, this.responseURL, this.#responseHeaders] = [response.status, response.url, response.headers];
         this.#reach(2);
         const { responseType: type } = this;
         if (type === 'blob') this.response = await response.blob();

@@ -11,7 +11,7 @@ const page = 200;
 /** How much is shown: what changed or was decided; every step; heartbeats too. */
 type Detail = 'main' | 'steps' | 'all';
 
-interface Asked {
+interface CausalQuery {
   event: TraceEvent;
   /** 'why': its causes. 'outcome': its effects. */
   direction: 'why' | 'outcome';
@@ -25,7 +25,7 @@ export class TimelineState {
   /** Whether the newest events stay in view. */
   follow = $state(true);
   limit = $state(page);
-  asked = $state.raw<Asked | undefined>();
+  asked = $state.raw<CausalQuery | undefined>();
   /** The events of the open row, which the views highlight. */
   selected = $state.raw<readonly TraceEvent[]>([]);
   /** The ID of the pending step that the user opened. */
@@ -74,7 +74,7 @@ export class TimelineState {
   }
 
   /** Shows the causes or the effects of an event. */
-  ask(event: TraceEvent, direction: Asked['direction'] = 'why'): void {
+  ask(event: TraceEvent, direction: CausalQuery['direction'] = 'why'): void {
     this.asked = { event, direction };
     this.select();
   }

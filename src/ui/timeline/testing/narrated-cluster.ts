@@ -18,7 +18,7 @@ export function narratedCluster() {
   let seq = 0;
 
   /** The rows since the last call, without background events. Random names become "new", "old" and "x", and nodes N. */
-  async function told(milliseconds = 10_000): Promise<string[]> {
+  async function narration(milliseconds = 10_000): Promise<string[]> {
     await cluster.simulation.run(milliseconds);
     const events = cluster.trace.events({ afterSeq: seq });
     seq = events.at(-1)?.seq ?? seq;
@@ -39,7 +39,7 @@ export function narratedCluster() {
     );
   }
 
-  beforeAll(() => told(0));
+  beforeAll(() => narration(0));
 
   /** Asserts that every event's observation and trigger are complete sentences. */
   function expectSentences(): void {
@@ -47,15 +47,15 @@ export function narratedCluster() {
     const reasons = events.flatMap(({ causes = [] }) =>
       causes.flatMap((cause) => ('reason' in cause ? cause.reason : [])),
     );
-    const said = new Set([
+    const sentences = new Set([
       ...events.map((event) => narrate(event, cluster.trace)),
       ...events.map(describeObserved).filter(Boolean),
       ...[...new Set(reasons)].map(describeReason),
     ]);
-    expect(said.size).toBeGreaterThan(200);
+    expect(sentences.size).toBeGreaterThan(200);
     const raw = /^It observed: |^[a-z ]+\.$|undefined|NaN|\[object|[{}]|[^.!?)]$/;
-    expect([...said].filter((sentence) => raw.test(sentence))).toEqual([]);
+    expect([...sentences].filter((sentence) => raw.test(sentence))).toEqual([]);
   }
 
-  return { send, told, expectSentences, cluster: () => cluster };
+  return { send, told: narration, expectSentences, cluster: () => cluster };
 }

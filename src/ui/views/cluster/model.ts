@@ -91,14 +91,14 @@ export interface ResourceRequests {
 
 const requests = new WeakMap<Pod, ResourceRequests>();
 
-function askedBy(pod: Pod): ResourceRequests {
+function requestsOf(pod: Pod): ResourceRequests {
   const known = requests.get(pod);
   if (known) return known;
   const sum = (resource: string) =>
     pod.spec.containers.reduce((total, { resources }) => total + amount(resources?.requests?.[resource]), 0);
-  const asked = { cpu: sum('cpu'), memory: sum('memory') };
-  requests.set(pod, asked);
-  return asked;
+  const requested = { cpu: sum('cpu'), memory: sum('memory') };
+  requests.set(pod, requested);
+  return requested;
 }
 
 /** Total pod requests by node name. */
@@ -107,7 +107,7 @@ export function requestsByNode(pods: Iterable<Pod>): ReadonlyMap<string, Resourc
   for (const pod of pods) {
     const phase = pod.status?.phase;
     if (!pod.spec.nodeName || phase === 'Succeeded' || phase === 'Failed') continue;
-    const { cpu, memory } = askedBy(pod);
+    const { cpu, memory } = requestsOf(pod);
     const node = nodes.get(pod.spec.nodeName);
     if (node) {
       node.cpu += cpu;
@@ -118,7 +118,7 @@ export function requestsByNode(pods: Iterable<Pod>): ReadonlyMap<string, Resourc
 }
 
 /** The requested fraction of an allocatable resource, from 0 to 1. */
-export function shareOf(asked: number | undefined, allocatable: string | undefined): number {
+export function shareOf(requested: number | undefined, allocatable: string | undefined): number {
   const all = amount(allocatable);
-  return all === 0 ? 0 : Math.min(1, (asked ?? 0) / all);
+  return all === 0 ? 0 : Math.min(1, (requested ?? 0) / all);
 }

@@ -58,7 +58,8 @@ function chip(
   return { key: `${kind} ${keyOf(object)}`, kind, short, namespace, name, note, tone, pods };
 }
 
-const isMade = ({ metadata }: KubeObject) => metadata.ownerReferences?.some(({ controller }) => controller) ?? false;
+const hasController = ({ metadata }: KubeObject) =>
+  metadata.ownerReferences?.some(({ controller }) => controller) ?? false;
 
 function workloads(objects: ViewObjects, seen: Seen): Chip[] {
   const makers = [...(objects.ReplicaSet ?? []), ...(objects.Job ?? [])];
@@ -76,10 +77,10 @@ function workloads(objects: ViewObjects, seen: Seen): Chip[] {
         else podsOf.set(uid, [keyOf(pod)]);
       }
   for (const each of makers) if (each.metadata.uid) note(each, each.metadata.uid);
-  const made = ({ metadata: { uid = '' } }: KubeObject) =>
+  const ownedBy = ({ metadata: { uid = '' } }: KubeObject) =>
     [uid, ...(children.get(uid) ?? [])].flatMap((each) => podsOf.get(each) ?? []);
   const scaled = (kind: string, short: string, object: KubeObject, ready = 0, wanted = 1) =>
-    chip(kind, short, object, `${ready}/${wanted}`, made(object), ready < wanted ? 'short' : 'good');
+    chip(kind, short, object, `${ready}/${wanted}`, ownedBy(object), ready < wanted ? 'short' : 'good');
 
   return [
     ...seen(objects.Deployment).map((each) =>
@@ -92,24 +93,24 @@ function workloads(objects: ViewObjects, seen: Seen): Chip[] {
       scaled('DaemonSet', 'ds', each, each.status?.numberReady, each.status?.desiredNumberScheduled ?? 0),
     ),
     ...seen(objects.ReplicaSet)
-      .filter((each) => !isMade(each))
+      .filter((each) => !hasController(each))
       .map((each) => scaled('ReplicaSet', 'rs', each, each.status?.readyReplicas, each.spec?.replicas)),
     ...seen(objects.ReplicationController).map((each) =>
       scaled('ReplicationController', 'rc', each, each.status?.readyReplicas, each.spec?.replicas),
     ),
     ...seen(objects.CronJob).map((each) =>
-      chip('CronJob', 'cj', each, each.spec?.suspend ? 'suspended' : (each.spec?.schedule ?? ''), made(each)),
+      chip('CronJob', 'cj', each, each.spec?.suspend ? 'suspended' : (each.spec?.schedule ?? ''), ownedBy(each)),
     ),
     ...seen(objects.Job)
-      .filter((each) => !isMade(each))
+      .filter((each) => !hasController(each))
       .map((each) => {
         const failed = each.status?.conditions?.some(({ type, status }) => type === 'Failed' && status === 'True');
         const [done, wanted] = [each.status?.succeeded ?? 0, each.spec?.completions ?? 1];
         const note = failed ? 'failed' : `${done}/${wanted} completed`;
-        return chip('Job', 'job', each, note, made(each), failed ? 'failed' : done < wanted ? 'short' : 'good');
+        return chip('Job', 'job', each, note, ownedBy(each), failed ? 'failed' : done < wanted ? 'short' : 'good');
       }),
     ...seen(objects.HorizontalPodAutoscaler).map((each) =>
-      chip('HorizontalPodAutoscaler', 'hpa', each, scalingOf(each), scaledBy(each, objects).flatMap(made)),
+      chip('HorizontalPodAutoscaler', 'hpa', each, scalingOf(each), scaledBy(each, objects).flatMap(ownedBy)),
     ),
     ...seen(objects.PodDisruptionBudget).map((each) =>
       chip(

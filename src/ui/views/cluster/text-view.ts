@@ -35,14 +35,14 @@ const maxAnnouncements = 4;
 /** '' if nothing has changed. */
 export function changesBetween(before: readonly Line[], now: readonly Line[]): string {
   const left = new Map(before.map(({ name, state }) => [name, state]));
-  const news = now.flatMap(({ name, state }) => {
+  const changes = now.flatMap(({ name, state }) => {
     const was = left.get(name);
     left.delete(name);
     return was === state ? [] : `${name}${was === undefined ? ' was added' : ''}${state && `: ${state}`}.`;
   });
-  for (const name of left.keys()) news.push(`${name} was removed.`);
-  const more = news.splice(maxAnnouncements).length;
-  return news.join(' ') + (more > 0 ? ` And ${counted(more, 'more change')}.` : '');
+  for (const name of left.keys()) changes.push(`${name} was removed.`);
+  const more = changes.splice(maxAnnouncements).length;
+  return changes.join(' ') + (more > 0 ? ` And ${counted(more, 'more change')}.` : '');
 }
 
 /** Describes a link's traffic, given the roles of its endpoints. */

@@ -138,8 +138,8 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   const nodeTop = inset && titleHeight;
   const top = nodeTop + titleHeight;
   const rows = Math.max(4, ...legs.flat().map((leg) => leg.steps.length));
-  const room = space.height - top - padding - below;
-  const pitch = Math.max(space.boxHeight + 3, Math.min(space.boxHeight + 26, room / (rows - 0.28)));
+  const availableHeight = space.height - top - padding - below;
+  const pitch = Math.max(space.boxHeight + 3, Math.min(space.boxHeight + 26, availableHeight / (rows - 0.28)));
   const height = Math.max(space.boxHeight, Math.min(28, pitch * 0.72));
   const span = (rows - 1) * pitch;
   const nodeBottom = top + span + height + padding;

@@ -38,11 +38,11 @@ const arrowLength = 7;
 /** A long edge runs between the rows unless its own row is free, so that it never crosses a card. */
 function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boolean): Route {
   const [source, target] = [boxes.get(edge.from)!, boxes.get(edge.to)!];
-  const turn = (box: Box) => (vertical ? { x: box.y, y: box.x, width: box.height, height: box.width } : box);
+  const transpose = (box: Box) => (vertical ? { x: box.y, y: box.x, width: box.height, height: box.width } : box);
   const at = (x: number, y: number) => (vertical ? `${y},${x}` : `${x},${y}`);
   const curve = (x1: number, y1: number, x2: number, y2: number) =>
     `C${at((x1 + x2) / 2, y1)} ${at((x1 + x2) / 2, y2)} ${at(x2, y2)}`;
-  const [from, to] = [turn(source), turn(target)];
+  const [from, to] = [transpose(source), transpose(target)];
   const sameColumn = from.x === to.x;
   const sign = to.x > from.x ? 1 : -1;
   // Separate ports keep edges of different meaning, and the two edges of a cycle, apart.
@@ -62,7 +62,7 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
   if (sameColumn) path = `C${at(start + 22, y1)} ${at(start + 22, y2)} ${at(end, y2)}`;
   else if (
     Math.abs(tip - start) > 2 * gap.column &&
-    (from.y !== to.y || [...boxes.values()].map(turn).some(isBetween))
+    (from.y !== to.y || [...boxes.values()].map(transpose).some(isBetween))
   ) {
     const lane = y2 > y1 + 20 ? to.y - 7 : to.y + to.height + 7;
     const [enter, leave] = [start + sign * gap.column, tip - sign * gap.column];
@@ -77,15 +77,15 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
 }
 
 /** The boxes of one component, relative to its corner. */
-function arrange(part: ObjectGraph, room: number, vertical: boolean): [GraphNode, Box][] {
+function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean): [GraphNode, Box][] {
   const columnCount = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ column }) => column)) + 1;
-  const widthFor = (columns: number) => Math.floor((room - podsExtra - (columns - 1) * gap.column) / columns);
+  const widthFor = (columns: number) => Math.floor((contentWidth - podsExtra - (columns - 1) * gap.column) / columns);
   let cells = assignCells(part, true);
   if (!vertical && widthFor(columnCount(cells)) < card.minWidth) cells = assignCells(part, false);
   // Sizing for five columns where they fit aligns workloads with and without a Service.
   const columns = Math.max(columnCount(cells), widthFor(5) < card.minWidth ? 3 : 5);
   const width = vertical
-    ? Math.max(card.minWidth, Math.floor((room - 14) / 2))
+    ? Math.max(card.minWidth, Math.floor((contentWidth - 14) / 2))
     : Math.max(card.minWidth, Math.min(card.maxWidth, widthFor(columns)));
   const wide = new Set(
     part.nodes.flatMap(({ id, kind }) => {
@@ -103,17 +103,17 @@ function arrange(part: ObjectGraph, room: number, vertical: boolean): [GraphNode
 }
 
 export function layOut(graph: ObjectGraph, available: number): Layout {
-  const room = available - 2 * margin.x;
-  const vertical = room < 3 * card.minWidth + podsExtra + 2 * gap.column;
+  const contentWidth = available - 2 * margin.x;
+  const vertical = contentWidth < 3 * card.minWidth + podsExtra + 2 * gap.column;
   const boxes = new Map<string, Box>();
   const isLoose = ({ nodes, edges }: ObjectGraph) =>
     edges.length === 0 && !indirectPodOwnerKinds.includes(nodes[0]!.kind);
   let [left, top, right, bottom] = [0, 0, 0, -gap.row];
   for (const part of components(graph).sort((a, b) => Number(isLoose(a)) - Number(isLoose(b)))) {
-    const arranged = arrange(part, room, vertical);
+    const arranged = arrange(part, contentWidth, vertical);
     const { width } = arranged[0]![1];
     // Objects without edges share rows at the end.
-    if (left === 0 || left + width > room) [left, top] = [0, bottom + gap.row];
+    if (left === 0 || left + width > contentWidth) [left, top] = [0, bottom + gap.row];
     for (const [{ id }, box] of arranged) {
       boxes.set(id, { ...box, x: margin.x + left + box.x, y: margin.y + top + box.y });
       right = Math.max(right, left + box.x + box.width);

@@ -70,9 +70,9 @@ export function assignSlots(
   count: number,
 ): (string | undefined)[] {
   const unplaced = new Set(names);
-  const kept = Array.from({ length: count }, (_, slot) =>
+  const slots = Array.from({ length: count }, (_, slot) =>
     unplaced.delete(previous[slot] ?? '') ? previous[slot] : undefined,
   );
   const waiting = [...unplaced].sort(compareText);
-  return kept.map((name) => name ?? waiting.shift());
+  return slots.map((name) => name ?? waiting.shift());
 }

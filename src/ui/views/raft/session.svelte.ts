@@ -82,8 +82,8 @@ export class RaftSession {
       const frame = await this.sampler.sample(this.frame);
       const isStep = frame.time === this.frame.time;
       // The caption of a step is outdated as soon as the cluster runs.
-      const kept = isStep || frame.time - this.#captionTime < captionLifetimeMs ? frame.caption : '';
-      await this.#show(frame, describeChanges(this.frame, frame, isStep) || kept);
+      const previousCaption = isStep || frame.time - this.#captionTime < captionLifetimeMs ? frame.caption : '';
+      await this.#show(frame, describeChanges(this.frame, frame, isStep) || previousCaption);
     });
   }
 

@@ -110,13 +110,13 @@ export class Figure {
   row(row: Row, background: Color = 'surface'): Shape[] {
     const { measure } = this.#style;
     const serverX = this.#x(apiServer);
-    const remarks = remarksOf(row);
+    const notes = remarksOf(row);
     const isEmphasized = Boolean(row.pending || row.tag || row.delay);
-    const remarksWidth = remarks ? measure(remarks, isEmphasized) + 12 : 0;
-    const limit = this.width - margin - (remarks ? remarksWidth + 6 : 0);
+    const notesWidth = notes ? measure(notes, isEmphasized) + 12 : 0;
+    const limit = this.width - margin - (notes ? notesWidth + 6 : 0);
     const top = this.rowHeight - rowHeight;
     const shapes: Shape[] = [];
-    let remarksX = serverX + margin;
+    let notesX = serverX + margin;
     for (const message of row.messages) {
       const { type, failed = false } = message;
       const [from, to] = [this.#x(message.from), this.#x(message.to)];
@@ -143,7 +143,7 @@ export class Figure {
         );
         shapes.push(box, this.#text(text, left + 6, top + 16.5, color, failed));
         if (upper) shapes.push(this.#text(upper, left + 6, 16.5, color, failed));
-        remarksX = left + width + 12 <= limit ? left + width + 18 : left - remarksWidth - 6;
+        notesX = left + width + 12 <= limit ? left + width + 18 : left - notesWidth - 6;
         continue;
       }
       const isStorage = Math.min(from, to) < serverX;
@@ -157,14 +157,14 @@ export class Figure {
       shapes.push(...this.#arrow(type, edge(from), edge(to), top + arrowY, color, isPending));
       if (isStorage) continue;
       const end = Math.max(from, to, left + width);
-      remarksX = (end <= limit ? end : left + width) + 6;
+      notesX = (end <= limit ? end : left + width) + 6;
     }
-    if (!remarks) return shapes;
+    if (!notes) return shapes;
     const tone = row.pending ? 'accent' : row.tag ? tagTones[row.tag] : 'ended';
     return [
       ...shapes,
-      this.#box(remarksX, top + 2, remarksWidth, 16, row.pending ? tone : `${tone}-soft`),
-      this.#text(remarks, remarksX + 6, top + 14, row.pending ? 'accent-ink' : row.tag ? tone : 'ink-2', isEmphasized),
+      this.#box(notesX, top + 2, notesWidth, 16, row.pending ? tone : `${tone}-soft`),
+      this.#text(notes, notesX + 6, top + 14, row.pending ? 'accent-ink' : row.tag ? tone : 'ink-2', isEmphasized),
     ];
   }
 
@@ -204,8 +204,8 @@ export class Figure {
     const words = label.split(/(?<!\brv) /);
     const upper: string[] = [];
     if (this.rowHeight > rowHeight && measure(label, bold) > width) {
-      const room = this.width - this.#x(apiServer) - 24;
-      while (words.length > 1 && measure([...upper, words[0]].join(' '), bold) <= room)
+      const availableWidth = this.width - this.#x(apiServer) - 24;
+      while (words.length > 1 && measure([...upper, words[0]].join(' '), bold) <= availableWidth)
         upper.push(...words.splice(0, 1));
     }
     return [upper.join(' '), this.#fit(words.join(' '), width, bold)];

@@ -81,11 +81,11 @@ export function gatewayApiChains(scope: ProxyScope): Map<number, GatewayChain[]>
       const { name, protocol, hostname } = listener.spec;
       const port = targetPortOf(scope, listener.spec.port);
       const others = byPort.get(port) ?? [];
-      const rival = others.find(({ spec }) => spec.protocol !== protocol || spec.hostname === hostname);
-      if (rival)
+      const conflicting = others.find(({ spec }) => spec.protocol !== protocol || spec.hostname === hostname);
+      if (conflicting)
         report(
           gateway,
-          `listener ${name} is ignored: it conflicts with listener ${rival.spec.name} of Gateway ${rival.gateway.metadata.name}`,
+          `listener ${name} is ignored: it conflicts with listener ${conflicting.spec.name} of Gateway ${conflicting.gateway.metadata.name}`,
         );
       else byPort.set(port, [...others, { ...listener, gateway }]);
     }

@@ -63,10 +63,10 @@ export function attachedRoutes(
     .map((namespace) => attached.filter(({ metadata }) => metadata.namespace === namespace))
     .find(({ length }) => length > 0);
   if (!routes) return undefined;
-  const rivals = virtualServices.filter((each) => each.spec?.http?.length && hostsOf(each).includes(hostname));
-  const winner = oldestFirst([...rivals, ...routes])[0]!;
+  const conflicting = virtualServices.filter((each) => each.spec?.http?.length && hostsOf(each).includes(hostname));
+  const winner = oldestFirst([...conflicting, ...routes])[0]!;
   const applies = winner.kind === 'HTTPRoute';
-  for (const loser of applies ? rivals : routes)
+  for (const loser of applies ? conflicting : routes)
     report(loser, `ignored for ${hostname}:${port}: the older ${winner.kind} ${keyOf(winner)} takes precedence`);
   return applies ? meshRoutes(scope, { ...snapshot, allowAllBackends: true }, routes) : undefined;
 }

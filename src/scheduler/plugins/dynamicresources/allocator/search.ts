@@ -83,8 +83,8 @@ export class Search {
     return options.some((option) => {
       const all = option.request.allocationMode === 'All';
       const count = all ? option.devices.length : (option.request.count ?? 1);
-      const room = (this.#choices[claim]?.length ?? 0) + count <= maxDevices;
-      return count > 0 && room && this.#choose(claim, request, option, count, 0);
+      const withinLimit = (this.#choices[claim]?.length ?? 0) + count <= maxDevices;
+      return count > 0 && withinLimit && this.#choose(claim, request, option, count, 0);
     });
   }
 
@@ -111,7 +111,7 @@ export class Search {
     if (!amounts) return undefined;
     const choice = { option, candidate, amounts };
     const constraints = this.#wanted[claim]?.claim.spec.devices?.constraints ?? [];
-    if (!constraints.every((constraint) => isKept(constraint, choices, choice))) return undefined;
+    if (!constraints.every((constraint) => isSatisfied(constraint, choices, choice))) return undefined;
     const giveBack = isAdmin(option) ? () => {} : this.#usage.take(candidate, amounts);
     if (!giveBack) return undefined;
     choices.push(choice);
@@ -122,7 +122,7 @@ export class Search {
   }
 }
 
-function isKept(
+function isSatisfied(
   { requests = [], matchAttribute, distinctAttribute }: DeviceConstraint,
   choices: readonly Choice[],
   next: Choice,

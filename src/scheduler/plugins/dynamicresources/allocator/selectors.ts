@@ -8,14 +8,14 @@ import type { DeviceAttribute, DeviceSelector } from '../../../../api/generated/
 import type { Candidate } from './pools.ts';
 
 /** Calls CEL's quantity() or semver(). */
-function made(name: 'quantity' | 'semver', text: string): Value {
+function construct(name: 'quantity' | 'semver', text: string): Value {
   const [overload] = deviceEnvironment.functions.get(name) ?? [];
   return (overload as unknown as { run(text: string): Value }).run(text);
 }
 
 function attributeValue({ bool, int, string, version }: DeviceAttribute): Value {
   if (int !== undefined) return BigInt(int);
-  return bool ?? string ?? made('semver', version ?? '');
+  return bool ?? string ?? construct('semver', version ?? '');
 }
 
 const nothing = new EntryMap([]);
@@ -68,7 +68,7 @@ function deviceValue({ device, slice }: Candidate): Value {
       'capacity',
       new Domains(
         driver,
-        Object.entries(capacity).map(([name, its]) => [name, made('quantity', its.value)]),
+        Object.entries(capacity).map(([name, its]) => [name, construct('quantity', its.value)]),
       ),
     ],
     ['allowMultipleAllocations', allowMultipleAllocations],
@@ -81,10 +81,10 @@ function deviceValue({ device, slice }: Candidate): Value {
 const compiled = new Map<string, Compiled | string>();
 
 function compiledSelector(expression: string): Compiled | string {
-  const made = compiled.get(expression) ?? compileSelector(expression);
-  compiled.set(expression, made);
+  const selector = compiled.get(expression) ?? compileSelector(expression);
+  compiled.set(expression, selector);
   if (compiled.size > 100) compiled.delete(compiled.keys().next().value as string);
-  return made;
+  return selector;
 }
 
 /** Whether the device matches all selectors. Throws CEL errors prefixed with `whose`, such as "class gpu". */
