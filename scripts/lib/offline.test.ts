@@ -33,7 +33,9 @@ async function start(name: string, files: string[], at = origin) {
     match: async (file: string) => [...stores.values()].find((store) => store.has(urlOf(file)))?.get(urlOf(file)),
   };
   vi.stubGlobal('caches', storage);
-  vi.stubGlobal('fetch', (asked: string | { url: string }) => network(typeof asked === 'string' ? asked : asked.url));
+  vi.stubGlobal('fetch', (request: string | { url: string }) =>
+    network(typeof request === 'string' ? request : request.url),
+  );
   await import(/* @vite-ignore */ `../../workers/service-worker.ts?${workers++}`);
   const wait = (type: string) =>
     new Promise((resolve) => listeners.get(type)?.({ waitUntil: (work: Promise<void>) => resolve(work) }));
@@ -48,7 +50,7 @@ async function start(name: string, files: string[], at = origin) {
         listeners.get('fetch')?.({
           request,
           waitUntil() {},
-          respondWith: (answer: Promise<Response>) => resolve(answer),
+          respondWith: (response: Promise<Response>) => resolve(response),
         });
       }),
   };
@@ -68,26 +70,26 @@ beforeEach(() => {
 });
 afterEach(() => void vi.unstubAllGlobals());
 
-const kept = () => [...stores.keys()].map((name) => name.split(' ').at(-1));
+const cacheNames = () => [...stores.keys()].map((name) => name.split(' ').at(-1));
 
 test('the release before stays for its tabs, not one that never arrived whole', async () => {
   await release('one', ['assets/1.js']);
   network = async (path) => (path.includes('2b') ? Promise.reject(new TypeError('offline')) : new Response(path));
   await expect((await start('two', ['assets/2a.js', 'assets/2b.js'])).install()).rejects.toThrow('offline');
-  expect(kept()).toEqual(['one', 'two']);
+  expect(cacheNames()).toEqual(['one', 'two']);
   const { ask } = await release('three', ['assets/3.js']);
-  expect(kept()).toEqual(['one', 'three']);
+  expect(cacheNames()).toEqual(['one', 'three']);
   network = () => Promise.reject(new TypeError('offline'));
   expect(await (await ask('assets/1.js')).text()).toBe('assets/1.js');
   network = async (path) => new Response(path);
   await release('four', ['assets/4.js']);
-  expect(kept()).toEqual(['three', 'four']);
+  expect(cacheNames()).toEqual(['three', 'four']);
 });
 
 test('a copy of the site beside this one keeps its files', async () => {
   await release('old', ['assets/1.js'], `${origin}old/`);
   for (const name of ['one', 'two', 'three']) await release(name, ['assets/1.js'], `${origin}new/`);
-  expect(kept()).toEqual(['old', 'two', 'three']);
+  expect(cacheNames()).toEqual(['old', 'two', 'three']);
 });
 
 test('offline, docs redirects to docs/', async () => {
@@ -111,7 +113,7 @@ test('caches nothing partially when storage is full', async () => {
   const put = () => Promise.reject(new DOMException('full', 'QuotaExceededError'));
   storage.open = async (name) => ({ ...(await open(name)), put });
   await expect(install()).rejects.toThrow('full');
-  expect(kept()).toEqual([]);
+  expect(cacheNames()).toEqual([]);
 });
 
 test('falls back to the server when storage does not respond', async () => {
@@ -125,10 +127,10 @@ test('falls back to the server when storage does not respond', async () => {
 test('an older release is kept until its last tab closes', async () => {
   held = [{ name: `${origin}assets/one.js` }];
   for (const name of ['one', 'two', 'three', 'four']) await release(name, [`assets/${name}.js`]);
-  expect(kept()).toEqual(['one', 'three', 'four']);
+  expect(cacheNames()).toEqual(['one', 'three', 'four']);
   held = [];
   await release('five', ['assets/five.js']);
-  expect(kept()).toEqual(['four', 'five']);
+  expect(cacheNames()).toEqual(['four', 'five']);
 });
 
 test('activation keeps the cache of a release that is still installing', async () => {
@@ -137,5 +139,5 @@ test('activation keeps the cache of a release that is still installing', async (
   Object.assign(registration, { installing: {} });
   await storage.open(`drydock page ${origin} two`);
   await activate();
-  expect(kept()).toEqual(['one', 'two']);
+  expect(cacheNames()).toEqual(['one', 'two']);
 });

@@ -35,8 +35,8 @@ describe('create, read, update, delete', () => {
   test('one of two identical concurrent updates gets a Conflict', async () => {
     const { body } = await api.call('POST', base, configMap('counter', { ships: '3' }));
     const next = { ...configMap('counter', { ships: '4' }), metadata: body.metadata };
-    const answers = await Promise.all([1, 2].map(() => api.call('PUT', `${base}/counter`, next)));
-    expect(answers.map(({ code }) => code).sort()).toEqual([200, 409]);
+    const responses = await Promise.all([1, 2].map(() => api.call('PUT', `${base}/counter`, next)));
+    expect(responses.map(({ code }) => code).sort()).toEqual([200, 409]);
   });
 
   test('an object is created, read, replaced and deleted', async () => {
@@ -274,11 +274,11 @@ test('a field manager loses the fields that are changed through another version 
   const { call } = await startHarness();
   const path = (version: string) => `/apis/autoscaling/${version}/namespaces/default/horizontalpodautoscalers`;
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
-  const made = await call('POST', `${path('v1')}?fieldManager=old`, {
+  const created = await call('POST', `${path('v1')}?fieldManager=old`, {
     metadata: { name: 'owned' },
     spec: { scaleTargetRef, maxReplicas: 5, targetCPUUtilizationPercentage: 50 },
   });
-  expect(made.body.metadata.managedFields[0].fieldsV1['f:spec']).toHaveProperty('f:targetCPUUtilizationPercentage');
+  expect(created.body.metadata.managedFields[0].fieldsV1['f:spec']).toHaveProperty('f:targetCPUUtilizationPercentage');
   const target = { type: 'Utilization', averageUtilization: 70 };
   const metrics = [{ type: 'Resource', resource: { name: 'cpu', target } }];
   const changed = await call(
@@ -311,10 +311,10 @@ test('autoscaling/v1 restores v2 fields from valid round-trip annotations', asyn
       spec: { scaleTargetRef, maxReplicas: 5, targetCPUUtilizationPercentage: 50 },
     });
   const exported = { type: 'Resource', resource: { name: 'memory', targetAverageUtilization: 70 } };
-  const answers = [];
+  const responses = [];
   for (const [name, text] of Object.entries({ good: JSON.stringify([exported]), cut: '[{', other: '{"a":1}' }))
-    answers.push((await make(name, text)).code);
-  expect(answers).toEqual([201, 201, 201]);
+    responses.push((await make(name, text)).code);
+  expect(responses).toEqual([201, 201, 201]);
   const { body } = await call('GET', path('v2'));
   const resources = body.items.map(({ spec }: { spec: { metrics: (typeof memory)[] } }) =>
     spec.metrics.map(({ resource }) => resource.name),

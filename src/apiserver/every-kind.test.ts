@@ -64,7 +64,7 @@ const counted = new Set(
 describe.each(table)('%s', (id, path, object, status) => {
   const { name } = (object as KubeObject).metadata;
   const one = `${path}/${name}`;
-  let made: KubeObject;
+  let created: KubeObject;
   let before: string;
 
   const patched = async (type: string, patch: Json, query = '') => {
@@ -87,35 +87,35 @@ describe.each(table)('%s', (id, path, object, status) => {
     expect([code, refusal(body)]).toEqual([201, undefined]);
     // Let the server's own controllers run. The availability controller takes a second.
     await api.simulation.run(body.kind === 'APIService' ? 1100 : 10);
-    made = (await api.call('GET', one)).body;
-    expect(made).toMatchObject({
+    created = (await api.call('GET', one)).body;
+    expect(created).toMatchObject({
       metadata: {
         name,
         uid: expect.stringMatching(/^[0-9a-f-]{36}$/),
         creationTimestamp: expect.stringMatching(/Z$/),
       },
     });
-    expect(body.metadata.generation).toBe(counted.has(made.kind) ? 1 : undefined);
+    expect(body.metadata.generation).toBe(counted.has(created.kind) ? 1 : undefined);
     const again = await api.call('POST', path, object);
     // A Service allocates its cluster IP before the name conflict is detected.
     expect([again.code, again.body.reason]).toEqual(
-      made.kind === 'Service' ? [422, 'Invalid'] : [409, 'AlreadyExists'],
+      created.kind === 'Service' ? [422, 'Invalid'] : [409, 'AlreadyExists'],
     );
   });
 
   test('can be read in every representation', async () => {
     const read = (accept: string) => api.call('GET', one, undefined, { accept });
-    expect((await read('application/json')).body).toEqual(made);
+    expect((await read('application/json')).body).toEqual(created);
     const yaml = await read('application/yaml');
     expect([yaml.headers.get('content-type'), yaml.body]).toEqual([
       'application/yaml',
-      expect.stringContaining(`kind: ${made.kind}\n`),
+      expect.stringContaining(`kind: ${created.kind}\n`),
     ]);
     const partial = await read('application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io');
     expect(partial.body).toEqual({
       kind: 'PartialObjectMetadata',
       apiVersion: 'meta.k8s.io/v1',
-      metadata: made.metadata,
+      metadata: created.metadata,
     });
     expect((await read('text/html')).code).toBe(406);
     // Protobuf round-trips: a PUT of the response changes nothing.
@@ -124,15 +124,15 @@ describe.each(table)('%s', (id, path, object, status) => {
     const bytes = new Uint8Array(await response.arrayBuffer());
     expect([...bytes.slice(0, 4)]).toEqual([0x6b, 0x38, 0x73, 0]);
     const put = await api.raw('PUT', one, { body: bytes, headers: { 'content-type': protobuf } });
-    const answer = await put.json();
-    expect([put.status, refusal(answer)]).toEqual([200, undefined]);
-    expect(answer).toEqual(made);
+    const responseBody = await put.json();
+    expect([put.status, refusal(responseBody)]).toEqual([200, undefined]);
+    expect(responseBody).toEqual(created);
   });
 
   test('is listed and watched', async () => {
     const { body } = await api.call('GET', `${path}?fieldSelector=metadata.name=${name}`);
-    expect([body.kind, body.apiVersion, body.items.length]).toEqual([`${made.kind}List`, made.apiVersion, 1]);
-    const { kind: _kind, apiVersion: _apiVersion, ...item } = made;
+    expect([body.kind, body.apiVersion, body.items.length]).toEqual([`${created.kind}List`, created.apiVersion, 1]);
+    const { kind: _kind, apiVersion: _apiVersion, ...item } = created;
     expect(body.items[0]).toEqual(item);
     const watch = await api.raw(
       'GET',
@@ -144,12 +144,15 @@ describe.each(table)('%s', (id, path, object, status) => {
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(events[0]).toMatchObject({ type: 'ADDED', object: { metadata: { uid: made.metadata.uid } } });
-    expect(events.at(-1).object).toEqual(made);
+    expect(events[0]).toMatchObject({ type: 'ADDED', object: { metadata: { uid: created.metadata.uid } } });
+    expect(events.at(-1).object).toEqual(created);
   });
 
   test('supports update with optimistic concurrency', async () => {
-    const changed = { ...made, metadata: { ...made.metadata, labels: { ...made.metadata.labels, put: 'yes' } } };
+    const changed = {
+      ...created,
+      metadata: { ...created.metadata, labels: { ...created.metadata.labels, put: 'yes' } },
+    };
     const put = await api.call('PUT', one, changed);
     expect([put.code, refusal(put.body), put.body.metadata.labels.put]).toEqual([200, undefined, 'yes']);
     const stale = await api.call('PUT', one, changed);
@@ -176,7 +179,7 @@ describe.each(table)('%s', (id, path, object, status) => {
       merge: '2',
       strategic: '3',
     });
-    const { apiVersion, kind } = made;
+    const { apiVersion, kind } = created;
     const applied = await patched(
       'application/apply-patch+yaml',
       { apiVersion, kind, metadata: { name, labels: { applied: '4' } } },
@@ -195,11 +198,11 @@ describe.each(table)('%s', (id, path, object, status) => {
       api.call('PATCH', one + where, patch, { 'content-type': 'application/merge-patch+json' });
     const here = await through('', { status });
     expect([here.code, refusal(here.body)]).toEqual([200, undefined]);
-    const kept = here.body.status;
+    const original = here.body.status;
     const { code, body } = await through('/status', { status, metadata: { labels: { status: 'too' } } });
     expect([code, refusal(body)]).toEqual([200, undefined]);
     expect(body.status).toMatchObject(status as object);
-    expect(body.status).not.toEqual(kept);
+    expect(body.status).not.toEqual(original);
     expect((await api.call('GET', `${one}/status`)).body).toEqual(body);
     const put = await api.call('PUT', `${one}/status`, body);
     expect([put.code, put.body]).toEqual([200, body]);
@@ -210,25 +213,25 @@ describe.each(table)('%s', (id, path, object, status) => {
     expect([dry.code, (await api.call('GET', one)).code]).toEqual([200, 200]);
     // These kinds get a finalizer, so they are not removed immediately.
     if (
-      !/^(Namespace|ReplicationController|Job|CustomResourceDefinition)$/.test(made.kind) &&
-      !made.metadata.finalizers
+      !/^(Namespace|ReplicationController|Job|CustomResourceDefinition)$/.test(created.kind) &&
+      !created.metadata.finalizers
     )
-      expect(dry.body.kind).toBe(await documentedAnswer(path, made.kind));
+      expect(dry.body.kind).toBe(await documentedResponse(path, created.kind));
     const wrong = await api.call('DELETE', one, { preconditions: { uid: 'other' } });
     expect([wrong.code, wrong.body.reason]).toEqual([409, 'Conflict']);
     await patched('application/merge-patch+json', { metadata: { labels: { mine: 'all' } } });
     const collection = await api.call('DELETE', `${path}?labelSelector=mine=all&gracePeriodSeconds=0`);
-    expect(collection.code).toBe(made.kind === 'Namespace' ? 405 : 200);
-    if (made.kind === 'Namespace') expect((await api.call('DELETE', one)).code).toBe(200);
+    expect(collection.code).toBe(created.kind === 'Namespace' ? 405 : 200);
+    if (created.kind === 'Namespace') expect((await api.call('DELETE', one)).code).toBe(200);
     await patched('application/merge-patch+json', { metadata: { finalizers: null } }).catch(() => undefined);
     const left = (await api.call('GET', one)).body as KubeObject;
     // A Namespace or CRD remains until its objects are cleaned up.
-    if (made.kind !== 'Namespace' && made.kind !== 'CustomResourceDefinition') expect(left.kind).toBe('Status');
+    if (created.kind !== 'Namespace' && created.kind !== 'CustomResourceDefinition') expect(left.kind).toBe('Status');
   });
 });
 
 /** The response kind of DELETE according to OpenAPI: the object's kind or Status. */
-async function documentedAnswer(path: string, kind: string): Promise<string> {
+async function documentedResponse(path: string, kind: string): Promise<string> {
   const [root = ''] = /^\/api\/v1|^\/apis\/[^/]+\/[^/]+/.exec(path) ?? [];
   const { body } = await api.call('GET', `/openapi/v3${root}`);
   const item = body.paths[`${path.replace('/namespaces/default/', '/namespaces/{namespace}/')}/{name}`];

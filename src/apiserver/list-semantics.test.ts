@@ -82,22 +82,22 @@ async function watched(query: string, during: () => Promise<unknown> = async () 
     .filter(Boolean)
     .map((line) => JSON.parse(line));
 }
-const told = (events: { type: string; object: { metadata: { name?: string } } }[]) =>
+const summarize = (events: { type: string; object: { metadata: { name?: string } } }[]) =>
   events.map(({ type, object }) => (object.metadata.name ? `${type} ${object.metadata.name}` : type));
 
 describe('a watch', () => {
   test('starts with the current state, or after the given resourceVersion', async () => {
-    expect(told(await watched('timeoutSeconds=1'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
-    expect(told(await watched('timeoutSeconds=1&resourceVersion=0'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
-    expect(told(await watched(`timeoutSeconds=1&resourceVersion=${before}`))).toEqual(['MODIFIED a', 'ADDED c']);
-    expect(told(await watched(`timeoutSeconds=1&resourceVersion=${now}`))).toEqual([]);
+    expect(summarize(await watched('timeoutSeconds=1'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
+    expect(summarize(await watched('timeoutSeconds=1&resourceVersion=0'))).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
+    expect(summarize(await watched(`timeoutSeconds=1&resourceVersion=${before}`))).toEqual(['MODIFIED a', 'ADDED c']);
+    expect(summarize(await watched(`timeoutSeconds=1&resourceVersion=${now}`))).toEqual([]);
   });
 
   test('with allowWatchBookmarks gets a bookmark every minute and on timeout', async () => {
     const events = await watched(`resourceVersion=${now}&allowWatchBookmarks=true&timeoutSeconds=65`, () =>
       api.call('PATCH', '/api/v1/namespaces/default', { metadata: { labels: { a: 'b' } } }, merge),
     );
-    expect(told(events)).toEqual(['BOOKMARK', 'BOOKMARK']);
+    expect(summarize(events)).toEqual(['BOOKMARK', 'BOOKMARK']);
     for (const { object } of events) {
       expect(object).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1' });
       // The bookmark advances past changes to other resources.
@@ -109,7 +109,7 @@ describe('a watch', () => {
     'with initial events (%s) marks their end with a bookmark',
     async (query) => {
       const events = await watched(`${query}&allowWatchBookmarks=true&timeoutSeconds=1`);
-      expect(told(events).slice(0, 4)).toEqual(['ADDED a', 'ADDED b', 'ADDED c', 'BOOKMARK']);
+      expect(summarize(events).slice(0, 4)).toEqual(['ADDED a', 'ADDED b', 'ADDED c', 'BOOKMARK']);
       const { creationTimestamp, annotations } = events[3].object.metadata;
       expect([creationTimestamp, annotations]).toEqual([undefined, { 'k8s.io/initial-events-end': 'true' }]);
     },
@@ -134,7 +134,7 @@ describe('a watch', () => {
     const response = await api.raw('GET', '/api/v1/watch/namespaces/default/configmaps/b?timeoutSeconds=1');
     const text = response.text();
     await api.simulation.run(2000);
-    expect(told([JSON.parse((await text).trim())])).toEqual(['ADDED b']);
+    expect(summarize([JSON.parse((await text).trim())])).toEqual(['ADDED b']);
   });
 });
 
@@ -183,7 +183,7 @@ test('a write through one API server is immediately visible through another', as
   ];
   const starting = createApiServer(env, { host: 'kube-apiserver-2:6443', etcd: api.etcd.client, tokens });
   const second = await api.simulation.finish(starting);
-  const ask = async (method: string, where: string, body?: object, token = 'admin-token') => {
+  const send = async (method: string, where: string, body?: object, token = 'admin-token') => {
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
     const request = new Request(`http://kube-apiserver:6443${where}`, {
       method,
@@ -195,19 +195,22 @@ test('a write through one API server is immediately visible through another', as
   };
   for (let i = 0; i < 20; i++) {
     await api.call('POST', path, { metadata: { name: `first-${i}` } });
-    expect((await ask('GET', `${path}/first-${i}`)).code).toBe(200);
-    await ask('POST', path, { metadata: { name: `second-${i}` } });
+    expect((await send('GET', `${path}/first-${i}`)).code).toBe(200);
+    await send('POST', path, { metadata: { name: `second-${i}` } });
     const list = await api.call('GET', `${path}?fieldSelector=metadata.name=second-${i}`);
     expect(list.body.items.length).toBe(1);
-    await ask('DELETE', `${path}/second-${i}`);
+    await send('DELETE', `${path}/second-${i}`);
     expect((await api.call('GET', `${path}/second-${i}`)).code).toBe(404);
   }
   // Of two updates from the same resourceVersion, one conflicts, even on different servers.
-  const [read, readToo] = [(await api.call('GET', `${path}/first-0`)).body, (await ask('GET', `${path}/first-0`)).body];
+  const [read, readToo] = [
+    (await api.call('GET', `${path}/first-0`)).body,
+    (await send('GET', `${path}/first-0`)).body,
+  ];
   expect(read).toEqual(readToo);
   const codes = await Promise.all([
     api.call('PUT', `${path}/first-0`, { ...read, data: { by: 'first' } }),
-    ask('PUT', `${path}/first-0`, { ...read, data: { by: 'second' } }),
+    send('PUT', `${path}/first-0`, { ...read, data: { by: 'second' } }),
   ]);
   expect(codes.map(({ code }) => code).sort()).toEqual([200, 409]);
   await second.stop();

@@ -41,12 +41,12 @@ const service = (name: string, spec = {}) => ({ metadata: { name }, spec: { port
 test('concurrent allocations on two servers never collide', async () => {
   // 14 IP addresses, one of them used by the kubernetes Service, and 8 node ports.
   const { call, stop } = await twoServers({ serviceCidr: '10.96.0.0/28', nodePortRange: [30000, 30007] });
-  const made = await Promise.all(
+  const created = await Promise.all(
     Array.from({ length: 20 }, (_, i) =>
       call(i, 'POST', services, service(`s${i}`, { type: i < 10 ? 'NodePort' : 'ClusterIP' })),
     ),
   );
-  const good = made.filter(({ code }) => code === 201).map(({ body }) => body.spec);
+  const good = created.filter(({ code }) => code === 201).map(({ body }) => body.spec);
   const addresses = good.map(({ clusterIP }) => clusterIP);
   expect(new Set(addresses).size).toBe(addresses.length);
   expect(addresses.length).toBeGreaterThanOrEqual(10);
@@ -55,7 +55,7 @@ test('concurrent allocations on two servers never collide', async () => {
     .filter(Boolean);
   expect(new Set(ports).size).toBe(ports.length);
   expect(ports.length).toBeLessThanOrEqual(8);
-  for (const { code, body } of made) if (code !== 201) expect(body.message).toContain('range is full');
+  for (const { code, body } of created) if (code !== 201) expect(body.message).toContain('range is full');
   await stop();
 });
 

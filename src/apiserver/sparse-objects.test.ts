@@ -41,24 +41,24 @@ test.each(resources.filter(({ verbs }) => verbs.includes('create')).map((each) =
   async (_kind, resource) => {
     const path = collectionPath(resource, 'default');
     const failures: unknown[] = [];
-    const ask = async (method: string, where: string, body: Json, type = 'application/json') => {
+    const send = async (method: string, where: string, body: Json, type = 'application/json') => {
       const response = await api.call(method, where, body as object, { 'content-type': type });
       if (response.code >= 500) failures.push([method, JSON.stringify(body), response.body.message]);
       return response.code;
     };
     let patched = false;
     for (const body of bodies) {
-      if ((await ask('POST', path, body)) !== 201 || !resource.verbs.includes('delete')) continue;
+      if ((await send('POST', path, body)) !== 201 || !resource.verbs.includes('delete')) continue;
       if (!patched) {
         patched = true;
         for (const value of values) {
-          await ask('PUT', `${path}/x`, { ...(body as object), spec: value });
-          await ask('PATCH', `${path}/x`, { spec: value, data: value }, 'application/merge-patch+json');
-          await ask('PATCH', `${path}/x`, { metadata: value }, 'application/strategic-merge-patch+json');
+          await send('PUT', `${path}/x`, { ...(body as object), spec: value });
+          await send('PATCH', `${path}/x`, { spec: value, data: value }, 'application/merge-patch+json');
+          await send('PATCH', `${path}/x`, { metadata: value }, 'application/strategic-merge-patch+json');
         }
-        await ask('PATCH', `${path}/x`, { metadata: { finalizers: null } }, 'application/merge-patch+json');
+        await send('PATCH', `${path}/x`, { metadata: { finalizers: null } }, 'application/merge-patch+json');
       }
-      await ask('DELETE', `${path}/x`, { gracePeriodSeconds: 0 });
+      await send('DELETE', `${path}/x`, { gracePeriodSeconds: 0 });
     }
     expect(failures).toEqual([]);
   },
@@ -74,7 +74,7 @@ test('malformed subresource and review bodies cause no server error', async () =
   await make('/apis/apps/v1/namespaces/default/deployments', { metadata: { name: 'd' }, spec: { selector, template } });
   await make('/api/v1/nodes', { metadata: { name: 'n' } });
   await make(`${space}/serviceaccounts`, { metadata: { name: 'default' } });
-  const ask = async (method: string, path: string, body: Json, type = 'application/json') => {
+  const send = async (method: string, path: string, body: Json, type = 'application/json') => {
     const response = await api.call(method, path, body as object, { 'content-type': type });
     if (response.code >= 500) failures.push([method, path, JSON.stringify(body), response.body.message]);
   };
@@ -97,10 +97,10 @@ test('malformed subresource and review bodies cause no server error', async () =
     '/api/v1/namespaces/default/finalize',
   ];
   for (const body of sparse) {
-    for (const path of creates) await ask('POST', path, body);
+    for (const path of creates) await send('POST', path, body);
     for (const path of changes) {
-      await ask('PUT', path, body);
-      if (!path.endsWith('finalize')) await ask('PATCH', path, body, 'application/merge-patch+json');
+      await send('PUT', path, body);
+      if (!path.endsWith('finalize')) await send('PATCH', path, body, 'application/merge-patch+json');
     }
   }
   expect(failures).toEqual([]);

@@ -110,9 +110,9 @@ describe('CertificateSigningRequests', () => {
 
   test('are approved through /approval and signed through /status', async () => {
     const { call } = harness;
-    const made = await call('POST', path, { metadata: { name: 'a' }, spec: { ...spec, username: 'mallory' } });
-    expect(made.code).toBe(201);
-    expect(made.body.spec.username).toBe('kubernetes-admin');
+    const created = await call('POST', path, { metadata: { name: 'a' }, spec: { ...spec, username: 'mallory' } });
+    expect(created.code).toBe(201);
+    expect(created.body.spec.username).toBe('kubernetes-admin');
     const condition = { type: 'Approved', status: 'True', reason: 'Because', message: 'I may' };
     const why = async (sub: string, status: object) => {
       const { body } = await call('PATCH', `${path}/a/${sub}`, { status }, merge);
@@ -195,7 +195,7 @@ describe('CertificateSigningRequests', () => {
       'MIHfMIGGAgEAMCQxEzARBgNVBAoMCmRldmVsb3BlcnMxDTALBgNVBAMMBGphbmUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARQUgsIlEP6V3JxV8sl80WC5mPssJt/iuUG2S2kntxBGPQ12b85laPUHsg1b/yztsfg1aNhnrZGyL2ICimE14n4oAAwCgYIKoZIzj0EAwIDSAAwRQIhAOgTra3OWNPEtOPPMGzOSXqENxwc0P9Hq3Kby9Gy0k5kAiAiy4SUzMqNvbtnfmch7q6OVlYSnHfOss7VG1By+mCWIA==';
     const eve =
       'MIH2MIGeAgEAMDwxEzARBgNVBAoMCmRldmVsb3BlcnMxFzAVBgNVBAoMDnN5c3RlbTptYXN0ZXJzMQwwCgYDVQQDDANldmUwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARuiS1JIc6cVB+ZHFZLy47pR/5QB6cNRyWGtTrKUV+kquEt0ZSqN1Ej7JEr4IQmcSB2P1upWJ8rM+39eOov6IjtoAAwCgYIKoZIzj0EAwIDRwAwRAIgB8SPnMUf6tjEBacpxpPFwqTj7Hz+/wfHM1Ztss8Tkn8CIDUlCuAD7yG4Y2D5JJw9IXdoyTaxKLNaxTy73Lf7y80K';
-    const ask = async (name: string, body: string, signerName = 'kubernetes.io/kube-apiserver-client') => {
+    const createCsr = async (name: string, body: string, signerName = 'kubernetes.io/kube-apiserver-client') => {
       const response = await harness.call('POST', path, {
         metadata: { name },
         spec: { ...spec, signerName, request: pem('CERTIFICATE REQUEST', body) },
@@ -203,19 +203,19 @@ describe('CertificateSigningRequests', () => {
       return response.code === 201 ? 'made' : response.body.message;
     };
     const start = (name: string) => `certificatesigningrequests.certificates.k8s.io "${name}" is forbidden: `;
-    expect(await ask('jane', jane)).toBe('made');
-    expect(await ask('eve', eve)).toBe(
+    expect(await createCsr('jane', jane)).toBe('made');
+    expect(await createCsr('eve', eve)).toBe(
       `${start('eve')}use of kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed`,
     );
-    expect(await ask('eve', eve, 'example.com/signer')).toBe('made');
+    expect(await createCsr('eve', eve, 'example.com/signer')).toBe('made');
     const wrong = [
       ['AAAA', "asn1: structure error: tags don't match (16 vs {class:0 tag:0 length:0 isCompound:false})"],
       ['MIIB', 'asn1: syntax error: data truncated'],
       [jane.slice(0, 80), 'asn1: syntax error: data truncated'],
       ['!', 'PEM block type must be CERTIFICATE REQUEST'],
     ] as const;
-    for (const [broken, why] of wrong) expect(await ask('broken', broken)).toContain(`": ${why}`);
-    expect(await ask('broken', 'MAA=')).toContain(`${start('broken')}failed to parse CSR: `);
+    for (const [broken, why] of wrong) expect(await createCsr('broken', broken)).toContain(`": ${why}`);
+    expect(await createCsr('broken', 'MAA=')).toContain(`${start('broken')}failed to parse CSR: `);
   });
 
   test.each<[object, string]>([

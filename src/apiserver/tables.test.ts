@@ -19,9 +19,9 @@ const uids = new Map<TableCase, string>();
 beforeAll(async () => {
   api = await startHarness();
   for (const each of cases) {
-    const made = await api.call('POST', each.path, each.object);
-    if (made.code !== 201) throw new Error(`${each.path}: ${JSON.stringify(made.body)}`);
-    uids.set(each, made.body.metadata.uid);
+    const created = await api.call('POST', each.path, each.object);
+    if (created.code !== 201) throw new Error(`${each.path}: ${JSON.stringify(created.body)}`);
+    uids.set(each, created.body.metadata.uid);
     if (!each.status) continue;
     const { status } = each;
     const written = await api.call(
@@ -67,11 +67,11 @@ test.each(cases.map((each) => [`${each.path}/${nameOf(each)}`, each] as const))(
 );
 
 test('every listable kind has a test case', () => {
-  const told = new Set(cases.map(({ path }) => path.replace('/namespaces/default/', '/')));
+  const covered = new Set(cases.map(({ path }) => path.replace('/namespaces/default/', '/')));
   const missing = resources
     .filter(({ verbs }) => verbs.includes('list'))
     .map(({ group, version, plural }) => (group ? `/apis/${group}/${version}/${plural}` : `/api/${version}/${plural}`))
-    .filter((path) => !told.has(path));
+    .filter((path) => !covered.has(path));
   expect(missing).toEqual(['/api/v1/componentstatuses']);
 });
 
@@ -135,12 +135,12 @@ async function watched(path: string, during: () => Promise<unknown>) {
 test('only the first event of a watch has column definitions', async () => {
   const path = '/api/v1/namespaces/kube-system/configmaps';
   const object = (name: string) => ({ metadata: { name } });
-  const begun = (await api.call('POST', path, object('w1'))).body.metadata.resourceVersion;
+  const startVersion = (await api.call('POST', path, object('w1'))).body.metadata.resourceVersion;
   await api.call('POST', path, object('w2'));
   const query = 'watch=1&timeoutSeconds=2&allowWatchBookmarks=true';
   // Covers initial, replayed and live events, with two watchers that receive their columns at different events.
   const [initial, resumed] = await Promise.all(
-    [`?${query}`, `?${query}&resourceVersion=${begun}`].map((each) =>
+    [`?${query}`, `?${query}&resourceVersion=${startVersion}`].map((each) =>
       watched(path + each, async () => {
         if (each.endsWith('=true')) return;
         await api.call('POST', path, object('w3'));
@@ -148,13 +148,15 @@ test('only the first event of a watch has column definitions', async () => {
       }),
     ),
   );
-  const told = (events: { type: string; object: { columnDefinitions: unknown; rows: { cells: unknown[] }[] } }[]) =>
+  const summarize = (
+    events: { type: string; object: { columnDefinitions: unknown; rows: { cells: unknown[] }[] } }[],
+  ) =>
     events.map(({ type, object: { columnDefinitions, rows } }) => [
       type,
       rows[0]?.cells[0],
       columnDefinitions === null ? null : (columnDefinitions as { name: string }[]).map(({ name }) => name).join(),
     ]);
-  expect(told(initial as never)).toEqual([
+  expect(summarize(initial as never)).toEqual([
     ['ADDED', 'w1', 'Name,Data,Age'],
     ['ADDED', 'w2', null],
     ['BOOKMARK', undefined, null],
@@ -162,7 +164,7 @@ test('only the first event of a watch has column definitions', async () => {
     ['DELETED', 'w1', null],
     ['BOOKMARK', undefined, null],
   ]);
-  expect(told(resumed as never)).toEqual([
+  expect(summarize(resumed as never)).toEqual([
     ['ADDED', 'w2', 'Name,Data,Age'],
     ['ADDED', 'w3', null],
     ['DELETED', 'w1', null],

@@ -55,12 +55,14 @@ test('pod template warnings include the field path, and appear on create and on 
     { name: 'A', value: '1' },
     { name: 'A', value: '2' },
   ];
-  const made = await call('POST', path, {
+  const created = await call('POST', path, {
     metadata: { name: 'd' },
     spec: { selector: { matchLabels: { a: 'b' } }, template: template(twice) },
   });
-  expect(made.code).toBe(201);
-  expect(made.headers.get('warning')).toContain('spec.template.spec.containers[0].env[1]: hides previous definition');
+  expect(created.code).toBe(201);
+  expect(created.headers.get('warning')).toContain(
+    'spec.template.spec.containers[0].env[1]: hides previous definition',
+  );
   const labelled = await call(
     'PATCH',
     `${path}/d`,
@@ -105,8 +107,8 @@ test('unimplemented kinds and fields produce a warning only on first use', async
       jobTemplate: { spec: { template: { spec: { ...spec, ...more, containers: [container] } } } },
     },
   });
-  const made = await call('POST', jobs, job({}));
-  expect(made.headers.get('warning')).toContain(`spec.jobTemplate.spec.template.spec.hostUsers: ${only}: `);
+  const created = await call('POST', jobs, job({}));
+  expect(created.headers.get('warning')).toContain(`spec.jobTemplate.spec.template.spec.hostUsers: ${only}: `);
   const aliens = [{ ...container, name: 'i', securityContext: { procMount: 'Unmasked' } }];
   const changed = await call('PUT', `${jobs}/c`, job({ initContainers: aliens }));
   expect(changed.code, JSON.stringify(changed.body)).toBe(200);
@@ -152,8 +154,8 @@ test('unsupported or invalid Ingress annotations produce one warning', async () 
     annotations: { [`nginx.ingress.kubernetes.io/${name}`]: value },
   });
   const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
-  const made = await call('POST', path, { metadata: { name: 'a', ...annotated('server-snippet', 'x') }, spec });
-  expect(made.headers.get('warning')).toMatch(
+  const created = await call('POST', path, { metadata: { name: 'a', ...annotated('server-snippet', 'x') }, spec });
+  expect(created.headers.get('warning')).toMatch(
     /annotations\[nginx\.ingress\.kubernetes\.io\/server-snippet\]: stored and .* does not support it/,
   );
   const warned = async (name: string, value: string) =>

@@ -50,10 +50,10 @@ test('unset timestamps and empty lists without omitempty are null', async () => 
   ]);
   const slice = { metadata: { name: 'empty' }, addressType: 'IPv4', endpoints: [] };
   const slices = `/apis/discovery.k8s.io/v1${here}/endpointslices`;
-  const made = (await api.call('POST', slices, slice)).body;
-  expect([made.endpoints, made.ports]).toEqual([null, null]);
+  const created = (await api.call('POST', slices, slice)).body;
+  expect([created.endpoints, created.ports]).toEqual([null, null]);
   // Writing it back with null or empty lists is a no-op.
-  for (const again of [made, { ...made, endpoints: [], ports: [] }])
+  for (const again of [created, { ...created, endpoints: [], ports: [] }])
     expect((await api.call('PUT', `${slices}/empty`, again)).body.metadata.generation).toBe(1);
 });
 

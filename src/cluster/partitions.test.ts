@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { Partitions } from './partitions.ts';
 
 function list(...processes: string[]) {
-  const told: string[] = [];
-  const cuts = new Partitions(processes, (a, b, cut) => told.push(`${cut ? 'cut' : 'heal'} ${a} ${b}`));
-  const take = () => told.splice(0).sort();
+  const changes: string[] = [];
+  const cuts = new Partitions(processes, (a, b, cut) => changes.push(`${cut ? 'cut' : 'heal'} ${a} ${b}`));
+  const take = () => changes.splice(0).sort();
   return { cuts, take };
 }
 

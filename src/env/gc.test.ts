@@ -27,12 +27,12 @@ test('still allocates after minification', async () => {
 
 test('grows the allocation up to a limit until a collection occurs, and retains nothing', () => {
   vi.useFakeTimers();
-  const kept: number[] = [];
-  const allocations = recordAllocations((bytes) => kept.push(bytes));
+  const retained: number[] = [];
+  const allocations = recordAllocations((bytes) => retained.push(bytes));
   collectGarbage();
   vi.advanceTimersByTime(60_000);
   expect(allocations).toEqual([128, 256, 512, 1024]);
-  expect(kept).toEqual([0, 0, 0, 0]);
+  expect(retained).toEqual([0, 0, 0, 0]);
 });
 
 test('collects after start-up and after enough work, but not when idle', () => {

@@ -10,9 +10,9 @@ test('a lock is granted in FIFO order across members', async () => {
   const got: number[] = [];
   const keys = new Map<number, string>();
   const contend = (i: number) =>
-    c.send('/v3/lock/lock', { name: b64('m'), lease: leases[i] as string }, c.names[i % 3]).then((answer) => {
+    c.send('/v3/lock/lock', { name: b64('m'), lease: leases[i] as string }, c.names[i % 3]).then((response) => {
       got.push(i);
-      keys.set(i, String(answer.body['key']));
+      keys.set(i, String(response.body['key']));
     });
   for (let i = 0; i < 4; i++) {
     void contend(i);
@@ -43,8 +43,8 @@ test('an aborted lock request leaves the queue', async () => {
   const waiting = c.send('/v3/lock/lock', { name: b64('m'), lease: b }, undefined, gone.signal).catch(() => 'gave up');
   await c.simulation.run(500);
   let last: Answer | undefined;
-  void c.send('/v3/lock/lock', { name: b64('m'), lease: d }).then((answer) => {
-    last = answer;
+  void c.send('/v3/lock/lock', { name: b64('m'), lease: d }).then((response) => {
+    last = response;
   });
   await c.simulation.run(500);
   gone.abort();
@@ -80,8 +80,8 @@ test('election: campaign, observe, proclaim, resign, and the next one leads', as
   observe().catch(() => {});
   const first = await c.call('/v3/election/campaign', { name: b64('e'), value: b64('one'), lease: a });
   let second: Answer | undefined;
-  void c.send('/v3/election/campaign', { name: b64('e'), value: b64('two'), lease: b }).then((answer) => {
-    second = answer;
+  void c.send('/v3/election/campaign', { name: b64('e'), value: b64('two'), lease: b }).then((response) => {
+    second = response;
   });
   await c.simulation.run(1000);
   expect(second).toBeUndefined();
@@ -166,8 +166,8 @@ test('a lock without a lease expires with its implicit session', async () => {
   const held = await c.call('/v3/lock/lock', { name: b64('m') });
   expect(held.status).toBe(200);
   let second: Answer | undefined;
-  void c.send('/v3/lock/lock', { name: b64('m'), lease: await grant(c, 600) }).then((answer) => {
-    second = answer;
+  void c.send('/v3/lock/lock', { name: b64('m'), lease: await grant(c, 600) }).then((response) => {
+    second = response;
   });
   await c.simulation.run(50_000);
   expect(second).toBeUndefined();

@@ -115,10 +115,10 @@ test('members converge despite message delay and loss', async () => {
   const c = await startCluster({ seed: 64 });
   for (const from of c.names)
     for (const to of c.names) if (from !== to) c.member(from).faults.link(to, { delay: 40, drop: 0.3 });
-  const begun = c.simulation.now();
+  const startTime = c.simulation.now();
   for (let i = 0; i < 5; i++) await c.call('/v3/kv/put', { key: b64('k'), value: b64(String(i)) });
   // Each write takes a round trip to a follower.
-  expect(c.simulation.now() - begun).toBeGreaterThan(5 * 80);
+  expect(c.simulation.now() - startTime).toBeGreaterThan(5 * 80);
   for (const from of c.names) for (const to of c.names) if (from !== to) c.member(from).faults.link(to, undefined);
   await c.simulation.run(3000);
   expect(new Set(c.names.map((name) => c.member(name).inspect().revision)).size).toBe(1);
@@ -177,13 +177,13 @@ test('a leader transfers leadership on graceful shutdown', async () => {
 test('shutdown does not hang on a transfer to a stopped member', async () => {
   const c = await startCluster({ seed: 71 });
   await c.simulation.run(500);
-  const begun = c.env.clock.now();
+  const startTime = c.env.clock.now();
   for (let left = c.names.length; left > 0; left--) {
     const name = leaders(c)[0] ?? c.names.find((other) => c.member(other).inspect().role !== 'stopped');
     await c.simulation.finish(c.member(name as string).stop());
   }
   expect(c.names.map((name) => c.member(name).inspect().role)).toEqual(['stopped', 'stopped', 'stopped']);
-  expect(c.env.clock.now() - begun).toBeLessThan(2500);
+  expect(c.env.clock.now() - startTime).toBeLessThan(2500);
 });
 
 test('lease reads send no messages, and fall back to ReadIndex when the lease expires', async () => {
@@ -194,12 +194,12 @@ test('lease reads send no messages, and fall back to ReadIndex when the lease ex
   for (const name of c.names) c.simulation.gates(name)?.want(['raft send']);
   c.trace.length = 0;
   const read = (name: string) => c.call('/v3/kv/range', { key: b64('a') }, name);
-  const begun = c.simulation.now();
+  const startTime = c.simulation.now();
   for (let i = 0; i < 20; i++) expect((await read(leader)).status).toBe(200);
-  expect(c.simulation.now() - begun).toBeLessThan(200);
-  const asked = c.trace.filter(({ detail }) => (detail as { type?: string }).type === 'heartbeat');
+  expect(c.simulation.now() - startTime).toBeLessThan(200);
+  const heartbeats = c.trace.filter(({ detail }) => (detail as { type?: string }).type === 'heartbeat');
   // Only periodic heartbeats were sent.
-  expect(asked.length).toBeLessThan(10);
+  expect(heartbeats.length).toBeLessThan(10);
   // An isolated leader serves reads until its lease expires, which is before another can be elected.
   for (const name of c.names) c.simulation.gates(name)?.want([]);
   for (const name of c.names.filter((other) => other !== leader)) {
@@ -208,14 +208,14 @@ test('lease reads send no messages, and fall back to ReadIndex when the lease ex
   }
   expect((await read(leader)).status).toBe(200);
   await c.simulation.run(700);
-  let answer = 0;
+  let responseStatus = 0;
   void c.send('/v3/kv/range', { key: b64('a') }, leader).then(({ status }) => {
-    answer = status;
+    responseStatus = status;
   });
   await c.simulation.run(200);
-  expect(answer).toBe(0);
+  expect(responseStatus).toBe(0);
   await c.simulation.run(10_000);
-  expect(answer).toBe(503);
+  expect(responseStatus).toBe(503);
 });
 
 test('a member stops on a disk write error, and the cluster stays available', async () => {

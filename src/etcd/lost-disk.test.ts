@@ -5,7 +5,7 @@ import { startCluster } from './testing/cluster.ts';
 /** A disk with fault injection: `lose` deletes its data, and `fill` makes it full. */
 class Failing implements Disk {
   readonly #disk: Disk;
-  #trouble: Error | undefined;
+  #fault: Error | undefined;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -13,15 +13,15 @@ class Failing implements Disk {
 
   async lose(): Promise<void> {
     await this.#disk.wipe();
-    this.#trouble = new LostDiskError('it');
+    this.#fault = new LostDiskError('it');
   }
 
   fill(): void {
-    this.#trouble = new FullDiskError();
+    this.#fault = new FullDiskError();
   }
 
   async #try<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#trouble) throw this.#trouble;
+    if (this.#fault) throw this.#fault;
     return work();
   }
 
@@ -44,7 +44,7 @@ class Failing implements Disk {
 
   async wipe(): Promise<void> {
     await this.#disk.wipe();
-    this.#trouble = undefined;
+    this.#fault = undefined;
   }
 }
 

@@ -54,9 +54,9 @@ test('HashKV differs between revisions and matches across members', async () => 
     (await c.call('/v3/maintenance/hashkv', { revision }, name)).body;
   const at = new Set<unknown>();
   for (const revision of [3, 5, 8, 0]) {
-    const answers = await Promise.all(c.names.map((name) => hash(name, revision)));
-    expect(new Set(answers.map((answer) => answer['hash'])).size).toBe(1);
-    at.add(answers[0]?.['hash']);
+    const responses = await Promise.all(c.names.map((name) => hash(name, revision)));
+    expect(new Set(responses.map((response) => response['hash'])).size).toBe(1);
+    at.add(responses[0]?.['hash']);
   }
   expect(at.size).toBe(4);
   expect((await hash('etcd-1', 99))['message']).toBe('etcdserver: mvcc: required revision is a future revision');
@@ -64,7 +64,7 @@ test('HashKV differs between revisions and matches across members', async () => 
   await c.simulation.run(1000);
   expect((await hash('etcd-1', 4))['message']).toBe('etcdserver: mvcc: required revision has been compacted');
   const compacted = await Promise.all(c.names.map((name) => hash(name, 8)));
-  expect(new Set(compacted.map((answer) => answer['hash'])).size).toBe(1);
+  expect(new Set(compacted.map((response) => response['hash'])).size).toBe(1);
   expect(compacted[0]?.['compact_revision']).toBe('6');
 });
 

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
 import { b64, startCluster, unb64 } from './testing/cluster.ts';
 
-const newcomer = { name: 'etcd-4', client: 'etcd-4:2379' };
+const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
 
 test('the JSON API adds a learner, promotes it and removes a voter', async () => {
   const c = await startCluster({ seed: 11 });
-  const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newcomer];
+  const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newMember];
   await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') });
 
   const added = await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-4:2380'], isLearner: true });
@@ -66,10 +66,10 @@ test('rejects a removal that would lose quorum', async () => {
 
 test('transfers leadership', async () => {
   const c = await startCluster({ seed: 13 });
-  const heir = c.names.find((name) => name !== c.leader()) as string;
-  const { id } = c.member(heir).inspect();
+  const successor = c.names.find((name) => name !== c.leader()) as string;
+  const { id } = c.member(successor).inspect();
   expect((await c.call('/v3/maintenance/transfer-leadership', { targetID: id })).status).toBe(200);
-  expect(c.leader()).toBe(heir);
+  expect(c.leader()).toBe(successor);
 });
 
 test('a member with a corrupt WAL moves it aside and rejoins with a new ID', async () => {
@@ -189,7 +189,7 @@ test('a removed leader steps down, and the others elect a new one', async () => 
 
 test('a learner can be promoted across a leader change', async () => {
   const c = await startCluster({ seed: 18 });
-  const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newcomer];
+  const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newMember];
   await c.call('/v3/kv/put', { key: b64('a'), value: b64('1') });
   const added = await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-4:2380'], isLearner: true });
   const { ID } = added.body['member'] as { ID: string };

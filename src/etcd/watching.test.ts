@@ -125,14 +125,14 @@ type Watching = {
 
 /** A watch stream that can be written to. */
 async function converse(c: Awaited<ReturnType<typeof startCluster>>, name: string, first: object) {
-  let say!: (message: object) => void;
+  let send!: (message: object) => void;
   const body = new ReadableStream<Uint8Array>({
     start: (controller) => {
-      say = (message) => controller.enqueue(new TextEncoder().encode(`${JSON.stringify(message)}\n`));
+      send = (message) => controller.enqueue(new TextEncoder().encode(`${JSON.stringify(message)}\n`));
     },
   });
-  say(first);
-  const heard: Watching['result'][] = [];
+  send(first);
+  const received: Watching['result'][] = [];
   const init = { method: 'POST', body, duplex: 'half' } as RequestInit;
   const response = await c.simulation.finish(c.env.network.fetch(`http://${name}:2379/v3/watch`, init));
   void (async () => {
@@ -141,10 +141,10 @@ async function converse(c: Awaited<ReturnType<typeof startCluster>>, name: strin
     for await (const chunk of response.body as unknown as AsyncIterable<Uint8Array>) {
       const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
       rest = lines.pop() as string;
-      for (const line of lines) heard.push((JSON.parse(line) as Watching).result);
+      for (const line of lines) received.push((JSON.parse(line) as Watching).result);
     }
   })().catch(() => {});
-  return { say, heard };
+  return { say: send, heard: received };
 }
 
 test('progress notifications are sent only for idle watches that opt in, or on request', async () => {
@@ -213,8 +213,10 @@ test("a revision's events arrive in one response, even during catch-up", async (
     create_request: { key: b64('k'), range_end: b64('l'), start_revision: '1' },
   });
   await c.simulation.run(1000);
-  for (const heard of [live, late]) {
-    const messages = heard.flatMap(({ events }) => (events ? [events.map(({ kv }) => Number(kv.mod_revision))] : []));
+  for (const received of [live, late]) {
+    const messages = received.flatMap(({ events }) =>
+      events ? [events.map(({ kv }) => Number(kv.mod_revision))] : [],
+    );
     const revisions = messages.flat();
     expect(revisions.length).toBe(1600);
     expect(revisions).toEqual([...revisions].sort((a, b) => a - b));

@@ -6,9 +6,9 @@ import { runKubectl } from './run.ts';
 import { podsTerminal } from './testing/pods-server.ts';
 
 function terminal(kubeconfig?: string) {
-  const asked: (string | null)[] = [];
+  const requests: (string | null)[] = [];
   const { io, seen } = podsTerminal(async (path, init) => {
-    asked.push(`${path.split('?')[0]} ${new Headers(init?.headers).get('Authorization')}`);
+    requests.push(`${path.split('?')[0]} ${new Headers(init?.headers).get('Authorization')}`);
     return Response.json({ kind: 'Table', columnDefinitions: [], rows: [] });
   });
   const files: Record<string, string> = {};
@@ -28,7 +28,7 @@ function terminal(kubeconfig?: string) {
     await runKubectl(line, own);
     return seen.out + seen.err;
   };
-  return { run, files, own, asked };
+  return { run, files, own, asked: requests };
 }
 
 test("creating, using and editing a kubeconfig file leaves the page's unchanged", async () => {

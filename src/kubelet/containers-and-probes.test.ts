@@ -89,8 +89,8 @@ describe('probes', () => {
         readinessProbe: { httpGet: { path: '/', port: 80 }, initialDelaySeconds: 3 },
       }),
     );
-    const begun = await world.until('app-21', running);
-    expect(status(begun)?.ready).toBe(false);
+    const started = await world.until('app-21', running);
+    expect(status(started)?.ready).toBe(false);
     const pod = await world.until('app-21', (p) => condition(p, 'Ready')?.status === 'True');
     const delay =
       Date.parse(condition(pod, 'Ready')?.lastTransitionTime ?? '') -
@@ -121,8 +121,8 @@ describe('probes', () => {
     const { world } = await sharedWorld();
     const startupProbe = { exec: { command: ['true'] }, initialDelaySeconds: 5, periodSeconds: 1 };
     await world.create(pods, boundPod('app-23', { image: 'nginx', startupProbe, livenessProbe: { ...exec('true') } }));
-    const begun = await world.until('app-23', running);
-    expect(status(begun)).toMatchObject({ started: false, ready: false });
+    const started = await world.until('app-23', running);
+    expect(status(started)).toMatchObject({ started: false, ready: false });
     expect(status(await world.until('app-23', (p) => status(p)?.ready === true))).toMatchObject({
       started: true,
       restartCount: 0,

@@ -101,7 +101,7 @@ describe('configuration', () => {
   test('containers get environment variables for existing Services', async () => {
     const { world, node } = await sharedWorld();
     const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
-    const made = await world.create(services, {
+    const created = await world.create(services, {
       metadata: { name: 'my-web', namespace: 'default' },
       spec: { clusterIP: '10.96.0.77', ports },
     });
@@ -111,9 +111,9 @@ describe('configuration', () => {
     const [container] = await containersOf(node, 'app-15');
     const result = await node.hollow.runtime.execSync(container?.id ?? '', ['env'], 1);
     const text = new TextDecoder().decode(result.stdout);
-    expect(text).toContain(`MY_WEB_SERVICE_HOST=${made.spec?.clusterIP}\n`);
+    expect(text).toContain(`MY_WEB_SERVICE_HOST=${created.spec?.clusterIP}\n`);
     expect(text).toContain('MY_WEB_SERVICE_PORT_HTTP=80\n');
-    expect(text).toContain(`MY_WEB_PORT_80_TCP=tcp://${made.spec?.clusterIP}:80\n`);
+    expect(text).toContain(`MY_WEB_PORT_80_TCP=tcp://${created.spec?.clusterIP}:80\n`);
   });
 
   test('a ConfigMap volume waits for its object and follows its changes', async () => {

@@ -187,8 +187,8 @@ test('a resize is applied once it fits; until then the pod keeps its current res
   await world.call(world.client.delete(pods, { namespace: 'default', name: 'neighbour' }));
   expect(pending(await world.until('grows', has('3')))).toBeUndefined();
   await world.simulation.run(2000);
-  const said = (await world.events('grows')).filter((event) => event.startsWith('Resize'));
-  expect(said.map((event) => event.split(' ')[0])).toEqual([
+  const events = (await world.events('grows')).filter((event) => event.startsWith('Resize'));
+  expect(events.map((event) => event.split(' ')[0])).toEqual([
     'ResizeStarted',
     'ResizeCompleted',
     'ResizeInfeasible',
@@ -196,11 +196,11 @@ test('a resize is applied once it fits; until then the pod keeps its current res
     'ResizeStarted',
     'ResizeCompleted',
   ]);
-  const asked = (amount: string) =>
+  const resizePatch = (amount: string) =>
     `{"containers":[{"name":"main","resources":{"requests":{"cpu":"${amount}","memory":"64Mi"}}}]`;
-  expect(said[1]).toBe(`ResizeCompleted Pod resize completed: ${asked('2')},"generation":2}`);
-  expect(said[2]).toBe(
-    `ResizeInfeasible Pod resize Infeasible: ${asked('5')},"generation":3,"error":"Node didn't have enough capacity: cpu, requested: 5000, capacity: 4000"}`,
+  expect(events[1]).toBe(`ResizeCompleted Pod resize completed: ${resizePatch('2')},"generation":2}`);
+  expect(events[2]).toBe(
+    `ResizeInfeasible Pod resize Infeasible: ${resizePatch('5')},"generation":3,"error":"Node didn't have enough capacity: cpu, requested: 5000, capacity: 4000"}`,
   );
 });
 

@@ -109,8 +109,8 @@ skipIf(noImage).describe('files shared with a guest', { timeout: 60_000 }, () =>
   });
 
   test('a layer with an opaque directory is left to the guest', async () => {
-    const made = await machine.files.unpack('opaque', await archive([{ name: 'etc/.wh..wh..opq', content: '' }]));
-    expect(made).toBeUndefined();
+    const unpacked = await machine.files.unpack('opaque', await archive([{ name: 'etc/.wh..wh..opq', content: '' }]));
+    expect(unpacked).toBeUndefined();
   });
 
   test.each([

@@ -201,12 +201,12 @@ skipIf(noImage).describe('kube-proxy on Linux', { timeout: 120_000 }, () => {
   test('the health check reports local endpoints while the Service requests it', async () => {
     const checks = new HealthChecks(one.env.clock, one.os.ports!, (_, error) => expect.fail(String(error)));
     const spec = { externalTrafficPolicy: 'Local', healthCheckNodePort: 31000 };
-    const asked = () => exchange(two, node.nodeIp, 31000, '/healthz').catch(String);
+    const healthCheck = () => exchange(two, node.nodeIp, 31000, '/healthz').catch(String);
     checks.follow(routes(['near', 'far'], spec));
-    await expect.poll(asked).toMatch(/^HTTP\/1.1 200.*"localEndpoints": 1/s);
+    await expect.poll(healthCheck).toMatch(/^HTTP\/1.1 200.*"localEndpoints": 1/s);
     checks.follow(routes(['far'], spec));
-    expect(await asked()).toMatch(/^HTTP\/1.1 503.*"localEndpoints": 0/s);
+    expect(await healthCheck()).toMatch(/^HTTP\/1.1 503.*"localEndpoints": 0/s);
     checks.follow([]);
-    await expect.poll(asked).toContain('refused');
+    await expect.poll(healthCheck).toContain('refused');
   });
 });

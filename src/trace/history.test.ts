@@ -74,9 +74,9 @@ describe('history', () => {
   test('stores a busy hour compactly, and restores the same revisions on the next visit', () => {
     const history = new History();
     history.take(Array.from({ length: 100_000 }, (_, i) => commit(i * 36, i + 1)));
-    const kept = JSON.parse(JSON.stringify(history.keep()));
-    expect(JSON.stringify(kept).length).toBeLessThan(50_000);
-    const later = new History(kept);
+    const stored = JSON.parse(JSON.stringify(history.keep()));
+    expect(JSON.stringify(stored).length).toBeLessThan(50_000);
+    const later = new History(stored);
     expect(later.newest).toEqual(history.newest);
     const then = later.at(1_800_000)!;
     expect(Math.abs(then.time - 1_800_000)).toBeLessThan(5000);

@@ -106,9 +106,9 @@ describe('TraceLog', () => {
   test('evicts the oldest events and their index entries', () => {
     const log = new TraceLog(100);
     for (let i = 0; i < 1000; i++) log.append([committed(`s${i}`, 'none', String(i))]);
-    const kept = log.events();
-    expect(kept.length).toBeLessThanOrEqual(125);
-    expect(kept[kept.length - 1]?.seq).toBe(1000);
+    const retained = log.events();
+    expect(retained.length).toBeLessThanOrEqual(125);
+    expect(retained[retained.length - 1]?.seq).toBe(1000);
     expect(log.commitOf('0')).toBeUndefined();
     expect(log.span('s0')).toEqual([]);
     expect(log.commitOf('999')?.spanId).toBe('s999');

@@ -102,8 +102,8 @@ skipIf(noImage).describe('on Linux nodes', { timeout: 400_000 }, () => {
   });
 
   test('owners, permissions, links and deleted open files behave as usual', async () => {
-    const made = 'mkdir d; echo own > d/f; ln -s d/f soft; ln d/f hard; stat -c "%u:%g %h" hard';
-    expect(await run('b', made)).toBe('1000:2000 2');
+    const script = 'mkdir d; echo own > d/f; ln -s d/f soft; ln d/f hard; stat -c "%u:%g %h" hard';
+    expect(await run('b', script)).toBe('1000:2000 2');
     expect(await run('a', 'cat soft; chown 5:5 hard; chmod 600 hard; rmdir d')).toMatch(/^own\n.*not empty$/);
     expect(await run('b', 'cat d/f')).toContain('Permission denied');
     expect(await run('a', 'exec 3< hard; rm -r d hard soft; cat <&3; ls')).toBe('own\nlog\nsite');

@@ -26,11 +26,11 @@ async function start(): Promise<Cluster> {
   return cluster;
 }
 
-/** Runs everything; `say` takes the lines to print. `scale`: 0.1 does a tenth. */
-async function run(scale: number, say: (line: string) => void): Promise<void> {
+/** Runs everything; `print` takes the lines to print. `scale`: 0.1 does a tenth. */
+async function run(scale: number, print: (line: string) => void): Promise<void> {
   const began = performance.now();
   const cluster = await start();
-  say(`ready    ${(performance.now() - began).toFixed(0)} ms`);
+  print(`ready    ${(performance.now() - began).toFixed(0)} ms`);
   const call = async (method: string, path: string, body?: string, type = 'application/json') => {
     const response = await cluster.fetch(path, {
       method,
@@ -42,7 +42,7 @@ async function run(scale: number, say: (line: string) => void): Promise<void> {
   };
   const measure = async (title: string, count: number, one: (i: number) => Promise<number>) => {
     const { perSecond, p50, p99, failed } = await timed(clients, count, one);
-    say(
+    print(
       `${title.padEnd(8)} ${perSecond.toFixed(0).padStart(6)}/s  p50 ${p50}  p99 ${p99}${failed ? `  ${failed} failed` : ''}`,
     );
   };
@@ -60,13 +60,13 @@ async function run(scale: number, say: (line: string) => void): Promise<void> {
   for (let i = 0; i < 3; i++) {
     const from = performance.now();
     const { length } = await (await cluster.fetch(pods)).text();
-    say(`list     ${count} pods, ${(length / 1e6).toFixed(1)} MB in ${(performance.now() - from).toFixed(0)} ms`);
+    print(`list     ${count} pods, ${(length / 1e6).toFixed(1)} MB in ${(performance.now() - from).toFixed(0)} ms`);
   }
-  await watch(cluster, Math.round(100 * scale), say);
+  await watch(cluster, Math.round(100 * scale), print);
 }
 
 /** Watchers share the main thread with the writers, so there are a tenth as many watchers and events as over HTTPS. */
-async function watch(cluster: Cluster, watchers: number, say: (line: string) => void): Promise<void> {
+async function watch(cluster: Cluster, watchers: number, print: (line: string) => void): Promise<void> {
   const list = (await (await cluster.fetch(`${configMaps}?limit=1`)).json()) as {
     metadata: { resourceVersion: string };
   };
@@ -104,7 +104,7 @@ async function watch(cluster: Cluster, watchers: number, say: (line: string) => 
     await new Promise((resolve) => setTimeout(resolve, 100));
   abort.abort();
   delays.sort((a, b) => a - b);
-  say(
+  print(
     `watch    ${watchers} watchers, ${rate.toFixed(0)} events/s, ${delays.length} of ${watchers * events} seen, p50 ${percentile(delays, 0.5)}  p99 ${percentile(delays, 0.99)} from request to event`,
   );
 }

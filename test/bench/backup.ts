@@ -15,7 +15,7 @@ import { click, expect, openTab, phone, shell, showSandboxes, textsOf } from '..
 import { writeWork } from '../upgrade/work.ts';
 import { totalUsage } from './browser-usage.ts';
 
-const { browser: name = 'chromium', directory = 'dist', profile: kept } = parseArgs({ strict: false }).values;
+const { browser: name = 'chromium', directory = 'dist', profile: profilePath } = parseArgs({ strict: false }).values;
 const sandboxes = wholeOption(process.argv, 'sandboxes', 10);
 const megabytes = wholeOption(process.argv, 'megabytes', 500);
 const port = wholeOption(process.argv, 'port', 4178);
@@ -59,7 +59,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const [source, target] = [join(scratch, 'source'), join(scratch, 'target')];
 await serving({ build: String(directory), port, profile: scratch }, async (url) => {
-  const filled = String(kept ?? join(scratch, 'filled'));
+  const filled = String(profilePath ?? join(scratch, 'filled'));
   if (!existsSync(filled)) await browsing(String(name), filled, async (browser) => fill(await openTab(browser, url)));
   // The lock is a dangling link.
   cpSync(filled, source, { recursive: true, filter: existsSync });

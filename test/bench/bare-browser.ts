@@ -25,7 +25,7 @@ export interface BareBrowser {
   close(): Promise<void>;
 }
 
-interface Answer {
+interface CdpResponse {
   id: number;
   error?: { message: string };
   result: {
@@ -47,33 +47,33 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
   });
   process.once('exit', () => child.kill());
   const address = await new Promise<string>((resolve, reject) => {
-    let said = '';
-    child.on('error', reject).on('exit', () => reject(new Error(`Chromium ended: ${said}`)));
+    let output = '';
+    child.on('error', reject).on('exit', () => reject(new Error(`Chromium ended: ${output}`)));
     child.stderr.on('data', (text) => {
-      said = (said + text).slice(-2000);
-      const found = /ws:\/\/([\d.:]+)\//.exec(said)?.[1];
+      output = (output + text).slice(-2000);
+      const found = /ws:\/\/([\d.:]+)\//.exec(output)?.[1];
       if (found) resolve(found);
     });
   });
   const socket = new WebSocket(await tabAt(address));
   await once(socket, 'open');
-  const waiting = new Map<number, (answer: Omit<Answer, 'id'>) => void>();
+  const waiting = new Map<number, (result: Omit<CdpResponse, 'id'>) => void>();
   socket.on('message', (text) => {
-    const answer = JSON.parse(String(text)) as Answer & { method?: string };
+    const reply = JSON.parse(String(text)) as CdpResponse & { method?: string };
     // A crashed tab stays open but never responds.
-    if (answer.method === 'Inspector.targetCrashed') socket.close();
-    waiting.get(answer.id)?.(answer);
-    waiting.delete(answer.id);
+    if (reply.method === 'Inspector.targetCrashed') socket.close();
+    waiting.get(reply.id)?.(reply);
+    waiting.delete(reply.id);
   });
   socket.on('close', () => {
-    for (const answer of waiting.values()) answer({ error: { message: gone }, result: {} });
+    for (const settle of waiting.values()) settle({ error: { message: gone }, result: {} });
   });
   let calls = 0;
-  async function call(method: string, params: object = {}): Promise<Answer['result']> {
+  async function call(method: string, params: object = {}): Promise<CdpResponse['result']> {
     if (socket.readyState !== socket.OPEN) throw new Error(gone);
     const id = ++calls;
     socket.send(JSON.stringify({ id, method, params }));
-    const { error, result } = await new Promise<Omit<Answer, 'id'>>((resolve) => waiting.set(id, resolve));
+    const { error, result } = await new Promise<Omit<CdpResponse, 'id'>>((resolve) => waiting.set(id, resolve));
     if (error || result.exceptionDetails)
       throw new Error(error?.message ?? result.exceptionDetails?.exception?.description);
     return result;
@@ -114,8 +114,8 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
 
 async function tabAt(address: string): Promise<string> {
   for (; ; await sleep(100)) {
-    const answer = await fetch(`http://${address}/json`);
-    const targets = (await answer.json()) as { url: string; webSocketDebuggerUrl: string }[];
+    const response = await fetch(`http://${address}/json`);
+    const targets = (await response.json()) as { url: string; webSocketDebuggerUrl: string }[];
     const tab = targets.find(({ url }) => url === 'about:blank');
     if (tab) return tab.webSocketDebuggerUrl;
   }

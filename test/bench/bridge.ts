@@ -42,9 +42,9 @@ const pods = '/api/v1/namespaces/default/pods';
 async function call(cluster: Headless, method: string, path: string, body?: object): Promise<unknown> {
   const headers = { authorization: `Bearer ${cluster.adminToken}`, 'content-type': 'application/json' };
   const init = { method, headers, ...(body && { body: JSON.stringify(body) }) };
-  const answer = await cluster.handle(new Request(`http://kube-apiserver:6443${path}`, init));
-  if (!answer.ok) throw new Error(await answer.text());
-  return answer.json();
+  const response = await cluster.handle(new Request(`http://kube-apiserver:6443${path}`, init));
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
 }
 
 async function timeOf(work: () => Promise<unknown>): Promise<number> {

@@ -15,7 +15,7 @@ export class Connection {
   readonly #socket: TLSSocket;
   #received: Buffer[] = [];
   #size = 0;
-  #done: ((answer: { code: number; text: string }) => void) | undefined;
+  #done: ((response: { code: number; text: string }) => void) | undefined;
   #failed: ((error: Error) => void) | undefined;
 
   private constructor(socket: TLSSocket) {

@@ -33,11 +33,11 @@ async function until(
   test: (stdout: string) => boolean,
   limit = 90_000,
 ): Promise<number> {
-  const begun = Date.now();
+  const startTime = Date.now();
   for (;;) {
     const { stdout } = await kubectl(page, line).catch(() => ({ stdout: '' }));
-    if (test(stdout)) return Date.now() - begun;
-    if (Date.now() - begun > limit) throw new Error(`waited ${limit} ms for: ${line}\n${stdout}`);
+    if (test(stdout)) return Date.now() - startTime;
+    if (Date.now() - startTime > limit) throw new Error(`waited ${limit} ms for: ${line}\n${stdout}`);
     await sleep(25);
   }
 }
@@ -51,8 +51,8 @@ function linuxNodesReady(page: BareBrowser, count = 2): Promise<void> {
     const opened = Math.floor(performance.timeOrigin / 1000) * 1000;
     const ready = new Set<string | undefined>();
     while (ready.size < wanted) {
-      const answer = await window.drydock.fetch('/api/v1/nodes?watch=1').catch(() => undefined);
-      const reader = answer?.ok ? answer.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
+      const response = await window.drydock.fetch('/api/v1/nodes?watch=1').catch(() => undefined);
+      const reader = response?.ok ? response.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
       if (!reader) await new Promise((resolve) => setTimeout(resolve, 25));
       for (let rest = ''; reader && ready.size < wanted; ) {
         const { done, value } = await reader.read();
@@ -61,8 +61,8 @@ function linuxNodesReady(page: BareBrowser, count = 2): Promise<void> {
         rest = events.pop() ?? '';
         for (const event of events) {
           const { metadata, spec, status } = (JSON.parse(event) as { object: Node }).object;
-          const said = status?.conditions?.find(({ type }) => type === 'Ready');
-          const isNew = said?.status === 'True' && Date.parse(said.lastHeartbeatTime ?? '') >= opened;
+          const condition = status?.conditions?.find(({ type }) => type === 'Ready');
+          const isNew = condition?.status === 'True' && Date.parse(condition.lastHeartbeatTime ?? '') >= opened;
           const isTainted = spec?.taints?.some(({ key }) => !key.startsWith('node-role.'));
           if (isNew && !isTainted && status?.nodeInfo?.osImage.includes('Debian')) ready.add(metadata.name);
         }
@@ -73,15 +73,15 @@ function linuxNodesReady(page: BareBrowser, count = 2): Promise<void> {
 }
 
 async function visit(page: BareBrowser, url: string, nodes?: number) {
-  const begun = Date.now();
+  const startTime = Date.now();
   await page.goto(url);
   await page.waitFor(
     () =>
       'drydock' in window && document.querySelector('[data-testid="editor"], [aria-label="Editor"], textarea') !== null,
   );
-  const interactive = Date.now() - begun;
+  const interactive = Date.now() - startTime;
   await linuxNodesReady(page, nodes);
-  return { interactive, ready: Date.now() - begun };
+  return { interactive, ready: Date.now() - startTime };
 }
 
 /** Measures 30 s of idling, after `rest` seconds for the page to settle and collect garbage. */
@@ -106,12 +106,12 @@ async function whenWarm(page: BareBrowser): Promise<[string, string, string][]> 
     return `${Math.round(median(times))} ms`;
   };
   const timed = async (...commands: string[]) => {
-    const begun = Date.now();
+    const startTime = Date.now();
     for (const command of commands) {
       const { exitCode, stderr } = await kubectl(page, command);
       if (exitCode !== 0) throw new Error(stderr);
     }
-    return Date.now() - begun;
+    return Date.now() - startTime;
   };
   const start = async (name: string, node: string, what: string) => {
     await sleep(1500);

@@ -33,13 +33,13 @@ const value = 'y'.repeat(1000);
 /** put/s of 100 clients on existing keys. */
 async function putRate(store: BrowserStore, ms: number): Promise<number> {
   let puts = 0;
-  const begun = performance.now();
+  const startTime = performance.now();
   await Promise.all(
     Array.from({ length: 100 }, async (_, client) => {
-      for (; performance.now() < begun + ms; puts++) await store.client.put(`key/${client}`, value);
+      for (; performance.now() < startTime + ms; puts++) await store.client.put(`key/${client}`, value);
     }),
   );
-  return (puts * 1000) / (performance.now() - begun);
+  return (puts * 1000) / (performance.now() - startTime);
 }
 
 /** Fills a store with `keys` keys of 1 KB, then restarts it. */
@@ -59,11 +59,11 @@ export async function growth(keys: number, ms: number): Promise<GrowthFigures> {
   const late = await putRate(first, ms);
   first.stop();
   const second = new BrowserStore(prefix);
-  const begun = performance.now();
+  const startTime = performance.now();
   await second.startAll();
   const loaded = Math.max(...second.startTimes.values());
   const { count } = await second.client.range({ key: 'key/', rangeEnd: 'key0', countOnly: true });
-  const restart = performance.now() - begun;
+  const restart = performance.now() - startTime;
   second.stop();
   await deleteIndexedDbDisks(prefix);
   if (count !== keys) throw new Error(`${count} keys after the restart, not ${keys}`);

@@ -20,8 +20,8 @@ async function measure(
   one: (client: number, i: number) => Promise<unknown>,
 ): Promise<Figure> {
   const times: number[] = [];
-  const begun = performance.now();
-  const end = begun + ms;
+  const startTime = performance.now();
+  const end = startTime + ms;
   await Promise.all(
     Array.from({ length: clients }, async (_, client) => {
       for (let i = 0; performance.now() < end; i++) {
@@ -31,7 +31,7 @@ async function measure(
       }
     }),
   );
-  const seconds = (performance.now() - begun) / 1000;
+  const seconds = (performance.now() - startTime) / 1000;
   times.sort((a, b) => a - b);
   const quantile = (q: number) => times[Math.min(times.length - 1, Math.floor(times.length * q))] ?? 0;
   return { perSecond: times.length / seconds, p50: quantile(0.5), p99: quantile(0.99) };

@@ -78,8 +78,8 @@ export async function measureFirstVisit(directory: string): Promise<void> {
   const transfers: Transfer[] = [];
   const server = await serveThrottled(directory, transfers);
   const page = await openBareBrowser();
-  const begun = Date.now();
-  const elapsed = () => (Date.now() - begun) / 1000;
+  const startTime = Date.now();
+  const elapsed = () => (Date.now() - startTime) / 1000;
   const until = async (what: string, test: () => Promise<boolean>) => {
     while (!(await test().catch(() => false))) {
       if (elapsed() > 300) throw new Error(`timed out: ${what}`);

@@ -22,10 +22,10 @@ async function boot() {
   const { instantiate } = WebAssembly;
   let v86!: { table: WebAssembly.Table; memory: WebAssembly.Memory };
   WebAssembly.instantiate = (async (bytes: BufferSource, imports: WebAssembly.Imports) => {
-    const made = await instantiate(bytes, imports);
+    const instantiated = await instantiate(bytes, imports);
     const table = imports?.['env']?.['__indirect_function_table'];
-    if (!table) return made;
-    const { exports } = made.instance;
+    if (!table) return instantiated;
+    const { exports } = instantiated.instance;
     v86 = { table, memory: exports['memory'] } as typeof v86;
     (exports['set_jit_config'] as (disabled: 0, value: 1) => void)(0, 1);
     return { instance: { exports: { ...exports, set_jit_config() {} } } };
@@ -46,13 +46,13 @@ for (const [name, script] of Object.entries(works)) {
   for (let round = 0; round < rounds; round++)
     for (const [at, interpreter] of interpreters.entries()) {
       table.set(slot, interpreter);
-      const [counted, begun] = [counter(), performance.now()];
+      const [counted, startTime] = [counter(), performance.now()];
       const { exitCode, stderr } = await machine.agent.run({
         command: ['sh', '-c', script],
         env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
       });
       if (exitCode !== 0) throw new Error(new TextDecoder().decode(stderr));
-      speeds[at]?.push(((counter() - counted) >>> 0) / (performance.now() - begun) / 1000);
+      speeds[at]?.push(((counter() - counted) >>> 0) / (performance.now() - startTime) / 1000);
     }
   console.log(name.padEnd(24) + speeds.map((each) => median(each).toFixed(0).padStart(6)).join(''));
 }

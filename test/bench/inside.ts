@@ -35,11 +35,11 @@ export async function startInside(): Promise<Inside> {
     kill: (name) => network.takeDown(name),
     async ask(method, path, body, type = 'application/json') {
       const headers = { authorization: `Bearer ${headless.adminToken}`, 'content-type': type };
-      const answer = await headless.handle(
+      const response = await headless.handle(
         new Request(`${server}${path}`, { method, headers, ...(body !== undefined && { body: JSON.stringify(body) }) }),
       );
-      if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`);
-      return answer.json();
+      if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+      return response.json();
     },
     answered: () => {},
     async stop() {
@@ -48,9 +48,9 @@ export async function startInside(): Promise<Inside> {
     },
   };
   network.for('kube-apiserver-1').serve('kube-apiserver:6443', async (request) => {
-    const answer = await headless.handle(request);
-    inside.answered(request.method, request.url, answer.status);
-    return answer;
+    const response = await headless.handle(request);
+    inside.answered(request.method, request.url, response.status);
+    return response;
   });
   return inside;
 }

@@ -8,11 +8,11 @@ import { nodeDraft, shapes } from './loops-scheduling.ts';
 /** Decides about as many pods to warm up and then about `count`; resolves with the CPU milliseconds of one. */
 export async function decide(shape: string, nodes: number, count: number): Promise<number> {
   const { there, waiting } = shapes[shape] as (typeof shapes)[string];
-  let made = 0;
+  let created = 0;
   const complete = (pod: object, priority: number): Pod => {
     const { metadata, spec } = pod as Pod;
     return {
-      metadata: { ...metadata, namespace: 'default', uid: `uid-${made++}` },
+      metadata: { ...metadata, namespace: 'default', uid: `uid-${created++}` },
       spec: { ...spec, priority },
     } as Pod;
   };

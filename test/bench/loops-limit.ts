@@ -14,7 +14,7 @@ import {
 import { inParallel } from './parallel.ts';
 
 /** Node's own limit is about 4 GiB. */
-const room = ['--max-old-space-size=14000', '--max-semi-space-size=192'];
+const heapFlags = ['--max-old-space-size=14000', '--max-semi-space-size=192'];
 const perDeployment = 500;
 const perNamespace = 10;
 
@@ -43,7 +43,7 @@ async function rollOutOne(server: Cluster, index: number): Promise<void> {
 export async function limit(nodes: number, pods: number, print: (row: Row) => void): Promise<void> {
   let began = performance.now();
   const since = () => seconds(performance.now() - began);
-  const server = await startCluster(nodes, room);
+  const server = await startCluster(nodes, heapFlags);
   print({ what: `${nodes} nodes, all Ready`, measured: since(), aim: 'under one core', cpu: await atRest(server) });
   began = performance.now();
   const count = Math.ceil(pods / perDeployment);

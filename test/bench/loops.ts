@@ -195,26 +195,26 @@ async function failover(): Promise<void> {
   }
   const account = '/api/v1/namespaces/default/serviceaccounts/default';
   await until(() => inside.ask('GET', account).then(Boolean, () => false));
-  let made = 0;
+  let created = 0;
   const halfWay = new Promise<void>((resolve) => {
     inside.answered = (method, path, status) => {
-      if (method === 'POST' && path.endsWith('/pods') && status === 201 && ++made >= pods / 2) resolve();
+      if (method === 'POST' && path.endsWith('/pods') && status === 201 && ++created >= pods / 2) resolve();
     };
   });
   await inside.ask('POST', deployments('default'), deployment('web', pods));
   await halfWay;
   inside.kill(names[0] as string);
   const killed = performance.now();
-  const before = made;
-  await until(async () => made > before);
+  const before = created;
+  await until(async () => created > before);
   const tookOver = performance.now() - killed;
-  await until(async () => made >= pods);
+  await until(async () => created >= pods);
   await sleep(2000);
   print({
     what: 'failover of the controller manager that led',
     measured: seconds(tookOver),
     aim: '15.5 s',
-    cpu: made === pods ? 'no pod made twice' : `${made - pods} pods too many`,
+    cpu: created === pods ? 'no pod made twice' : `${created - pods} pods too many`,
   });
   for (const manager of managers) await manager.stop();
   await inside.stop();

@@ -75,31 +75,31 @@ const scheduler =
         node(`node-${i}`, { allocatable: { cpu: `${milliCpu}m`, memory: `${mebibytes}Mi`, pods: '1000' } }),
     );
     const { cache, decide } = world({ nodes, configuration });
-    let homeless = 0;
+    let unplaced = 0;
     for (const [j, job] of jobs.entries())
       for (let i = 0; i < job.pods; i++) {
         const requests = { cpu: `${job.milliCpu}m`, memory: `${job.mebibytes}Mi` };
         const each: Pod = pod(`job-${j}-${i}`, { requests, priority: job.priority });
         const decision = decide(each);
         if ('nodeName' in decision) cache.assume(each, decision.nodeName);
-        else homeless++;
+        else unplaced++;
       }
-    return homeless;
+    return unplaced;
   };
 
 /** On the first machine that has room. */
 const firstFit: Place = (machines, jobs) => {
   const free = machines.map((each) => ({ ...each }));
-  let homeless = 0;
+  let unplaced = 0;
   for (const { milliCpu, mebibytes, pods } of jobs)
     for (let i = 0; i < pods; i++) {
       const found = free.find((each) => each.milliCpu >= milliCpu && each.mebibytes >= mebibytes);
       if (found) {
         found.milliCpu -= milliCpu;
         found.mebibytes -= mebibytes;
-      } else homeless++;
+      } else unplaced++;
     }
-  return homeless;
+  return unplaced;
 };
 
 /** A profile whose nodes are ranked by these plugins only. */

@@ -53,7 +53,7 @@ export async function call(
   type?: string,
 ): Promise<{ code: number; text: string }> {
   const connection = idle.pop() ?? (await Connection.open(port));
-  const answer = await connection.exchange({ method, path, token, body, type });
+  const response = await connection.exchange({ method, path, token, body, type });
   idle.push(connection);
-  return answer;
+  return response;
 }

@@ -68,11 +68,11 @@ async function open(page: BareBrowser, url: string): Promise<void> {
 
 async function soak(page: BareBrowser): Promise<void> {
   const now = () => page.evaluate(() => window.drydock.cluster?.clock.now() ?? 0);
-  const begun = await now();
+  const startTime = await now();
   let [rounds, good] = [0, 0];
   for (let minute = 0; minute <= minutes; minute += isHurried ? 15 : 1) {
     const seen: Usage[] = [];
-    for (; (await now()) < begun + minute * 60_000; rounds += lanes) {
+    for (; (await now()) < startTime + minute * 60_000; rounds += lanes) {
       const { stdout, stderr } = await page.evaluate((script) => window.drydock.shell(script), nextRounds(rounds));
       const well = stdout.split(round.good).length - 1;
       good += well;

@@ -45,14 +45,14 @@ const frames = (page: Page, milliseconds: number) =>
   page.evaluate(
     (length) =>
       new Promise<{ rate: number; longest: number }>((resolve) => {
-        const begun = performance.now();
-        let [last, count, longest] = [begun, 0, 0];
+        const startTime = performance.now();
+        let [last, count, longest] = [startTime, 0, 0];
         const frame = (now: number) => {
           longest = Math.max(longest, now - last);
           last = now;
           count++;
-          if (now - begun < length) requestAnimationFrame(frame);
-          else resolve({ rate: (count * 1000) / (now - begun), longest });
+          if (now - startTime < length) requestAnimationFrame(frame);
+          else resolve({ rate: (count * 1000) / (now - startTime), longest });
         };
         requestAnimationFrame(frame);
       }),
@@ -69,10 +69,10 @@ async function picture(browser: BrowserContext, url: string, pods: number): Prom
   const spent = await mainThread(page);
   await page.waitForTimeout(2000);
   const before = await spent();
-  const begun = Date.now();
+  const startTime = Date.now();
   const { rate, longest } = await frames(page, seconds * 1000);
   const share = (await spent()) - before;
-  const per = (share * 1000) / ((Date.now() - begun) / 1000);
+  const per = (share * 1000) / ((Date.now() - startTime) / 1000);
   note(
     `picture, ${pods} pods, 20 replaced a second: frames`,
     `${rate.toFixed(0)} a second, longest ${longest.toFixed(0)} ms`,
@@ -155,7 +155,7 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
   await page.locator('.pod[title^="big"], .square[title^="big"]').waitFor();
   const sentences = await page.evaluate(async () => {
     const times: number[] = [];
-    const answer = () => document.querySelector('.frame section[aria-label="Why"] p');
+    const explanation = () => document.querySelector('.frame section[aria-label="Why"] p');
     const until = async (done: () => boolean) => {
       const from = performance.now();
       while (!done() && performance.now() - from < 5000) await new Promise((resolve) => requestAnimationFrame(resolve));
@@ -165,9 +165,9 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
       [...document.querySelectorAll<HTMLElement>('.pod, .square')]
         .find(({ title }) => title.startsWith('big'))
         ?.click();
-      times.push(await until(() => answer() !== null));
+      times.push(await until(() => explanation() !== null));
       document.querySelector<HTMLElement>('[aria-label="Close the inspector"]')?.click();
-      await until(() => answer() === null);
+      await until(() => explanation() === null);
     }
     // the first one loads the explanations
     return times.slice(1);
@@ -228,10 +228,10 @@ function memory(): void {
     const batch = Array.from({ length: perSecond }, (_, i) => {
       const event = JSON.parse(texts[(n + i) % texts.length] as string) as TraceEvent;
       // Each round gets its own times, spans and revisions.
-      const turn = Math.floor((n + i) / texts.length).toString(16);
+      const counter = Math.floor((n + i) / texts.length).toString(16);
       event.time = ((n + i) * 1000) / perSecond;
-      event.spanId = turn + event.spanId;
-      if (event.parentSpanId) event.parentSpanId = turn + event.parentSpanId;
+      event.spanId = counter + event.spanId;
+      if (event.parentSpanId) event.parentSpanId = counter + event.parentSpanId;
       if (event.gate === 'committed' && event.subject) event.subject.resourceVersion = String(revision++);
       return event;
     });

@@ -12,7 +12,7 @@ export interface EtcdWorkerStart {
 }
 
 self.onmessage = async (event: MessageEvent<EtcdWorkerStart>) => {
-  const begun = performance.now();
+  const startTime = performance.now();
   const { birth, control, members } = event.data;
   const env = createWorkerEnv(birth, control, openIndexedDbDisk);
   try {
@@ -23,5 +23,5 @@ self.onmessage = async (event: MessageEvent<EtcdWorkerStart>) => {
     return;
   }
   // The member is serving. The reported time excludes script loading.
-  self.postMessage(performance.now() - begun);
+  self.postMessage(performance.now() - startTime);
 };

@@ -13,25 +13,25 @@ export async function shell(page: Page, text: string, seconds = 120): Promise<st
   const late = new Promise<string>((resolve) => {
     timer = setTimeout(() => resolve(`(no end within ${seconds} s)`), seconds * 1000);
   });
-  const said = page.evaluate(async (script) => {
+  const output = page.evaluate(async (script) => {
     const { stdout, stderr } = await window.drydock.shell(script);
     return stdout + stderr;
   }, `{\n${text}\n} 2>&1`);
-  return Promise.race([said, late]).finally(() => clearTimeout(timer));
+  return Promise.race([output, late]).finally(() => clearTimeout(timer));
 }
 
 /** Reruns a script until its output matches. Rejects with the last output. */
 export async function until(
   page: Page,
   text: string,
-  isRight: (said: string) => boolean,
+  isRight: (output: string) => boolean,
   seconds = 300,
 ): Promise<string> {
   const end = Date.now() + seconds * 1000;
   for (;;) {
-    const said = await shell(page, text);
-    if (isRight(said)) return said;
-    if (Date.now() > end) throw new Error(`not within ${seconds} s: ${text}\n${said}`);
+    const output = await shell(page, text);
+    if (isRight(output)) return output;
+    if (Date.now() > end) throw new Error(`not within ${seconds} s: ${text}\n${output}`);
     await page.waitForTimeout(1000);
   }
 }
@@ -48,7 +48,7 @@ export async function nodesTakePods(page: Page): Promise<void> {
   await page.waitForFunction(() => 'drydock' in window);
   await page.evaluate(() => window.drydock.ready);
   const nodes = `kubectl get nodes -o custom-columns='OS:.status.nodeInfo.osImage,TAINTS:.spec.taints' --no-headers`;
-  await until(page, nodes, (said) => said.match(/Debian.* <none>$/gm)?.length === 2);
+  await until(page, nodes, (output) => output.match(/Debian.* <none>$/gm)?.length === 2);
 }
 
 /** Opens the page, runs `work` when both nodes are schedulable, and closes everything. */

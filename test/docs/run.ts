@@ -38,10 +38,10 @@ const reasons: string[] = [];
 const tally = new Tally();
 await withCluster(async (page) => {
   for (const name of chosen) {
-    const begun = Date.now();
+    const startTime = Date.now();
     const wrong = await follow(page, name, readFileSync(`${folder}${name}.txt`, 'utf8'));
     if (wrong) reasons.push(`${name}: ${wrong}`);
-    tally.record(!wrong, `${name} (${Math.round((Date.now() - begun) / 1000)} s)${wrong ? `\n  ${wrong}` : ''}`);
+    tally.record(!wrong, `${name} (${Math.round((Date.now() - startTime) / 1000)} s)${wrong ? `\n  ${wrong}` : ''}`);
     if (wrong) await saveScreenshot(page, name);
   }
 });

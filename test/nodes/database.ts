@@ -38,7 +38,7 @@ spec:
 
 const nodeOf = async (page: Page, server: string) =>
   shell(page, `kubectl get pod ${server} -o jsonpath={.spec.nodeName}`);
-const lastNumber = (said: string) => Number(said.match(/^\d+(?=\r?\n)/gm)?.at(-1) ?? 0);
+const lastNumber = (output: string) => Number(output.match(/^\d+(?=\r?\n)/gm)?.at(-1) ?? 0);
 
 /** Counts until the server is gone, or `times` times; resolves with the last number that it answered. */
 const count = async (page: Page, server: string, times = -1) =>
@@ -88,7 +88,7 @@ const tally = new Tally();
 await withCluster(async (page) => {
   const acknowledged = new Map(servers.map((server) => [server, 0]));
   const stored = async (server: string) =>
-    lastNumber(await until(page, `kubectl exec ${server} -- redis-cli incrby n 0`, (said) => /^\d+\n$/.test(said)));
+    lastNumber(await until(page, `kubectl exec ${server} -- redis-cli incrby n 0`, (output) => /^\d+\n$/.test(output)));
   await shell(page, `kubectl apply -f - <<'END'${manifest}\nEND`);
   for (const server of servers) await stored(server);
   const kinds = shuffled(random, Object.entries(faults));

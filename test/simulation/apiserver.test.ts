@@ -62,14 +62,14 @@ async function writer(call: ReturnType<typeof client>, random: Random, acknowled
     };
     const choice = random.next();
     if (choice < 0.3) {
-      const made = await call('POST', '', {
+      const created = await call('POST', '', {
         apiVersion: 'v1',
         kind: 'ConfigMap',
         metadata: { name },
         data: { count: '0' },
       });
-      if (made.status === 201) await note(made, 'ADDED');
-      else expect(made.status).toBe(409);
+      if (created.status === 201) await note(created, 'ADDED');
+      else expect(created.status).toBe(409);
       continue;
     }
     if (choice < 0.4) {
@@ -117,9 +117,9 @@ async function watcher(call: ReturnType<typeof client>, random: Random, until: (
       abort.signal,
     );
     const reader = (response.body as ReadableStream<Uint8Array>).getReader();
-    const patience = 1 + randomInt(random, 12);
+    const maxReads = 1 + randomInt(random, 12);
     let text = '';
-    for (let n = 0; n < patience && (until() === 0 || at < until()); n++) {
+    for (let n = 0; n < maxReads && (until() === 0 || at < until()); n++) {
       const next = await Promise.race([reader.read(), new Promise<undefined>((resolve) => setTimeout(resolve, 20))]);
       if (!next || next.done) break;
       text += new TextDecoder().decode(next.value);

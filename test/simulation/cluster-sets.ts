@@ -80,7 +80,7 @@ export const setScenario: Scenario = {
     );
     const pods: Item[] = (await read('/api/v1/namespaces/default/pods')).items;
     const revisions: Item[] = (await read(`${apps}/controllerrevisions`)).items;
-    const madeFromNewest = (app: string) => {
+    const isAtNewestRevision = (app: string) => {
       const [newest] = revisions
         .filter(({ metadata }) => metadata.labels.app === app)
         .sort((a, b) => b.revision - a.revision);
@@ -113,7 +113,7 @@ export const setScenario: Scenario = {
           return `${who} runs ${spec.containers[0].image}`;
         })
         .sort(),
-      madeFromNewest: { agent: madeFromNewest('agent'), db: madeFromNewest('db') },
+      madeFromNewest: { agent: isAtNewestRevision('agent'), db: isAtNewestRevision('db') },
     };
   },
 

@@ -61,7 +61,7 @@ export async function runWorld(seed: number, options: { faults: boolean }): Prom
     log.push(`${((simulation.now() - Date.UTC(2026, 0, 1)) / 1000).toFixed(1)} s: ${text}`);
   const stopFaults = options.faults ? injectFaults(cluster, seededRandom(seed ^ 0x5eed), note) : () => {};
   const found: string[] = [];
-  const stopLooking = scenario.violations ? pollInvariants(cluster, scenario.violations, found) : () => {};
+  const stopPolling = scenario.violations ? pollInvariants(cluster, scenario.violations, found) : () => {};
   try {
     await simulation.finish(scenario.user(userActions(cluster, note)), 1_200_000);
     stopFaults();
@@ -72,7 +72,7 @@ export async function runWorld(seed: number, options: { faults: boolean }): Prom
   } catch (error) {
     throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : error}\n${log.join('\n')}`);
   } finally {
-    stopLooking();
+    stopPolling();
     await cluster.stop();
   }
 }
@@ -93,15 +93,15 @@ function pollInvariants(
 ): () => void {
   const { simulation } = cluster;
   let stopped = false;
-  const look = () => {
+  const check = () => {
     if (stopped) return;
-    const answered = violations(readerOf(cluster)).then((each) => void found.push(...each));
+    const checked = violations(readerOf(cluster)).then((each) => void found.push(...each));
     const timeout = new Promise<void>((resolve) => simulation.after(10_000, resolve));
-    void Promise.race([answered, timeout])
+    void Promise.race([checked, timeout])
       .catch(() => {})
-      .then(() => simulation.after(3000, look));
+      .then(() => simulation.after(3000, check));
   };
-  simulation.after(3000, look);
+  simulation.after(3000, check);
   return () => {
     stopped = true;
   };
@@ -111,7 +111,7 @@ function pollInvariants(
 function userActions(cluster: SimulatedCluster, note: (text: string) => void): UserActions {
   const { simulation } = cluster;
   const wait = (ms: number) => new Promise<void>((resolve) => simulation.after(ms, resolve));
-  const insist = async (what: string, request: () => Promise<Response>, done: number[]) => {
+  const retry = async (what: string, request: () => Promise<Response>, done: number[]) => {
     for (let attempt = 0; ; attempt++) {
       if (attempt > 300) throw new Error(`the user gave up: ${what}`);
       const status = await Promise.race([
@@ -136,10 +136,10 @@ function userActions(cluster: SimulatedCluster, note: (text: string) => void): U
   });
   return {
     wait,
-    create: (path, object, what) => insist(what, () => cluster.fetch(path, json('POST', object)), [201, 409]),
+    create: (path, object, what) => retry(what, () => cluster.fetch(path, json('POST', object)), [201, 409]),
     merge: (path, patch, what) =>
-      insist(what, () => cluster.fetch(path, json('PATCH', patch, 'application/merge-patch+json')), [200]),
-    remove: (path, what) => insist(what, () => cluster.fetch(path, { method: 'DELETE' }), [200, 404]),
+      retry(what, () => cluster.fetch(path, json('PATCH', patch, 'application/merge-patch+json')), [200]),
+    remove: (path, what) => retry(what, () => cluster.fetch(path, { method: 'DELETE' }), [200, 404]),
   };
 }
 

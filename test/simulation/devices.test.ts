@@ -13,11 +13,11 @@ type Any = any;
 await loadAllocator();
 const { cluster, pass, call, reader } = useSimulatedCluster(singleControlPlane);
 
-async function ask(method: string, path: string, body?: object): Promise<Any> {
-  const answer = await call(method, path, body);
-  if (answer.code >= 300) throw new Error(`${method} ${path}: ${answer.body.message}`);
-  expect(answer.headers.get('warning')).toBeNull();
-  return answer.body;
+async function send(method: string, path: string, body?: object): Promise<Any> {
+  const response = await call(method, path, body);
+  if (response.code >= 300) throw new Error(`${method} ${path}: ${response.body.message}`);
+  expect(response.headers.get('warning')).toBeNull();
+  return response.body;
 }
 const own = '/apis/resource.k8s.io/v1';
 const claims = `${own}/namespaces/default/resourceclaims`;
@@ -42,18 +42,18 @@ const container = (name: string, ...names: string[]) => ({
 });
 
 test('pods of a Job get a device each and share another, and wait when there are no more', async () => {
-  await ask('POST', `${own}/deviceclasses`, {
+  await send('POST', `${own}/deviceclasses`, {
     metadata: { name: 'toys' },
     spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] },
   });
-  const { items: nodes } = await ask('GET', '/api/v1/nodes');
+  const { items: nodes } = await send('GET', '/api/v1/nodes');
   const node = nodes[0].metadata.name;
   const toy = (name: string, kind: string, memory: string) => ({
     name,
     attributes: { kind: { string: kind } },
     capacity: { memory: { value: memory } },
   });
-  await ask('POST', `${own}/resourceslices`, {
+  await send('POST', `${own}/resourceslices`, {
     metadata: { name: 'toys-of-a-node' },
     spec: {
       driver,
@@ -62,12 +62,12 @@ test('pods of a Job get a device each and share another, and wait when there are
       devices: [toy('s0', 'small', '16Gi'), toy('s1', 'small', '16Gi'), toy('l0', 'large', '64Gi')],
     },
   });
-  await ask('POST', `${own}/namespaces/default/resourceclaimtemplates`, {
+  await send('POST', `${own}/namespaces/default/resourceclaimtemplates`, {
     metadata: { name: 'own-toy' },
     spec: { spec: { devices: small } },
   });
-  await ask('POST', claims, { metadata: { name: 'shared-toy' }, spec: { devices: large } });
-  await ask('POST', '/apis/batch/v1/namespaces/default/jobs', {
+  await send('POST', claims, { metadata: { name: 'shared-toy' }, spec: { devices: large } });
+  await send('POST', '/apis/batch/v1/namespaces/default/jobs', {
     metadata: { name: 'play' },
     spec: {
       completions: 3,
@@ -86,10 +86,10 @@ test('pods of a Job get a device each and share another, and wait when there are
   });
   await pass(20);
 
-  const { items } = await ask('GET', pods);
+  const { items } = await send('GET', pods);
   const running = items.filter(({ status }: Any) => status.phase === 'Running');
   expect(running.map(({ spec }: Any) => spec.nodeName)).toEqual([node, node]);
-  const shared = await ask('GET', `${claims}/shared-toy`);
+  const shared = await send('GET', `${claims}/shared-toy`);
   expect(shared.status.allocation.devices.results[0].device).toBe('l0');
   expect(shared.status.reservedFor.map(({ uid }: Any) => uid).sort()).toEqual(
     running.map(({ metadata }: Any) => metadata.uid).sort(),
@@ -103,15 +103,15 @@ test('pods of a Job get a device each and share another, and wait when there are
   );
 
   await pass(200);
-  const { status } = await ask('GET', '/apis/batch/v1/namespaces/default/jobs/play');
+  const { status } = await send('GET', '/apis/batch/v1/namespaces/default/jobs/play');
   expect(status.succeeded).toBe(3);
-  const { items: left } = await ask('GET', claims);
+  const { items: left } = await send('GET', claims);
   expect(left.map(({ metadata, status: its }: Any) => [metadata.name, its ?? {}])).toEqual([['shared-toy', {}]]);
 });
 
 test('a pod that asks for an extended resource gets a device of the class that offers it', async () => {
   const resource = 'toy.example.com/small';
-  await ask('POST', `${own}/deviceclasses`, {
+  await send('POST', `${own}/deviceclasses`, {
     metadata: { name: 'offered' },
     spec: {
       extendedResourceName: resource,
@@ -124,32 +124,32 @@ test('a pod that asks for an extended resource gets a device of the class that o
     command: ['sleep', '600'],
     resources: { limits: { [resource]: '1' } },
   };
-  await ask('POST', pods, { metadata: { name: 'old-style' }, spec: { containers: [main] } });
+  await send('POST', pods, { metadata: { name: 'old-style' }, spec: { containers: [main] } });
   await pass(10);
-  const { status } = await ask('GET', `${pods}/old-style`);
+  const { status } = await send('GET', `${pods}/old-style`);
   const { resourceClaimName, requestMappings } = status.extendedResourceClaimStatus;
   expect(status.phase).toBe('Running');
   expect(requestMappings).toEqual([
     { containerName: 'main', resourceName: resource, requestName: 'container-0-request-0' },
   ]);
-  const { metadata, status: given } = await ask('GET', `${claims}/${resourceClaimName}`);
+  const { metadata, status: given } = await send('GET', `${claims}/${resourceClaimName}`);
   expect(metadata.name).toMatch(/^old-style-extended-resources-/);
   expect(given.allocation.devices.results[0].device).toMatch(/^s\d$/);
-  await ask('DELETE', `${pods}/old-style`);
+  await send('DELETE', `${pods}/old-style`);
   await pass(60);
-  const { items } = await ask('GET', claims);
+  const { items } = await send('GET', claims);
   expect(items.filter((each: Any) => each.metadata.name === resourceClaimName)).toEqual([]);
 });
 
 test('a Pending pod reports its missing claim, template or class', async () => {
   const run = (name: string, entry: object) =>
-    ask('POST', pods, {
+    send('POST', pods, {
       metadata: { name },
       spec: { containers: [container('main', 'toy')], resourceClaims: [{ name: 'toy', ...entry }] },
     });
   await run('unclaimed', { resourceClaimName: 'nowhere' });
   await run('shapeless', { resourceClaimTemplateName: 'nowhere' });
-  await ask('POST', claims, {
+  await send('POST', claims, {
     metadata: { name: 'classless' },
     spec: { devices: { requests: [{ name: 'x', exactly: { deviceClassName: 'nowhere' } }] } },
   });
@@ -163,7 +163,7 @@ test('a Pending pod reports its missing claim, template or class', async () => {
   );
   expect(await why('unclassed')).toMatch(/requests devices of the class `nowhere`, and there is no DeviceClass/);
 
-  await ask('POST', claims, { metadata: { name: 'nowhere' }, spec: { devices: small } });
+  await send('POST', claims, { metadata: { name: 'nowhere' }, spec: { devices: small } });
   await pass(5);
-  expect((await ask('GET', `${pods}/unclaimed`)).status.phase).toBe('Running');
+  expect((await send('GET', `${pods}/unclaimed`)).status.phase).toBe('Running');
 });

@@ -6,7 +6,7 @@ import { explain } from '../../src/explain/diagnose/diagnose.ts';
 
 const { cluster, call, reader } = useSimulatedCluster(singleControlPlane);
 
-const ask = async (method: string, path: string, body?: object) => (await call(method, path, body)).body;
+const send = async (method: string, path: string, body?: object) => (await call(method, path, body)).body;
 
 /** The first configuration is read by code that is loaded then, in real time. */
 async function pass(seconds: number): Promise<void> {
@@ -20,9 +20,9 @@ const maps = '/api/v1/namespaces/kube-system/configmaps';
 const run = async (name: string, schedulerName?: string) => {
   const resources = { requests: { cpu: '10m' } };
   const spec = { schedulerName, containers: [{ name: 'main', image: 'nginx', resources }] };
-  await ask('POST', pods, { metadata: { name }, spec });
+  await send('POST', pods, { metadata: { name }, spec });
 };
-const nodeOf = async (name: string) => (await ask('GET', `${pods}/${name}`)).spec.nodeName;
+const nodeOf = async (name: string) => (await send('GET', `${pods}/${name}`)).spec.nodeName;
 const why = async (name: string) => {
   return cluster.simulation.finish(explain(reader(), { kind: 'Pod', namespace: 'default', name }));
 };
@@ -47,7 +47,7 @@ test('loads profiles from the ConfigMap, reports its errors, and reverts when it
   plugins: {score: {disabled: [{name: '*'}], enabled: [{name: NodeResourcesFit}]}}
   pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: MostAllocated}}}]
 `;
-  await ask('POST', maps, configuration(`- schedulerName: default-scheduler\n${packer}`));
+  await send('POST', maps, configuration(`- schedulerName: default-scheduler\n${packer}`));
   await pass(5);
   const node = await nodeOf('early');
   expect(node).toBeDefined();
@@ -56,14 +56,14 @@ test('loads profiles from the ConfigMap, reports its errors, and reverts when it
   await pass(5);
   for (const name of ['one', 'two', 'three']) expect(await nodeOf(name)).toBe(node);
   expect(await nodeOf('plain')).toBeDefined();
-  const { items } = await ask('GET', '/api/v1/namespaces/default/events');
+  const { items } = await send('GET', '/api/v1/namespaces/default/events');
   const scheduled = items.filter(({ reason }: { reason: string }) => reason === 'Scheduled');
   expect(scheduled.map((event: { reportingComponent: string }) => event.reportingComponent).sort()).toEqual([
     'default-scheduler',
     ...Array(4).fill('packer'),
   ]);
 
-  await ask('PUT', `${maps}/kube-scheduler`, configuration('- percentageOfNodesToScore: 200\n'));
+  await send('PUT', `${maps}/kube-scheduler`, configuration('- percentageOfNodesToScore: 200\n'));
   await pass(2);
   await run('late');
   await pass(5);
@@ -73,14 +73,14 @@ test('loads profiles from the ConfigMap, reports its errors, and reverts when it
   );
 
   // a filter without the work of its preFilter
-  await ask('PUT', `${maps}/kube-scheduler`, configuration("- plugins: {preFilter: {disabled: [{name: '*'}]}}\n"));
+  await send('PUT', `${maps}/kube-scheduler`, configuration("- plugins: {preFilter: {disabled: [{name: '*'}]}}\n"));
   await pass(5);
-  const { conditions } = (await ask('GET', `${pods}/late`)).status;
+  const { conditions } = (await send('GET', `${pods}/late`)).status;
   expect(conditions).toMatchObject([
     { type: 'PodScheduled', reason: 'SchedulerError', message: expect.stringContaining('NodeResourcesFit') },
   ]);
 
-  await ask('DELETE', `${maps}/kube-scheduler`);
+  await send('DELETE', `${maps}/kube-scheduler`);
   await pass(5);
   expect(await nodeOf('late')).toBeDefined();
 }, 60_000);
@@ -91,17 +91,17 @@ test("an unschedulable pod gets kube-scheduler's message", async () => {
     huge: { containers: [{ ...container, resources: { requests: { cpu: '999' } } }] },
     claimless: { containers: [container], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'none' } }] },
   };
-  for (const [name, spec] of Object.entries(specs)) await ask('POST', pods, { metadata: { name }, spec });
+  for (const [name, spec] of Object.entries(specs)) await send('POST', pods, { metadata: { name }, spec });
   await pass(5);
-  const said = async (name: string) => {
-    const [condition] = (await ask('GET', `${pods}/${name}`)).status.conditions;
+  const messageOf = async (name: string) => {
+    const [condition] = (await send('GET', `${pods}/${name}`)).status.conditions;
     return [condition.observedGeneration, condition.message.replace(/\b\d+ (?=nodes|Insuff|Preemp)/g, 'N ')];
   };
-  expect(await said('huge')).toEqual([
+  expect(await messageOf('huge')).toEqual([
     1,
     '0/N nodes are available: N Insufficient cpu. no new claims to deallocate, preemption: 0/N nodes are available: N Preemption is not helpful for scheduling.',
   ]);
-  expect(await said('claimless')).toEqual([
+  expect(await messageOf('claimless')).toEqual([
     1,
     '0/N nodes are available: persistentvolumeclaim "none" not found. not found',
   ]);

@@ -111,7 +111,7 @@ class ClusterRun {
   /** Waits until all members are voters with the same data. */
   private async converge(): Promise<void> {
     const views = () => names.map((name) => (this.running.get(name) as RunningEtcdMember).inspect());
-    const calm = () => {
+    const isSettled = () => {
       const all = views();
       return (
         all.filter(({ role }) => role === 'leader').length === 1 &&
@@ -121,7 +121,7 @@ class ClusterRun {
         )
       );
     };
-    if (!(await this.simulation.runUntil(calm, 60_000)))
+    if (!(await this.simulation.runUntil(isSettled, 60_000)))
       throw new Error(`no calm after healing: ${JSON.stringify(views().map(({ log: _, ...view }) => view))}`);
     const leader = views().find(({ role }) => role === 'leader')?.name as string;
     const corrupt = await this.simulation.finish((this.running.get(leader) as RunningEtcdMember).checkCorruption());
@@ -220,9 +220,9 @@ class ClusterRun {
 
   private sabotage(end: number): void {
     const { simulation, random } = this;
-    const turn = async (): Promise<void> => {
+    const step = async (): Promise<void> => {
       if (!this.faults || simulation.now() >= end) return;
-      simulation.after(300 + randomInt(random, 1500), () => void turn());
+      simulation.after(300 + randomInt(random, 1500), () => void step());
       const name = pick(random, names);
       const kind = random.next();
       if (kind < 0.35) this.kill(name);
@@ -234,7 +234,7 @@ class ClusterRun {
       } else if (kind < 0.8) this.running.get(name)?.faults.clockRate(pick(random, [0.5, 0.8, 1, 1.5, 2]));
       else this.wipe(name);
     };
-    simulation.after(500, () => void turn());
+    simulation.after(500, () => void step());
   }
 
   private kill(name: string): void {

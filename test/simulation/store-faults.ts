@@ -16,9 +16,9 @@ export function injectFaults(world: EtcdSimulation, until: number, interval = 60
   let replacing = '';
   /** Unacknowledged proposals, which may be in flight and not yet in any log. */
   const inFlight = new Set<ConfChange>();
-  const turn = () => {
+  const step = () => {
     if (world.now >= until) return;
-    world.after(1 + randomInt(random, 2 * interval), turn);
+    world.after(1 + randomInt(random, 2 * interval), step);
     const kind = random.next();
     if (kind < 0.3) crash();
     else if (kind < 0.5) partition();
@@ -29,7 +29,7 @@ export function injectFaults(world: EtcdSimulation, until: number, interval = 60
     else if (kind < 0.95) transfer();
     else world.heal();
   };
-  world.after(interval, turn);
+  world.after(interval, step);
 
   function crash(): void {
     const alive = world.alive();
@@ -126,11 +126,11 @@ export function injectFaults(world: EtcdSimulation, until: number, interval = 60
     world.crash(node);
     world.nodes.delete(id);
     world.boot(replacement, new StoreDisk());
-    const insist = () => {
+    const retry = () => {
       const now = world.conf();
       if (now.voters.includes(replacement)) replacing = '';
       if (replacing === '' || world.now > until + 8000) return;
-      world.after(700, insist);
+      world.after(700, retry);
       if (now.votersOutgoing.length > 0) return;
       if (now.learners.includes(replacement))
         propose({ changes: [{ type: 'addVoter', id: replacement }], transition: 'simple' });
@@ -143,7 +143,7 @@ export function injectFaults(world: EtcdSimulation, until: number, interval = 60
           transition: 'joint',
         });
     };
-    world.after(100, insist);
+    world.after(100, retry);
   }
 
   function transfer(): void {

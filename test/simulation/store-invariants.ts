@@ -37,9 +37,9 @@ export class Invariants {
     if (raft.role === 'leader') this.election(raft, own);
     for (let index = Math.max(own.committed, raft.log.offset) + 1; index <= raft.log.committed; index++)
       this.commit(raft, index);
-    const news = raft.log.committed > own.committed;
+    const advanced = raft.log.committed > own.committed;
     own.committed = raft.log.committed;
-    return news;
+    return advanced;
   }
 
   /** Two logs that hold an entry of the same index and term are the same up to there. */

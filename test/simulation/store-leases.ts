@@ -26,13 +26,13 @@ export class LeaseClients {
   constructor(world: EtcdSimulation, until: number) {
     this.world = world;
     this.random = world.random;
-    const turn = () => {
+    const step = () => {
       if (world.now >= until) return;
-      world.after(20 + randomInt(this.random, 300), turn);
+      world.after(20 + randomInt(this.random, 300), step);
       const alive = world.alive();
       if (alive.length > 0 && world.now >= world.quietUntil) this.act(pick(this.random, alive));
     };
-    world.after(800, turn);
+    world.after(800, step);
   }
 
   /** Called for each command that any member applies. */
@@ -91,8 +91,8 @@ export class LeaseClients {
     const leaders = this.world.alive().filter(({ replica }) => replica.raft.role === 'leader');
     if (leaders.length === 0) return;
     const promised = this.promise(lease);
-    pick(this.random, leaders).leases.renew(lease.id, (answer) => {
-      if (typeof answer === 'number' && answer > 0) promised();
+    pick(this.random, leaders).leases.renew(lease.id, (result) => {
+      if (typeof result === 'number' && result > 0) promised();
     });
   }
 

@@ -56,17 +56,17 @@ function run(world: EtcdSimulation, options: SimulationOptions): RunReport {
   } else replacing = injectFaults(world, duration);
   world.run(duration);
   heal(world);
-  const calm = () =>
+  const isSettled = () =>
     !replacing() && clients.every((client) => !client.busy) && leases.allEnded && agreed(world) === undefined;
-  if (!world.runUntil(calm, duration + 20_000)) {
+  if (!world.runUntil(isSettled, duration + 20_000)) {
     if (!leases.allEnded) world.fail('leases live on though nobody keeps them alive');
     world.fail(agreed(world) ?? 'no calm after healing');
   }
   const reads = clients.flatMap((client) => client.readAll());
   world.runUntil(() => clients.every((client) => !client.busy), world.now + 4000);
   if (reads.some((op) => op.output === undefined)) world.fail('a read after healing got no answer');
-  const told = () => watchers.every((watcher) => watcher.isAt(world.history.newest));
-  world.runUntil(() => told() && agreed(world) === undefined, world.now + 2000);
+  const caughtUp = () => watchers.every((watcher) => watcher.isAt(world.history.newest));
+  world.runUntil(() => caughtUp() && agreed(world) === undefined, world.now + 2000);
   const events = verdict(world, histories, writes, watchers);
   const all = [...histories.values()].flat();
   return {
@@ -192,7 +192,7 @@ class Client {
    */
   testLeaseReads(until: number): void {
     const waiting = { put: 0, get: 0 };
-    const ask = (node: Node, input: RegisterInput & { type: 'put' | 'get' }) => {
+    const send = (node: Node, input: RegisterInput & { type: 'put' | 'get' }) => {
       if (waiting[input.type] > 3) return;
       waiting[input.type]++;
       this.act(node, leaseReadKey, input, () => waiting[input.type]--);
@@ -206,8 +206,8 @@ class Client {
         .sort((a, b) => a.replica.raft.term - b.replica.raft.term);
       const [oldest, newest] = [leaders[0], leaders.at(-1)];
       if (!oldest || !newest || oldest === newest) return;
-      ask(newest, { type: 'put', value: `${this.name}.${++this.counter}` });
-      ask(oldest, { type: 'get' });
+      send(newest, { type: 'put', value: `${this.name}.${++this.counter}` });
+      send(oldest, { type: 'get' });
     };
     this.world.after(500, next);
   }
@@ -238,7 +238,7 @@ class Client {
     const op: Operation<RegisterInput, string> = { call: this.world.now, end: Infinity, input, output: undefined };
     this.histories.get(key)?.push(op);
     this.pending++;
-    const answered = (output: string | undefined, revision = 0) => {
+    const onResponse = (output: string | undefined, revision = 0) => {
       if (output !== undefined) {
         op.end = this.world.now;
         op.output = output;
@@ -249,9 +249,9 @@ class Client {
     };
     if (input.type === 'get') {
       node.replica.readIndex((error) => {
-        if (error) return answered(undefined);
+        if (error) return onResponse(undefined);
         this.lastSeen = node.state.store.get(key)?.value ?? '';
-        answered(this.lastSeen);
+        onResponse(this.lastSeen);
       });
       return op;
     }
@@ -267,11 +267,11 @@ class Client {
               },
             };
     node.replica.propose(command, (outcome) => {
-      if ('error' in outcome) return answered(undefined);
+      if ('error' in outcome) return onResponse(undefined);
       const response = outcome.response as { header?: { revision?: number }; succeeded?: boolean; deleted?: number };
       const hit = input.type === 'delete' ? (response.deleted ?? 0) > 0 : response.succeeded === true;
       const changed = input.type === 'put' || hit;
-      answered(input.type === 'put' ? 'ok' : hit ? 'yes' : 'no', changed ? (response.header?.revision ?? 0) : 0);
+      onResponse(input.type === 'put' ? 'ok' : hit ? 'yes' : 'no', changed ? (response.header?.revision ?? 0) : 0);
     });
     return op;
   }

@@ -26,9 +26,9 @@ export function createStaleLeaders(world: EtcdSimulation, until: number): void {
     node.replica.drain();
   };
 
-  const turn = () => {
+  const step = () => {
     if (world.now >= until) return;
-    world.after(1200 + randomInt(random, 1200), turn);
+    world.after(1200 + randomInt(random, 1200), step);
     const leader = world.leader();
     if (!leader || world.now < leader.pausedUntil) return;
     for (const node of world.alive()) world.setClockRate(node, node === leader ? slowest : fastest);
@@ -63,10 +63,10 @@ export function createStaleLeaders(world: EtcdSimulation, until: number): void {
     } else {
       const to = pick(random, others);
       world.note(`${leader.id} hands over to ${to}, and does not hear of it`);
-      let begun = false;
+      let started = false;
       world.onSend = (m) => {
-        if (begun || m.context !== 'transfer' || world.now >= until) return;
-        begun = true;
+        if (started || m.context !== 'transfer' || world.now >= until) return;
+        started = true;
         cutOff(leader.id, others);
       };
       leader.replica.raft.transferLeadership(to);
@@ -77,5 +77,5 @@ export function createStaleLeaders(world: EtcdSimulation, until: number): void {
       });
     }
   };
-  world.after(900, turn);
+  world.after(900, step);
 }

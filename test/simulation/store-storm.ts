@@ -14,9 +14,9 @@ export function storm(world: EtcdSimulation, until: number): void {
     const grants = m.type === 'voteResp' && !m.reject;
     if (world.now < until && grants && random.next() < 0.3) world.after(0, () => bounce(m.from));
   };
-  const turn = () => {
+  const step = () => {
     if (world.now >= until) return;
-    world.after(20 + randomInt(random, 300), turn);
+    world.after(20 + randomInt(random, 300), step);
     const kind = random.next();
     const ids = shuffled(random, [...world.nodes.keys()]);
     if (kind < 0.5) {
@@ -38,7 +38,7 @@ export function storm(world: EtcdSimulation, until: number): void {
       if (leader) bounce(leader.id);
     } else bounce(ids[0] as string);
   };
-  world.after(500, turn);
+  world.after(500, step);
 }
 
 /**
@@ -67,25 +67,25 @@ export function duel(world: EtcdSimulation, until: number): void {
   };
   let rounds = 0;
   let peace = true;
-  let rivals: string[] = [];
-  const turn = () => {
+  let candidates: string[] = [];
+  const step = () => {
     if (world.now >= until) return;
     if (rounds-- === 0) {
       // Heal so that all members catch up, then pick two new rivals.
       world.heal();
       peace = true;
       stand(pick(random, [...world.nodes.values()]));
-      rivals = shuffled(random, [...world.nodes.keys()]).slice(0, 2);
+      candidates = shuffled(random, [...world.nodes.keys()]).slice(0, 2);
       rounds = 4 + randomInt(random, 4);
-      world.after(150 + 10 * world.maxDelay, turn);
+      world.after(150 + 10 * world.maxDelay, step);
       return;
     }
     peace = false;
-    rivals.reverse();
-    const candidate = rivals[0] as string;
+    candidates.reverse();
+    const candidate = candidates[0] as string;
     const others = shuffled(
       random,
-      [...world.nodes.keys()].filter((id) => !rivals.includes(id)),
+      [...world.nodes.keys()].filter((id) => !candidates.includes(id)),
     );
     isolate([candidate, ...others.slice(0, 2 + randomInt(random, 2))]);
     stand(world.nodes.get(candidate));
@@ -93,7 +93,7 @@ export function duel(world: EtcdSimulation, until: number): void {
       if (world.now >= until) return;
       const node = world.nodes.get(candidate);
       if (node?.alive && random.next() < 0.4) world.restart(node);
-      turn();
+      step();
     });
   };
   const led = new Map<string, number>();
@@ -119,5 +119,5 @@ export function duel(world: EtcdSimulation, until: number): void {
       if (leader.alive) world.restart(leader);
     });
   };
-  world.after(500, turn);
+  world.after(500, step);
 }

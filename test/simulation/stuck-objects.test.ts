@@ -9,11 +9,11 @@ type Any = any;
 
 const { cluster, pass, call, reader } = useSimulatedCluster(singleControlPlane);
 
-async function ask(method: string, path: string, body?: object): Promise<Any> {
+async function send(method: string, path: string, body?: object): Promise<Any> {
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-  const answer = await call(method, path, body, { 'content-type': type });
-  if (answer.code >= 300 && answer.code !== 404) throw new Error(`${method} ${path}: ${answer.body.message}`);
-  return answer.body;
+  const response = await call(method, path, body, { 'content-type': type });
+  if (response.code >= 300 && response.code !== 404) throw new Error(`${method} ${path}: ${response.body.message}`);
+  return response.body;
 }
 const core = (plural: string, name = '', namespace = 'default') =>
   `/api/v1/namespaces/${namespace}/${plural}${name && `/${name}`}`;
@@ -21,7 +21,7 @@ const apps = (plural: string, name = '') => `/apis/apps/v1/namespaces/default/${
 
 /** "Reason: message" of the events about an object, each once. */
 async function events(name: string): Promise<string[]> {
-  const { items } = await ask('GET', `${core('events')}?fieldSelector=involvedObject.name%3D${name}`);
+  const { items } = await send('GET', `${core('events')}?fieldSelector=involvedObject.name%3D${name}`);
   return [...new Set<string>(items.map((event: Any) => `${event.reason}: ${event.message}`))].sort();
 }
 
@@ -73,14 +73,14 @@ const volume = (name: string, node: string) => ({
 
 describe('unsatisfiable objects', () => {
   test('a PVC that no StorageClass can provision', async () => {
-    await ask('POST', '/apis/storage.k8s.io/v1/storageclasses', {
+    await send('POST', '/apis/storage.k8s.io/v1/storageclasses', {
       metadata: { name: 'foreign' },
       provisioner: 'example.com/nobody',
     });
-    await ask('POST', core('persistentvolumeclaims'), claim('gold', { storageClassName: 'gold' }));
-    await ask('POST', core('persistentvolumeclaims'), claim('foreign', { storageClassName: 'foreign' }));
+    await send('POST', core('persistentvolumeclaims'), claim('gold', { storageClassName: 'gold' }));
+    await send('POST', core('persistentvolumeclaims'), claim('foreign', { storageClassName: 'foreign' }));
     await pass(20);
-    expect((await ask('GET', core('persistentvolumeclaims', 'gold'))).status.phase).toBe('Pending');
+    expect((await send('GET', core('persistentvolumeclaims', 'gold'))).status.phase).toBe('Pending');
     expect(await events('gold')).toEqual(['ProvisioningFailed: storageclass.storage.k8s.io "gold" not found']);
     expect(await why('PersistentVolumeClaim', 'gold')).toContain('StorageClass `gold`, which does not exist');
     expect(await why('PersistentVolumeClaim', 'foreign')).toBe(
@@ -94,35 +94,35 @@ describe('unsatisfiable objects', () => {
   });
 
   test('two PVCs for one volume, and a volume whose node is gone', async () => {
-    await ask('POST', '/api/v1/persistentvolumes', volume('lost', 'node-9'));
+    await send('POST', '/api/v1/persistentvolumes', volume('lost', 'node-9'));
     for (const name of ['one', 'two'])
-      await ask(
+      await send(
         'POST',
         core('persistentvolumeclaims'),
         claim(name, { storageClassName: 'by-hand', volumeName: 'lost' }),
       );
-    await ask('POST', core('pods'), pod('reader', mounting('one')));
+    await send('POST', core('pods'), pod('reader', mounting('one')));
     await pass(30);
-    expect((await ask('GET', core('persistentvolumeclaims', 'one'))).status.phase).toBe('Bound');
-    expect((await ask('GET', core('persistentvolumeclaims', 'two'))).status.phase).toBe('Pending');
+    expect((await send('GET', core('persistentvolumeclaims', 'one'))).status.phase).toBe('Bound');
+    expect((await send('GET', core('persistentvolumeclaims', 'two'))).status.phase).toBe('Pending');
     expect(await why('PersistentVolumeClaim', 'two')).toContain('`lost` belongs to the PVC default/one');
     expect(await why('Pod', 'reader')).toBe(
       'Its volume `lost` can be used only on a node with kubernetes.io/hostname In node-9, and there is none.',
     );
     expect(await events('two')).toEqual(['FailedBinding: volume "lost" already bound to a different claim.']);
-    expect(condition(await ask('GET', core('pods', 'reader')), 'PodScheduled')).toMatch(
+    expect(condition(await send('GET', core('pods', 'reader')), 'PodScheduled')).toMatch(
       /^False Unschedulable: 0\/2 nodes are available: 2 node\(s\) didn't match PersistentVolume's node affinity/,
     );
   });
 
   test('a quota that is exhausted during a rollout', async () => {
-    await ask('POST', core('resourcequotas'), {
+    await send('POST', core('resourcequotas'), {
       metadata: { name: 'few' },
       spec: { hard: { 'count/replicasets.apps': '9' } },
     });
     const labels = { app: 'web' };
     const template = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'web', image }] } });
-    await ask('POST', apps('deployments'), {
+    await send('POST', apps('deployments'), {
       metadata: { name: 'web' },
       spec: {
         replicas: 2,
@@ -132,12 +132,12 @@ describe('unsatisfiable objects', () => {
       },
     });
     await pass(20);
-    const { items } = await ask('GET', core('pods'));
-    await ask('PATCH', core('resourcequotas', 'few'), { spec: { hard: { pods: `${items.length}` } } });
+    const { items } = await send('GET', core('pods'));
+    await send('PATCH', core('resourcequotas', 'few'), { spec: { hard: { pods: `${items.length}` } } });
     await pass(10);
-    await ask('PATCH', apps('deployments', 'web'), { spec: { template: template('nginx:2') } });
+    await send('PATCH', apps('deployments', 'web'), { spec: { template: template('nginx:2') } });
     await pass(60);
-    const web = await ask('GET', apps('deployments', 'web'));
+    const web = await send('GET', apps('deployments', 'web'));
     expect(web.status).toMatchObject({ readyReplicas: 2, availableReplicas: 2 });
     expect(web.status.updatedReplicas).toBeUndefined();
     expect(condition(web, 'ReplicaFailure')).toMatch(
@@ -147,37 +147,37 @@ describe('unsatisfiable objects', () => {
     expect(condition(web, 'Progressing')).toMatch(
       /^False ProgressDeadlineExceeded: ReplicaSet "web-.*" has timed out progressing\.$/,
     );
-    await ask('DELETE', core('resourcequotas', 'few'));
+    await send('DELETE', core('resourcequotas', 'few'));
     await pass(120);
-    expect((await ask('GET', apps('deployments', 'web'))).status).toMatchObject({
+    expect((await send('GET', apps('deployments', 'web'))).status).toMatchObject({
       updatedReplicas: 2,
       readyReplicas: 2,
     });
   });
 
   test('an unhandled finalizer blocks namespace deletion, which is reported', async () => {
-    await ask('POST', '/api/v1/namespaces', { metadata: { name: 'held' } });
+    await send('POST', '/api/v1/namespaces', { metadata: { name: 'held' } });
     const metadata = { name: 'kept', finalizers: ['example.com/cleanup'] };
-    await ask('POST', core('configmaps', '', 'held'), { metadata });
-    await ask('DELETE', '/api/v1/namespaces/held');
+    await send('POST', core('configmaps', '', 'held'), { metadata });
+    await send('DELETE', '/api/v1/namespaces/held');
     await pass(40);
-    const held = await ask('GET', '/api/v1/namespaces/held');
+    const held = await send('GET', '/api/v1/namespaces/held');
     expect(condition(held, 'NamespaceContentRemaining')).toBe(
       'True SomeResourcesRemain: Some resources are remaining: configmaps. has 1 resource instances',
     );
     expect(condition(held, 'NamespaceFinalizersRemaining')).toBe(
       'True SomeFinalizersRemain: Some content in the namespace has finalizers remaining: example.com/cleanup in 1 resource instances',
     );
-    await ask('PATCH', core('configmaps', 'kept', 'held'), { metadata: { finalizers: null } });
+    await send('PATCH', core('configmaps', 'kept', 'held'), { metadata: { finalizers: null } });
     await pass(40);
-    expect((await ask('GET', '/api/v1/namespaces/held')).code).toBe(404);
+    expect((await send('GET', '/api/v1/namespaces/held')).code).toBe(404);
   });
 
   test('objects that own each other are deleted together', async () => {
-    const make = async (name: string) => (await ask('POST', core('configmaps'), { metadata: { name } })).metadata.uid;
+    const make = async (name: string) => (await send('POST', core('configmaps'), { metadata: { name } })).metadata.uid;
     const uids = { hen: await make('hen'), egg: await make('egg') };
     const own = (name: 'hen' | 'egg', owner: 'hen' | 'egg') =>
-      ask('PATCH', core('configmaps', name), {
+      send('PATCH', core('configmaps', name), {
         metadata: {
           ownerReferences: [
             { apiVersion: 'v1', kind: 'ConfigMap', name: owner, uid: uids[owner], blockOwnerDeletion: true },
@@ -187,14 +187,14 @@ describe('unsatisfiable objects', () => {
     await own('hen', 'egg');
     await own('egg', 'hen');
     await pass(5);
-    expect((await ask('GET', core('configmaps', 'hen'))).metadata.name).toBe('hen');
-    await ask('DELETE', core('configmaps', 'hen'), { propagationPolicy: 'Foreground' });
+    expect((await send('GET', core('configmaps', 'hen'))).metadata.name).toBe('hen');
+    await send('DELETE', core('configmaps', 'hen'), { propagationPolicy: 'Foreground' });
     await pass(40);
-    for (const name of ['hen', 'egg']) expect((await ask('GET', core('configmaps', name))).code).toBe(404);
+    for (const name of ['hen', 'egg']) expect((await send('GET', core('configmaps', name))).code).toBe(404);
   });
 
   test('an autoscaler without metrics, and a pod whose scheduler is not running', async () => {
-    await ask('POST', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
+    await send('POST', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
       metadata: { name: 'blind' },
       spec: {
         scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' },
@@ -204,9 +204,9 @@ describe('unsatisfiable objects', () => {
         ],
       },
     });
-    await ask('POST', core('pods'), pod('orphan', { schedulerName: 'nobody' }));
+    await send('POST', core('pods'), pod('orphan', { schedulerName: 'nobody' }));
     await pass(60);
-    const blind = await ask('GET', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/blind');
+    const blind = await send('GET', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/blind');
     expect(condition(blind, 'AbleToScale')).toMatch(/^True SucceededGetScale/);
     expect(condition(blind, 'ScalingActive')).toMatch(
       /^False FailedGetResourceMetric: the HPA was unable to compute the replica count/,
@@ -217,7 +217,7 @@ describe('unsatisfiable objects', () => {
     ]);
     expect(await why('HorizontalPodAutoscaler', 'blind')).toContain('It cannot compute the utilization');
     expect(await why('Pod', 'orphan')).toContain('specifies the scheduler `nobody`, and no scheduler has handled it');
-    const orphan = await ask('GET', core('pods', 'orphan'));
+    const orphan = await send('GET', core('pods', 'orphan'));
     expect(orphan.status.phase).toBe('Pending');
     expect(orphan.status.conditions).toBeUndefined();
   });

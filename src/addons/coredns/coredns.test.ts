@@ -47,7 +47,7 @@ const standard =
 const namespaceAt = async (address: string) => (address === '10.244.1.9' ? 'shop' : 'other');
 
 /** Sends an encoded query through the server and resolves with the response. */
-async function ask(name: string, type = 'A', corefile = standard, log: string[] = [], from = '10.244.1.9') {
+async function lookup(name: string, type = 'A', corefile = standard, log: string[] = [], from = '10.244.1.9') {
   const around = { objects, log: (line: string) => log.push(line), ask: async () => undefined, namespaceAt };
   const servers = parseCorefile(corefile).map((block) => ({ zones: block.zones, answer: serverOf(block, around) }));
   const question = { name, type: type as 'A' };
@@ -61,35 +61,35 @@ async function ask(name: string, type = 'A', corefile = standard, log: string[] 
 
 describe('cluster DNS names', () => {
   it('a Service resolves to its ClusterIP, case-insensitively', async () => {
-    expect(await ask('Web.shop.svc.cluster.local')).toMatchObject({ code: 'NOERROR', data: ['10.96.4.2'] });
+    expect(await lookup('Web.shop.svc.cluster.local')).toMatchObject({ code: 'NOERROR', data: ['10.96.4.2'] });
   });
 
   it('sslip.io and nip.io names resolve to the address in them', async () => {
     for (const name of ['app.v2.172.18.255.1.sslip.io', 'app-172-18-255-1.nip.io'])
-      expect((await ask(name)).data).toEqual(['172.18.255.1']);
-    expect(await ask('10.0.0.1.nip.io', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
-    expect((await ask('10.0.0.256.nip.io')).code).toBe('SERVFAIL');
+      expect((await lookup(name)).data).toEqual(['172.18.255.1']);
+    expect(await lookup('10.0.0.1.nip.io', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
+    expect((await lookup('10.0.0.256.nip.io')).code).toBe('SERVFAIL');
   });
 
   it('a Service is found by its short name too', async () => {
-    expect((await ask('web.shop')).packet.answers?.[0]).toMatchObject({ name: 'web.shop', data: '10.96.4.2' });
-    expect((await ask('web.shop', 'AAAA')).code).toBe('NOERROR');
-    expect((await ask('web.elsewhere')).code).toBe('SERVFAIL');
+    expect((await lookup('web.shop')).packet.answers?.[0]).toMatchObject({ name: 'web.shop', data: '10.96.4.2' });
+    expect((await lookup('web.shop', 'AAAA')).code).toBe('NOERROR');
+    expect((await lookup('web.elsewhere')).code).toBe('SERVFAIL');
   });
 
   it("a headless Service's pod is found by short name, by default in the client's namespace", async () => {
-    const { data } = await ask('db-0.db.shop.svc.cluster.local');
+    const { data } = await lookup('db-0.db.shop.svc.cluster.local');
     expect(data).toHaveLength(1);
-    for (const name of ['db-0.db', 'db-0.db.shop', 'db-0.db.shop.svc']) expect((await ask(name)).data).toEqual(data);
-    expect((await ask('db-0.db', 'A', standard, [], '10.244.2.2')).code).toBe('SERVFAIL');
-    expect((await ask('db-9.db')).code).toBe('SERVFAIL');
+    for (const name of ['db-0.db', 'db-0.db.shop', 'db-0.db.shop.svc']) expect((await lookup(name)).data).toEqual(data);
+    expect((await lookup('db-0.db', 'A', standard, [], '10.244.2.2')).code).toBe('SERVFAIL');
+    expect((await lookup('db-9.db')).code).toBe('SERVFAIL');
   });
 
   it('hosts runs before forward, regardless of their order in the Corefile', async () => {
     const hosts = '  hosts {\n    10.0.0.9 printer.example.com\n    fallthrough\n  }\n}\n';
     const corefile = standard.replace(/\}\n$/, hosts);
-    expect((await ask('printer.example.com', 'A', corefile)).data).toEqual(['10.0.0.9']);
-    expect((await ask('web.shop.svc.cluster.local', 'A', corefile)).data).toEqual(['10.96.4.2']);
+    expect((await lookup('printer.example.com', 'A', corefile)).data).toEqual(['10.0.0.9']);
+    expect((await lookup('web.shop.svc.cluster.local', 'A', corefile)).data).toEqual(['10.96.4.2']);
   });
 
   it('hosts ignores names outside its zone', async () => {
@@ -97,51 +97,51 @@ describe('cluster DNS names', () => {
       /\}\n$/,
       '  hosts /etc/h example.com {\n    10.0.0.9 printer.example.com\n  }\n}\n',
     );
-    expect((await ask('printer.example.com', 'A', corefile)).data).toEqual(['10.0.0.9']);
-    expect((await ask('web.shop.svc.cluster.local', 'A', corefile)).data).toEqual(['10.96.4.2']);
-    expect((await ask('other.example.com', 'A', corefile)).code).toBe('NXDOMAIN');
+    expect((await lookup('printer.example.com', 'A', corefile)).data).toEqual(['10.0.0.9']);
+    expect((await lookup('web.shop.svc.cluster.local', 'A', corefile)).data).toEqual(['10.96.4.2']);
+    expect((await lookup('other.example.com', 'A', corefile)).code).toBe('NXDOMAIN');
   });
 
   it('returns NODATA for other record types, and NXDOMAIN with the SOA for unknown names', async () => {
-    expect(await ask('web.shop.svc.cluster.local', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
-    const missing = await ask('nothing.shop.svc.cluster.local');
+    expect(await lookup('web.shop.svc.cluster.local', 'AAAA')).toMatchObject({ code: 'NOERROR', data: [] });
+    const missing = await lookup('nothing.shop.svc.cluster.local');
     expect(missing).toMatchObject({ code: 'NXDOMAIN', data: [] });
     expect(missing.packet.authorities?.[0]).toMatchObject({ type: 'SOA', name: 'cluster.local' });
-    expect((await ask('web.nowhere.svc.cluster.local')).code).toBe('NXDOMAIN');
-    expect((await ask('web.shop.svc.cluster.local.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
+    expect((await lookup('web.nowhere.svc.cluster.local')).code).toBe('NXDOMAIN');
+    expect((await lookup('web.shop.svc.cluster.local.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
   });
 
   it('a headless Service resolves to its ready pods, each with its own name', async () => {
-    expect((await ask('db.shop.svc.cluster.local')).data).toEqual(['10.244.1.5', '10.244.2.7']);
-    expect((await ask('db-1.db.shop.svc.cluster.local')).data).toEqual(['10.244.2.7']);
-    expect((await ask('db-2.db.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
+    expect((await lookup('db.shop.svc.cluster.local')).data).toEqual(['10.244.1.5', '10.244.2.7']);
+    expect((await lookup('db-1.db.shop.svc.cluster.local')).data).toEqual(['10.244.2.7']);
+    expect((await lookup('db-2.db.shop.svc.cluster.local')).code).toBe('NXDOMAIN');
   });
 
   it('ports are SRV records', async () => {
-    expect((await ask('_http._tcp.web.shop.svc.cluster.local', 'SRV')).data).toEqual([
+    expect((await lookup('_http._tcp.web.shop.svc.cluster.local', 'SRV')).data).toEqual([
       { priority: 0, weight: 100, port: 80, target: 'web.shop.svc.cluster.local' },
     ]);
-    expect((await ask('_client._tcp.db.shop.svc.cluster.local', 'SRV')).data).toMatchObject([
+    expect((await lookup('_client._tcp.db.shop.svc.cluster.local', 'SRV')).data).toMatchObject([
       { port: 5432, target: 'db-0.db.shop.svc.cluster.local' },
       { port: 5432, target: 'db-1.db.shop.svc.cluster.local' },
     ]);
-    expect((await ask('_http._udp.web.shop.svc.cluster.local', 'SRV')).code).toBe('NXDOMAIN');
+    expect((await lookup('_http._udp.web.shop.svc.cluster.local', 'SRV')).code).toBe('NXDOMAIN');
   });
 
   it('an ExternalName is followed to a cluster address, or else returns only the CNAME', async () => {
-    expect((await ask('old.shop.svc.cluster.local')).data).toEqual(['web.shop.svc.cluster.local', '10.96.4.2']);
-    expect((await ask('far.shop.svc.cluster.local')).data).toEqual(['db.example.com']);
+    expect((await lookup('old.shop.svc.cluster.local')).data).toEqual(['web.shop.svc.cluster.local', '10.96.4.2']);
+    expect((await lookup('far.shop.svc.cluster.local')).data).toEqual(['db.example.com']);
   });
 
   it('resolves PTR records and pod names', async () => {
-    expect((await ask('2.4.96.10.in-addr.arpa', 'PTR')).data).toEqual(['web.shop.svc.cluster.local']);
-    expect((await ask('5.1.244.10.in-addr.arpa', 'PTR')).data).toEqual(['db-0.db.shop.svc.cluster.local']);
-    expect((await ask('10-244-9-9.shop.pod.cluster.local')).data).toEqual(['10.244.9.9']);
-    expect((await ask('10-244-9-999.shop.pod.cluster.local')).code).toBe('NXDOMAIN');
+    expect((await lookup('2.4.96.10.in-addr.arpa', 'PTR')).data).toEqual(['web.shop.svc.cluster.local']);
+    expect((await lookup('5.1.244.10.in-addr.arpa', 'PTR')).data).toEqual(['db-0.db.shop.svc.cluster.local']);
+    expect((await lookup('10-244-9-9.shop.pod.cluster.local')).data).toEqual(['10.244.9.9']);
+    expect((await lookup('10-244-9-999.shop.pod.cluster.local')).code).toBe('NXDOMAIN');
   });
 
   it('external names fail with a reason', async () => {
-    const { code, packet } = await ask('example.com');
+    const { code, packet } = await lookup('example.com');
     expect(code).toBe('SERVFAIL');
     expect(packet.additionals?.[0]).toMatchObject({ type: 'TXT', name: 'example.com' });
     const [words] = (packet.additionals?.[0]?.data ?? []) as Uint8Array[];
@@ -163,12 +163,12 @@ describe('the Corefile', () => {
       kubernetes cluster.local
     }`;
     const log: string[] = [];
-    expect((await ask('api.example.org', 'A', corefile)).data).toEqual(['10.0.0.7']);
-    expect((await ask('other.example.org', 'A', corefile)).code).toBe('NXDOMAIN');
-    const renamed = await ask('shop.test', 'A', corefile, log);
+    expect((await lookup('api.example.org', 'A', corefile)).data).toEqual(['10.0.0.7']);
+    expect((await lookup('other.example.org', 'A', corefile)).code).toBe('NXDOMAIN');
+    const renamed = await lookup('shop.test', 'A', corefile, log);
     expect(renamed.packet.answers?.[0]).toMatchObject({ name: 'shop.test', data: '10.96.4.2' });
     expect(log).toEqual(['[WARNING] plugin/nonsense: not supported, ignored', '[INFO] "A IN shop.test." NOERROR']);
-    expect((await ask('elsewhere.test', 'A', corefile)).code).toBe('REFUSED');
+    expect((await lookup('elsewhere.test', 'A', corefile)).code).toBe('REFUSED');
   });
 
   it('reports the invalid line', () => {

@@ -14,10 +14,10 @@ const items: Record<string, object[]> = {
  * Queries a Service as soon as the server listens, with an API server that takes `listsAfter` ms. Returns the response
  * and its latency in ms.
  */
-async function firstAnswer(listsAfter: number) {
+async function firstResponse(listsAfter: number) {
   const simulation = new Simulation({ seed: 1 });
   const env = simulation.env('node');
-  const begun = env.clock.now();
+  const startTime = env.clock.now();
   const fetch = async (input: Request | URL | string) => {
     const { pathname, searchParams } = new URL(input instanceof Request ? input.url : input);
     if (searchParams.has('watch')) return new Response(new ReadableStream());
@@ -29,7 +29,8 @@ async function firstAnswer(listsAfter: number) {
     yield { address: '10.244.1.9', port: 4000, payload: encode({ type: 'query', id: 7, questions }) };
   }
   const answers: object[] = [];
-  const send = ({ payload }: Datagram) => answers.push({ code: decode(payload).rcode, after: env.clock.now() - begun });
+  const send = ({ payload }: Datagram) =>
+    answers.push({ code: decode(payload).rcode, after: env.clock.now() - startTime });
   const ended = new AbortController();
   const host: DnsHost = {
     command: ['coredns'],
@@ -48,9 +49,9 @@ async function firstAnswer(listsAfter: number) {
 }
 
 it('an early query waits until the Services are listed', async () => {
-  expect(await firstAnswer(800)).toEqual([{ code: 'NOERROR', after: 800 }]);
+  expect(await firstResponse(800)).toEqual([{ code: 'NOERROR', after: 800 }]);
 });
 
 it('an early query waits at most five seconds', async () => {
-  expect(await firstAnswer(60_000)).toEqual([{ code: 'SERVFAIL', after: 5000 }]);
+  expect(await firstResponse(60_000)).toEqual([{ code: 'SERVFAIL', after: 5000 }]);
 });

@@ -140,27 +140,29 @@ skipIf(!hasNginx && 'nginx is not installed').test(
       .replace('/dev/stdout', '/dev/null');
     writeFileSync(join(folder, 'nginx.conf'), `pid ${join(folder, 'pid')};\n${text}`);
     const nginx = spawn('nginx', ['-c', join(folder, 'nginx.conf'), '-g', 'daemon off;']);
-    const ask = (port: number, path: string, body = '') =>
+    const send = (port: number, path: string, body = '') =>
       new Promise<string>((resolve, reject) => {
         const request = http.request({ socketPath: socket(port), path, method: body ? 'POST' : 'GET' }, (response) => {
           response.setEncoding('utf8');
-          let answer = `${response.statusCode} `;
+          let responseBody = `${response.statusCode} `;
           response.on('data', (part) => {
-            answer += part;
+            responseBody += part;
           });
-          response.on('end', () => resolve(answer));
+          response.on('end', () => resolve(responseBody));
         });
         request.on('error', reject);
         request.end(body);
       });
     try {
-      await vi.waitFor(async () => expect(await ask(10254, '/healthz')).toBe('200 '), 10_000);
+      await vi.waitFor(async () => expect(await send(10254, '/healthz')).toBe('200 '), 10_000);
       const uid = '705ab4f5-6393-11e8-b7cc-42010a800002';
       const object = { metadata: { uid: 'another', annotations: { long: 'x'.repeat(200_000) } } };
       const review = { kind: 'AdmissionReview', apiVersion: 'admission.k8s.io/v1', request: { uid, object } };
-      const [code, answer = ''] = (await ask(8443, '/networking/v1/ingresses', JSON.stringify(review))).split(/ (.*)/);
+      const [code, responseBody = ''] = (await send(8443, '/networking/v1/ingresses', JSON.stringify(review))).split(
+        / (.*)/,
+      );
       expect(code).toBe('200');
-      expect(JSON.parse(answer)).toEqual({
+      expect(JSON.parse(responseBody)).toEqual({
         apiVersion: 'admission.k8s.io/v1',
         kind: 'AdmissionReview',
         response: { uid, allowed: true },

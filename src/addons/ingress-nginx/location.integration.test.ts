@@ -85,7 +85,7 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
   let port = 0;
   let nginx: ChildProcess;
 
-  const ask = (host: string, headers: Record<string, string> = {}, { path = '/', method = 'GET', body = '' } = {}) =>
+  const send = (host: string, headers: Record<string, string> = {}, { path = '/', method = 'GET', body = '' } = {}) =>
     new Promise<{ status: number; text: string; headers: http.IncomingHttpHeaders }>((resolve, reject) => {
       const options = { host: '127.0.0.1', port, path, method, headers: { host, ...headers }, agent: false };
       const request = http.request(options, async (response) =>
@@ -97,8 +97,8 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
       );
       request.on('error', reject).end(body);
     });
-  const who = async (...what: Parameters<typeof ask>) => (await ask(...what)).text;
-  const status = async (...what: Parameters<typeof ask>) => (await ask(...what)).status;
+  const who = async (...what: Parameters<typeof send>) => (await send(...what)).text;
+  const status = async (...what: Parameters<typeof send>) => (await send(...what)).status;
   const many = async <T>(count: number, each: (i: number) => Promise<T>) => {
     const all: T[] = [];
     for (let i = 0; i < count; i++) all.push(await each(i));
@@ -175,12 +175,12 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
   });
 
   it('a cookie, or a hash, keeps a visitor with one pod', async () => {
-    const firsts = await many(40, () => ask('sticky'));
+    const firsts = await many(40, () => send('sticky'));
     expect(new Set(firsts.map(({ text }) => text))).toEqual(new Set(['old', 'new']));
     for (const { text, headers } of firsts) {
       const [set = ''] = headers['set-cookie'] ?? [];
       expect(set).toMatch(/^route=\w+; Path=\/; Max-Age=60; HttpOnly$/);
-      const again = await ask('sticky', { cookie: `a=b; ${set.split(';')[0]}` });
+      const again = await send('sticky', { cookie: `a=b; ${set.split(';')[0]}` });
       expect([again.text, again.headers['set-cookie']]).toEqual([text, undefined]);
     }
     const byPath = () => many(40, (i) => who('hashed', {}, { path: `/${i}` }));
@@ -191,7 +191,10 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
 
   it('passwords', async () => {
     const as = (words: string) => ({ authorization: `Basic ${btoa(words)}` });
-    expect(await ask('locked')).toMatchObject({ status: 401, headers: { 'www-authenticate': `Basic realm="${odd}"` } });
+    expect(await send('locked')).toMatchObject({
+      status: 401,
+      headers: { 'www-authenticate': `Basic realm="${odd}"` },
+    });
     expect(await status('locked', as('ann:shut'))).toBe(401);
     expect(await who('locked', as('ann:open'))).toBe('old');
     expect(await status('mapped')).toBe(401);
@@ -212,7 +215,7 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
 
   it('limits', async () => {
     expect(await many(5, () => status('slow'))).toEqual([200, 200, 200, 503, 503]);
-    expect(await ask('small', {}, { method: 'POST', body: '0123456789' })).toMatchObject({
+    expect(await send('small', {}, { method: 'POST', body: '0123456789' })).toMatchObject({
       status: 200,
       headers: { 'x-host': 'inner.test' },
     });
@@ -225,15 +228,15 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
     ['moved', 308, 'https://new.test/x'],
     ['secure', 308, 'https://secure/'],
   ])('%s sends on', async (host, code, location) => {
-    expect(await ask(host)).toMatchObject({ status: code, headers: { location } });
+    expect(await send(host)).toMatchObject({ status: code, headers: { location } });
   });
 
   it('other origins', async () => {
     const allowed = { 'access-control-allow-origin': '*', 'access-control-max-age': '1728000' };
-    expect(await ask('open', {}, { method: 'OPTIONS' })).toMatchObject({ status: 204, headers: allowed });
+    expect(await send('open', {}, { method: 'OPTIONS' })).toMatchObject({ status: 204, headers: allowed });
     const origins = ['https://x.a.test', 'http://b.test:81', 'https://x.a.test.evil.test', 'https://a.test'];
-    const answers = await Promise.all(origins.map((origin) => ask('friends', { origin })));
-    expect(answers.map(({ headers }) => headers['access-control-allow-origin'])).toEqual([
+    const responses = await Promise.all(origins.map((origin) => send('friends', { origin })));
+    expect(responses.map(({ headers }) => headers['access-control-allow-origin'])).toEqual([
       ...origins.slice(0, 2),
       undefined,
       undefined,

@@ -47,7 +47,7 @@ const write = (apiVersion: string, manager: string, second: number) => ({
   manager,
   time: at(second),
 });
-const thing = (apiVersion: string, spec: Host['spec']): Host => ({
+const hostObject = (apiVersion: string, spec: Host['spec']): Host => ({
   apiVersion,
   kind: 'Host',
   metadata: { name: 'a' },
@@ -77,17 +77,17 @@ const owners = (object: Host) =>
   );
 
 test('an update takes changed fields from their owners in another version', async () => {
-  const live = await apply(thing(v1, { host: 'a', port: 80, mode: 'fast' }), undefined, 'one', 1);
-  const changed = await update(live, thing(v2, { address: 'a:81', mode: 'fast' }), 'two', 2);
+  const live = await apply(hostObject(v1, { host: 'a', port: 80, mode: 'fast' }), undefined, 'one', 1);
+  const changed = await update(live, hostObject(v2, { address: 'a:81', mode: 'fast' }), 'two', 2);
   expect(owners(changed)).toEqual({ 'one v1': ['f:host', 'f:mode'], 'two v2': ['f:address'] });
   // Unsetting it in v2 also removes it in v1.
-  const unset = await update(changed, thing(v2, { mode: 'slow' }), 'two', 3);
+  const unset = await update(changed, hostObject(v2, { mode: 'slow' }), 'two', 3);
   expect(owners(unset)).toEqual({ 'two v2': ['f:mode'] });
 });
 
 test("a conflict with an owner in another version uses that version's field path", async () => {
-  const live = await apply(thing(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
-  const other = thing(v2, { address: 'b:80', mode: 'fast' });
+  const live = await apply(hostObject(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
+  const other = hostObject(v2, { address: 'b:80', mode: 'fast' });
   await expect(apply(other, live, 'two', 2)).rejects.toThrow(
     'Apply failed with 1 conflict: conflict with "one": .spec.host',
   );
@@ -95,18 +95,18 @@ test("a conflict with an owner in another version uses that version's field path
   expect(forced.spec).toEqual({ address: 'b:80', mode: 'fast' });
   expect(owners(forced)).toEqual({ 'one v1': ['f:port'], 'two v2': ['f:address', 'f:mode'] });
   // The value is unchanged, so both own it, each in its own version.
-  const agreed = await apply(thing(v2, { address: 'a:80' }), live, 'two', 2);
+  const agreed = await apply(hostObject(v2, { address: 'a:80' }), live, 'two', 2);
   expect(owners(agreed)).toEqual({ 'one v1': ['f:host', 'f:port'], 'two v2': ['f:address'] });
 });
 
 test('a manager that switches versions releases the fields that it no longer applies', async () => {
   const live = await apply(
-    thing(v1, { host: 'a', port: 80, mode: 'fast', tags: { x: '1', y: '2' } }),
+    hostObject(v1, { host: 'a', port: 80, mode: 'fast', tags: { x: '1', y: '2' } }),
     undefined,
     'one',
     1,
   );
-  const next = await apply(thing(v2, { address: 'a:80', tags: { y: '2' } }), live, 'one', 2);
+  const next = await apply(hostObject(v2, { address: 'a:80', tags: { y: '2' } }), live, 'one', 2);
   expect(next.spec).toEqual({ address: 'a:80', tags: { y: '2' } });
   expect(next.metadata.managedFields).toMatchObject([
     { manager: 'one', operation: 'Apply', apiVersion: v2, time: at(2) },
@@ -115,27 +115,29 @@ test('a manager that switches versions releases the fields that it no longer app
 });
 
 test('a released field is preserved if it has an owner in another version', async () => {
-  const first = await apply(thing(v2, { address: 'a:80', mode: 'fast' }), undefined, 'one', 1);
-  const second = await apply(thing(v1, { host: 'a', port: 80 }), first, 'two', 2);
-  const third = await apply(thing(v2, { mode: 'fast' }), second, 'one', 3);
+  const first = await apply(hostObject(v2, { address: 'a:80', mode: 'fast' }), undefined, 'one', 1);
+  const second = await apply(hostObject(v1, { host: 'a', port: 80 }), first, 'two', 2);
+  const third = await apply(hostObject(v2, { mode: 'fast' }), second, 'one', 3);
   expect(third.spec).toEqual({ address: 'a:80', mode: 'fast' });
   expect(owners(third)).toEqual({ 'one v2': ['f:mode'], 'two v1': ['f:host', 'f:port'] });
 });
 
 test('drops owners of a version that is no longer served', async () => {
-  const live = await apply(thing(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
+  const live = await apply(hostObject(v1, { host: 'a', port: 80 }), undefined, 'one', 1);
   const [entry] = live.metadata.managedFields ?? [];
   live.metadata.managedFields = [{ ...entry, manager: 'old', apiVersion: 'net.example.com/v0' }];
-  expect(owners(await update(live, thing(v1, { host: 'b', port: 80 }), 'two', 2))).toEqual({ 'two v1': ['f:host'] });
-  expect(owners(await apply(thing(v1, { host: 'c' }), live, 'two', 2))).toEqual({ 'two v1': ['f:host'] });
+  expect(owners(await update(live, hostObject(v1, { host: 'b', port: 80 }), 'two', 2))).toEqual({
+    'two v1': ['f:host'],
+  });
+  expect(owners(await apply(hostObject(v1, { host: 'c' }), live, 'two', 2))).toEqual({ 'two v1': ['f:host'] });
 });
 
 test('removing the last label preserves the name, whichever version applied it', async () => {
-  const labelled = { ...thing(v1, { mode: 'fast' }), metadata: { name: 'a', labels: { x: '1' } } };
+  const labelled = { ...hostObject(v1, { mode: 'fast' }), metadata: { name: 'a', labels: { x: '1' } } };
   const live = await apply(labelled, undefined, 'one', 1);
-  const shared = await update(live, thing(v2, { mode: 'fast', address: 'a:1' }), 'two', 2);
+  const shared = await update(live, hostObject(v2, { mode: 'fast', address: 'a:1' }), 'two', 2);
   for (const version of [v1, v2]) {
-    const { metadata } = await apply(thing(version, { mode: 'fast' }), shared, 'one', 3);
+    const { metadata } = await apply(hostObject(version, { mode: 'fast' }), shared, 'one', 3);
     expect([metadata.name, metadata.labels]).toEqual(['a', undefined]);
   }
 });

@@ -24,9 +24,9 @@ const names = ({ metadata }: Map) => (metadata.managedFields ?? []).map(({ manag
 const entry: ManagedFieldsEntry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
 
 describe('an untracked object', () => {
-  const made = update(map({ a: '1' }), undefined, 'maker');
+  const created = update(map({ a: '1' }), undefined, 'maker');
   test.each([[[]], [[{}]]])('a reset with %j clears all owners, and later updates are not tracked', (managedFields) => {
-    const reset = update(map({ a: '1' }, { managedFields }), made, 'other');
+    const reset = update(map({ a: '1' }, { managedFields }), created, 'other');
     expect(reset.metadata.managedFields).toBeUndefined();
     expect(update(map({ a: '2' }), reset, 'other').metadata.managedFields).toBeUndefined();
   });
@@ -38,7 +38,7 @@ describe('an untracked object', () => {
 });
 
 describe('managedFields in a request', () => {
-  const made = update(map({ a: '1' }), undefined, 'maker');
+  const created = update(map({ a: '1' }), undefined, 'maker');
   test.each<[Partial<ManagedFieldsEntry>, string | undefined]>([
     [{}, undefined],
     [{ operation: 'Patch' }, 'operation must be `Apply` or `Update`'],
@@ -48,12 +48,12 @@ describe('managedFields in a request', () => {
   ])('%j: %s', (change, problem) => expect(managedFieldsProblem([{ ...entry, ...change }])).toBe(problem));
   test('invalid entries are ignored', () => {
     const managedFields = [{ ...entry, operation: 'Patch' }];
-    expect(names(update(map({ a: '1' }, { managedFields }), made, 'other'))).toEqual(['maker']);
+    expect(names(update(map({ a: '1' }, { managedFields }), created, 'other'))).toEqual(['maker']);
   });
   test('entries sent to a subresource are ignored', () => {
     const managedFields = [{ ...entry, fieldsV1: { 'f:data': {} } }];
-    expect(names(update(map({ a: '1' }, { managedFields }), made, 'other'))).toEqual(['x']);
-    expect(names(update(map({ a: '1' }, { managedFields }), made, 'other', 1, 'status'))).toEqual(['maker']);
+    expect(names(update(map({ a: '1' }, { managedFields }), created, 'other'))).toEqual(['x']);
+    expect(names(update(map({ a: '1' }, { managedFields }), created, 'other', 1, 'status'))).toEqual(['maker']);
   });
 });
 

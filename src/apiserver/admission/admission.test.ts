@@ -8,23 +8,23 @@ const request = (resource: ResourceInfo) =>
   ({ resource, object: { kind: 'X', apiVersion: 'v1', metadata: { name: 'x' } } }) as unknown as AdmissionAttributes;
 
 test('a plugin runs for the resources it lists, by plural and group, or for all if it lists none', async () => {
-  const asked: string[] = [];
+  const calls: string[] = [];
   const plugin = (name: string, resources?: string[]): AdmissionPlugin => ({
     name,
     ...(resources && { resources }),
     mutate: () => {
-      asked.push(`${name} mutates`);
+      calls.push(`${name} mutates`);
       return undefined;
     },
-    validate: () => void asked.push(`${name} validates`),
+    validate: () => void calls.push(`${name} validates`),
   });
   const admission = new Admission([plugin('all'), plugin('jobs', ['jobs.batch']), plugin('pods', ['pods'])]);
   for (const resource of [of('batch', 'jobs'), of('', 'jobs'), of('', 'pods')]) {
-    asked.push(`- ${resource.groupResource.resource}`);
+    calls.push(`- ${resource.groupResource.resource}`);
     await admission.mutate(request(resource));
     await admission.validate(request(resource));
   }
-  expect(asked).toEqual([
+  expect(calls).toEqual([
     '- jobs',
     'all mutates',
     'jobs mutates',
@@ -52,7 +52,7 @@ test('each plugin sees the mutations of earlier plugins', async () => {
   });
   const given = request(of('', 'pods'));
   const { object } = given;
-  const made = await new Admission([rename('a'), rename('b', true), rename('c')]).mutate(given);
-  expect(made?.metadata.name).toBe('xabc');
+  const mutated = await new Admission([rename('a'), rename('b', true), rename('c')]).mutate(given);
+  expect(mutated?.metadata.name).toBe('xabc');
   expect(given.object).toBe(object);
 });

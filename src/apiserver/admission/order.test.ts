@@ -70,7 +70,7 @@ interface Seen {
 
 let api: Harness;
 let seen: Seen[] = [];
-let answers: Record<string, (pod: Seen['pod']) => object> = {};
+let handlers: Record<string, (pod: Seen['pod']) => object> = {};
 const drops: (() => Promise<unknown>)[] = [];
 const group = '/apis/admissionregistration.k8s.io/v1';
 const pods = '/api/v1/namespaces/default/pods';
@@ -82,11 +82,11 @@ beforeAll(async () => {
       const by = new URL(text).hostname;
       const { request } = JSON.parse(String(init.body));
       seen.push({ by, pod: request.object });
-      const response = { uid: request.uid, allowed: true, ...answers[by]?.(request.object) };
+      const response = { uid: request.uid, allowed: true, ...handlers[by]?.(request.object) };
       return Response.json({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response });
     },
   });
-  await made('/api/v1/namespaces/default/limitranges', {
+  await create('/api/v1/namespaces/default/limitranges', {
     metadata: { name: 'limits' },
     spec: { limits: [{ type: 'Container', defaultRequest: { cpu: '100m' }, max: { cpu: '1' } }] },
   });
@@ -94,19 +94,19 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   seen = [];
-  answers = {};
+  handlers = {};
 });
 afterEach(async () => {
   for (const drop of drops.splice(0)) await drop();
 });
 
-async function made(path: string, object: { metadata: { name: string }; [field: string]: unknown }): Promise<void> {
+async function create(path: string, object: { metadata: { name: string }; [field: string]: unknown }): Promise<void> {
   const { code, body } = await api.call('POST', path, object);
   expect([code, body.message]).toEqual([201, undefined]);
   drops.push(() => api.call('DELETE', `${path}/${object.metadata.name}`));
 }
 const hooks = (kind: 'Mutating' | 'Validating', name: string, ...webhooks: [host: string, more?: object][]) =>
-  made(`${group}/${kind.toLowerCase()}webhookconfigurations`, {
+  create(`${group}/${kind.toLowerCase()}webhookconfigurations`, {
     metadata: { name },
     webhooks: webhooks.map(([host, more]) => ({
       name: `${host}.example.com`,
@@ -120,11 +120,11 @@ const hooks = (kind: 'Mutating' | 'Validating', name: string, ...webhooks: [host
 const constraints = { resourceRules: rules };
 async function mutatingPolicy(name: string, expression: string, more: object = {}): Promise<void> {
   const mutations = [{ patchType: 'JSONPatch', jsonPatch: { expression } }];
-  await made(`${group}/mutatingadmissionpolicies`, {
+  await create(`${group}/mutatingadmissionpolicies`, {
     metadata: { name },
     spec: { matchConstraints: constraints, reinvocationPolicy: 'Never', mutations, ...more },
   });
-  await made(`${group}/mutatingadmissionpolicybindings`, { metadata: { name }, spec: { policyName: name } });
+  await create(`${group}/mutatingadmissionpolicybindings`, { metadata: { name }, spec: { policyName: name } });
 }
 const label = (name: string) =>
   `[JSONPatch{op: "add", path: "/metadata/labels/${name}", value: string(size(object.metadata.labels))}]`;
@@ -140,15 +140,15 @@ describe('one request', () => {
     await hooks('Mutating', 'b-later', ['second']);
     await hooks('Mutating', 'a-first', ['first']);
     await hooks('Validating', 'judge', ['judge']);
-    await made(`${group}/validatingadmissionpolicies`, {
+    await create(`${group}/validatingadmissionpolicies`, {
       metadata: { name: 'no-bad' },
       spec: { matchConstraints: constraints, validations: [{ expression: '!("bad" in object.metadata.labels)' }] },
     });
-    await made(`${group}/validatingadmissionpolicybindings`, {
+    await create(`${group}/validatingadmissionpolicybindings`, {
       metadata: { name: 'no-bad' },
       spec: { policyName: 'no-bad', validationActions: ['Deny'] },
     });
-    await made('/api/v1/namespaces/default/resourcequotas', {
+    await create('/api/v1/namespaces/default/resourcequotas', {
       metadata: { name: 'none' },
       spec: { hard: { pods: '0' } },
     });
@@ -160,9 +160,9 @@ describe('one request', () => {
         'content-type': 'application/merge-patch+json',
       },
     );
-    answers['second'] = () => jsonPatch({ op: 'add', path: '/metadata/labels/bywebhook', value: 'x' });
+    handlers['second'] = () => jsonPatch({ op: 'add', path: '/metadata/labels/bywebhook', value: 'x' });
     // When several would reject the request, the first error is returned.
-    answers['judge'] = () => ({ allowed: false });
+    handlers['judge'] = () => ({ allowed: false });
     const refused = async (name: string, labels: object = {}) => {
       seen = [];
       const { body } = await api.call('POST', pods, {
@@ -177,14 +177,14 @@ describe('one request', () => {
     expect(calls()).toEqual(['first', 'second']);
     expect(await refused('two')).toBe('admission webhook "judge.example.com" denied the request without explanation');
     expect(calls()).toEqual(['first', 'second', 'judge']);
-    const [first, second, judge] = seen.map((each) => each.pod) as [Seen['pod'], Seen['pod'], Seen['pod']];
+    const [first, second, validated] = seen.map((each) => each.pod) as [Seen['pod'], Seen['pod'], Seen['pod']];
     // Each webhook sees the mutations of plugins, policies and earlier webhooks.
     expect(first.spec.serviceAccountName).toBe('default');
     expect(first.spec.containers[0]?.resources.requests).toEqual({ cpu: '100m' });
     expect(first.metadata.labels).toEqual({ app: 'two', bypolicy: '1' });
     expect(second.metadata.labels).toEqual({ app: 'two', bypolicy: '1' });
-    expect(judge.metadata.labels).toEqual({ app: 'two', bypolicy: '1', bywebhook: 'x' });
-    answers['judge'] = () => ({ allowed: true });
+    expect(validated.metadata.labels).toEqual({ app: 'two', bypolicy: '1', bywebhook: 'x' });
+    handlers['judge'] = () => ({ allowed: true });
     expect(await refused('three')).toContain('exceeded quota: none, requested: pods=1, used: pods=0, limited: pods=0');
     expect(calls()).toEqual(['first', 'second', 'judge']);
   });
@@ -204,7 +204,7 @@ describe('reinvocation', () => {
 
   test('lets plugins default the containers that a webhook added, which share one token volume', async () => {
     await hooks('Mutating', 'inject', ['inject']);
-    answers['inject'] = sidecar;
+    handlers['inject'] = sidecar;
     const { body } = await api.call('POST', pods, pod('injected'));
     const { containers, volumes } = body.spec as Seen['pod']['spec'];
     expect(calls()).toEqual(['inject']);
@@ -234,7 +234,7 @@ describe('reinvocation', () => {
     await api.call('POST', pods, pod('quiet'));
     expect(calls()).toEqual(['again']);
     seen = [];
-    answers['again'] = () => jsonPatch({ op: 'add', path: '/metadata/labels/x', value: 'y' });
+    handlers['again'] = () => jsonPatch({ op: 'add', path: '/metadata/labels/x', value: 'y' });
     await api.call('POST', pods, pod('self'));
     expect(calls()).toEqual(['again']);
   });
@@ -249,15 +249,15 @@ describe('reinvocation', () => {
 
   test('does not let a webhook mutation bypass the built-in plugins', async () => {
     await hooks('Mutating', 'smuggle', ['smuggle']);
-    answers['smuggle'] = () =>
+    handlers['smuggle'] = () =>
       jsonPatch({ op: 'add', path: '/spec/containers/0/resources', value: { limits: { cpu: '2' } } });
     const { body } = await api.call('POST', pods, pod('greedy'));
     expect(body.message).toContain('maximum cpu usage per Container is 1');
-    answers['smuggle'] = () => jsonPatch({ op: 'replace', path: '/spec/serviceAccountName', value: 'nobody' });
+    handlers['smuggle'] = () => jsonPatch({ op: 'replace', path: '/spec/serviceAccountName', value: 'nobody' });
     expect((await api.call('POST', pods, pod('nameless'))).body.message).toBe(
       'pods "nameless" is forbidden: error looking up service account default/nobody: serviceaccount "nobody" not found',
     );
-    answers['smuggle'] = () => jsonPatch({ op: 'add', path: '/spec/overhead', value: { cpu: '1' } });
+    handlers['smuggle'] = () => jsonPatch({ op: 'add', path: '/spec/overhead', value: { cpu: '1' } });
     expect((await api.call('POST', pods, pod('heavy'))).body.message).toBe(
       'pods "heavy" is forbidden: pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead',
     );

@@ -12,9 +12,9 @@ const kinds: Record<string, string> = {
   validatingadmissionpolicies: 'ValidatingAdmissionPolicy',
   validatingadmissionpolicybindings: 'ValidatingAdmissionPolicyBinding',
 };
-const judge = (resource: string, object: object) =>
+const validate = (resource: string, object: object) =>
   renderErrors(strategy(resource).validate?.(named(kinds[resource] as string, object)) ?? []);
-const rejudge = (resource: string, old: object, now: object) => {
+const validateUpdate = (resource: string, old: object, now: object) => {
   const kind = kinds[resource] as string;
   return renderErrors(strategy(resource).validateUpdate?.(named(kind, now), named(kind, old)) ?? []);
 };
@@ -79,7 +79,7 @@ test.each<[object, unknown]>([
     `[${here}.resources[1]: Invalid value: "pods/log": if 'pods/*' is present, must not specify pods/log, ${here}.resources[2]: Required value]`,
   ],
 ])('validates webhooks %#', (object, message) =>
-  expect(judge('validatingwebhookconfigurations', object)).toEqual(message),
+  expect(validate('validatingwebhookconfigurations', object)).toEqual(message),
 );
 
 const never = { matchConditions: [{ name: 'n', expression: 'nonsense' }] };
@@ -89,7 +89,7 @@ test.each<[object, object, unknown]>([
   [hook(never), hook({ ...never, timeoutSeconds: 3 }), '[]'],
   [hook(), hook(never), expect.stringContaining(`${at}.matchConditions[0].expression: Invalid value: "nonsense"`)],
 ])('validates webhook updates %#', (old, now, message) =>
-  expect(rejudge('validatingwebhookconfigurations', hooks(old), hooks(now))).toEqual(message),
+  expect(validateUpdate('validatingwebhookconfigurations', hooks(old), hooks(now))).toEqual(message),
 );
 
 const constraints = { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {}, resourceRules: [rule()] };
@@ -135,7 +135,9 @@ test.each<[object, unknown]>([
     policy({ matchConstraints: { ...constraints, resourceRules: [rule({ resourceNames: ['a/b', 'c', 'c'] })] } }),
     `[spec.matchConstraints.resourceRules[0].resourceNames[0]: Invalid value: "a/b": may not contain '/', spec.matchConstraints.resourceRules[0].resourceNames[2]: Duplicate value: "c"]`,
   ],
-])('validates policies %#', (object, message) => expect(judge('validatingadmissionpolicies', object)).toEqual(message));
+])('validates policies %#', (object, message) =>
+  expect(validate('validatingadmissionpolicies', object)).toEqual(message),
+);
 
 const binding = (more: object = {}) => ({ spec: { policyName: 'p', validationActions: ['Deny'], ...more } });
 test.each<[object, unknown]>([
@@ -150,7 +152,7 @@ test.each<[object, unknown]>([
   ],
   [binding({ validationActions: ['Deny', 'Deny'] }), 'spec.validationActions[1]: Duplicate value: "Deny"'],
 ])('validates bindings %#', (object, message) =>
-  expect(judge('validatingadmissionpolicybindings', object)).toEqual(message),
+  expect(validate('validatingadmissionpolicybindings', object)).toEqual(message),
 );
 
 test('a type-checking warning requires a fieldRef and a message', () => {

@@ -6,17 +6,17 @@ import { type Harness, startHarness } from '../testing/harness.ts';
 const apiServices = '/apis/apiregistration.k8s.io/v1/apiservices';
 const tides = { name: 'tides', kind: 'Tide', namespaced: true, verbs: ['get', 'list'] };
 
-/** Creates an APIService, then its Service, then a backend that responds to every request with `answer`. */
-async function start(answer: unknown = { resources: [tides] }) {
+/** Creates an APIService, then its Service, then a backend that responds to every request with `response`. */
+async function start(response: unknown = { resources: [tides] }) {
   const api = await startHarness();
-  const heard: string[] = [];
+  const received: string[] = [];
   api.simulation.env('node-1').network.serve('node-1:10250', async ({ body }) => {
-    const answering = async (controller: ReadableStreamDefaultController) => {
-      heard.push(new TextDecoder().decode((await decodeFrames(body!).next()).value?.payload));
-      controller.enqueue(encodeFrame(channels.stdout, `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify(answer)}`));
+    const respond = async (controller: ReadableStreamDefaultController) => {
+      received.push(new TextDecoder().decode((await decodeFrames(body!).next()).value?.payload));
+      controller.enqueue(encodeFrame(channels.stdout, `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify(response)}`));
       controller.close();
     };
-    return new Response(new ReadableStream({ start: answering }));
+    return new Response(new ReadableStream({ start: respond }));
   });
   const call: Harness['call'] = (...request) => api.simulation.finish(api.call(...request));
   const service = { namespace: 'default', name: 'sea' };
@@ -36,7 +36,7 @@ async function start(answer: unknown = { resources: [tides] }) {
     endpoints: [{ addresses: ['10.244.1.2'], nodeName: 'node-1' }],
   });
   reasons.push(await reason());
-  return { api, call, heard, reasons };
+  return { api, call, heard: received, reasons };
 }
 
 test('an APIService reports why it is unavailable, and is in discovery only while its backend responds', async () => {

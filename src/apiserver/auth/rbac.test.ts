@@ -18,7 +18,7 @@ beforeAll(async () => {
 const as = (user: string, method: string, path: string, body?: object, headers = {}): Promise<Answer> =>
   api.call(method, path, body, { authorization: user === '' ? '' : `Bearer ${user}`, ...headers });
 
-async function made(path: string, object: object): Promise<void> {
+async function create(path: string, object: object): Promise<void> {
   const { code, body } = await api.call('POST', path, object);
   expect([code, code === 201 ? '' : body.message]).toEqual([201, '']);
 }
@@ -33,11 +33,11 @@ const rule = (verbs: string[], resources: string[], more: object = {}) => ({
 
 describe('rules', () => {
   test('apply only within the scope of their binding', async () => {
-    await made(`${rbac}/clusterroles`, {
+    await create(`${rbac}/clusterroles`, {
       metadata: { name: 'reader' },
       rules: [rule(['get', 'list'], ['pods', 'pods/log']), { nonResourceURLs: ['/logs/*'], verbs: ['get'] }],
     });
-    await made(`${rbac}/namespaces/one/rolebindings`, {
+    await create(`${rbac}/namespaces/one/rolebindings`, {
       metadata: { name: 'read' },
       roleRef: ref('ClusterRole', 'reader'),
       subjects: [subject('ann'), subject('devs', 'Group')],
@@ -47,7 +47,7 @@ describe('rules', () => {
     const paths = ['/api/v1/namespaces/one/pods', '/api/v1/namespaces/two/pods', '/api/v1/pods', '/logs/x'];
     for (const user of ['ann', 'bob'])
       expect([user, await codes(user, ...paths)]).toEqual([user, [200, 403, 403, 403]]);
-    await made(`${rbac}/clusterrolebindings`, {
+    await create(`${rbac}/clusterrolebindings`, {
       metadata: { name: 'read' },
       roleRef: ref('ClusterRole', 'reader'),
       subjects: [subject('bob')],
@@ -64,11 +64,11 @@ describe('rules', () => {
   });
 
   test('can be limited by resourceNames, which also allow a list that selects one name', async () => {
-    await made(`${rbac}/namespaces/two/roles`, {
+    await create(`${rbac}/namespaces/two/roles`, {
       metadata: { name: 'one-map' },
       rules: [rule(['get', 'list', 'watch', 'update'], ['configmaps'], { resourceNames: ['mine'] })],
     });
-    await made(`${rbac}/namespaces/two/rolebindings`, {
+    await create(`${rbac}/namespaces/two/rolebindings`, {
       metadata: { name: 'one-map' },
       roleRef: ref('Role', 'one-map'),
       subjects: [subject('helper')],
@@ -81,7 +81,7 @@ describe('rules', () => {
   });
 
   test('of a missing role are reported in the error', async () => {
-    await made(`${rbac}/clusterrolebindings`, {
+    await create(`${rbac}/clusterrolebindings`, {
       metadata: { name: 'lost' },
       roleRef: ref('ClusterRole', 'none-such'),
       subjects: [subject('chief')],
@@ -116,7 +116,7 @@ test('AlwaysAllow disables anonymous access', async () => {
 
 describe('privilege escalation is prevented', () => {
   beforeAll(async () => {
-    await made(`${rbac}/clusterroles`, {
+    await create(`${rbac}/clusterroles`, {
       metadata: { name: 'role-maker' },
       rules: [
         {
@@ -128,7 +128,7 @@ describe('privilege escalation is prevented', () => {
       ].map((each, i) => (i === 0 ? { ...each, verbs: ['create', 'update', 'patch', 'get', 'delete'] } : each)),
     });
     for (const user of ['chief', 'binder'])
-      await made(`${rbac}/clusterrolebindings`, {
+      await create(`${rbac}/clusterrolebindings`, {
         metadata: { name: `role-maker-${user}` },
         roleRef: ref('ClusterRole', 'role-maker'),
         subjects: [subject(user)],
@@ -140,7 +140,7 @@ describe('privilege escalation is prevented', () => {
     'user "chief" (groups=["system:authenticated"]) is attempting to grant RBAC permissions not currently held:';
 
   test("with an error that lists the user's missing roles", async () => {
-    await made(`${rbac}/namespaces/one/rolebindings`, {
+    await create(`${rbac}/namespaces/one/rolebindings`, {
       metadata: { name: 'dangling' },
       roleRef: ref('ClusterRole', 'nowhere'),
       subjects: [subject('chief')],
@@ -166,7 +166,7 @@ describe('privilege escalation is prevented', () => {
         '{APIGroups:[""], Resources:["secrets"], Verbs:["get" "list"]}; resolution errors: [clusterrole.rbac.authorization.k8s.io "none-such" not found]',
       ].join('\n'),
     ]);
-    await made(roles, more);
+    await create(roles, more);
     const label = { metadata: { labels: { a: 'b' } } };
     const merge = { 'content-type': 'application/merge-patch+json' };
     expect((await as('chief', 'PATCH', `${roles}/more`, label, merge)).code).toBe(200);
@@ -194,7 +194,7 @@ describe('privilege escalation is prevented', () => {
       404,
       'clusterroles.rbac.authorization.k8s.io "none-such" not found',
     ]);
-    await made(`${rbac}/clusterroles`, {
+    await create(`${rbac}/clusterroles`, {
       metadata: { name: 'may-bind-view' },
       rules: [
         {
@@ -205,7 +205,7 @@ describe('privilege escalation is prevented', () => {
         },
       ],
     });
-    await made(`${rbac}/clusterrolebindings`, {
+    await create(`${rbac}/clusterrolebindings`, {
       metadata: { name: 'may-bind-view' },
       roleRef: ref('ClusterRole', 'may-bind-view'),
       subjects: [subject('binder')],
@@ -215,11 +215,11 @@ describe('privilege escalation is prevented', () => {
   });
 
   test('unless the user has the escalate verb', async () => {
-    await made(`${rbac}/namespaces/two/roles`, {
+    await create(`${rbac}/namespaces/two/roles`, {
       metadata: { name: 'escalate' },
       rules: [{ apiGroups: ['rbac.authorization.k8s.io'], resources: ['roles'], verbs: ['create', 'escalate'] }],
     });
-    await made(`${rbac}/namespaces/two/rolebindings`, {
+    await create(`${rbac}/namespaces/two/rolebindings`, {
       metadata: { name: 'escalate' },
       roleRef: ref('Role', 'escalate'),
       subjects: [subject('helper')],
@@ -240,7 +240,7 @@ describe('privilege escalation is prevented', () => {
 
 describe('impersonation', () => {
   test('of a user, groups, a uid and extras: each must be allowed', async () => {
-    await made(`${rbac}/clusterroles`, {
+    await create(`${rbac}/clusterroles`, {
       metadata: { name: 'actor' },
       rules: [
         rule(['impersonate'], ['users'], { resourceNames: ['ann'] }),
@@ -249,7 +249,7 @@ describe('impersonation', () => {
         { apiGroups: ['authentication.k8s.io'], resources: ['selfsubjectreviews'], verbs: ['create'] },
       ],
     });
-    await made(`${rbac}/clusterrolebindings`, {
+    await create(`${rbac}/clusterrolebindings`, {
       metadata: { name: 'actor' },
       roleRef: ref('ClusterRole', 'actor'),
       subjects: [subject('helper')],
@@ -301,17 +301,17 @@ describe('impersonation', () => {
 
 describe('reviews', () => {
   const group = '/apis/authorization.k8s.io/v1';
-  const ask = (verb: string, resource: string, namespace: string) => ({
+  const review = (verb: string, resource: string, namespace: string) => ({
     resourceAttributes: { verb, resource, namespace, group: '' },
   });
 
   test('report the decision and its reason', async () => {
-    const own = await as('ann', 'POST', `${group}/selfsubjectaccessreviews`, { spec: ask('list', 'pods', 'one') });
+    const own = await as('ann', 'POST', `${group}/selfsubjectaccessreviews`, { spec: review('list', 'pods', 'one') });
     expect([own.code, own.body.status]).toEqual([
       201,
       { allowed: true, reason: 'RBAC: allowed by RoleBinding "read/one" of ClusterRole "reader" to User "ann"' },
     ]);
-    const other = { spec: { user: 'ann', ...ask('delete', 'pods', 'one') } };
+    const other = { spec: { user: 'ann', ...review('delete', 'pods', 'one') } };
     expect((await api.call('POST', `${group}/subjectaccessreviews`, other)).body.status).toEqual({ allowed: false });
     expect((await as('ann', 'POST', `${group}/subjectaccessreviews`, other)).code).toBe(403);
     const local = await api.call('POST', `${group}/namespaces/two/localsubjectaccessreviews`, other);

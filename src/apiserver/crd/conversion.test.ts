@@ -16,7 +16,7 @@ interface Review {
 
 let api: Harness;
 let calls: { url: URL; review: Review }[] = [];
-let answer: (review: Review) => unknown;
+let handler: (review: Review) => unknown;
 const group = 'net.example.com';
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const at = (version: string, rest = '') => `/apis/${group}/${version}/namespaces/default/hosts${rest}`;
@@ -89,7 +89,7 @@ beforeAll(async () => {
     async fetch(text, init) {
       const review = JSON.parse(String(init.body)) as Review;
       calls.push({ url: new URL(text), review });
-      return Response.json(answer(review));
+      return Response.json(handler(review));
     },
   });
   expect((await api.call('POST', crds, definition)).code).toBe(201);
@@ -98,13 +98,13 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   calls = [];
-  answer = respond;
+  handler = respond;
 });
 
 describe('a conversion webhook', () => {
   test('converts to and from the storage version, preserving metadata', async () => {
-    const made = await api.call('POST', at('v2'), host('a', 'alpha:80'));
-    expect([made.code, made.body.spec]).toEqual([201, { address: 'alpha:80', mode: 'fast' }]);
+    const created = await api.call('POST', at('v2'), host('a', 'alpha:80'));
+    expect([created.code, created.body.spec]).toEqual([201, { address: 'alpha:80', mode: 'fast' }]);
     expect(calls).toHaveLength(1);
     const { url, review } = calls[0]!;
     expect(url.href).toBe('https://converter/convert?timeout=30s');
@@ -117,7 +117,7 @@ describe('a conversion webhook', () => {
     const stored = (await api.call('GET', at('v1', '/a'))).body;
     expect(stored).toMatchObject({ apiVersion: `${group}/v1`, spec: { host: 'alpha', port: 80, mode: 'fast' } });
     const read = (await api.call('GET', at('v2', '/a'))).body;
-    expect(read).toEqual(made.body);
+    expect(read).toEqual(created.body);
     expect(stored.metadata.uid).toBe(read.metadata.uid);
   });
 
@@ -225,14 +225,14 @@ describe('a conversion webhook', () => {
   });
 
   test('may change labels and annotations, and no other metadata', async () => {
-    answer = (review) => {
-      const made = respond(review);
-      for (const { metadata } of made.response.convertedObjects) {
+    handler = (review) => {
+      const converted = respond(review);
+      for (const { metadata } of converted.response.convertedObjects) {
         metadata.labels = { from: 'webhook' };
         metadata['generation'] = 99;
         metadata['finalizers'] = ['never'];
       }
-      return made;
+      return converted;
     };
     const { body } = await api.call('POST', at('v2'), host('m', 'mu:1'));
     expect(body.metadata.labels).toBeUndefined();
@@ -242,8 +242,11 @@ describe('a conversion webhook', () => {
 
   const start = 'conversion webhook for net.example.com/v2, Kind=Host ';
   const change = (edit: (thing: Thing) => unknown) => (review: Review) => {
-    const made = respond(review);
-    return { ...made, response: { ...made.response, convertedObjects: made.response.convertedObjects.map(edit) } };
+    const converted = respond(review);
+    return {
+      ...converted,
+      response: { ...converted.response, convertedObjects: converted.response.convertedObjects.map(edit) },
+    };
   };
   test.each<[string, (review: Review) => unknown]>([
     [
@@ -275,10 +278,10 @@ describe('a conversion webhook', () => {
       change((thing) => ({ ...thing, metadata: { ...thing.metadata, annotations: [] } })),
     ],
   ])('with an invalid response fails the request: %s', async (why, bad) => {
-    answer = bad;
+    handler = bad;
     const { code, body } = await api.call('POST', at('v2'), host('x', 'xi:1'));
     expect([code, body.message]).toEqual([500, start + why]);
-    answer = respond;
+    handler = respond;
     expect((await api.call('GET', at('v1', '/x'))).code).toBe(404);
   });
 
@@ -288,7 +291,7 @@ describe('a conversion webhook', () => {
       apiVersion: `${group}/v1`,
       spec: { host: 'upsilon', port: 7 },
     });
-    answer = () => {
+    handler = () => {
       throw new TypeError('connection refused');
     };
     const { code, body } = await api.call('GET', at('v2', '/u'));
@@ -300,7 +303,7 @@ describe('a conversion webhook', () => {
     expect((await api.call('GET', at('v2'))).code).toBe(500);
     const watch = await api.call('GET', at('v2', '?watch=true'));
     expect(watch.body).toMatchObject({ type: 'ERROR', object: { code: 500, status: 'Failure' } });
-    answer = respond;
+    handler = respond;
     expect((await api.call('GET', at('v2', '/u'))).body.spec.address).toBe('upsilon:7');
   });
 

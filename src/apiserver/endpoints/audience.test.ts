@@ -94,14 +94,14 @@ test('objects that enter and leave a selection are ADDED and DELETED', () => {
     },
   };
   const { collection, audience, round } = gathering(blue);
-  const ear = new Ear();
-  audience.join(ear);
+  const listener = new Ear();
+  audience.join(listener);
   collection.put(pod('x', 2));
   collection.put(pod('x', 3, { blue: '1' }));
   collection.put(pod('x', 4, { blue: '1', more: '1' }));
   collection.put(pod('x', 5));
   round();
-  expect(ear.lines).toEqual([['ADDED x 3', 'MODIFIED x 4', 'DELETED x 5']]);
+  expect(listener.lines).toEqual([['ADDED x 3', 'MODIFIED x 4', 'DELETED x 5']]);
 });
 
 test('a slow watcher is terminated without affecting the others', () => {
@@ -117,8 +117,8 @@ test('a slow watcher is terminated without affecting the others', () => {
 
 test('a full audience overflows into a new one, and freed slots are reused', () => {
   const { collection, audience, work, round } = gathering();
-  const ears = Array.from({ length: 128 }, () => new Ear());
-  for (const ear of ears) audience.join(ear);
+  const listeners = Array.from({ length: 128 }, () => new Ear());
+  for (const listener of listeners) audience.join(listener);
   const other = Audience.of(collection, 'key', view, (it) => work.push(it));
   expect(other).not.toBe(audience);
   const late = new Ear();
@@ -126,8 +126,8 @@ test('a full audience overflows into a new one, and freed slots are reused', () 
   collection.put(pod('x', 2));
   expect(work.length).toBe(2);
   round();
-  expect([ears[127]?.lines, late.lines]).toEqual([[['ADDED x 2']], [['ADDED x 2']]]);
-  audience.leave(ears[5] as Ear);
+  expect([listeners[127]?.lines, late.lines]).toEqual([[['ADDED x 2']], [['ADDED x 2']]]);
+  audience.leave(listeners[5] as Ear);
   expect(Audience.of(collection, 'key', view, (it) => work.push(it))).toBe(audience);
   other.leave(late);
   expect(collection.sinks.size).toBe(1);
@@ -149,9 +149,9 @@ test('an empty audience is discarded', () => {
 
 test('rebuilding a collection flushes buffered events, then terminates all watchers', () => {
   const { collection, audience } = gathering();
-  const ear = new Ear();
-  audience.join(ear);
+  const listener = new Ear();
+  audience.join(listener);
   collection.put(pod('x', 2));
   collection.cutAll();
-  expect([ear.lines, ear.wasCut]).toEqual([[['ADDED x 2']], true]);
+  expect([listener.lines, listener.wasCut]).toEqual([[['ADDED x 2']], true]);
 });

@@ -6,16 +6,16 @@ const path = '/api/v1/componentstatuses';
 const nobody = async (url: string) => {
   throw connectionError(url);
 };
-const answer = (status: number, body: string) => async () => new Response(body, { status });
+const respond = (status: number, body: string) => async () => new Response(body, { status });
 
 let api: Harness;
 beforeAll(async () => {
   api = await startHarness({
     components: [
-      { name: 'scheduler', url: 'http://kube-scheduler-1:10259/healthz', fetch: answer(200, 'ok') },
+      { name: 'scheduler', url: 'http://kube-scheduler-1:10259/healthz', fetch: respond(200, 'ok') },
       { name: 'controller-manager', url: 'http://kube-controller-manager-1:10257/healthz', fetch: nobody },
-      { name: 'etcd-0', url: 'http://etcd-1:2379/health', fetch: answer(200, '{"health":"true"}') },
-      { name: 'etcd-1', url: 'http://etcd-2:2379/health', fetch: answer(503, '{"health":"false"}') },
+      { name: 'etcd-0', url: 'http://etcd-1:2379/health', fetch: respond(200, '{"health":"true"}') },
+      { name: 'etcd-1', url: 'http://etcd-2:2379/health', fetch: respond(503, '{"health":"false"}') },
     ],
   });
 });

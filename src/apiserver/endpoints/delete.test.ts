@@ -7,10 +7,10 @@ const nameOf = (i: number) => `map-${String(i).padStart(3, '0')}`;
 /** Starts a server with `count` ConfigMaps, and returns the UID of the first. */
 async function withMaps(count: number): Promise<{ api: Harness; uid: string }> {
   const api = await startHarness();
-  const made = await Promise.all(
+  const created = await Promise.all(
     Array.from({ length: count }, (_, i) => api.call('POST', base, { metadata: { name: nameOf(i) } })),
   );
-  return { api, uid: made[0]?.body.metadata.uid };
+  return { api, uid: created[0]?.body.metadata.uid };
 }
 
 const left = async (api: Harness): Promise<string[]> =>

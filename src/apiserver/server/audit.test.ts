@@ -12,7 +12,7 @@ test('each request leaves an audit event in the trace, and each write its revisi
   const tokens = [{ token: 'ann', user: 'ann', groups: ['system:masters'] }];
   const server = await createApiServer(env, { host: 'kube-apiserver-1:6443', etcd: client, tokens });
   const parent = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01' };
-  const ask = (method: string, path: string, body?: object, headers: Record<string, string> = {}) =>
+  const send = (method: string, path: string, body?: object, headers: Record<string, string> = {}) =>
     server.handle(
       new Request(`http://kube-apiserver:6443${path}`, {
         method,
@@ -25,9 +25,9 @@ test('each request leaves an audit event in the trace, and each write its revisi
         ...(body && { body: JSON.stringify(body) }),
       }),
     );
-  const made = await ask('POST', '/api/v1/namespaces', { metadata: { name: 'x' } }, parent);
-  const { resourceVersion } = (await made.json()).metadata;
-  await ask('GET', '/api/v1/namespaces/x/secrets/none?pretty=1', undefined, { 'audit-id': 'mine', authorization: '' });
+  const created = await send('POST', '/api/v1/namespaces', { metadata: { name: 'x' } }, parent);
+  const { resourceVersion } = (await created.json()).metadata;
+  await send('GET', '/api/v1/namespaces/x/secrets/none?pretty=1', undefined, { 'audit-id': 'mine', authorization: '' });
   const events = records.filter(({ gate }) => gate === 'request').map(({ detail }) => detail);
   expect(events.at(-2)).toMatchObject({
     stage: 'ResponseComplete',
@@ -40,7 +40,7 @@ test('each request leaves an audit event in the trace, and each write its revisi
     responseStatus: 201,
     requestReceivedTimestamp: expect.stringMatching(/^2026-01-01T00:00:\d\d\.\d{6}Z$/),
   });
-  expect((events.at(-2) as { auditID: string }).auditID).toBe(made.headers.get('audit-id'));
+  expect((events.at(-2) as { auditID: string }).auditID).toBe(created.headers.get('audit-id'));
   expect(events.at(-1)).toMatchObject({
     auditID: 'mine',
     verb: 'get',

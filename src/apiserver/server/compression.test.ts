@@ -12,8 +12,8 @@ beforeAll(async () => {
   api = await startHarness();
   const create = (i: number) =>
     api.call('POST', configMaps, { metadata: { name: `c${i}` }, data: { text: 'x'.repeat(100) } });
-  const made = await Promise.all(Array.from({ length: 501 }, (_, i) => create(i)));
-  expect(made.every(({ code }) => code === 201)).toBe(true);
+  const created = await Promise.all(Array.from({ length: 501 }, (_, i) => create(i)));
+  expect(created.every(({ code }) => code === 201)).toBe(true);
 });
 
 test('a large list is compressed for clients that accept gzip', async () => {

@@ -85,8 +85,8 @@ describe('content negotiation', () => {
     ],
   ])('rejects %s for %s: %s', async (accept, path, message) => {
     const response = await get(path, { accept });
-    const { code, reason, message: said } = parse(await response.text());
-    expect([response.status, code, reason, said]).toEqual([406, 406, 'NotAcceptable', message]);
+    const { code, reason, message: actualMessage } = parse(await response.text());
+    expect([response.status, code, reason, actualMessage]).toEqual([406, 406, 'NotAcceptable', message]);
   });
 
   test.each([
@@ -122,8 +122,8 @@ describe('pretty-printed JSON', () => {
     expect(await lines(`${path}?pretty=false`, 'curl/7.88.1')).toBe(false);
     expect(await lines(`${path}?pretty=`, 'curl/7.88.1')).toBe(true);
     expect(await lines(`${missing}?pretty=1`)).toBe(true);
-    const asked = { accept: 'application/json;pretty=1' };
-    expect((await (await get(path, asked)).text()).split('\n').length).toBeGreaterThan(5);
+    const headers = { accept: 'application/json;pretty=1' };
+    expect((await (await get(path, headers)).text()).split('\n').length).toBeGreaterThan(5);
   });
 
   test('is the fallback when no encoding is acceptable', async () => {

@@ -90,11 +90,11 @@ test('the path index lists the health checks', async () => {
 test.each([
   ['times out', () => new Promise<never>(() => undefined), 'context deadline exceeded'],
   ['returns an error', () => Promise.reject(new Error('no leader')), 'no leader'],
-])('/readyz fails when etcd %s', async (_what, answer, why) => {
+])('/readyz fails when etcd %s', async (_what, respond, why) => {
   const other = await startHarness();
-  vi.spyOn(other.etcd.client, 'range').mockImplementation(answer);
-  const asked = (path: string) => other.simulation.finish(other.call('GET', path));
-  const all = await asked('/readyz');
+  vi.spyOn(other.etcd.client, 'range').mockImplementation(respond);
+  const get = (path: string) => other.simulation.finish(other.call('GET', path));
+  const all = await get('/readyz');
   expect(all.code).toBe(500);
   expect(all.body.split('\n').filter((line: string) => !line.startsWith('[+]'))).toEqual([
     '[-]etcd failed: reason withheld',
@@ -103,8 +103,8 @@ test.each([
     '',
   ]);
   expect(all.headers.get('content-type')).toBe('text/plain; charset=utf-8');
-  expect((await asked('/livez?exclude=etcd')).body).toBe('ok');
-  const one = await asked('/livez/etcd');
+  expect((await get('/livez?exclude=etcd')).body).toBe('ok');
+  const one = await get('/livez/etcd');
   expect([one.code, one.body]).toEqual([500, `internal server error: error getting data from etcd: ${why}\n`]);
 });
 

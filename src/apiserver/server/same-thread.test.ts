@@ -27,9 +27,9 @@ test('same-thread watchers share one object or its metadata, and the body is sti
   const reading = body?.getReader().read();
   await harness.simulation.run(10);
 
-  const made = await client.create(configMaps, { metadata: { namespace: 'default', name: 'a' }, data: { a: 'ü' } });
+  const created = await client.create(configMaps, { metadata: { namespace: 'default', name: 'a' }, data: { a: 'ü' } });
   const [whole, partial] = await watching;
-  expect(whole.value).toEqual({ type: 'ADDED', object: made });
+  expect(whole.value).toEqual({ type: 'ADDED', object: created });
   expect(partial.value.object.data).toBeUndefined();
   expect(partial.value.object.metadata).toBe(whole.value.object.metadata);
   expect(JSON.parse(new TextDecoder().decode((await reading)?.value))).toEqual(whole.value);
@@ -44,10 +44,10 @@ test.each([
   ['an empty body', ''],
 ])('%s gives the same result as text and as bytes', async (_, body) => {
   const { harness, fetch } = await start();
-  const told = async (answer: Response) => {
-    const { data, message } = await answer.json();
-    return { code: answer.status, data, message };
+  const summarize = async (response: Response) => {
+    const { data, message } = await response.json();
+    return { code: response.status, data, message };
   };
-  const asText = await told(await fetch(`${server}${path}?dryRun=All`, { method: 'POST', headers, body }));
-  expect(asText).toEqual(await told(await harness.raw('POST', `${path}?dryRun=All`, { headers, body })));
+  const asText = await summarize(await fetch(`${server}${path}?dryRun=All`, { method: 'POST', headers, body }));
+  expect(asText).toEqual(await summarize(await harness.raw('POST', `${path}?dryRun=All`, { headers, body })));
 });

@@ -10,15 +10,15 @@ const pod = (name: string, revision: number, nodeName?: string) =>
     JSON.stringify({ kind: 'Pod', apiVersion: 'v1', metadata: { name }, spec: { nodeName } }),
   );
 
-function ear() {
-  const heard: string[] = [];
-  const event = ({ type, revision }: StoreEvent) => heard.push(`${type} ${revision}`) < 5;
-  return { heard, sink: { event, cut: () => heard.push('cut') } satisfies EventSink };
+function createListener() {
+  const received: string[] = [];
+  const event = ({ type, revision }: StoreEvent) => received.push(`${type} ${revision}`) < 5;
+  return { heard: received, sink: { event, cut: () => received.push('cut') } satisfies EventSink };
 }
 
 test("a node's watcher gets one event for each pod that is bound to it, changed or deleted", () => {
   const collection = new Collection(1);
-  const [a, b, unbound] = [ear(), ear(), ear()];
+  const [a, b, unbound] = [createListener(), createListener(), createListener()];
   const leave = collection.follow(a.sink, { node: 'a' });
   collection.follow(b.sink, { node: 'b' });
   collection.follow(unbound.sink, { node: '' });
@@ -37,7 +37,7 @@ test("a node's watcher gets one event for each pod that is bound to it, changed 
 
 test('a full sink is terminated, and cutAll terminates the rest', () => {
   const collection = new Collection(1);
-  const [full, other] = [ear(), ear()];
+  const [full, other] = [createListener(), createListener()];
   collection.follow(full.sink, { node: 'a' });
   collection.follow(other.sink, { node: 'b' });
   for (let revision = 2; revision < 9; revision++) collection.put(pod('x', revision, 'a'));
@@ -49,7 +49,7 @@ test('a full sink is terminated, and cutAll terminates the rest', () => {
 
 test("a watcher of one name gets only that object's events", () => {
   const collection = new Collection(1);
-  const { heard, sink } = ear();
+  const { heard, sink } = createListener();
   collection.follow(sink, { name: 'x' });
   collection.put(pod('x', 2));
   collection.put(pod('xx', 3));
@@ -62,10 +62,10 @@ test('history is limited by size, and is complete after its oldest revision', ()
   const collection = new Collection(1);
   const large = 'x'.repeat(100_000);
   for (let revision = 2; revision <= 500; revision++) collection.put(new Entry(`${prefix}x`, revision, large));
-  const kept = collection.eventsAfter(collection.oldest) ?? [];
-  expect(kept.length).toBeGreaterThan(15);
-  expect(kept.length).toBeLessThan(45);
-  expect(kept.map(({ revision }) => revision)).toEqual(kept.map((_, i) => collection.oldest + 1 + i));
-  expect(kept.at(-1)?.revision).toBe(500);
+  const retained = collection.eventsAfter(collection.oldest) ?? [];
+  expect(retained.length).toBeGreaterThan(15);
+  expect(retained.length).toBeLessThan(45);
+  expect(retained.map(({ revision }) => revision)).toEqual(retained.map((_, i) => collection.oldest + 1 + i));
+  expect(retained.at(-1)?.revision).toBe(500);
   expect(collection.eventsAfter(collection.oldest - 1)).toBeUndefined();
 });

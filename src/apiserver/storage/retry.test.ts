@@ -13,9 +13,9 @@ describe('start-up work', () => {
   test('is retried while etcd has no leader, with exponential backoff capped at two seconds', async () => {
     const { simulation, clock: time } = clock();
     const tries: number[] = [];
-    const begun = time.now();
+    const startTime = time.now();
     const done = retryTransient(time, async () => {
-      tries.push(time.now() - begun);
+      tries.push(time.now() - startTime);
       if (tries.length < 8) throw new EtcdError(14, 'etcdserver: no leader');
       return 'ready';
     });

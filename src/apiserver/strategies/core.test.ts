@@ -106,9 +106,9 @@ describe('PersistentVolumes and PVCs', () => {
     const changed = await set({ phase: 'Available' });
     expect(changed.lastPhaseTransitionTime > born).toBe(true);
     expect(await set({ message: 'm' })).toMatchObject({ lastPhaseTransitionTime: changed.lastPhaseTransitionTime });
-    const said = '2026-01-01T00:00:00Z';
-    expect(await set({ phase: 'Bound', lastPhaseTransitionTime: said })).toMatchObject({
-      lastPhaseTransitionTime: said,
+    const timestamp = '2026-01-01T00:00:00Z';
+    expect(await set({ phase: 'Bound', lastPhaseTransitionTime: timestamp })).toMatchObject({
+      lastPhaseTransitionTime: timestamp,
     });
   });
 

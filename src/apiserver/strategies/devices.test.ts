@@ -42,8 +42,8 @@ test('device taints get a timeAdded', async () => {
 
 test('an invalid CEL selector is rejected with its field path', async () => {
   const selectors = [{ cel: { expression: 'device.driver == "d"' } }, { cel: { expression: 'device.drivr == "d"' } }];
-  const asks = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', selectors } }] } };
-  const said = async (path: string, spec: object) =>
+  const claimSpec = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', selectors } }] } };
+  const messageOf = async (path: string, spec: object) =>
     (await cluster.call('POST', `${group}/${path}`, { metadata: { name: 'wrong' }, spec })).body.message;
   const problem = (at: string) =>
     expect.stringMatching(
@@ -52,10 +52,10 @@ test('an invalid CEL selector is rejected with its field path', async () => {
         's',
       ),
     );
-  expect(await said('deviceclasses', { selectors })).toEqual(problem('spec'));
+  expect(await messageOf('deviceclasses', { selectors })).toEqual(problem('spec'));
   const request = 'devices\\.requests\\[0\\]\\.exactly';
-  expect(await said('namespaces/default/resourceclaims', asks)).toEqual(problem(`spec\\.${request}`));
-  expect(await said('namespaces/default/resourceclaimtemplates', { spec: asks })).toEqual(
+  expect(await messageOf('namespaces/default/resourceclaims', claimSpec)).toEqual(problem(`spec\\.${request}`));
+  expect(await messageOf('namespaces/default/resourceclaimtemplates', { spec: claimSpec })).toEqual(
     problem(`spec\\.spec\\.${request}`),
   );
 });

@@ -14,7 +14,7 @@ beforeAll(async () => {
   cluster = await startHarness();
 });
 
-async function made(name: string, spec: object, metadata: object = {}, path = pods) {
+async function create(name: string, spec: object, metadata: object = {}, path = pods) {
   const sent = { metadata: { name, ...metadata }, spec };
   const { code, body, headers } = await cluster.call('POST', path, sent);
   expect([code, body.message]).toEqual([201, undefined]);
@@ -37,7 +37,7 @@ test('matchLabelKeys and mismatchLabelKeys are merged into selectors', async () 
   };
   const soft = { weight: 1, podAffinityTerm: { topologyKey: 'zone', matchLabelKeys: [], labelSelector: selector } };
   const spread = { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule' };
-  const { spec } = await made(
+  const { spec } = await create(
     'merged',
     {
       containers: [container],
@@ -75,7 +75,7 @@ test.each<[string, object, object | undefined, boolean]>([
   ['unconfined', { os: { name: 'windows' } }, undefined, false],
 ])('the AppArmor annotation %s with %j becomes %j', async (annotation, more, profile, warned) => {
   const spec = { containers: [container], ...more };
-  const pod = await made(`armor-${++count}`, spec, { annotations: { [alpha]: annotation } });
+  const pod = await create(`armor-${++count}`, spec, { annotations: { [alpha]: annotation } });
   expect(pod.spec.containers[0].securityContext?.appArmorProfile).toEqual(profile);
   const text = `metadata.annotations[${alpha}]: deprecated since v1.30; use the \\"appArmorProfile\\" field instead`;
   expect((pod.warning ?? '').includes(text)).toBe(warned);
@@ -110,7 +110,7 @@ test.each([
     }),
   ],
 ] as const)('%s drop the fields of disabled features', async (kind, path, wrap) => {
-  const { spec } = await made('alpha', wrap(withAlpha), {}, path);
+  const { spec } = await create('alpha', wrap(withAlpha), {}, path);
   const inner = kind === 'pods' ? spec : spec.template.spec;
   expect(inner.containers[0].lifecycle).toBeUndefined();
   expect(inner.schedulingGroup).toBeUndefined();
@@ -122,7 +122,7 @@ test.each([
 });
 
 test('a pod with scheduling gates is created as SchedulingGated', async () => {
-  const { status } = await made('gated', { containers: [container], schedulingGates: [{ name: 'a/b' }] });
+  const { status } = await create('gated', { containers: [container], schedulingGates: [{ name: 'a/b' }] });
   expect(status).toMatchObject({
     phase: 'Pending',
     qosClass: 'BestEffort',
@@ -131,7 +131,7 @@ test('a pod with scheduling gates is created as SchedulingGated', async () => {
 });
 
 test('a status update preserves fields that an older client omits', async () => {
-  await made('known', { containers: [container] });
+  await create('known', { containers: [container] });
   const condition = { type: 'Ready', status: 'False', observedGeneration: 1 };
   await statusPatch('known', { status: { observedGeneration: 1, conditions: [condition] } });
   const { observedGeneration: _, ...older } = condition;
@@ -145,14 +145,14 @@ test('a status update preserves fields that an older client omits', async () => 
 });
 
 test('a status update cannot change ownerReferences', async () => {
-  await made('owned', { containers: [container] });
+  await create('owned', { containers: [container] });
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'x', uid: 'y' }];
   const { metadata } = await statusPatch('owned', { metadata: { ownerReferences }, status: { reason: 'r' } });
   expect(metadata.ownerReferences).toBeUndefined();
 });
 
 test('a binding is validated, sets nodeName and clears nominatedNodeName', async () => {
-  await made('bound', { containers: [container] });
+  await create('bound', { containers: [container] });
   await statusPatch('bound', { status: { nominatedNodeName: 'other' } });
   const bind = (name: string, target: object) =>
     cluster.call('POST', `${pods}/bound/binding`, { metadata: { name }, target });

@@ -16,25 +16,25 @@ const body = (spec: object, name = `s${++count}`) => ({ metadata: { name }, spec
 const selector = { app: 'a' };
 
 async function make(spec: object): Promise<{ name: string; spec: ServiceSpec; message: string }> {
-  const { code, body: made } = await api.call('POST', services, body(spec));
-  const message = code === 201 ? '' : `${code} ${made.message.replace(/^.* is invalid: /, '')}`;
-  return { name: made.metadata?.name, spec: made.spec, message };
+  const { code, body: created } = await api.call('POST', services, body(spec));
+  const message = code === 201 ? '' : `${code} ${created.message.replace(/^.* is invalid: /, '')}`;
+  return { name: created.metadata?.name, spec: created.spec, message };
 }
 
 /** Replaces the spec, like a client that omits the allocated fields. */
 async function put(name: string, spec: object) {
-  const { code, body: made } = await api.call('PUT', `${services}/${name}`, body(spec, name));
-  return { code, spec: made.spec as ServiceSpec, message: made.message as string | undefined };
+  const { code, body: created } = await api.call('PUT', `${services}/${name}`, body(spec, name));
+  return { code, spec: created.spec as ServiceSpec, message: created.message as string | undefined };
 }
 
 async function patch(name: string, spec: object) {
-  const { code, body: made } = await api.call(
+  const { code, body: created } = await api.call(
     'PATCH',
     `${services}/${name}`,
     { spec },
     { 'content-type': 'application/merge-patch+json' },
   );
-  return { code, spec: made.spec as ServiceSpec, message: made.message as string | undefined };
+  return { code, spec: created.spec as ServiceSpec, message: created.message as string | undefined };
 }
 
 describe('IP families in an IPv4 cluster', () => {
@@ -106,8 +106,8 @@ describe('node ports', () => {
   test('are allocated only on request when allocateLoadBalancerNodePorts is false', async () => {
     const spec = { type: 'LoadBalancer', allocateLoadBalancerNodePorts: false };
     expect((await make(spec)).spec.ports?.[0]).not.toHaveProperty('nodePort');
-    const asked = await make({ ...spec, ports: [{ port: 80, nodePort: 30_002 }] });
-    expect(asked.spec.ports?.[0]).toHaveProperty('nodePort', 30_002);
+    const requested = await make({ ...spec, ports: [{ port: 80, nodePort: 30_002 }] });
+    expect(requested.spec.ports?.[0]).toHaveProperty('nodePort', 30_002);
   });
   test('include a healthCheckNodePort for a LoadBalancer with externalTrafficPolicy Local', async () => {
     const local = { type: 'LoadBalancer', externalTrafficPolicy: 'Local' };

@@ -35,8 +35,8 @@ test("a Deployment's generation increments on annotation changes, but not on lab
 test("a DaemonSet's template generation increments only on template changes", async () => {
   const key = 'deprecated.daemonset.template.generation';
   const spec = { selector: { matchLabels: labels }, template: template() };
-  const made = await make(`${apps}/daemonsets`, 'd', spec);
-  expect(made.metadata.annotations).toEqual({ [key]: '1' });
+  const created = await make(`${apps}/daemonsets`, 'd', spec);
+  expect(created.metadata.annotations).toEqual({ [key]: '1' });
   const at = `${apps}/daemonsets/d`;
   const count = async (change: object) => (await patch(at, change)).metadata.annotations[key];
   expect(await count({ spec: { minReadySeconds: 3 }, metadata: { annotations: { [key]: '7' } } })).toBe('1');
@@ -51,9 +51,11 @@ test("a Job's conflicting template labels are rejected instead of overwritten", 
     422,
     expect.stringContaining('spec.template.metadata.labels[job-name]: Invalid value: '),
   ]);
-  const made = await make(`${batch}/jobs`, 'j', { template: template({ restartPolicy: 'Never' }) });
-  expect(made.spec.selector).toEqual({ matchLabels: { 'batch.kubernetes.io/controller-uid': made.metadata.uid } });
-  expect(made.spec.template.metadata.labels).toMatchObject({ app: 'x', 'job-name': 'j' });
+  const created = await make(`${batch}/jobs`, 'j', { template: template({ restartPolicy: 'Never' }) });
+  expect(created.spec.selector).toEqual({
+    matchLabels: { 'batch.kubernetes.io/controller-uid': created.metadata.uid },
+  });
+  expect(created.spec.template.metadata.labels).toMatchObject({ app: 'x', 'job-name': 'j' });
 });
 
 test('risky workload settings produce warnings', async () => {
@@ -82,6 +84,6 @@ test('risky workload settings produce warnings', async () => {
 
 test('a Lease drops the coordinated leader election fields', async () => {
   const spec = { holderIdentity: 'me', strategy: 'OldestEmulationVersion', preferredHolder: 'you' };
-  const made = await make('/apis/coordination.k8s.io/v1/namespaces/default/leases', 'l', spec);
-  expect(made.spec).toEqual({ holderIdentity: 'me' });
+  const created = await make('/apis/coordination.k8s.io/v1/namespaces/default/leases', 'l', spec);
+  expect(created.spec).toEqual({ holderIdentity: 'me' });
 });

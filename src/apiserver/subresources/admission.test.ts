@@ -16,7 +16,7 @@ interface AdmissionRequest {
 
 let api: Harness;
 let seen: { host: string; request: AdmissionRequest }[] = [];
-let answers: Record<string, (request: AdmissionRequest) => object> = {};
+let handlers: Record<string, (request: AdmissionRequest) => object> = {};
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const pods = '/api/v1/namespaces/default/pods';
 const merge = { 'content-type': 'application/merge-patch+json' };
@@ -64,7 +64,7 @@ beforeAll(async () => {
       const { hostname } = new URL(text);
       const { request } = JSON.parse(String(init.body)) as { request: AdmissionRequest & { uid: string } };
       seen.push({ host: hostname, request });
-      const response = { uid: request.uid, allowed: true, ...answers[hostname]?.(request) };
+      const response = { uid: request.uid, allowed: true, ...handlers[hostname]?.(request) };
       return Response.json({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response });
     },
   });
@@ -73,7 +73,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   seen = [];
-  answers = {};
+  handlers = {};
 });
 
 describe('CONNECT', () => {
@@ -115,7 +115,7 @@ describe('CONNECT', () => {
     ]);
     expect((await api.call('POST', `${pods}/gone/exec?command=ls`)).code).toBe(404);
     await webhook('Validating', 'judge', rules('CONNECT', 'pods/attach'));
-    answers['judge'] = () => ({ allowed: false, status: { message: 'not today' } });
+    handlers['judge'] = () => ({ allowed: false, status: { message: 'not today' } });
     const attach = await api.call('GET', `${pods}/p/attach`);
     expect(attach.body.message).toBe('admission webhook "judge.example.com" denied the request: not today');
     await api.call('DELETE', `${admission}/validatingwebhookconfigurations/judge`);
@@ -132,7 +132,7 @@ describe('CONNECT', () => {
 
   test('uses the options as mutated by webhooks', async () => {
     await webhook('Mutating', 'changer', rules('CONNECT', 'pods/exec'));
-    answers['changer'] = () => jsonPatch({ op: 'add', path: '/container', value: 'other' });
+    handlers['changer'] = () => jsonPatch({ op: 'add', path: '/container', value: 'other' });
     const { body } = await api.call('POST', `${pods}/p/exec?command=ls`);
     expect(body.message).toBe('container other is not valid for pod p');
     await api.call('DELETE', `${admission}/mutatingwebhookconfigurations/changer`);
@@ -142,7 +142,7 @@ describe('CONNECT', () => {
 describe('subresource bodies', () => {
   test('a Binding is admitted as a CREATE, and can be mutated or denied', async () => {
     await webhook('Mutating', 'binder', rules('CREATE', 'pods/binding', 'bindings'));
-    answers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-9' });
+    handlers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-9' });
     await deny('reserved', rules('CREATE', 'pods/binding', 'bindings'), "object.target.name != 'node-7'");
     const bind = (path: string, name: string, query = '') =>
       api.call('POST', `${path}${query}`, { metadata: { name }, target: { kind: 'Node', name: 'node-1' } });
@@ -155,9 +155,9 @@ describe('subresource bodies', () => {
       dryRun: true,
       object: { metadata: { name: 'free', namespace: 'default' }, target: { name: 'node-1' } },
     });
-    answers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-7' });
+    handlers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-7' });
     expect((await bind('/api/v1/namespaces/default/bindings', 'free')).body.message).toContain('reserved!');
-    answers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-9' });
+    handlers['binder'] = () => jsonPatch({ op: 'replace', path: '/target/name', value: 'node-9' });
     expect((await bind('/api/v1/namespaces/default/bindings', 'free')).code).toBe(201);
     expect((await api.call('GET', `${pods}/free`)).body.spec.nodeName).toBe('node-9');
     await api.call('DELETE', `${admission}/mutatingwebhookconfigurations/binder`);
@@ -200,12 +200,12 @@ describe('subresource bodies', () => {
       object: { kind: 'Scale', spec: { replicas: 4 } },
       oldObject: { kind: 'Scale', spec: { replicas: 2 }, status: { selector: 'app=web' } },
     });
-    answers['scaler'] = () => jsonPatch({ op: 'replace', path: '/spec/replicas', value: 3 });
+    handlers['scaler'] = () => jsonPatch({ op: 'replace', path: '/spec/replicas', value: 3 });
     expect((await scale(9)).body.spec).toEqual({ replicas: 3 });
-    answers['scaler'] = () => jsonPatch({ op: 'replace', path: '/spec/replicas', value: 'many' });
+    handlers['scaler'] = () => jsonPatch({ op: 'replace', path: '/spec/replicas', value: 'many' });
     expect((await scale(3)).code).toBe(500);
     const put = { kind: 'Scale', apiVersion: 'autoscaling/v1', metadata: { name: 'web' }, spec: { replicas: 9 } };
-    answers['scaler'] = () => ({});
+    handlers['scaler'] = () => ({});
     expect((await api.call('PUT', `${deployments}/web/scale`, put)).body.message).toContain('growth!');
     expect((await api.call('GET', `${deployments}/web`)).body.spec.replicas).toBe(3);
     await api.call('DELETE', `${admission}/mutatingwebhookconfigurations/scaler`);
@@ -225,20 +225,20 @@ describe('subresource bodies', () => {
 
 test('reviews can be denied by webhooks, but not by policies', async () => {
   const reviews = rules('CREATE', 'selfsubjectrulesreviews', 'subjectaccessreviews', 'tokenreviews');
-  const ask = (group: string, kind: string, spec: object) => {
+  const review = (group: string, kind: string, spec: object) => {
     const body = { kind, apiVersion: `${group}.k8s.io/v1`, spec };
     return api.call('POST', `/apis/${group}.k8s.io/v1/${kind.toLowerCase()}s`, body);
   };
   await deny('no-reviews', reviews, 'false');
-  expect((await ask('authorization', 'SelfSubjectRulesReview', { namespace: 'default' })).code).toBe(201);
+  expect((await review('authorization', 'SelfSubjectRulesReview', { namespace: 'default' })).code).toBe(201);
   await webhook('Validating', 'silent', reviews);
-  answers['silent'] = () => ({ allowed: false });
+  handlers['silent'] = () => ({ allowed: false });
   for (const [group, kind, spec] of [
     ['authorization', 'SelfSubjectRulesReview', { namespace: 'default' }],
     ['authorization', 'SubjectAccessReview', { user: 'a', nonResourceAttributes: { verb: 'get', path: '/' } }],
     ['authentication', 'TokenReview', { token: 'x' }],
   ] as const)
-    expect((await ask(group, kind, spec)).body.message).toContain('denied the request without explanation');
+    expect((await review(group, kind, spec)).body.message).toContain('denied the request without explanation');
   expect(seen.map(({ request }) => [request.operation, request.kind.kind])).toEqual([
     ['CREATE', 'SelfSubjectRulesReview'],
     ['CREATE', 'SubjectAccessReview'],

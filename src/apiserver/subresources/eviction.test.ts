@@ -13,8 +13,8 @@ beforeAll(async () => {
 /** Creates a running pod with a unique label, and PodDisruptionBudgets that select it. */
 async function guarded(name: string, ready: boolean, ...specs: object[]): Promise<void> {
   const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
-  const made = await cluster.call('POST', pods, { metadata: { name, labels: { app: name } }, spec });
-  expect(made.code).toBe(201);
+  const created = await cluster.call('POST', pods, { metadata: { name, labels: { app: name } }, spec });
+  expect(created.code).toBe(201);
   const conditions = [{ type: 'Ready', status: ready ? 'True' : 'False' }];
   await cluster.call('PATCH', `${pods}/${name}/status`, { status: { phase: 'Running', conditions } }, merge);
   const selector = { matchLabels: { app: name } };

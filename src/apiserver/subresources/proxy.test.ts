@@ -10,13 +10,13 @@ test("the proxy does not forward the client's credentials", async () => {
   });
   await api.call('POST', '/api/v1/nodes', { metadata: { name: 'node-1' } });
   const admin = btoa(JSON.stringify({ user: 'admin', groups: ['system:masters'] }));
-  const answer = api.call('GET', '/api/v1/nodes/node-1/proxy/healthz', undefined, {
+  const response = api.call('GET', '/api/v1/nodes/node-1/proxy/healthz', undefined, {
     'x-drydock-client-certificate': `key ${admin}`,
     'sec-websocket-protocol': 'base64url.bearer.authorization.k8s.io.YQ',
     'x-own': '1',
   });
   await api.simulation.run(1000);
-  expect((await answer).body).toBe('ok');
+  expect((await response).body).toBe('ok');
   expect(seen).toContain('x-own');
   expect(seen.filter((name) => /certificate|authorization|websocket/.test(name))).toEqual([]);
   await api.server.stop();

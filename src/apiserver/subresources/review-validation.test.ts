@@ -71,12 +71,12 @@ test('a TokenRequest must match its service account, and so must its bound pod',
   await cluster.call('POST', `${core}/serviceaccounts`, { metadata: { name: 'you' } });
   const spec = { serviceAccountName: 'you', containers: [{ name: 'c', image: 'i' }] };
   expect((await cluster.call('POST', `${core}/pods`, { metadata: { name: 'p' }, spec })).code).toBe(201);
-  const ask = async (request: object) => {
+  const review = async (request: object) => {
     const { code, body } = await cluster.call('POST', `${core}/serviceaccounts/me/token`, request);
     return [code, body.message];
   };
-  const bound = (reference: object) => ask({ spec: { audiences: [], boundObjectRef: reference } });
-  expect(await ask({ metadata: { name: 'you' } })).toEqual([
+  const bound = (reference: object) => review({ spec: { audiences: [], boundObjectRef: reference } });
+  expect(await review({ metadata: { name: 'you' } })).toEqual([
     422,
     'TokenRequest.authentication.k8s.io "me" is invalid: metadata.name: Invalid value: "you": must match the service account name if specified',
   ]);

@@ -11,7 +11,7 @@ function open() {
   let now = 0;
   const clock: Clock = { now: () => now, after: () => () => {} };
   const route = classRoute({ code: 'abc', board: 'secret', clock, store: { rows: [], save() {} }, links: () => links });
-  const ask = async (method: string, body?: unknown, headers: HeadersInit = {}, path = 'class', ip = '192.0.2.1') => {
+  const send = async (method: string, body?: unknown, headers: HeadersInit = {}, path = 'class', ip = '192.0.2.1') => {
     const request = new Request(`http://localhost/${path}`, {
       method,
       headers,
@@ -21,17 +21,17 @@ function open() {
   };
   const teacher = { authorization: 'Bearer secret' };
   return {
-    ask,
+    ask: send,
     teacher,
     pass: (milliseconds: number) => {
       now += milliseconds;
     },
     send: async (student: string, text = progress(student), more: object = {}, ip = '192.0.2.1') =>
-      (await ask('POST', { code: 'abc', key: student.padEnd(16, '.'), progress: text, ...more }, {}, 'class', ip))
+      (await send('POST', { code: 'abc', key: student.padEnd(16, '.'), progress: text, ...more }, {}, 'class', ip))
         .status,
     /** Streams the board's updates, line by line. */
     async watch() {
-      const lines = linesOf((await ask('GET', undefined, teacher)).body as ReadableStream<Uint8Array>);
+      const lines = linesOf((await send('GET', undefined, teacher)).body as ReadableStream<Uint8Array>);
       return async () => JSON.parse((await lines.next()).value as string);
     },
   };

@@ -63,8 +63,8 @@ test.each(['', 'null', '{"format":1,"prog', '{"code":"../x","board":"y"}'])('dam
   expect([second.secrets, second.names(), second.warnings.length]).toEqual([first.secrets, ['Bo'], 2]);
   second.send('Ada');
   expect(start().names()).toEqual(['Ada', 'Bo']);
-  const kept = readdirSync(first.directory).filter((name) => name.includes('damaged'));
-  expect(kept.map((name) => readFileSync(join(first.directory, name), 'utf8'))).toEqual([damage]);
+  const backups = readdirSync(first.directory).filter((name) => name.includes('damaged'));
+  expect(backups.map((name) => readFileSync(join(first.directory, name), 'utf8'))).toEqual([damage]);
 });
 
 test('a newer format is refused', () => {

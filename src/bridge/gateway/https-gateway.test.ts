@@ -6,14 +6,14 @@ import { ScaledClock } from '../../env/scaled-clock.ts';
 import { type Gateway, openHttpsGateway } from './https-gateway.ts';
 
 let gateway: Gateway;
-let answer: () => Response;
+let respond: () => Response;
 
 beforeEach(async () => {
   const clock = new ScaledClock();
   const authority = await openAuthority(clock.now());
   const pair = await authority.issueServer(['localhost'], ['127.0.0.1']);
   const common = { host: '127.0.0.1', port: 0, clientCa: authority.certificate, frontKey: '', clock };
-  gateway = await openHttpsGateway({ ...common, ...pair, handler: async () => answer() });
+  gateway = await openHttpsGateway({ ...common, ...pair, handler: async () => respond() });
 });
 afterEach(() => gateway.close());
 
@@ -32,7 +32,7 @@ function read(): Promise<{ text: string; complete: boolean }> {
 }
 
 test.each([true, false])('a chunked response ends as its source does; complete: %s', async (whole) => {
-  answer = () => {
+  respond = () => {
     let pieces = 0;
     const body = new ReadableStream<Uint8Array>({
       pull(controller) {
@@ -47,7 +47,7 @@ test.each([true, false])('a chunked response ends as its source does; complete: 
 });
 
 test('a write with a dot segment does not reach the handler', async () => {
-  answer = () => new Response('deleted');
+  respond = () => new Response('deleted');
   const target = { host: '127.0.0.1', port: gateway.port, path: '/api/v1/namespaces/shop/secrets/..' };
   const [response] = await once(get({ ...target, method: 'DELETE', rejectUnauthorized: false }), 'response');
   expect(response.statusCode).toBe(400);

@@ -4,7 +4,7 @@ import type { ByteSink } from '../../apiserver/request/push.ts';
 import { sendPushed } from './pushed-output.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
-const turn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 function open(chunked = false) {
   let sink!: ByteSink;
@@ -39,17 +39,17 @@ test('writes chunks immediately, and signals backpressure and drain', async () =
   expect(sink.write(bytes('two is long'))).toBe(false);
   release();
   release();
-  await turn();
+  await nextTick();
   expect(noted).toEqual(['one', 'two is long', '(resumed)']);
   sink.end();
-  await turn();
+  await nextTick();
   expect(noted.slice(3)).toEqual(['(end)', '(cancelled)']);
 });
 
 test('cancels the source when the socket closes', async () => {
   const { noted, out } = open();
   out.destroy();
-  await turn();
+  await nextTick();
   expect(noted).toEqual(['(cancelled)']);
 });
 
@@ -60,6 +60,6 @@ test('chunked encoding prefixes each chunk with its length and ends with an empt
   release();
   sink.end();
   release();
-  await turn();
+  await nextTick();
   expect(noted.filter((it) => !it.startsWith('(')).join('')).toBe('11\r\nseventeen bytes..\r\n0\r\n\r\n');
 });

@@ -157,12 +157,12 @@ describe('exec', () => {
     );
     client.send(ids['stdin'] as number, '', fin);
     await served;
-    const said = texts(requests[0]?.frames ?? []);
-    expect(said.filter(([channel]) => channel === channels.resize)).toEqual([
+    const messages = texts(requests[0]?.frames ?? []);
+    expect(messages.filter(([channel]) => channel === channels.resize)).toEqual([
       [4, '{"Width":80,"Height":24}'],
       [4, '{"Width":81,"Height":24}'],
     ]);
-    expect(said.filter(([channel]) => channel !== channels.resize)).toEqual([
+    expect(messages.filter(([channel]) => channel !== channels.resize)).toEqual([
       [0, 'echo\n'],
       [255, '\0'],
     ]);

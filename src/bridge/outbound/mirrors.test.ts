@@ -7,20 +7,23 @@ import type { OutboundOptions } from './outbound-fetch.ts';
 const manifest = 'https://registry-1.docker.io/v2/acme/shop/manifests/1';
 const mirrored = '/v2/acme/shop/manifests/1?ns=docker.io';
 
-function world(flags: string[], answer: (url: URL, headers: Headers) => Response, options: OutboundOptions = {}) {
-  const asked: string[] = [];
+function world(flags: string[], respond: (url: URL, headers: Headers) => Response, options: OutboundOptions = {}) {
+  const requests: string[] = [];
   const outside = createMirroredFetch(
     {
       lookup: async (name) => [name.endsWith('.lan') ? '192.168.1.5' : '198.41.0.4'],
       async connect(url, _, headers) {
-        asked.push(`${url.href} ${headers.get('authorization') ?? ''}`.trim());
-        return answer(url, headers);
+        requests.push(`${url.href} ${headers.get('authorization') ?? ''}`.trim());
+        return respond(url, headers);
       },
       ...options,
     },
     flags.map((flag) => readMirror(flag) as Mirror),
   );
-  return { asked, get: async (url: string, headers = {}) => (await outside(url, new Headers(headers), 100)).text() };
+  return {
+    asked: requests,
+    get: async (url: string, headers = {}) => (await outside(url, new Headers(headers), 100)).text(),
+  };
 }
 const itsName = (url: URL) => new Response(url.hostname);
 const status = (code: number, headers = {}) => new Response('', { status: code, headers });
@@ -72,7 +75,7 @@ test('a mirror grants no access to its network, and the page cannot fetch from i
 });
 
 test('offline, only mirrors are tried, and errors name the mirror', async () => {
-  const offline = (answer: typeof itsName) => world(['http://a.lan'], answer, { offline: true }).get(manifest);
+  const offline = (respond: typeof itsName) => world(['http://a.lan'], respond, { offline: true }).get(manifest);
   expect(await offline(itsName)).toBe('a.lan');
   await expect(offline(() => status(404))).rejects.toMatchObject({ how: 'offline' });
   await expect(offline(() => status(503))).rejects.toMatchObject({

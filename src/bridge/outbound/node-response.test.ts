@@ -10,15 +10,15 @@ const server = createServer((request, response) => {
 beforeAll(() => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)));
 afterAll(() => void server.close());
 
-const ask = async (status: number) => {
+const send = async (status: number) => {
   const { port } = server.address() as AddressInfo;
   const message = await new Promise<IncomingMessage>((resolve) => get({ port, path: `/${status}` }, resolve));
   return responseOf(message);
 };
 
 test('converts responses of any status', async () => {
-  expect(await (await ask(200)).text()).toBe('body');
-  expect((await ask(205)).body).toBeNull();
-  expect((await ask(304)).status).toBe(304);
-  expect((await ask(999)).status).toBe(502);
+  expect(await (await send(200)).text()).toBe('body');
+  expect((await send(205)).body).toBeNull();
+  expect((await send(304)).status).toBe(304);
+  expect((await send(999)).status).toBe(502);
 });

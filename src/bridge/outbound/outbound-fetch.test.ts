@@ -13,7 +13,7 @@ const names: Record<string, string[]> = {
   'registry.lan': ['192.168.1.5'],
 };
 
-function world(answers: (url: URL) => Response, options: OutboundOptions = {}) {
+function world(respond: (url: URL) => Response, options: OutboundOptions = {}) {
   const connections: { url: string; address: string; authorization: string | null }[] = [];
   const settings: OutboundOptions = {
     lookup: async (name) => {
@@ -23,7 +23,7 @@ function world(answers: (url: URL) => Response, options: OutboundOptions = {}) {
     },
     connect: async (url, { hosts }, headers) => {
       connections.push({ url: url.href, address: hosts.join(), authorization: headers.get('authorization') });
-      return answers(url);
+      return respond(url);
     },
     ...options,
   };
@@ -121,8 +121,8 @@ describe('outbound fetch', () => {
   test('fails for oversized responses, timeouts and unknown hosts', async () => {
     const large = world(() => new Response('x'.repeat(101)));
     await expect(large.get('https://registry.test/').then((response) => response.text())).rejects.toThrow('100 bytes');
-    const told = world(() => new Response('x', { headers: { 'content-length': '101' } }));
-    await expect(told.get('https://registry.test/')).rejects.toThrow('100 bytes');
+    const declared = world(() => new Response('x', { headers: { 'content-length': '101' } }));
+    await expect(declared.get('https://registry.test/')).rejects.toThrow('100 bytes');
     const silent = world(hello, {
       timeout: 20,
       connect: (_url, _destination, _headers, signal) =>
@@ -159,7 +159,7 @@ describe.each([
 });
 
 describe('GET fetch?url=', () => {
-  const ask = (settings: OutboundOptions, path: string, headers = {}) =>
+  const send = (settings: OutboundOptions, path: string, headers = {}) =>
     outboundRoute(settings)(new Request(`http://127.0.0.1:4173${path}`, { headers }));
 
   test('forwards the headers that registries use', async () => {
@@ -171,27 +171,27 @@ describe('GET fetch?url=', () => {
           headers: { 'www-authenticate': 'Bearer realm="x"', 'set-cookie': 'a=b' },
         }),
     );
-    const answer = await ask(settings, `/fetch?url=${encodeURIComponent('https://registry.test/v2/')}`, {
+    const response = await send(settings, `/fetch?url=${encodeURIComponent('https://registry.test/v2/')}`, {
       authorization: 'Basic eA==',
       cookie: 'c=d',
     });
-    expect([answer?.status, answer?.statusText]).toEqual([401, 'Who Are You']);
-    expect(Object.fromEntries(answer?.headers ?? [])).toMatchObject({
+    expect([response?.status, response?.statusText]).toEqual([401, 'Who Are You']);
+    expect(Object.fromEntries(response?.headers ?? [])).toMatchObject({
       'x-drydock-fetch': 'answered',
       'x-authenticate': 'Bearer realm="x"',
     });
-    expect(answer?.headers.get('www-authenticate') ?? answer?.headers.get('set-cookie')).toBeNull();
+    expect(response?.headers.get('www-authenticate') ?? response?.headers.get('set-cookie')).toBeNull();
     expect(connections[0]?.authorization).toBe('Basic eA==');
   });
 
   test('explains a refusal, and ignores other paths', async () => {
     const { settings } = world(hello);
-    const refused = await ask(settings, '/fetch?url=http://169.254.169.254/latest/');
+    const refused = await send(settings, '/fetch?url=http://169.254.169.254/latest/');
     expect([refused?.status, refused?.headers.get('x-drydock-fetch')]).toEqual([403, 'refused']);
     expect(await refused?.text()).toContain('not a public address');
-    expect((await ask(settings, '/fetch?url=http://nowhere.test/'))?.status).toBe(502);
-    expect((await ask(settings, '/fetch'))?.status).toBe(400);
-    expect(await ask(settings, '/index.html')).toBeUndefined();
+    expect((await send(settings, '/fetch?url=http://nowhere.test/'))?.status).toBe(502);
+    expect((await send(settings, '/fetch'))?.status).toBe(400);
+    expect(await send(settings, '/index.html')).toBeUndefined();
   });
 });
 

@@ -11,14 +11,14 @@ import { fetchWithCa, secureConnection } from './tls-client.ts';
 
 const serverName = 'hook.default.svc';
 let authority: Authority;
-let stranger: Authority;
+let untrusted: Authority;
 const servers: { close(): unknown; closeAllConnections(): void }[] = [];
 let secure: number;
 let plain: number;
 
 beforeAll(async () => {
   authority = await openAuthority(realNow());
-  stranger = await openAuthority(realNow());
+  untrusted = await openAuthority(realNow());
   const { certificate: cert, key } = await authority.issueServer([serverName], ['127.0.0.1']);
   const https = createServer({ cert, key }, (message, out) => {
     let text = '';
@@ -67,7 +67,7 @@ test('rejects a server that fails verification', async () => {
       (error: Error) => error.message,
     );
   const unknown = 'tls: failed to verify certificate: x509: certificate signed by unknown authority';
-  expect(await attempt(secure, { serverName, ca: stranger.certificate })).toBe(unknown);
+  expect(await attempt(secure, { serverName, ca: untrusted.certificate })).toBe(unknown);
   expect(await attempt(secure, { serverName })).toBe(unknown);
   expect(await attempt(secure, { serverName: 'other.default.svc', ca: authority.certificate })).toBe(
     'tls: failed to verify certificate: x509: certificate is valid for hook.default.svc, 127.0.0.1, not other.default.svc',
@@ -83,7 +83,7 @@ test('fetches a URL with a private CA', async () => {
   expect(await (await fetchWithCa(url, init, authority.certificate)).text()).toBe(
     `POST 127.0.0.1:${secure}/hook?a=b {}`,
   );
-  await expect(fetchWithCa(url, init, stranger.certificate)).rejects.toThrow('unknown authority');
+  await expect(fetchWithCa(url, init, untrusted.certificate)).rejects.toThrow('unknown authority');
   expect(await (await fetchWithCa(`http://127.0.0.1:${plain}/`, {}, authority.certificate)).text()).toBe('plain');
   const abort = new AbortController();
   abort.abort();

@@ -61,27 +61,27 @@ async function openPage(file: string, write = false) {
   const key = await (await fetch(`${site.url}bridge`, { method: 'POST', body: invitation })).text();
   const { socket, first } = await connect(site, key);
   const link = new HttpClientLink(new SocketLink(socket as unknown as Socket));
-  const ask = (path: string, init?: RequestInit) => link.fetch(`http://cluster${path}`, init);
-  return { site, invitation, key, ask, welcome: JSON.parse(first) };
+  const send = (path: string, init?: RequestInit) => link.fetch(`http://cluster${path}`, init);
+  return { site, invitation, key, ask: send, welcome: JSON.parse(first) };
 }
 
 /** Resolves with the server's first message or its close reason. */
 function connect(site: Site, key: string, origin = site.url.slice(0, -1)) {
   const socket = new WebSocket(`${site.url.replace('http', 'ws')}bridge`, { origin });
   return new Promise<{ socket: WebSocket; first: string }>((resolve) => {
-    const tell = (first: string) => resolve({ socket, first });
+    const settle = (first: string) => resolve({ socket, first });
     socket.on('open', () => socket.send(key));
-    socket.on('error', ({ message }) => tell(message));
-    socket.on('close', (code) => tell(String(code)));
-    socket.once('message', (data) => tell(String(data)));
+    socket.on('error', ({ message }) => settle(message));
+    socket.on('close', (code) => settle(String(code)));
+    socket.once('message', (data) => settle(String(data)));
   });
 }
 
-const whoami = async (ask: (path: string, init?: RequestInit) => Promise<Response>, headers = {}) => {
+const whoami = async (send: (path: string, init?: RequestInit) => Promise<Response>, headers = {}) => {
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
   const body = JSON.stringify({ apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' });
   const init = { method: 'POST', body, headers: { 'content-type': 'application/json', ...headers } };
-  return ((await (await ask(path, init)).json()) as Any).status?.userInfo?.username;
+  return ((await (await send(path, init)).json()) as Any).status?.userInfo?.username;
 };
 
 describe('the page', () => {
@@ -155,13 +155,15 @@ describe('a kubeconfig', () => {
   it('decides which server is trusted', async () => {
     const version = async (change: (cluster: Any) => void) => {
       const { ask } = await openPage(kubeconfig((config) => change(config.clusters[0].cluster)));
-      const answer = (await (await ask('/version')).json()) as Any;
-      return answer.gitVersion ?? answer.message;
+      const responseBody = (await (await ask('/version')).json()) as Any;
+      return responseBody.gitVersion ?? responseBody.message;
     };
-    const stranger = (cluster: Any) => delete cluster['certificate-authority-data'];
-    expect(await version(stranger)).toContain('certificate signed by unknown authority');
+    const removeAuthority = (cluster: Any) => delete cluster['certificate-authority-data'];
+    expect(await version(removeAuthority)).toContain('certificate signed by unknown authority');
     expect(
-      await version((cluster) => stranger(cluster) && Object.assign(cluster, { 'insecure-skip-tls-verify': true })),
+      await version(
+        (cluster) => removeAuthority(cluster) && Object.assign(cluster, { 'insecure-skip-tls-verify': true }),
+      ),
     ).toMatch(/^v1/);
     expect(await version((cluster) => Object.assign(cluster, { 'tls-server-name': 'kubernetes' }))).toMatch(/^v1/);
     expect(await version((cluster) => Object.assign(cluster, { 'tls-server-name': 'other' }))).toContain('not other');

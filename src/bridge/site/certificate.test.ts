@@ -13,32 +13,32 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const made = async (host: string, at = now) =>
+const fingerprint = async (host: string, at = now) =>
   fingerprintOf(await pageCertificate(host, at, { XDG_STATE_HOME: folder }));
 
 test('reuses a certificate until it expires or another address is needed', async () => {
-  const first = await made('192.0.2.77');
+  const first = await fingerprint('192.0.2.77');
   expectPrivateFile(join(folder, 'drydock', 'page.pem'));
-  expect(await made('192.0.2.77')).toBe(first);
-  expect(await made('localhost', now + 300 * 86_400_000)).toBe(first);
-  expect(await made('192.0.2.78')).not.toBe(first);
-  const second = await made('lab.example');
-  expect(await made('lab.example', now + 365 * 86_400_000)).not.toBe(second);
+  expect(await fingerprint('192.0.2.77')).toBe(first);
+  expect(await fingerprint('localhost', now + 300 * 86_400_000)).toBe(first);
+  expect(await fingerprint('192.0.2.78')).not.toBe(first);
+  const second = await fingerprint('lab.example');
+  expect(await fingerprint('lab.example', now + 365 * 86_400_000)).not.toBe(second);
 });
 
 needsPosix('POSIX error codes').test('replaces a damaged file, and warns if it cannot save one', async () => {
-  await made('192.0.2.77');
+  await fingerprint('192.0.2.77');
   writeFileSync(join(folder, 'drydock', 'page.pem'), 'not a certificate');
-  const again = await made('192.0.2.77');
-  expect(await made('192.0.2.77')).toBe(again);
+  const again = await fingerprint('192.0.2.77');
+  expect(await fingerprint('192.0.2.77')).toBe(again);
   expect(readdirSync(folder)).toEqual(['drydock']);
 
   const certificate = await pageCertificate('192.0.2.77', now, { XDG_STATE_HOME: join(folder, 'drydock', 'page.pem') });
   const site = { url: 'https://192.0.2.77:4173/', port: 4173, close: async () => {} };
-  const said = banner('192.0.2.77', site, certificate);
-  expect(said).toMatch(/^Drydock is at https:\/\/192\.0\.2\.77:4173\/\n\n/);
-  expect(said).toContain(fingerprintOf(certificate));
-  expect(said).toMatch(/will warn again after a restart, because the certificate could not be saved: ENOTDIR/);
+  const output = banner('192.0.2.77', site, certificate);
+  expect(output).toMatch(/^Drydock is at https:\/\/192\.0\.2\.77:4173\/\n\n/);
+  expect(output).toContain(fingerprintOf(certificate));
+  expect(output).toMatch(/will warn again after a restart, because the certificate could not be saved: ENOTDIR/);
 });
 
 test('the banner lists every external URL and the local one', async () => {

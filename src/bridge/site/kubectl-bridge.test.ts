@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), 'drydock-tab-'));
 const kubeconfig = join(folder, 'config');
 const keysFile = join(folder, 'state', 'keys.json');
 const clock = new ScaledClock();
-const said: string[] = [];
+const logged: string[] = [];
 let site: Site;
 let bridge: PageEndpoint;
 
@@ -28,7 +28,7 @@ const open = (docker?: { sockets: string[]; log: () => () => void }) =>
     context: 'tab',
     site: site.url,
     clock,
-    print: (text) => said.push(text),
+    print: (text) => logged.push(text),
     docker,
   });
 
@@ -76,7 +76,7 @@ function connect(key: string, origin = site.url.slice(0, -1)): Promise<{ socket:
 }
 
 /** Sends a request with the kubeconfig's settings, as kubectl would. */
-function ask(path: string, authorization?: string): Promise<{ status: number; body: Record<string, unknown> }> {
+function send(path: string, authorization?: string): Promise<{ status: number; body: Record<string, unknown> }> {
   const { clusters, users } = parse(readFileSync(kubeconfig, 'utf8'));
   const headers = { authorization: authorization ?? `Bearer ${users[0].user.token}` };
   const ca = Buffer.from(clusters[0].cluster['certificate-authority-data'], 'base64');
@@ -84,16 +84,16 @@ function ask(path: string, authorization?: string): Promise<{ status: number; bo
     get(
       `${clusters[0].cluster.server}${path}`,
       { ca, headers: authorization === '' ? {} : headers },
-      async (answer) => {
+      async (response) => {
         const parts: Buffer[] = [];
-        for await (const part of answer) parts.push(part as Buffer);
-        resolve({ status: answer.statusCode ?? 0, body: JSON.parse(Buffer.concat(parts).toString()) });
+        for await (const part of response) parts.push(part as Buffer);
+        resolve({ status: response.statusCode ?? 0, body: JSON.parse(Buffer.concat(parts).toString()) });
       },
     ).on('error', reject);
   });
 }
 
-const written = () => expect.poll(() => said.at(-1)).toContain('kubectl --context=tab get nodes');
+const written = () => expect.poll(() => logged.at(-1)).toContain('kubectl --context=tab get nodes');
 
 it('requires an invitation, which is valid once', async () => {
   expect((await invite('guess')).status).toBe(403);
@@ -102,7 +102,7 @@ it('requires an invitation, which is valid once', async () => {
   expect((await invite(invitation)).status).toBe(200);
   expect((await invite(invitation)).status).toBe(403);
   expect((await fetch(`${site.url}bridge`)).status).toBe(405);
-  expect(said).toEqual([]);
+  expect(logged).toEqual([]);
   expect(() => statSync(kubeconfig)).toThrow('ENOENT');
 });
 
@@ -116,12 +116,12 @@ it("forwards kubectl's requests to the page with their identity", async () => {
   const { socket } = await connect(await keyFor());
   await written();
   expectPrivateFile(keysFile);
-  expect((await ask('/api/v1/pods')).body).toEqual({ user: 'the owner', path: '/api/v1/pods' });
-  expect((await ask('/version', 'Bearer of-a-service-account')).body['user']).toBe('Bearer of-a-service-account');
-  expect((await ask('/version', '')).body['user']).toBe('');
+  expect((await send('/api/v1/pods')).body).toEqual({ user: 'the owner', path: '/api/v1/pods' });
+  expect((await send('/version', 'Bearer of-a-service-account')).body['user']).toBe('Bearer of-a-service-account');
+  expect((await send('/version', '')).body['user']).toBe('');
   socket.close();
-  await expect.poll(async () => (await ask('/version')).status).toBe(503);
-  expect((await ask('/version')).body['message']).toBe(
+  await expect.poll(async () => (await send('/version')).status).toBe(503);
+  expect((await send('/version')).body['message']).toBe(
     `the browser tab that runs this cluster is closed: open ${site.url}`,
   );
 });
@@ -132,12 +132,12 @@ it('keeps its authorized browsers and kubeconfig across restarts', async () => {
   await written();
   const before = readFileSync(kubeconfig, 'utf8');
   await bridge.close();
-  said.length = 0;
+  logged.length = 0;
   bridge = await open();
   expect((await connect(key)).ended).toBeUndefined();
   await written();
   expect(readFileSync(kubeconfig, 'utf8')).toBe(before);
-  expect((await ask('/version')).status).toBe(200);
+  expect((await send('/version')).status).toBe(200);
 });
 
 it('uses the tab that connected last, and revokes a key on request', async () => {
@@ -147,7 +147,7 @@ it('uses the tab that connected last, and revokes a key on request', async () =>
   const { socket } = await connect(second);
   expect(await replaced).toBe(4409);
   socket.close(4410);
-  await expect.poll(() => said.at(-1)).toContain(`open ${site.url}#bridge=`);
+  await expect.poll(() => logged.at(-1)).toContain(`open ${site.url}#bridge=`);
   expect((await connect(second)).ended).toBe('4403');
 });
 
@@ -171,8 +171,8 @@ needsPosix('Unix sockets').test('gives only invited pages access to the named Do
   await welcome;
   const link = new HttpClientLink(new SocketLink(socket as unknown as Socket));
   const post = async (path: string, body = '') => {
-    const answer = await link.fetch(`http://docker${path}`, { method: 'POST', body });
-    return `${answer.status} ${await answer.text()}`;
+    const response = await link.fetch(`http://docker${path}`, { method: 'POST', body });
+    return `${response.status} ${await response.text()}`;
   };
   expect(await post('/runtime/version', '[]')).toBe('400 POST /open must be the first request');
   const other = JSON.stringify({ engine: join(folder, 'other.sock'), nodeName: 'node-3' });

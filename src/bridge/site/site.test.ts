@@ -53,10 +53,10 @@ afterAll(async () => {
 /** Sends a request verbatim: fetch would normalize its path and headers. */
 function raw(path: string, headers: Record<string, string> = {}) {
   return new Promise<{ status: number; headers: Record<string, unknown>; body: Buffer }>((resolve, reject) => {
-    const request = ask({ host: '127.0.0.1', port: site.port, path, headers }, async (answer) => {
+    const request = ask({ host: '127.0.0.1', port: site.port, path, headers }, async (response) => {
       const parts: Buffer[] = [];
-      for await (const part of answer) parts.push(part as Buffer);
-      resolve({ status: answer.statusCode ?? 0, headers: answer.headers, body: Buffer.concat(parts) });
+      for await (const part of response) parts.push(part as Buffer);
+      resolve({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(parts) });
     });
     request.on('error', reject).end();
   });
@@ -115,8 +115,8 @@ describe('files', () => {
 
 describe('routes', () => {
   it('stream both ways, and detect a disconnect', async () => {
-    const answer = await fetch(`${site.url}echo`, { method: 'POST', body: 'to and fro' });
-    expect(await answer.text()).toBe('to and fro');
+    const response = await fetch(`${site.url}echo`, { method: 'POST', body: 'to and fro' });
+    expect(await response.text()).toBe('to and fro');
     const client = new AbortController();
     const watch = await fetch(`${site.url}watch`, { signal: client.signal });
     await watch.body?.getReader().read();
@@ -125,8 +125,8 @@ describe('routes', () => {
   });
 
   it('report their errors', async () => {
-    const answer = await fetch(`${site.url}breaks`);
-    expect([answer.status, await answer.text()]).toEqual([500, 'the reason\n']);
+    const response = await fetch(`${site.url}breaks`);
+    expect([response.status, await response.text()]).toEqual([500, 'the reason\n']);
   });
 
   it('reject cross-site requests', async () => {
@@ -143,8 +143,8 @@ it('rejects foreign host names', async () => {
 it('survives a client that resets while its upgrade is rejected', async () => {
   const broken = connect(site.port, '127.0.0.1');
   await once(broken, 'connect');
-  const ask = 'GET / HTTP/1.1\r\nHost: localhost\r\nOrigin: http://elsewhere.example\r\nConnection: Upgrade\r\n';
-  broken.write(`${ask}Upgrade: websocket\r\n\r\n`);
+  const rawRequest = 'GET / HTTP/1.1\r\nHost: localhost\r\nOrigin: http://elsewhere.example\r\nConnection: Upgrade\r\n';
+  broken.write(`${rawRequest}Upgrade: websocket\r\n\r\n`);
   broken.resetAndDestroy();
   await once(broken, 'close');
   expect((await raw('/')).status).toBe(200);
@@ -163,7 +163,7 @@ it('with a certificate, requires HTTPS only for other machines, on the same port
         ca: certificate.certificate,
         servername: 'localhost',
       };
-      from(options, (answer) => resolve([answer.resume().statusCode, answer.headers.location]))
+      from(options, (response) => resolve([response.resume().statusCode, response.headers.location]))
         .on('error', reject)
         .end();
     });

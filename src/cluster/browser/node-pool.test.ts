@@ -20,7 +20,7 @@ function start(config = defaultClusterConfig, status = 200) {
     setRouter: vi.fn(),
     router: {},
   };
-  const kept: ClusterConfig[] = [];
+  const stored: ClusterConfig[] = [];
   const cluster = {
     config: { ...config, nodes },
     faults,
@@ -28,7 +28,7 @@ function start(config = defaultClusterConfig, status = 200) {
     removeNode: () => nodes.pop(),
     fetch: async () => Response.json({ message: 'no leader' }, { status }),
   };
-  return { faults, kept, pool: nodePoolOf(cluster, (each) => kept.push(each)) };
+  return { faults, kept: stored, pool: nodePoolOf(cluster, (each) => stored.push(each)) };
 }
 
 test('adds nodes up to the limit, and reopens the stored configuration', () => {

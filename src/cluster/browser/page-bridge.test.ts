@@ -57,19 +57,19 @@ beforeEach(async () => {
   vi.stubGlobal('location', { href: 'http://127.0.0.1:4173/' });
   vi.stubGlobal('localStorage', { getItem: () => 'key' });
   done = [];
-  const made = {
+  const fakeCluster = {
     config: withDockerHosts(defaultClusterConfig, ['/a.sock']),
     faults: { kill: () => done.push('kill'), start: () => done.push('start') },
     processes: () => [],
     fetch: async () => new Response('{}'),
   };
-  cluster = made;
-  bridge = new PageBridge(made as unknown as Cluster, clock, {
+  cluster = fakeCluster;
+  bridge = new PageBridge(fakeCluster as unknown as Cluster, clock, {
     used: () => {},
     retry: () => {},
     addNode: () => {},
     removeNode() {
-      made.config = { ...made.config, nodes: made.config.nodes.slice(0, -1) };
+      fakeCluster.config = { ...fakeCluster.config, nodes: fakeCluster.config.nodes.slice(0, -1) };
     },
   });
   await expect.poll(() => bridge.engines).toEqual(['/b.sock']);

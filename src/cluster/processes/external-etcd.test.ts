@@ -19,18 +19,18 @@ let etcd: StandaloneEtcd;
 let up: boolean;
 /** Ends the watches that are open. */
 let hangUp: () => void;
-let said: string[];
+let logged: string[];
 let line: ClusterProcess;
 let fetch: (path: string) => Promise<Response>;
 
 async function etcdOf(holder: string): Promise<StandaloneEtcd> {
-  const made = startStandaloneEtcd({ clock, random: systemRandom });
-  await made.client.put(holderKey, holder);
-  return made;
+  const standalone = startStandaloneEtcd({ clock, random: systemRandom });
+  await standalone.client.put(holderKey, holder);
+  return standalone;
 }
 
 /** Relays a watch until `hangUp` is called. */
-async function answerOf(request: Request): Promise<{ status: number; body: ReadableStream<Uint8Array> | null }> {
+async function responseTo(request: Request): Promise<{ status: number; body: ReadableStream<Uint8Array> | null }> {
   const { status, body } = await etcd.handler(request);
   if (!body || !request.url.endsWith('/v3/watch')) return { status, body };
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
@@ -45,12 +45,12 @@ beforeEach(async () => {
   clock = new ScaledClock({ cluster: realNow(), real: realNow(), rate: 100 });
   etcd = await etcdOf('mine');
   up = true;
-  said = [];
+  logged = [];
   const server = socketTo(async (request) => {
     if (!up) return new Response(refused, { status: 503 });
     const { url, method } = request;
-    const { body, ...answer } = await answerOf(new Request(url, { method, body: await request.text() }));
-    return new Response(body, answer);
+    const { body, ...response } = await responseTo(new Request(url, { method, body: await request.text() }));
+    return new Response(body, response);
   });
   vi.stubGlobal('WebSocket', server);
   const config = { ...defaultClusterConfig, etcd: { external: { endpoints: [endpoint] }, holder: 'mine' } };
@@ -58,9 +58,9 @@ beforeEach(async () => {
   const plan: ClusterPlan = { config, credentials: [], localServer };
   const network = new LocalNetwork();
   const env = createNodeEnv('etcd-1', { network, clock, disk: createMemoryDisks().open('etcd-1') });
-  line = await startExternalEtcd(env, plan, (text) => void said.push(text));
-  const asker = network.for('kube-apiserver-1');
-  fetch = (path) => asker.fetch(`http://etcd-1:2379${path}`, { method: 'POST', body: '{"key":"YQ=="}' });
+  line = await startExternalEtcd(env, plan, (text) => void logged.push(text));
+  const client = network.for('kube-apiserver-1');
+  fetch = (path) => client.fetch(`http://etcd-1:2379${path}`, { method: 'POST', body: '{"key":"YQ=="}' });
 });
 afterEach(async () => {
   await line.stop();
@@ -71,11 +71,11 @@ afterEach(async () => {
 test('the proxy reports an outage and waits when etcd is killed', async () => {
   expect((await fetch('/v3/kv/range')).status).toBe(200);
   up = false;
-  const answer = await fetch('/v3/kv/range');
-  expect([answer.status, await answer.text()]).toEqual([503, refused]);
-  await expect.poll(() => said.at(-1)).toBe(refused);
+  const response = await fetch('/v3/kv/range');
+  expect([response.status, await response.text()]).toEqual([503, refused]);
+  await expect.poll(() => logged.at(-1)).toBe(refused);
   up = true;
-  await expect.poll(() => said.at(-1)).toBe('');
+  await expect.poll(() => logged.at(-1)).toBe('');
   expect((await fetch('/v3/kv/range')).status).toBe(200);
 });
 

@@ -75,7 +75,7 @@ test('a recipe with racks keeps their faults and its files', async () => {
   expect(await unpackSandbox(await packSandbox(sandbox))).toMatchObject(sandbox);
 });
 
-const suffering = (troubles: object) => ({ faults: { killed: [], cuts: [], troubles } });
+const withFaults = (troubles: object) => ({ faults: { killed: [], cuts: [], troubles } });
 const config = (changes: object) => ({ ...defaultClusterConfig, ...changes });
 test.each([
   ['parts missing', { manifests: undefined }, /parts of it are missing/],
@@ -87,9 +87,9 @@ test.each([
   ],
   ['a process that is not there', { faults: { killed: ['node-9'], cuts: [] } }, /does not have/],
   ['everything killed', { faults: { killed: ['*'], cuts: [] } }, /does not have/],
-  ['a trouble of nobody', suffering({ 'node-9': { frozen: true } }), /does not have/],
-  ['a trouble that is none', suffering({ 'node-1': { toString: 1 } }), /damaged/],
-  ['more lost than there is', suffering({ 'node-1': { loss: 2 } }), /damaged/],
+  ['a trouble of nobody', withFaults({ 'node-9': { frozen: true } }), /does not have/],
+  ['a trouble that is none', withFaults({ 'node-1': { toString: 1 } }), /damaged/],
+  ['more lost than there is', withFaults({ 'node-1': { loss: 2 } }), /damaged/],
   ['a seed that is no number', { seed: '7' }, /damaged/],
   ['an action out of time', { actions: [{ after: -1, ready: 0 }] }, /damaged/],
   ['actions without end', { actions: Array(41).fill({ after: 0, ready: 0 }) }, /more than 40 recorded actions/],
@@ -101,8 +101,8 @@ test.each([
 });
 
 test('a full sandbox imports settings, but no invalid cluster and no hidden pending steps', async () => {
-  const kept = { 'drydock/arriving': '{}', 'drydock/file/a': '"a"' };
-  expect(await unpackSandbox(await packSandbox({ ...content, kept }))).toMatchObject({
+  const stored = { 'drydock/arriving': '{}', 'drydock/file/a': '"a"' };
+  expect(await unpackSandbox(await packSandbox({ ...content, kept: stored }))).toMatchObject({
     kept: { 'drydock/file/a': '"a"' },
   });
   const broken = packSandbox({ ...content, kept: { 'drydock/config': '{"kind":"Cluster"}' } });

@@ -71,7 +71,7 @@ test('a link with only text files is the same as in format 2', async () => {
 });
 
 test.each([1, 4, 5, 6, 7])('opens a backup of format %i', async (format) => {
-  const kept = {
+  const stored = {
     'drydock/file/app/a.yaml': '"a"',
     'drydock/file//tmp/b': '"\ufffd"',
     'drydock/file-binary//tmp/b': '"/w=="',
@@ -81,7 +81,8 @@ test.each([1, 4, 5, 6, 7])('opens a backup of format %i', async (format) => {
     'drydock/file-binary/damaged': '?',
     'drydock/file-open': '"edited"',
   };
-  const file = format === 1 ? fileOf(1, { ...backup, kept }) : fileOf(format, { ...backup, kept, data }, '\0disk');
+  const file =
+    format === 1 ? fileOf(1, { ...backup, kept: stored }) : fileOf(format, { ...backup, kept: stored, data }, '\0disk');
   expect(filesOf(await open(file))).toEqual({ 'app/a.yaml': 'a', '/tmp/b': '\xff', edited: 'text', damaged: '"cut' });
   if (format > 1) await expectDisk(file);
 });

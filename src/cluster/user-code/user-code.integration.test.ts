@@ -10,16 +10,16 @@ const { cluster, pass, call } = useSimulatedCluster();
 let token = '';
 let program: Running | undefined;
 let programs = 0;
-let said: string[] = [];
+let logged: string[] = [];
 
-const ask = async (path: string, method = 'GET', body?: object) => (await call(method, path, body)).body;
+const send = async (path: string, method = 'GET', body?: object) => (await call(method, path, body)).body;
 
 function start(...registrations: Registration[]): void {
   const env = cluster.simulation.env(`mine-${++programs}.ts`);
   program = startProgram(env, registrations, {
     server: 'http://kube-apiserver:6443',
     token,
-    print: (text) => said.push(text),
+    print: (text) => logged.push(text),
   });
 }
 const controller = (options: ControllerOptions) => start({ controller: options });
@@ -27,19 +27,19 @@ const scheduler = (options: SchedulerOptions) => start({ scheduler: options });
 
 beforeAll(async () => {
   const account = { kind: 'ServiceAccount', name: 'mine', namespace: 'default' };
-  await ask('/api/v1/namespaces/default/serviceaccounts', 'POST', { metadata: { name: 'mine' } });
-  await ask('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', 'POST', {
+  await send('/api/v1/namespaces/default/serviceaccounts', 'POST', { metadata: { name: 'mine' } });
+  await send('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', 'POST', {
     metadata: { name: 'mine' },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'cluster-admin' },
     subjects: [account],
   });
-  const answer = await ask('/api/v1/namespaces/default/serviceaccounts/mine/token', 'POST', { spec: {} });
-  token = answer.status.token;
+  const response = await send('/api/v1/namespaces/default/serviceaccounts/mine/token', 'POST', { spec: {} });
+  token = response.status.token;
 }, 60_000);
 afterEach(async () => {
   if (program) await cluster.simulation.finish(program.stop());
   program = undefined;
-  said = [];
+  logged = [];
 });
 
 it('reconciles its objects after any change, and stops on request', async () => {
@@ -55,20 +55,20 @@ it('reconciles its objects after any change, and stops on request', async () => 
       await apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }, { owner: namespace });
     },
   });
-  await ask('/api/v1/namespaces', 'POST', { metadata: { name: 'team-a' } });
+  await send('/api/v1/namespaces', 'POST', { metadata: { name: 'team-a' } });
   await pass(5);
-  expect((await ask(path)).data).toEqual({ greeting: 'Welcome to team-a' });
-  await ask(path, 'DELETE');
+  expect((await send(path)).data).toEqual({ greeting: 'Welcome to team-a' });
+  await send(path, 'DELETE');
   await pass(5);
-  const again = await ask(path);
+  const again = await send(path);
   expect(again.metadata.ownerReferences).toMatchObject([{ kind: 'Namespace', name: 'team-a', controller: true }]);
   await pass(30);
-  expect((await ask(path)).metadata.resourceVersion).toBe(again.metadata.resourceVersion);
+  expect((await send(path)).metadata.resourceVersion).toBe(again.metadata.resourceVersion);
   await cluster.simulation.finish((program as Running).stop());
   program = undefined;
-  await ask(path, 'DELETE');
+  await send(path, 'DELETE');
   await pass(30);
-  expect((await ask(path)).reason).toBe('NotFound');
+  expect((await send(path)).reason).toBe('NotFound');
 });
 
 it('creates with a generated name, reads its cache, sleeps, and deletes with preconditions', async () => {
@@ -80,19 +80,19 @@ it('creates with a generated name, reads its cache, sleeps, and deletes with pre
     async reconcile(owner, { create, cached, sleep, now, delete: remove, log }) {
       if (owner?.metadata.name !== 'default' || cached('ConfigMap', { labels }).length > 0) return;
       const metadata = { generateName: 'made-', labels };
-      const made = await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata }, { owner });
+      const created = await create({ apiVersion: 'v1', kind: 'ConfigMap', metadata }, { owner });
       const start = now();
       await sleep(2);
       log('slept', Math.round(now() - start), 'cached', cached('configmaps', { namespace: 'default', labels }).length);
-      await remove(made, { preconditions: { uid: 'another' } }).catch((error) => log(error.reason));
+      await remove(created, { preconditions: { uid: 'another' } }).catch((error) => log(error.reason));
       cached('Pod');
     },
   });
   await pass(10);
-  expect(said).toEqual(
+  expect(logged).toEqual(
     expect.arrayContaining(['slept 2000 cached 1', 'Conflict', expect.stringContaining('"Pod" is not cached')]),
   );
-  const { items } = await ask('/api/v1/namespaces/default/configmaps?labelSelector=made');
+  const { items } = await send('/api/v1/namespaces/default/configmaps?labelSelector=made');
   expect(items).toMatchObject([{ metadata: { generateName: 'made-', ownerReferences: [{ name: 'default' }] } }]);
 });
 
@@ -112,9 +112,9 @@ it('waits for its custom kind, writes status, and is requeued after a failure or
     },
   });
   await pass(5);
-  expect(said).toEqual(['Waiting: the cluster has no kind "Tide": kubectl api-resources lists those it has']);
+  expect(logged).toEqual(['Waiting: the cluster has no kind "Tide": kubectl api-resources lists those it has']);
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  await ask('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', 'POST', {
+  await send('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', 'POST', {
     metadata: { name: 'tides.sea.example' },
     spec: {
       group: 'sea.example',
@@ -125,14 +125,14 @@ it('waits for its custom kind, writes status, and is requeued after a failure or
   });
   await pass(5);
   const path = '/apis/sea.example/v1/namespaces/default/tides';
-  await ask(path, 'POST', { apiVersion: 'sea.example/v1', kind: 'Tide', metadata: { name: 'high' } });
+  await send(path, 'POST', { apiVersion: 'sea.example/v1', kind: 'Tide', metadata: { name: 'high' } });
   await pass(10);
-  expect(said).toContain('tides: default/high: the sea is rough');
-  expect(said).toContain('rises {"name":"high"}');
-  const { minute } = (await ask(`${path}/high`)).status;
+  expect(logged).toContain('tides: default/high: the sea is rough');
+  expect(logged).toContain('rises {"name":"high"}');
+  const { minute } = (await send(`${path}/high`)).status;
   await pass(121);
-  expect((await ask(`${path}/high`)).status.minute).toBeGreaterThan(minute);
-  const { items } = await ask('/api/v1/namespaces/default/events');
+  expect((await send(`${path}/high`)).status.minute).toBeGreaterThan(minute);
+  const { items } = await send('/api/v1/namespaces/default/events');
   expect(items.map(({ reason }: { reason: string }) => reason)).toContain('Rising');
 });
 
@@ -142,14 +142,14 @@ it('is throttled with a warning when each reconcile triggers the next', async ()
     watches: 'ServiceAccount',
     async reconcile(account, { update }) {
       if (account?.metadata.name !== 'mine') return;
-      const turn = Number(account.metadata.annotations?.['turn'] ?? 0) + 1;
-      await update({ ...account, metadata: { ...account.metadata, annotations: { turn: `${turn}` } } });
+      const counter = Number(account.metadata.annotations?.['turn'] ?? 0) + 1;
+      await update({ ...account, metadata: { ...account.metadata, annotations: { turn: `${counter}` } } });
     },
   });
   await pass(30);
-  const { annotations } = (await ask('/api/v1/namespaces/default/serviceaccounts/mine')).metadata;
+  const { annotations } = (await send('/api/v1/namespaces/default/serviceaccounts/mine')).metadata;
   expect(Number(annotations.turn)).toBeLessThan(150);
-  expect(said.filter((line) => line.includes('triggers another'))).toHaveLength(1);
+  expect(logged.filter((line) => line.includes('triggers another'))).toHaveLength(1);
 });
 
 it('schedules the pods that name it, and says why one finds no node', async () => {
@@ -163,15 +163,15 @@ it('schedules the pods that name it, and says why one finds no node', async () =
     filter: (_pod, _node, there) => there.every(({ spec }) => spec.schedulerName !== 'one-each') || 'node(s) had one',
     score: (_pod, node) => (node.metadata.name === 'node-2' ? 1 : 0),
   });
-  for (const name of ['first', 'second', 'third']) await ask(pods, 'POST', pod(name));
+  for (const name of ['first', 'second', 'third']) await send(pods, 'POST', pod(name));
   await pass(15);
-  const placed = async (name: string) => (await ask(`${pods}/${name}`)).spec.nodeName;
+  const placed = async (name: string) => (await send(`${pods}/${name}`)).spec.nodeName;
   expect([await placed('first'), await placed('second'), await placed('third')]).toEqual([
     'node-2',
     'node-1',
     undefined,
   ]);
-  const [condition] = (await ask(`${pods}/third`)).status.conditions;
+  const [condition] = (await send(`${pods}/third`)).status.conditions;
   expect(condition).toMatchObject({
     type: 'PodScheduled',
     reason: 'Unschedulable',
@@ -180,7 +180,7 @@ it('schedules the pods that name it, and says why one finds no node', async () =
   const [decision] = cluster.trace.events({ gates: ['reconcile'], subject: { kind: 'Pod', name: 'second' } });
   const rejected = [{ node: 'node-2', plugin: 'filter()', reasons: ['node(s) had one'] }];
   expect(decision?.detail).toMatchObject({ more: { cycle: { profile: 'one-each', chosen: 'node-1', rejected } } });
-  await ask(`${pods}/first`, 'DELETE');
+  await send(`${pods}/first`, 'DELETE');
   await pass(45);
   expect(await placed('third')).toBe('node-2');
 });
@@ -196,14 +196,14 @@ it('a filter that throws leaves the pod Pending with the error, and is retried w
     },
   });
   const spec = { schedulerName: 'broken', containers: [{ name: 'main', image: 'nginx' }] };
-  await ask(pods, 'POST', { metadata: { name: 'unlucky' }, spec });
+  await send(pods, 'POST', { metadata: { name: 'unlucky' }, spec });
   await pass(60);
-  expect((await ask(`${pods}/unlucky`)).status.conditions).toMatchObject([
+  expect((await send(`${pods}/unlucky`)).status.conditions).toMatchObject([
     { type: 'PodScheduled', status: 'False', reason: 'SchedulerError', message: 'broken failed: x is undefined' },
   ]);
-  const { items } = await ask('/api/v1/namespaces/default/events?fieldSelector=involvedObject.name%3Dunlucky');
+  const { items } = await send('/api/v1/namespaces/default/events?fieldSelector=involvedObject.name%3Dunlucky');
   expect(items).toMatchObject([{ reason: 'FailedScheduling', message: 'broken failed: x is undefined' }]);
-  expect(said.filter((line) => line.includes('x is undefined'))).toHaveLength(1);
+  expect(logged.filter((line) => line.includes('x is undefined'))).toHaveLength(1);
   expect(calls).toBeGreaterThan(1);
   expect(calls).toBeLessThan(30);
 });

@@ -129,13 +129,13 @@ describe('a CronJob', () => {
     const cluster = await start('Replace');
     const { metadata, spec } = await cluster.get(cronJobs, 'tick');
     const owner = { apiVersion: 'batch/v1', kind: 'CronJob', name: 'tick', uid: metadata.uid ?? '', controller: true };
-    const made = { name: 'by-hand', namespace: 'default', ownerReferences: [owner] };
-    await cluster.do(cluster.client.create(jobs, { metadata: made, spec: spec.jobTemplate.spec! }));
+    const jobMetadata = { name: 'by-hand', namespace: 'default', ownerReferences: [owner] };
+    await cluster.do(cluster.client.create(jobs, { metadata: jobMetadata, spec: spec.jobTemplate.spec! }));
     await cluster.run(125_000);
     expect((await cluster.list(jobs)).map((job) => job.metadata.name)).toContain('by-hand');
     expect((await cluster.get(cronJobs, 'tick')).status?.active).toHaveLength(1);
-    const told = (await cluster.list(events)).filter(({ reason }) => reason === 'UnexpectedJob');
-    expect(told.map(({ message }) => message)).toEqual([
+    const recorded = (await cluster.list(events)).filter(({ reason }) => reason === 'UnexpectedJob');
+    expect(recorded.map(({ message }) => message)).toEqual([
       'Saw a job that the controller did not create or forgot: by-hand',
     ]);
   });

@@ -63,8 +63,8 @@ test('a NoExecute device taint evicts pods immediately or when their tolerations
   );
   await cluster.run(30_000);
   expect(await leaving()).toEqual(['quick', 'slow']);
-  const told = (await cluster.list(events)).map((event) => `${event.involvedObject.name}: ${event.message}`);
-  expect(told.filter((text) => text.includes('deletion')).sort()).toEqual([
+  const recorded = (await cluster.list(events)).map((event) => `${event.involvedObject.name}: ${event.message}`);
+  expect(recorded.filter((text) => text.includes('deletion')).sort()).toEqual([
     'quick: Marking for deletion',
     'slow: Marking for deletion',
   ]);

@@ -138,8 +138,8 @@ describe('PodDisruptionBudgets', () => {
     expect(await mark()).toBe('True');
     await cluster.run(30_000);
     expect(await mark()).toBe('False');
-    const told = (await cluster.list(events)).filter(({ reason }) => reason === 'MultiplePodDisruptionBudgets');
-    expect(told.map(({ message }) => message)).toEqual([
+    const recorded = (await cluster.list(events)).filter(({ reason }) => reason === 'MultiplePodDisruptionBudgets');
+    expect(recorded.map(({ message }) => message)).toEqual([
       'Pod "default"/"lone" matches multiple PodDisruptionBudgets.  Chose "also" arbitrarily.',
     ]);
   });

@@ -139,12 +139,12 @@ describe('PVCs and PVs', () => {
     await it.storageClass('keeps', { reclaimPolicy: 'Retain' });
     const data = await it.claim('data');
     expect(data.spec.storageClassName).toBe('standard');
-    const kept = await it.claim('kept', { storageClassName: 'keeps' });
+    const retained = await it.claim('kept', { storageClassName: 'keeps' });
     await cluster.run(3000);
-    const names = [data, kept].map(({ metadata }) => `pvc-${metadata.uid}`);
+    const names = [data, retained].map(({ metadata }) => `pvc-${metadata.uid}`);
     expect(await it.claims()).toEqual({ data: `Bound ${names[0]}`, kept: `Bound ${names[1]}` });
     // The driver may finish before the binder records ExternalProvisioning.
-    expect((await it.said('data')).filter((said) => said.startsWith('Provisioning')).sort()).toEqual([
+    expect((await it.said('data')).filter((message) => message.startsWith('Provisioning')).sort()).toEqual([
       'Provisioning: External provisioner is provisioning volume for claim "default/data"',
       `ProvisioningSucceeded: Successfully provisioned volume ${names[0]}`,
     ]);

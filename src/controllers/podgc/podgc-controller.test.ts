@@ -6,9 +6,9 @@ test('terminating pods on an out-of-service node are marked Failed without their
   const cluster = new ControllerCluster({ controllers: ['pod-garbage-collector-controller'], pods: false });
   const taints = [{ key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' }];
   const node = async (name: string, status: string, spec = {}) => {
-    const made = await cluster.do(cluster.client.create(nodes, { metadata: { name }, spec }));
+    const created = await cluster.do(cluster.client.create(nodes, { metadata: { name }, spec }));
     const conditions = [{ type: 'Ready', status }];
-    await cluster.do(cluster.client.updateStatus(nodes, { ...made, status: { conditions } }));
+    await cluster.do(cluster.client.updateStatus(nodes, { ...created, status: { conditions } }));
   };
   await node('dead', 'Unknown', { taints });
   await node('silent', 'Unknown');

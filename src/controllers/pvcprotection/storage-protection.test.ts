@@ -32,8 +32,8 @@ const left = async (cluster: ControllerCluster) => (await cluster.list(persisten
 describe('a PVC', () => {
   test('gets the finalizer on creation, and can be deleted when unused', async () => {
     const cluster = await start();
-    const made = await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
-    expect(made.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
+    const created = await cluster.do(cluster.client.create(persistentVolumeClaims, claim));
+    expect(created.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
     await cluster.do(cluster.client.delete(persistentVolumeClaims, at));
     await cluster.run(2000);
     expect(await left(cluster)).toBe(0);
@@ -84,9 +84,9 @@ describe('a PVC', () => {
 describe('a PV', () => {
   test('stays Terminating while it is bound', async () => {
     const cluster = await start();
-    const made = await cluster.do(cluster.client.create(persistentVolumes, volume));
-    expect(made.metadata.finalizers).toEqual(['kubernetes.io/pv-protection']);
-    await cluster.do(cluster.client.updateStatus(persistentVolumes, { ...made, status: { phase: 'Bound' } }));
+    const created = await cluster.do(cluster.client.create(persistentVolumes, volume));
+    expect(created.metadata.finalizers).toEqual(['kubernetes.io/pv-protection']);
+    await cluster.do(cluster.client.updateStatus(persistentVolumes, { ...created, status: { phase: 'Bound' } }));
     await cluster.do(cluster.client.delete(persistentVolumes, { name: 'disk' }));
     await cluster.run(2000);
     const held = await cluster.get(persistentVolumes, 'disk');

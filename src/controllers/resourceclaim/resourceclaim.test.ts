@@ -23,13 +23,13 @@ const finalizers = ['resource.kubernetes.io/delete-protection'];
 async function allocate(cluster: ControllerCluster, name: string, consumers: readonly Pod[]) {
   const { client } = cluster;
   const claim = await cluster.get(resourceClaims, name);
-  const kept = await cluster.do(
+  const retained = await cluster.do(
     client.update(resourceClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }),
   );
   const results = [{ request: 'gpu', driver: 'gpu.example.com', pool: 'n', device: 'gpu-0' }];
   const reservedFor = consumers.map(({ metadata: { name: pod, uid = '' } }) => ({ resource: 'pods', name: pod, uid }));
   const status = { allocation: { devices: { results } }, reservedFor };
-  return cluster.do(client.updateStatus(resourceClaims, { ...kept, status }));
+  return cluster.do(client.updateStatus(resourceClaims, { ...retained, status }));
 }
 const end = (cluster: ControllerCluster, pod: Pod) =>
   cluster.do(
@@ -75,13 +75,13 @@ describe('a pod that references a ResourceClaimTemplate', () => {
         },
       },
     });
-    const told = async () => (await cluster.get(pods, 'user')).status?.resourceClaimStatuses;
-    expect(await told()).toEqual([{ name: 'gpu', resourceClaimName: name }]);
+    const claimStatuses = async () => (await cluster.get(pods, 'user')).status?.resourceClaimStatuses;
+    expect(await claimStatuses()).toEqual([{ name: 'gpu', resourceClaimName: name }]);
     await cluster.do(client.delete(resourceClaims, { namespace: 'default', name: name ?? '' }));
     await cluster.run(2000);
     const [second] = await cluster.list(resourceClaims);
     expect(second?.metadata.name).not.toBe(name);
-    expect(await told()).toEqual([{ name: 'gpu', resourceClaimName: second?.metadata.name }]);
+    expect(await claimStatuses()).toEqual([{ name: 'gpu', resourceClaimName: second?.metadata.name }]);
     expect(cluster.errors).toEqual([]);
   });
 
@@ -92,8 +92,8 @@ describe('a pod that references a ResourceClaimTemplate', () => {
     await cluster.run(3000);
     const message =
       'PodResourceClaim gpu: resource claim template "one-gpu": resourceclaimtemplate.resource.k8s.io "one-gpu" not found';
-    const told = (await cluster.list(events)).filter(({ reason }) => reason === 'FailedResourceClaimCreation');
-    expect(new Set(told.map((event) => event.message))).toEqual(new Set([message]));
+    const recorded = (await cluster.list(events)).filter(({ reason }) => reason === 'FailedResourceClaimCreation');
+    expect(new Set(recorded.map((event) => event.message))).toEqual(new Set([message]));
     await cluster.do(cluster.client.create(resourceClaimTemplates, template));
     await cluster.run(2000);
     expect(await cluster.list(resourceClaims)).toHaveLength(1);

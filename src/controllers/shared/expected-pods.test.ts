@@ -9,9 +9,9 @@ const draft = { metadata: { generateName: 'web-' }, spec: { containers: [] } } a
 
 /** Tries to create 100 pods while every request is rejected with this cause. */
 async function refused(reason: string) {
-  let asked = 0;
+  let attempts = 0;
   const create = async () => {
-    asked++;
+    attempts++;
     const error = newForbidden({ group: '', resource: 'pods' }, 'web-1', 'no');
     error.status.details = { ...error.status.details, causes: [{ reason, message: 'no' }] };
     throw error;
@@ -24,7 +24,7 @@ async function refused(reason: string) {
     trace: {} as never,
   };
   const error = await createExpected(control, owner, expectations, 100, () => draft);
-  return { asked, error, triesAgain: expectations.satisfied(owner) };
+  return { asked: attempts, error, triesAgain: expectations.satisfied(owner) };
 }
 
 test('NamespaceTerminating stops creation after one request, without a retry', async () => {

@@ -85,8 +85,8 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await host.engine.json('POST', '/volumes/create', { body: { Name: 'drydock-taken' } });
     const { os } = node('taken');
     await os.configureNetwork({ ...network, nodeName: 'taken', nodeIp: '10.244.3.2', podCidr: '10.244.3.0/24' });
-    const made = os.volumePath('uid', 'data');
-    await expect(made).rejects.toThrow('the engine has a volume "drydock-taken" that is not this node\'s');
+    const created = os.volumePath('uid', 'data');
+    await expect(created).rejects.toThrow('the engine has a volume "drydock-taken" that is not this node\'s');
     await node('taken').clear();
   });
 
@@ -166,10 +166,10 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     const left = of();
     await left.os.configureNetwork(config);
     left.close();
-    const kept = of('one');
-    await kept.claim();
-    await expect.poll(() => kept.os.configureNetwork(config).then(() => 'taken over', String)).toBe('taken over');
-    kept.close();
+    const retained = of('one');
+    await retained.claim();
+    await expect.poll(() => retained.os.configureNetwork(config).then(() => 'taken over', String)).toBe('taken over');
+    retained.close();
     for (const other of [of(), of('two')]) {
       await expect(other.claim()).rejects.toThrow(
         'is in use as node node-4 of another cluster: start that one, or remove',
@@ -177,7 +177,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
       await expect(other.os.configureNetwork(config)).rejects.toThrow('of another cluster');
     }
     await of('one').claim();
-    await kept.clear();
+    await retained.clear();
   });
 
   test('a killed agent is restarted automatically', async () => {
@@ -281,10 +281,10 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
         await runtime.removeImage(image);
         await engine.json('DELETE', '/images/busybox:latest');
         expect(await runtime.imageStatus(image)).toBeUndefined();
-        const heard: string[] = [];
-        const id = await runtime.pullImage(image, { progress: (message) => heard.push(message) });
+        const received: string[] = [];
+        const id = await runtime.pullImage(image, { progress: (message) => received.push(message) });
         expect(await runtime.imageStatus(image)).toMatchObject({ id, repoTags: [image] });
-        for (const message of heard) expect(message).toMatch(/^[\d.]+ MB of [\d.]+ MB$/);
+        for (const message of received) expect(message).toMatch(/^[\d.]+ MB of [\d.]+ MB$/);
         for (const missing of ['localhost:5000/tools/shell:2', 'localhost:5000/nothing:1'])
           expect(await runtime.pullImage(missing).catch((error: RuntimeError) => error)).toMatchObject({
             reason: 'NotFound',

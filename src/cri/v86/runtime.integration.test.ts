@@ -34,15 +34,15 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
   };
 
   test('the kernel drops the dentries of removed pods', async () => {
-    const kept: number[] = [];
-    for (let made = 0; made < 100; made++) {
+    const retained: number[] = [];
+    for (let created = 0; created < 100; created++) {
       const config = sandboxConfig('pod', { hostNetwork: true, resources: { pids: 9 } });
       await node.runtime.removePodSandbox(await node.runtime.runPodSandbox(config));
       const state = await node.os.readFile('/proc/sys/fs/dentry-state', 100);
-      kept.push(Number(decoder.decode(state).split('\t')[1]));
+      retained.push(Number(decoder.decode(state).split('\t')[1]));
     }
-    expect(Math.max(...kept)).toBeGreaterThan(200);
-    expect(Math.min(...kept)).toBeLessThan(50);
+    expect(Math.max(...retained)).toBeGreaterThan(200);
+    expect(Math.min(...retained)).toBeLessThan(50);
   });
 
   test('node usage is at least that of a busy container', async () => {

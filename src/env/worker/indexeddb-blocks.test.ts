@@ -90,10 +90,10 @@ test('reconnects when the browser closes the connection, even during a flush, bu
 
     const old = await store.open('again');
     await store.delete('again');
-    const made = await store.open('again');
+    const created = await store.open('again');
     await old.write(0, new Uint8Array(chunkSize).fill(1));
     await expect(old.flush()).rejects.toThrow('opened by another process');
-    expect((await made.read(0, 1))[0]).toBe(0);
+    expect((await created.read(0, 1))[0]).toBe(0);
   } finally {
     spy.mockRestore();
   }

@@ -19,7 +19,7 @@ test('a reset by one end closes the other, even if its partition has just healed
   b.setCut(true);
   vi.advanceTimersByTime(14_995);
   b.setCut(false);
-  for (let turn = 0; turn < 20 && lost === 0; turn++) await new Promise((resolve) => setImmediate(resolve));
+  for (let tick = 0; tick < 20 && lost === 0; tick++) await new Promise((resolve) => setImmediate(resolve));
   b.close();
   expect(lost).toBe(1);
 });

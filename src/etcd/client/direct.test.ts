@@ -13,17 +13,23 @@ async function start(count = 1) {
   const members = names.map((name) => ({ name, client: `${name}:2379` }));
   const started = names.map((name) => new EtcdMember(simulation.env(name), { name, members }));
   await simulation.finish(Promise.all(started.map((member) => member.start())));
-  const turns: (() => void)[] = [];
+  const tasks: (() => void)[] = [];
   const client = createDirectEtcdClient({
     member: () =>
       started.find(({ replica, halted }) => !halted && replica?.raft.role === 'leader') ?? (started[0] as EtcdMember),
     clock: simulation.env('client').clock,
     atTurnsEnd: (work) => {
-      turns.push(work);
+      tasks.push(work);
       queueMicrotask(work);
     },
   });
-  return { simulation, client, members: started, turns, finish: <T>(work: Promise<T>) => simulation.finish(work) };
+  return {
+    simulation,
+    client,
+    members: started,
+    turns: tasks,
+    finish: <T>(work: Promise<T>) => simulation.finish(work),
+  };
 }
 
 const create = (key: string, value: string) => ({
@@ -76,9 +82,9 @@ describe('in-process client', () => {
     expect((await finish(client.range({ key: '/' }))).count).toBe(0);
     const reason = new Error('enough');
     const controller = new AbortController();
-    const asked = client.range({ key: '/' }, controller.signal);
+    const pending = client.range({ key: '/' }, controller.signal);
     controller.abort(reason);
-    await expect(simulation.finish(asked)).rejects.toBe(reason);
+    await expect(simulation.finish(pending)).rejects.toBe(reason);
   });
 
   test('a write to a stopped member fails', async () => {

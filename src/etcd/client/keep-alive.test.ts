@@ -8,12 +8,12 @@ async function clientOfThree() {
   const { simulation, env, names } = await startCluster({ seed: 3 });
   const still = new Set<string>();
   const never = new Promise<never>(() => {});
-  const asked: string[] = [];
+  const requests: string[] = [];
   const client = createEtcdClient({
     endpoints: names.map((name) => `http://${name}:2379`),
     fetch: async (input, init) => {
       const { hostname } = new URL(input);
-      asked.push(hostname);
+      requests.push(hostname);
       if (still.has(hostname)) return never;
       const response = await env.network.fetch(input, init);
       if (!response.body) return response;
@@ -25,19 +25,19 @@ async function clientOfThree() {
     clock: env.clock,
     random: env.random,
   });
-  return { simulation, clock: env.clock, client, still, asked };
+  return { simulation, clock: env.clock, client, still, asked: requests };
 }
 
 test('a write to a frozen member fails within ten seconds, and the next one fails over', async () => {
   const { simulation, clock, client, still, asked } = await clientOfThree();
   await simulation.finish(client.put('a', '1'));
   still.add(asked.at(-1) as string);
-  const begun = clock.now();
+  const startTime = clock.now();
   await expect(simulation.finish(client.put('a', '2'))).rejects.toMatchObject({
     code: 14,
     message: expect.stringMatching(/^etcd-\d has not responded for 5 s$/),
   });
-  expect(clock.now() - begun).toBeLessThanOrEqual(10_000);
+  expect(clock.now() - startTime).toBeLessThanOrEqual(10_000);
   await simulation.finish(client.put('a', '3'));
   expect((await simulation.finish(client.range({ key: 'a' }))).kvs).toMatchObject([{ value: '3' }]);
 });

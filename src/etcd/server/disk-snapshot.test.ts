@@ -45,7 +45,7 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8])('incremental snapshots, seed %i', (seed)
     const device = createMemoryDisks().open('m');
     let disk = new DiskSnapshot(device);
     const state = new State();
-    let kept = 0;
+    let retained = 0;
     for (let index = 1; index < 60; index++) {
       let incoming = 0;
       for (let i = randomInt(random, 30); i > 0; i--) {
@@ -72,7 +72,7 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8])('incremental snapshots, seed %i', (seed)
       const again = new DiskSnapshot(device);
       const copy = await loaded(again);
       expectSame(copy, restarted(state));
-      if (again.oldest < copy.store.currentRevision) kept++;
+      if (again.oldest < copy.store.currentRevision) retained++;
       if (random.next() < 0.3) {
         disk = new DiskSnapshot(device);
         const snapshot = await disk.load();
@@ -80,7 +80,7 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8])('incremental snapshots, seed %i', (seed)
       }
     }
     // Make sure that incremental snapshots were exercised.
-    expect(kept).toBeGreaterThan(10);
+    expect(retained).toBeGreaterThan(10);
   });
 });
 

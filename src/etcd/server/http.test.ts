@@ -75,7 +75,7 @@ test('batched calls succeed or fail independently', async () => {
   expect(kvs.length).toBe(90);
   expect(kvs.find(({ key }) => key === 'k42')?.value).toBe('ü42');
   const values = await c.simulation.finish(Promise.all(kvs.map(({ key }) => c.client.range({ key }))));
-  expect(values.map((answer) => answer.kvs[0])).toEqual(kvs);
+  expect(values.map((response) => response.kvs[0])).toEqual(kvs);
 });
 
 test('aborting a call does not affect the rest of its batch', async () => {
@@ -129,17 +129,17 @@ test('serves /health and /version, and rejects unknown paths', async () => {
     const text = await response.text();
     return { status: response.status, body: text.startsWith('{') ? (JSON.parse(text) as unknown) : text };
   };
-  const ask = (path: string, name = c.leader(), method = 'GET') => c.simulation.finish(get(path, name, method));
+  const send = (path: string, name = c.leader(), method = 'GET') => c.simulation.finish(get(path, name, method));
   await c.simulation.run(500);
-  for (const name of c.names) expect(await ask('/health', name)).toEqual({ status: 200, body: { health: 'true' } });
-  expect((await ask('/version')).body).toEqual({ etcdserver: '3.4.23', etcdcluster: '3.4.0' });
-  expect((await ask('/v3/kv/range')).status).toBe(405);
-  expect((await ask('/nope')).status).toBe(404);
-  expect((await ask('/v3/kv/', c.leader(), 'POST')).status).toBe(404);
+  for (const name of c.names) expect(await send('/health', name)).toEqual({ status: 200, body: { health: 'true' } });
+  expect((await send('/version')).body).toEqual({ etcdserver: '3.4.23', etcdcluster: '3.4.0' });
+  expect((await send('/v3/kv/range')).status).toBe(405);
+  expect((await send('/nope')).status).toBe(404);
+  expect((await send('/v3/kv/', c.leader(), 'POST')).status).toBe(404);
   const [alone, ...others] = c.names as [string, ...string[]];
   for (const name of others) c.kill(name);
   await c.simulation.run(5000);
-  expect(await ask('/health', alone)).toEqual({ status: 503, body: { health: 'false' } });
+  expect(await send('/health', alone)).toEqual({ status: 503, body: { health: 'false' } });
   const status = await c.call('/v3/maintenance/status', {}, alone);
   expect(status.body['errors']).toEqual(['etcdserver: no leader']);
 });
@@ -168,8 +168,8 @@ test('sends no CORS headers', async () => {
   for (const method of ['OPTIONS', 'POST']) {
     const headers = { origin: 'https://example.com', 'content-type': 'application/json' };
     const body = method === 'POST' ? { body: '{"key":"YQ=="}' } : {};
-    const asked = c.env.network.fetch(`http://${c.leader()}:2379/v3/kv/range`, { method, headers, ...body });
-    const response = await c.simulation.finish(asked);
+    const pending = c.env.network.fetch(`http://${c.leader()}:2379/v3/kv/range`, { method, headers, ...body });
+    const response = await c.simulation.finish(pending);
     expect(response.status).toBe(200);
     expect([...response.headers.keys()].filter((name) => name.startsWith('access-control'))).toEqual([]);
   }

@@ -24,7 +24,7 @@ test.each([
   ['does not join the branches of two leaders', ['1.1 1.2 x 2.3', '1.1 x 2.3'], 0, '1.1 1.2', '2.3'],
   ["skips a single member's lost vote record", ['1.1 x 2.2'], 0, '1.1 2.2', ''],
   ['recovers nothing without the snapshot', ['1.5 1.6'], 0, '', '1.5 1.6'],
-])('salvage %s', (_, logs, index, kept, lost) => {
+])('salvage %s', (_, logs, index, retained, lost) => {
   const { entries, unreachable } = salvageLog(logs.map(logOf), { index, term: index && 1 });
-  expect([textOf(entries), textOf(unreachable)]).toEqual([kept, lost]);
+  expect([textOf(entries), textOf(unreachable)]).toEqual([retained, lost]);
 });

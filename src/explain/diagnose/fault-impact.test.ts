@@ -3,7 +3,7 @@ import type { Node } from '../../api/generated/types.ts';
 import { type FaultyProcess, faultImpact } from './fault-impact.ts';
 
 const store = (...states: string[]) => states.map((state, i) => ({ name: `etcd-${i + 1}`, role: 'etcd', state }));
-const ailing = (name: string, role: string, how: FaultyProcess['how']): FaultyProcess => ({
+const faulty = (name: string, role: string, how: FaultyProcess['how']): FaultyProcess => ({
   name,
   role,
   how,
@@ -12,7 +12,7 @@ const ailing = (name: string, role: string, how: FaultyProcess['how']): FaultyPr
 });
 
 test('etcd: an election, quorum without redundancy, and quorum loss', () => {
-  const off = ailing('etcd-1', 'etcd', 'off');
+  const off = faulty('etcd-1', 'etcd', 'off');
   const two = store('killed', 'running', 'running');
   expect(faultImpact(off, { processes: two, storeLeader: 'etcd-1' }).sentence).toContain('The other 2 members elect');
   expect(faultImpact(off, { processes: two, storeLeader: 'etcd-3' }).sentence).toBe(
@@ -29,7 +29,7 @@ test('a failed leading controller manager: which replica takes over, and when', 
     role: 'kube-controller-manager',
     state: i === 1 ? 'killed' : 'running',
   }));
-  const off = ailing('kube-controller-manager-1', 'kube-controller-manager', 'off');
+  const off = faulty('kube-controller-manager-1', 'kube-controller-manager', 'off');
   const lease = { holder: 'kube-controller-manager-1', until: 1_015_000 };
   expect(faultImpact(off, { processes, lease }).next).toEqual({
     text: 'kube-controller-manager-2 takes over',
@@ -51,7 +51,7 @@ test('a failed node: first undetected, then NotReady, then its pods are evicted'
       metadata: { name: 'node-1' },
       status: { conditions: [{ type: 'Ready', status, lastTransitionTime: new Date(1_050_000).toISOString() }] },
     }) as Node;
-  const cut = ailing('node-1', 'node', 'cut');
+  const cut = faulty('node-1', 'node', 'cut');
   const around = { processes: [], pods: 2 };
   expect(faultImpact(cut, { ...around, node: node('True') })).toEqual({
     sentence:
@@ -63,27 +63,27 @@ test('a failed node: first undetected, then NotReady, then its pods are evicted'
 
 test('containers of a Docker host outlive its node', () => {
   const node = { metadata: {}, status: { nodeInfo: { containerRuntimeVersion: 'docker://28.5.1' } } } as Node;
-  const { sentence } = faultImpact(ailing('node-3', 'node', 'off'), { processes: [], node });
+  const { sentence } = faultImpact(faulty('node-3', 'node', 'off'), { processes: [], node });
   expect(sentence).toBe(
     'Its containers are running but unreachable. The node is NotReady, so new pods are scheduled elsewhere.',
   );
 });
 
 test('a leader with high latency is slow, not dead', () => {
-  const slow = ailing('etcd-1', 'etcd', 'slow');
+  const slow = faulty('etcd-1', 'etcd', 'slow');
   const processes = store('running', 'running', 'running');
   expect(faultImpact(slow, { processes, storeLeader: 'etcd-1' }).sentence).toContain('every write waits');
   expect(faultImpact(slow, { processes, storeLeader: 'etcd-2' }).sentence).toContain('commits do not wait for it');
   const degraded = { processes: store('running', 'running', 'killed'), storeLeader: 'etcd-2' };
   expect(faultImpact(slow, degraded).sentence).toContain('no quorum without it');
-  const lossy = ailing('etcd-1', 'etcd', 'lossy');
+  const lossy = faulty('etcd-1', 'etcd', 'lossy');
   expect(faultImpact(lossy, { processes, storeLeader: 'etcd-1' }).sentence).toContain('retransmits');
 });
 
 test('no reaction is predicted when a node takes the control plane down with it', () => {
   const node = { status: { conditions: [{ type: 'Ready', status: 'True' }] } } as Node;
   const impact = (...states: string[]) =>
-    faultImpact(ailing('controlplane', 'node', 'off'), { processes: store(...states), node, isControlPlane: true });
+    faultImpact(faulty('controlplane', 'node', 'off'), { processes: store(...states), node, isControlPlane: true });
   expect(impact('off')).toEqual({ sentence: expect.stringContaining('The control plane is unavailable') });
   expect(impact('off', 'running', 'running').next?.text).toBe('NotReady');
 });

@@ -8,18 +8,18 @@ it('an Ingress waits for a starting controller, without advice to install one', 
     Ingress: [{ metadata: { name: 'front', namespace: 'default' }, spec: { ingressClassName: 'nginx' } }],
     IngressClass: [{ metadata: { name: 'nginx' }, spec: { controller: 'k8s.io/ingress-nginx' } }],
   };
-  const ask = () => {
+  const diagnose = () => {
     const fetch = async () => new Response(null, { status: 404 });
     const reader = createClusterReader({ fetch, now: 0, known: (kind) => (objects[kind] ?? []) as KubeObject[] });
     return explain(reader, { kind: 'Ingress', namespace: 'default', name: 'front' });
   };
-  expect(await ask()).toMatchObject({
+  expect(await diagnose()).toMatchObject({
     state: 'stuck',
     sentence: expect.stringMatching(/Likely cause: no ingress controller/),
   });
   const metadata = { name: 'ingress-nginx-controller', namespace: 'ingress-nginx', generation: 1 };
   objects['Deployment'] = [{ metadata, spec: { replicas: 1 } }];
-  expect(await ask()).toMatchObject({
+  expect(await diagnose()).toMatchObject({
     state: 'waiting',
     sentence: expect.stringMatching(/^Its ingress controller is not ready\. /),
   });
@@ -31,19 +31,19 @@ it('reports the missing TLS Secret of an Ingress', async () => {
   const objects: Record<string, object[]> = {
     Ingress: [{ metadata, spec: { tls: [{ secretName: 'seal' }] }, status }],
   };
-  const ask = () => {
+  const diagnose = () => {
     const fetch = async () => new Response(null, { status: 404 });
     const reader = createClusterReader({ fetch, now: 0, known: (kind) => (objects[kind] ?? []) as KubeObject[] });
     return explain(reader, { kind: 'Ingress', ...metadata });
   };
-  expect((await ask())?.fix?.command).toMatch(/^kubectl create secret tls seal /);
+  expect((await diagnose())?.fix?.command).toMatch(/^kubectl create secret tls seal /);
   objects['Secret'] = [{ metadata: { ...metadata, name: 'seal' } }];
-  expect((await ask())?.state).toBe('ok');
+  expect((await diagnose())?.state).toBe('ok');
 });
 
 it('a container that just started need not listen yet; later, or on another port, it is stuck', async () => {
   const metadata = { name: 'web', namespace: 'default', uid: 'web-1' };
-  const say = async (now: number, port = 80) => {
+  const diagnose = async (now: number, port = 80) => {
     const container = { name: 'web', ports: [{ containerPort: 80 }], readinessProbe: { httpGet: { port } } };
     const running = { name: 'web', ready: false, state: { running: { startedAt: new Date(0).toISOString() } } };
     const objects: Record<string, object[]> = {
@@ -65,13 +65,13 @@ it('a container that just started need not listen yet; later, or on another port
     const reader = createClusterReader({ fetch, now, known: (kind) => objects[kind] as KubeObject[] | undefined });
     return (await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' }))?.state;
   };
-  expect(await say(10_000)).toBe('waiting');
-  expect(await say(10_000, 81)).toBe('stuck');
-  expect(await say(60_000)).toBe('stuck');
+  expect(await diagnose(10_000)).toBe('waiting');
+  expect(await diagnose(10_000, 81)).toBe('stuck');
+  expect(await diagnose(60_000)).toBe('stuck');
 });
 
 /** Diagnoses against a cluster of these objects, which responds with `status` for other kinds. */
-function askAmong(objects: Record<string, object[]>, kind: string, name: string, status = 404) {
+function diagnoseAmong(objects: Record<string, object[]>, kind: string, name: string, status = 404) {
   const fetch = async () => new Response(null, { status });
   const reader = createClusterReader({ fetch, now: 0, known: (each) => objects[each] as KubeObject[] | undefined });
   return explain(reader, { kind, namespace: 'default', name });
@@ -81,8 +81,8 @@ it('a forbidden object is not reported as missing', async () => {
   const metadata = { name: 'front', namespace: 'default' };
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const sealed = { Ingress: [{ metadata, spec: { tls: [{ secretName: 'seal' }] }, status }] };
-  expect((await askAmong(sealed, 'Ingress', 'front', 403))?.state).toBe('ok');
-  const waiting = await askAmong({ Ingress: [{ metadata, spec: {} }] }, 'Ingress', 'front', 403);
+  expect((await diagnoseAmong(sealed, 'Ingress', 'front', 403))?.state).toBe('ok');
+  const waiting = await diagnoseAmong({ Ingress: [{ metadata, spec: {} }] }, 'Ingress', 'front', 403);
   expect(waiting?.facts?.at(-1)).toMatch(/^Objects of kind .*IngressClass.* could not be read, /);
 });
 
@@ -103,11 +103,13 @@ it("reports a StatefulSet's missing governing Service", async () => {
     StatefulSet: [{ metadata, spec: { replicas: 1, serviceName: 'db' }, status: { readyReplicas: 1 } }],
     Pod: [readyPod({})],
   };
-  expect(await askAmong(objects, 'StatefulSet', 'db')).toMatchObject({
+  expect(await diagnoseAmong(objects, 'StatefulSet', 'db')).toMatchObject({
     state: 'ok',
     sentence: expect.stringMatching(/no DNS records: its serviceName is `db`, and there is no such Service\.$/),
   });
-  expect((await askAmong({ ...objects, Service: [{ metadata }] }, 'StatefulSet', 'db'))?.sentence).not.toMatch(/DNS/);
+  expect((await diagnoseAmong({ ...objects, Service: [{ metadata }] }, 'StatefulSet', 'db'))?.sentence).not.toMatch(
+    /DNS/,
+  );
 });
 
 it('without inspection a Service does not claim that its pods listen, whatever ports they declare', async () => {
@@ -120,10 +122,10 @@ it('without inspection a Service does not claim that its pods listen, whatever p
   const EndpointSlice = [
     { metadata: { namespace: 'default', labels: { 'kubernetes.io/service-name': 'db' } }, endpoints: [{}] },
   ];
-  expect((await askAmong({ Service, EndpointSlice, Pod: [readyPod({})] }, 'Service', 'db'))?.facts).toEqual([
+  expect((await diagnoseAmong({ Service, EndpointSlice, Pod: [readyPod({})] }, 'Service', 'db'))?.facts).toEqual([
     'Port 80: whether its pods listen on targetPort 8080 could not be checked.',
   ]);
-  const named = await askAmong(
+  const named = await diagnoseAmong(
     { Service, EndpointSlice, Pod: [readyPod({ ports: [{ containerPort: 8080 }] })] },
     'Service',
     'db',
@@ -136,17 +138,17 @@ it.each([
   ['container has runAsNonRoot and image will run as root', /and its image runs as root\.$/],
   ['container has runAsNonRoot and image has non-numeric user (app)', /has a non-numeric user, /],
   ["container's runAsUser breaks non-root policy", /its runAsUser is 0, which is root\.$/],
-])('%s', async (message, says) => {
+])('%s', async (message, expected) => {
   const state = { waiting: { reason: 'CreateContainerConfigError', message } };
   const Pod = [{ ...readyPod({}), status: { phase: 'Pending', containerStatuses: [{ name: 'main', state }] } }];
   const Node = [{ metadata: { name: 'node-1' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
-  expect((await askAmong({ Pod, Node }, 'Pod', 'db-0'))?.sentence).toMatch(says);
+  expect((await diagnoseAmong({ Pod, Node }, 'Pod', 'db-0'))?.sentence).toMatch(expected);
 });
 
 it.each([
   [{ loadBalancerClass: 'example.com/lb' }, /it waits for a load balancer of the class `example.com\/lb`\.$/],
   [{ loadBalancerIP: '192.0.2.9' }, /not assigned the requested loadBalancerIP 192\.0\.2\.9/],
-])('a LoadBalancer without an address says why: %j', async (more, says) => {
+])('a LoadBalancer without an address says why: %j', async (more, expected) => {
   const spec = { type: 'LoadBalancer', selector: { app: 'db' }, ...more };
   const labels = { 'kubernetes.io/service-name': 'db' };
   const objects = {
@@ -154,7 +156,7 @@ it.each([
     EndpointSlice: [{ metadata: { namespace: 'default', labels }, endpoints: [{}] }],
     Pod: [readyPod({})],
   };
-  expect((await askAmong(objects, 'Service', 'db'))?.sentence).toMatch(says);
+  expect((await diagnoseAmong(objects, 'Service', 'db'))?.sentence).toMatch(expected);
 });
 
 it.each([
@@ -168,7 +170,7 @@ it.each([
   ['HTTP probe failed with statuscode: 503', 'returns status 503;'],
   ['', 'the kubelet recorded no output.'],
   ['cat: /tmp/ready: No such file', 'fails: cat: /tmp/ready: No such file.'],
-])('a probe for which the kubelet reports %s', async (said, says) => {
+])('a probe for which the kubelet reports %s', async (message, expected) => {
   const state = { running: { startedAt: new Date(-60_000).toISOString() } };
   const objects = {
     Pod: [{ ...readyPod({}), status: { phase: 'Running', containerStatuses: [{ name: 'main', state }] } }],
@@ -178,11 +180,11 @@ it.each([
         metadata: { namespace: 'default' },
         involvedObject: { kind: 'Pod', name: 'db-0' },
         reason: 'Unhealthy',
-        message: `Readiness probe failed: ${said}`,
+        message: `Readiness probe failed: ${message}`,
       },
     ],
   };
-  expect((await askAmong(objects, 'Pod', 'db-0'))?.sentence).toContain(says);
+  expect((await diagnoseAmong(objects, 'Pod', 'db-0'))?.sentence).toContain(expected);
 });
 
 it.each<[Record<string, string>, string, RegExp]>([
@@ -193,7 +195,7 @@ it.each<[Record<string, string>, string, RegExp]>([
   [{ 'auth-type': 'basic', 'auth-secret': 'odd', 'auth-secret-type': 'auth-map' }, 'ok', /^It routes 0 paths/],
   [{ 'whitelist-source-range': 'office' }, 'stuck', /`whitelist-source-range` restricts access/],
   [{ 'server-snippet': 'x' }, 'ok', /ignores `server-snippet`/],
-])('an Ingress with the annotations %j', async (given, state, says) => {
+])('an Ingress with the annotations %j', async (given, state, expected) => {
   const annotations = Object.fromEntries(
     Object.entries(given).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]),
   );
@@ -205,31 +207,36 @@ it.each<[Record<string, string>, string, RegExp]>([
       { metadata: { name: 'node-1' }, status: { nodeInfo: { architecture: '386', kernelVersion: '6.1-drydock' } } },
     ],
   };
-  expect(await askAmong(objects, 'Ingress', 'front')).toMatchObject({ state, sentence: expect.stringMatching(says) });
+  expect(await diagnoseAmong(objects, 'Ingress', 'front')).toMatchObject({
+    state,
+    sentence: expect.stringMatching(expected),
+  });
 });
 
 it('reports a host and path conflict on the newer Ingress; an ExternalName is not an address', async () => {
   const status = { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } };
   const spec = { rules: [{ host: 'a.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: {} }] } }] };
-  const made = (name: string, day: number) => ({
+  const ingress = (name: string, day: number) => ({
     kind: 'Ingress',
     metadata: { name, namespace: 'default', creationTimestamp: `2026-01-0${day}` },
     spec,
     status,
   });
   const objects = {
-    Ingress: [made('late', 2), made('old', 1)],
+    Ingress: [ingress('late', 2), ingress('old', 1)],
     Node: [{ metadata: { name: 'node-1' }, status: { nodeInfo: { kernelVersion: '6.1-drydock' } } }],
     Service: [
       { metadata: { name: 'db', namespace: 'default' }, spec: { type: 'ExternalName', externalName: '10.0.0.9' } },
     ],
   };
-  expect((await askAmong(objects, 'Ingress', 'late'))?.sentence).toMatch(/^The Ingress `old` also defines `a\.test\/`/);
+  expect((await diagnoseAmong(objects, 'Ingress', 'late'))?.sentence).toMatch(
+    /^The Ingress `old` also defines `a\.test\/`/,
+  );
   const known = (kind: string) => ((objects as Record<string, object[]>)[kind] ?? []) as KubeObject[];
   const reader = createClusterReader({ fetch: async () => new Response(), now: Date.parse('2026-02-01'), known });
   expect((await findStuck(reader, () => true))?.key).toMatchObject({ kind: 'Ingress', name: 'late' });
-  expect((await askAmong(objects, 'Ingress', 'old'))?.state).toBe('ok');
-  expect((await askAmong(objects, 'Service', 'db'))?.sentence).toMatch(
+  expect((await diagnoseAmong(objects, 'Ingress', 'old'))?.state).toBe('ok');
+  expect((await diagnoseAmong(objects, 'Service', 'db'))?.sentence).toMatch(
     /is treated as a DNS name, not as an IP address/,
   );
 });

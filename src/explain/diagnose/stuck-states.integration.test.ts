@@ -17,7 +17,7 @@ function collection(apiVersion: string, kind: string, namespace: string): string
   return `${base}${resource.namespaced ? `/namespaces/${namespace}` : ''}/${resource.plural}`;
 }
 
-const ask = (kind: string, name: string, namespace?: string) => {
+const diagnose = (kind: string, name: string, namespace?: string) => {
   return cluster.simulation.finish(explain(reader(), { kind, namespace, name }));
 };
 
@@ -45,7 +45,7 @@ beforeAll(async () => {
 describe('why? on states in which learners get stuck', () => {
   it.each(stuckStates.map((state, index) => ({ ...state, index })))('$name', async (state) => {
     const [kind = '', name = ''] = state.ask.split(' ');
-    const why = await ask(kind, name.replace('@', namespaceOf(state.index)), namespaceOf(state.index));
+    const why = await diagnose(kind, name.replace('@', namespaceOf(state.index)), namespaceOf(state.index));
     expect(why?.sentence).toMatch(state.says);
     expect(why?.state).toBe(state.state ?? 'stuck');
     const { command = '' } = why?.fix ?? {};
@@ -81,15 +81,15 @@ describe('why? on states in which learners get stuck', () => {
   it('a powered-off node: first undetected, then its pods are about to be replaced', async () => {
     cluster.faults.kill('node-2');
     await cluster.simulation.run(5000);
-    expect((await ask('Node', 'node-2'))?.sentence).toMatch(
+    expect((await diagnose('Node', 'node-2'))?.sentence).toMatch(
       /^It is down, and the control plane has not detected it yet: it will be marked NotReady in about \d+ s, and its \d+ pods are by default evicted five minutes later\.$/,
     );
     await cluster.simulation.run(60_000);
-    expect((await ask('Node', 'node-2'))?.sentence).toMatch(
+    expect((await diagnose('Node', 'node-2'))?.sentence).toMatch(
       /stopped sending heartbeats, because the node is down\. Its \d+ pods are by default evicted in \d+ min/,
     );
     cluster.faults.start('node-2');
     await cluster.simulation.run(30_000);
-    expect((await ask('Node', 'node-2'))?.state).toBe('ok');
+    expect((await diagnose('Node', 'node-2'))?.state).toBe('ok');
   });
 });

@@ -3,8 +3,8 @@ import type { CoreV1Event } from '../../api/generated/types.ts';
 import { pullsOf } from './image-pulls.ts';
 
 /** Takes one pod's Events, oldest first, and lists them in a different order. */
-function pullAfter(...said: [reason: string, message: string][]) {
-  const events = said.map(([reason, message], at) => ({
+function pullAfter(...reported: [reason: string, message: string][]) {
+  const events = reported.map(([reason, message], at) => ({
     metadata: { name: `e${at}`, resourceVersion: String(at + 9) },
     involvedObject: { uid: 'u' },
     reason,

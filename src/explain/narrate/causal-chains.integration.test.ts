@@ -28,11 +28,11 @@ const decisions = (name = '') =>
   cluster.trace
     .events({ gates: ['reconcile', 'schedule', 'sync pod', 'container', 'probe'], subject: { namespace: 'default' } })
     .filter(({ will = 'nothing', subject }) => will !== 'nothing' && subject?.name.startsWith(name));
-const told = (events: TraceEvent[]) => events.map((event) => narrate(event, cluster.trace));
-let begun = 0;
+const narration = (events: TraceEvent[]) => events.map((event) => narrate(event, cluster.trace));
+let firstSeq = 0;
 
 beforeAll(async () => {
-  begun = cluster.trace.events({}, 1)[0]!.seq;
+  firstSeq = cluster.trace.events({}, 1)[0]!.seq;
   const failing = { exec: { command: ['false'] }, periodSeconds: 2 };
   await pod('crash', { command: ['false'] });
   await pod('typo', { image: 'no-such-image' });
@@ -54,9 +54,9 @@ beforeAll(async () => {
 }, 120_000);
 
 it('every causal chain leads back to the user', () => {
-  const all = decisions().filter(({ seq }) => seq > begun);
+  const all = decisions().filter(({ seq }) => seq > firstSeq);
   expect(all.length).toBeGreaterThan(60);
-  expect(told(all.filter((event) => !cluster.trace.why(event).some(isYours)))).toEqual([]);
+  expect(narration(all.filter((event) => !cluster.trace.why(event).some(isYours)))).toEqual([]);
 });
 
 it("a restart after a back-off is caused by the container's exit", () => {
@@ -66,12 +66,12 @@ it("a restart after a back-off is caused by the container's exit", () => {
 });
 
 it("a scheduled Job is caused by the CronJob's creation, not by earlier Jobs", () => {
-  const made = decisions('tick').filter(({ will }) => will?.startsWith('create Job'));
-  expect(made.length).toBeGreaterThan(1);
-  expect(cluster.trace.why(made.at(-1)!)).not.toContain(made[0]);
-  expect(causalChain(cluster.trace, made.at(-1)!)[0]?.text).toBe('You created CronJob tick.');
+  const created = decisions('tick').filter(({ will }) => will?.startsWith('create Job'));
+  expect(created.length).toBeGreaterThan(1);
+  expect(cluster.trace.why(created.at(-1)!)).not.toContain(created[0]);
+  expect(causalChain(cluster.trace, created.at(-1)!)[0]?.text).toBe('You created CronJob tick.');
   const [creation] = cluster.trace.events({ gates: ['committed'], subject: { kind: 'CronJob', name: 'tick' } });
-  expect(cluster.trace.consequences(creation!)).toEqual(expect.arrayContaining(made));
+  expect(cluster.trace.consequences(creation!)).toEqual(expect.arrayContaining(created));
 });
 
 it("narrates probe results, but not a new container's initial values", () => {

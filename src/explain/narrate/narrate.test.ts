@@ -123,7 +123,7 @@ describe("a controller's planned action counts as done only once it is written",
     saw: { replicas: 1, wanted: 3 },
     detail: { controller: 'replicaset-controller' },
   });
-  const made = event({
+  const created = event({
     gate: 'committed',
     spanId: 'a',
     parentSpanId: 's',
@@ -134,18 +134,18 @@ describe("a controller's planned action counts as done only once it is written",
 
   test.each<[string, UnplacedEvent[]]>([
     ['ReplicaSet web specifies 3 replicas and has 1, so the ReplicaSet controller plans to create 2.', []],
-    ['ReplicaSet web specifies 3 replicas and had 1, so the ReplicaSet controller created 1 of 2.', [made, refused]],
+    ['ReplicaSet web specifies 3 replicas and had 1, so the ReplicaSet controller created 1 of 2.', [created, refused]],
     [
       'ReplicaSet web specifies 3 replicas and had 1, so the ReplicaSet controller created 2.',
-      [made, { ...made, spanId: 'c' }],
+      [created, { ...created, spanId: 'c' }],
     ],
     [
       'ReplicaSet web specifies 3 replicas and has 1, but the ReplicaSet controller could not create 2: the API server rejected it.',
       [refused],
     ],
-  ])('%s', (sentence, came) => {
+  ])('%s', (sentence, effects) => {
     const log = new TraceLog();
-    log.append([plan, ...came]);
+    log.append([plan, ...effects]);
     expect(narrate(log.events()[0] as TraceEvent, log)).toBe(sentence);
   });
 
@@ -154,7 +154,7 @@ describe("a controller's planned action counts as done only once it is written",
     const log = new TraceLog();
     log.append([bind]);
     expect(narrate(bind, log)).toBe('The scheduler plans to assign Pod web-1 to node-2.');
-    log.append([{ ...made, will: 'update Pod/binding default/web-1' }]);
+    log.append([{ ...created, will: 'update Pod/binding default/web-1' }]);
     expect(narrate(bind, log)).toBe('The scheduler assigned Pod web-1 to node-2.');
   });
 });

@@ -12,7 +12,7 @@ const event = (change: Partial<TraceEvent>): TraceEvent => ({
   spanId: 's',
   ...change,
 });
-const asks = (user: string) => event({ detail: { user } });
+const requestBy = (user: string) => event({ detail: { user } });
 const voters = ['etcd-1', 'etcd-2', 'etcd-3'];
 
 test.each<[string, Partial<ProcessFacts> & Pick<ProcessFacts, 'process'>]>([
@@ -53,9 +53,9 @@ test.each<[string, Partial<ProcessFacts> & Pick<ProcessFacts, 'process'>]>([
     {
       process: is('kube-apiserver'),
       recentEvents: [
-        asks('system:node:node-1'),
-        asks('kubernetes-admin'),
-        asks('system:node:node-1'),
+        requestBy('system:node:node-1'),
+        requestBy('kubernetes-admin'),
+        requestBy('system:node:node-1'),
         event({ gate: 'committed' }),
       ],
     },

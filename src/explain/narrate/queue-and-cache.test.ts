@@ -19,18 +19,18 @@ test('the cache is as recent as the last watch event delivered before the step',
   const fresh = 'It reads from its informer cache, last updated 4 s ago (revision 7).';
   const outrun = 'Its cache has Deployment web at revision 7, but etcd has the newer revision 9.';
   expect(describeCache(step, log, [step])).toBe(fresh);
-  const news = about('watch event', 9);
-  log.append([about('committed', 9), news]);
-  expect(describeCache(step, log, [step, news])).toBe(`${fresh} 1 watch event is still pending. ${outrun}`);
+  const watchEvent = about('watch event', 9);
+  log.append([about('committed', 9), watchEvent]);
+  expect(describeCache(step, log, [step, watchEvent])).toBe(`${fresh} 1 watch event is still pending. ${outrun}`);
   expect(describeCache(step, log, [step])).toBe(`${fresh} ${outrun}`);
   expect(describeCache(about('committed', 9), log, [])).toBe('');
 });
 
 test('the queue', () => {
-  const said = (more: object) =>
+  const description = (more: object) =>
     describeQueue({ ...about('reconcile', 1), detail: { controller: 'c', key: 'a/web', ...more } });
-  expect(said({})).toBe('It took the key a/web from its work queue, where no other key is waiting.');
-  expect(said({ queued: 2, failures: 3 })).toMatch(
+  expect(description({})).toBe('It took the key a/web from its work queue, where no other key is waiting.');
+  expect(description({ queued: 2, failures: 3 })).toMatch(
     /where 2 more are waiting. Reconciling it has failed 3 times in a row.$/,
   );
   expect(describeQueue(about('write', 1))).toBe('');

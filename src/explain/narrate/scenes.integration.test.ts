@@ -7,7 +7,7 @@ const { cluster, send } = useSimulatedCluster();
 let seq = 0;
 
 /** The captions of the scenes since the last call, with random names replaced. */
-async function told(): Promise<string[]> {
+async function narration(): Promise<string[]> {
   await cluster.simulation.run(10_000);
   const scenes = scenesOf(cluster.trace.events({ afterSeq: seq }), cluster.trace);
   seq = cluster.trace.events({}, 1)[0]!.seq;
@@ -30,7 +30,7 @@ it('narrates a first Apply in about ten sentences, for any number of pods', asyn
   const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'nginx', image: 'nginx' }] } };
   const spec = { replicas: 8, selector: { matchLabels: { app: 'web' } }, template };
   await send('POST', deployments, { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec });
-  expect(await told()).toEqual([
+  expect(await narration()).toEqual([
     'You created Deployment web.',
     'Deployment web had no ReplicaSet yet, so the Deployment controller created ReplicaSet web-x with 8 replicas.',
     'ReplicaSet web-x specifies 8 replicas and had none, so the ReplicaSet controller created 8.',
@@ -41,7 +41,7 @@ it('narrates a first Apply in about ten sentences, for any number of pods', asyn
 
 it('names a single pod and explains its placement', async () => {
   await send('PATCH', `${deployments}/web/scale`, { spec: { replicas: 9 } }, 'application/merge-patch+json');
-  expect(await told()).toEqual([
+  expect(await narration()).toEqual([
     'You scaled Deployment web.',
     'Deployment web specifies 9 replicas instead of 8, so the Deployment controller scaled ReplicaSet web-x to 9 replicas.',
     'ReplicaSet web-x specifies 9 replicas and had 8, so the ReplicaSet controller created 1.',
@@ -53,7 +53,7 @@ it('names a single pod and explains its placement', async () => {
 it('narrates one step of a rollout in full, then summarizes the other pods', async () => {
   const template = { spec: { containers: [{ name: 'nginx', image: 'nginx:2' }] } };
   await send('PATCH', `${deployments}/web`, { spec: { template } }, 'application/merge-patch+json');
-  const lines = await told();
+  const lines = await narration();
   expect(lines.length).toBeLessThanOrEqual(12);
   expect(lines.slice(0, 3)).toEqual([
     'You changed Deployment web.',
@@ -67,7 +67,7 @@ it('narrates unschedulable pods and failures', async () => {
   const container = { name: 'main', image: 'busybox', resources: { requests: { cpu: '64' } } };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'huge' }, spec: { containers: [container] } };
   await send('POST', '/api/v1/namespaces/default/pods', pod);
-  expect(await told()).toEqual([
+  expect(await narration()).toEqual([
     'You created Pod huge.',
     'No node fits Pod huge, so it stays Pending: insufficient CPU.',
   ]);
@@ -75,7 +75,7 @@ it('narrates unschedulable pods and failures', async () => {
   const names = ['etcd-1', 'etcd-2', 'etcd-3'];
   const leader = names[(await Promise.all(names.map(leads))).indexOf('leader')]!;
   cluster.faults.kill(leader);
-  expect((await told()).filter((line) => line.startsWith('etcd'))).toEqual([
+  expect((await narration()).filter((line) => line.startsWith('etcd'))).toEqual([
     `${leader} was killed: etcd stays available as long as it has a quorum.`,
     expect.stringMatching(/^etcd-\d is the etcd leader in term \d+: a quorum of members voted for it\.$/),
   ]);

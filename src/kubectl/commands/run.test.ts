@@ -9,7 +9,7 @@ function shortLived(
     { phase: 'Succeeded', containerStatuses: [{ state: { terminated: { exitCode: 0 } } }] },
   ],
 ) {
-  const asked = { deletion: false };
+  const requested = { deletion: false };
   const { io, seen } = podsTerminal(async (path, init) => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'tmp', namespace: 'default' } };
     if (path.includes('/attach')) {
@@ -18,11 +18,11 @@ function shortLived(
       return Response.json(refusal, { status: 400 });
     }
     if (path.includes('/log')) return new Response('hi\n');
-    if (init?.method === 'DELETE') asked.deletion = true;
+    if (init?.method === 'DELETE') requested.deletion = true;
     if (init?.method === 'POST' || init?.method === 'DELETE') return Response.json(pod);
     return Response.json({ metadata: { resourceVersion: '1' }, items: [{ ...pod, status: statuses.shift() }] });
   });
-  return { io, seen, asked };
+  return { io, seen, asked: requested };
 }
 
 test('prints the logs of a container that exits before the attach', async () => {

@@ -7,7 +7,7 @@ import { ImageCollector } from './image-gc.ts';
 /** A node with a 100-byte image file system. `images` gives the sizes; `busy` lists those in use. */
 function node(images: Record<string, number>, busy: string[]) {
   const present = new Map(Object.entries(images));
-  const told: string[] = [];
+  const recorded: string[] = [];
   const clock = { time: 0, now: () => clock.time };
   const collector = new ImageCollector({
     runtime: {
@@ -18,7 +18,7 @@ function node(images: Record<string, number>, busy: string[]) {
     },
     clock: clock as unknown as Clock,
     recorder: {
-      event: (_: unknown, __: string, reason: string, message: string) => told.push(`${reason}: ${message}`),
+      event: (_: unknown, __: string, reason: string, message: string) => recorded.push(`${reason}: ${message}`),
     } as unknown as EventRecorder,
     node: { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-1' }, spec: {} },
     signal: new AbortController().signal,
@@ -28,7 +28,7 @@ function node(images: Record<string, number>, busy: string[]) {
     await collector.collect();
     return [...present.keys()];
   };
-  return { collect, present, told, busy };
+  return { collect, present, told: recorded, busy };
 }
 
 test('above 85 % disk usage, removes the least recently used images until usage is 80 %', async () => {

@@ -5,7 +5,7 @@ import { ImageManager } from './images.ts';
 
 test("an hour-long pull reports progress early without exhausting the pod's Event rate limit", async () => {
   let now = 0;
-  const told: number[] = [];
+  const reported: number[] = [];
   const calls = {
     imageStatus: async () => undefined,
     async pullImage(_: string, progress: (message: string) => void) {
@@ -15,10 +15,10 @@ test("an hour-long pull reports progress early without exhausting the pod's Even
   };
   const images = new ImageManager({ now: () => now, after: () => () => {} });
   await images.ensureImageExists({ metadata: { uid: 'u' } } as Pod, { image: 'node' }, calls, (_, __, message) => {
-    if (message === 'Pulling image "node": 1.0 MB of 9.0 MB') told.push(now);
+    if (message === 'Pulling image "node": 1.0 MB of 9.0 MB') reported.push(now);
   });
-  expect(told.slice(0, 3)).toEqual([1500, 3800, 7200]);
-  expect(told).toHaveLength(17);
+  expect(reported.slice(0, 3)).toEqual([1500, 3800, 7200]);
+  expect(reported).toHaveLength(17);
 });
 
 test.each([

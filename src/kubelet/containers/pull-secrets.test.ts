@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import type { Secret } from '../../api/generated/types.ts';
 import { pullCredentials, secretTypeLeniencies } from './pull-secrets.ts';
 
-const made = (key: string, text: string): Secret => ({
+const secretWith = (key: string, text: string): Secret => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { name: 'registry' },
   data: { [key]: btoa(text) },
 });
-const secret = (auths: object) => made('.dockerconfigjson', JSON.stringify({ auths }));
+const secret = (auths: object) => secretWith('.dockerconfigjson', JSON.stringify({ auths }));
 const auth = (user: string) => ({ auth: btoa(`${user}:pass:word`) });
 const names = (auths: object, image: string) => pullCredentials([secret(auths)], image).map(({ username }) => username);
 
@@ -31,15 +31,15 @@ test('supports colons in passwords and legacy .dockercfg, and skips malformed Se
   expect(pullCredentials([secret({ 'ghcr.io': auth('me') })], 'ghcr.io/x/y')).toEqual([
     { username: 'me', password: 'pass:word' },
   ]);
-  const old = made('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
-  const broken = made('.dockerconfigjson', '{');
+  const old = secretWith('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
+  const broken = secretWith('.dockerconfigjson', '{');
   expect(pullCredentials([broken, old], 'ghcr.io/x/y').map(({ username }) => username)).toEqual(['old']);
 });
 
 test('warns if only a Secret whose type does not match its key has credentials for the image', () => {
   const opaque = { ...secret({ 'ghcr.io': auth('me') }), type: 'Opaque' };
   const typed = { ...opaque, type: 'kubernetes.io/dockerconfigjson' };
-  const legacy = made('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
+  const legacy = secretWith('.dockercfg', JSON.stringify({ 'ghcr.io': auth('old') }));
   const warnings = (...secrets: Secret[]) => secretTypeLeniencies(secrets, 'ghcr.io/x/y').join();
   expect(warnings(opaque)).toMatch(/type Opaque.*--type=kubernetes.io\/dockerconfigjson\.$/);
   expect(warnings(legacy)).toMatch(/--type=kubernetes.io\/dockercfg\.$/);

@@ -124,10 +124,10 @@ test('evicts pods that exceed an emptyDir, container or pod storage limit', asyn
 });
 
 test('disk pressure evicts the pod furthest over its request, and stops if that reclaims enough', async () => {
-  const asking = { containers: [{ name: 'main', resources: { requests: { 'ephemeral-storage': '700Mi' } } }] };
+  const requesting = { containers: [{ name: 'main', resources: { requests: { 'ephemeral-storage': '700Mi' } } }] };
   const { manager, killed, events, finished } = node(
     [
-      { name: 'asked', root: 600, spec: asking },
+      { name: 'asked', root: 600, spec: requesting },
       { name: 'some', cache: 100 },
       { name: 'more', root: 220 },
     ],
@@ -161,9 +161,9 @@ test('memory pressure never evicts static or critical pods', async () => {
 });
 
 test('memory pressure evicts pods that exceed their request before low-priority pods', async () => {
-  const asking = { priority: -10, containers: [{ name: 'main', resources: { requests: { memory: '600Mi' } } }] };
+  const requesting = { priority: -10, containers: [{ name: 'main', resources: { requests: { memory: '600Mi' } } }] };
   const { manager, killed } = node([
-    { name: 'asked', memory: 590, spec: asking },
+    { name: 'asked', memory: 590, spec: requesting },
     { name: 'greedy', memory: 380 },
   ]);
   await manager.synchronize();

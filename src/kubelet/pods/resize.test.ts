@@ -57,8 +57,8 @@ test("a pod-level resize must fit the node and cover the containers' usage", asy
     ]);
   const allocations = new Allocations();
   const outcome = async (size: string) => {
-    const news = await allocations.allocate(bounded(size), { node, others: () => [], memory });
-    return [news?.reason, allocations.given(bounded(size)).spec.resources?.limits?.['memory']];
+    const update = await allocations.allocate(bounded(size), { node, others: () => [], memory });
+    return [update?.reason, allocations.given(bounded(size)).spec.resources?.limits?.['memory']];
   };
   expect(await outcome('100Mi')).toEqual([undefined, '100Mi']);
   expect(await outcome('8Gi')).toEqual(['ResizeInfeasible', '100Mi']);

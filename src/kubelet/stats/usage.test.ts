@@ -13,16 +13,16 @@ test('CPU usage is the rate of CPU time since an earlier sample', async () => {
   } as Partial<ContainerRuntime> as ContainerRuntime;
   const os = { usage: async () => ({ cpuUsageNanos: cpuUsageNanos * 2, memoryWorkingSetBytes: 1 }) };
   const meter = new UsageMeter(runtime, os, { now: () => now } as Clock);
-  const look = async (atMs: number, usedNanos: number) => {
+  const sample = async (atMs: number, usedNanos: number) => {
     now = atMs;
     cpuUsageNanos = usedNanos;
     return (await meter.read())[0]?.cpuNanoCores;
   };
-  expect(await look(0, 5e9)).toBeUndefined();
-  expect(await look(500, 5.5e9), 'too soon to tell').toBeUndefined();
-  expect(await look(4000, 7e9)).toBe(500_000_000);
-  expect(await look(4500, 7.5e9), 'still against the first look').toBe(555_555_556);
-  expect(await look(14_000, 8e9)).toBe(100_000_000);
+  expect(await sample(0, 5e9)).toBeUndefined();
+  expect(await sample(500, 5.5e9), 'too soon to tell').toBeUndefined();
+  expect(await sample(4000, 7e9)).toBe(500_000_000);
+  expect(await sample(4500, 7.5e9), 'still against the first look').toBe(555_555_556);
+  expect(await sample(14_000, 8e9)).toBe(100_000_000);
   expect(meter.machine?.cpuNanoCores, 'who looks at containers looks at the machine').toBe(200_000_000);
 });
 

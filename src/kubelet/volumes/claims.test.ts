@@ -95,13 +95,13 @@ test('reports why a volume cannot be mounted', async () => {
   for (const name of ['elsewhere', 'gone', 'shared']) await world.create(pods, user(`on-${name}`, name));
   await world.create(pods, user('on-nothing', 'nothing'));
   await world.simulation.run(5000);
-  const said = async (name: string) => (await world.events(`on-${name}`)).join('\n');
-  expect(await said('elsewhere')).toContain(
+  const eventsOf = async (name: string) => (await world.events(`on-${name}`)).join('\n');
+  expect(await eventsOf('elsewhere')).toContain(
     'driver name ebs.csi.aws.com not found in the list of registered CSI drivers',
   );
-  expect(await said('gone')).toContain(
+  expect(await eventsOf('gone')).toContain(
     'FailedMount MountVolume.NewMounter initialization failed for volume "pv-gone" : path "/mnt/gone" does not exist',
   );
-  expect(await said('shared')).toContain('no volume plugin matched');
-  expect(await said('nothing')).toContain('persistentvolumeclaims "nothing" not found');
+  expect(await eventsOf('shared')).toContain('no volume plugin matched');
+  expect(await eventsOf('nothing')).toContain('persistentvolumeclaims "nothing" not found');
 });

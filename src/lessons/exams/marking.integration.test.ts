@@ -20,7 +20,8 @@ test('a solved task is marked in a paused cluster, and not without an API server
 
 test('marking waits for a container that has just started', { timeout: 120_000 }, async () => {
   const [task] = createPaper([await loadTaskFolder('rollback-deployment')], 'ckad', '1');
-  const check: Check = async (look) => isReady(await look.get('/api/v1/namespaces/default/pods/slow')) || 'not ready';
+  const check: Check = async (context) =>
+    isReady(await context.get('/api/v1/namespaces/default/pods/slow')) || 'not ready';
   await simulateExam('ckad', 1, async (host) => {
     const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 20, periodSeconds: 1 };
     const spec = { containers: [{ name: 'app', image: 'nginx', readinessProbe }] };
@@ -35,7 +36,7 @@ test('marking waits for a container that has just started', { timeout: 120_000 }
 test('marking waits for a terminating pod', { timeout: 120_000 }, async () => {
   const [task] = createPaper([await loadTaskFolder('rollback-deployment')], 'ckad', '1');
   const pods = '/api/v1/namespaces/default/pods';
-  const check: Check = async (look) => !(await look.get(`${pods}/slow`)) || 'still exists';
+  const check: Check = async (context) => !(await context.get(`${pods}/slow`)) || 'still exists';
   await simulateExam('ckad', 1, async (host) => {
     const lifecycle = { preStop: { sleep: { seconds: 25 } } };
     const spec = { containers: [{ name: 'app', image: 'nginx', lifecycle }] };

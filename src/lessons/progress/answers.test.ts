@@ -7,7 +7,7 @@ import { LessonRecord } from './record.ts';
 const choices = [true, false, true, false].map((right) => ({ right }));
 
 test('checkboxes must match exactly, and an old single answer keeps its meaning', () => {
-  const graded = [[0, 2], [0], [0, 1, 2], 2, 1].map((answer) => isCorrect(choices, answer));
+  const graded = [[0, 2], [0], [0, 1, 2], 2, 1].map((selection) => isCorrect(choices, selection));
   expect(graded).toEqual([true, false, false, true, false]);
   expect(tally(choices, [[0, 2], [1, 3], 3, [0]])).toEqual({ correct: 1, popular: { count: 2, indexes: [3] } });
   expect(tally(choices, [[0]]).popular.indexes).toEqual([]);

@@ -5,7 +5,7 @@ import { LessonRecord } from './record.ts';
 import { addedTasks, requiredTasks } from './revisions.ts';
 
 const added = (revision: number) => `<!-- added in revision ${revision} -->`;
-const quiz = (ask: string) => `### Quiz: ${ask}\n- (x) yes\n- ( ) no\n`;
+const quiz = (question: string) => `### Quiz: ${question}\n- (x) yes\n- ( ) no\n`;
 const text = `---\ntitle: T\nsummary: S\nminutes: 1\n---
 ## Third ${added(3)}
 - [ ] \`c\` C

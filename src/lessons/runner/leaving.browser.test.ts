@@ -6,12 +6,12 @@ import { progressKey, readProgress } from '../render/view.ts';
 
 /** A host whose cluster supports only injecting and clearing faults. Records what lessons do to it. */
 function host() {
-  const kept = new Map<string, unknown>();
+  const stored = new Map<string, unknown>();
   const done: string[] = [];
   const quiet = { stdout: '', stderr: '', exitCode: 0 };
   const off = new Set<string>();
   const cuts: Cut[] = [];
-  const troubles = new Map<string, ProcessFaults>();
+  const processFaults = new Map<string, ProcessFaults>();
   const cluster = {
     config: {},
     trace: { subscribe: () => () => {}, events: () => [] },
@@ -28,14 +28,14 @@ function host() {
       },
       cuts,
       setTrouble: (name: string, showError: ProcessFaults) =>
-        Object.keys(showError).length > 0 ? troubles.set(name, showError) : troubles.delete(name),
-      troubles,
+        Object.keys(showError).length > 0 ? processFaults.set(name, showError) : processFaults.delete(name),
+      troubles: processFaults,
     },
     // as long as a member is off
     fetch: async () => new Response(null, { status: off.size > 0 ? 500 : 200 }),
   } as unknown as Cluster;
   return {
-    kept,
+    kept: stored,
     done,
     cluster,
     commands: {
@@ -48,8 +48,8 @@ function host() {
         return quiet;
       },
     },
-    recall: (key: string) => kept.get(key),
-    keep: (key: string, value: unknown) => void kept.set(key, value),
+    recall: (key: string) => stored.get(key),
+    keep: (key: string, value: unknown) => void stored.set(key, value),
     put: () => {},
     now: () => 0,
     later: () => () => {},

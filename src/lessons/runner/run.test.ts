@@ -21,7 +21,7 @@ minutes: 1
 `;
 
 test('a task is checked only once its step is opened, since it may pass by chance earlier', async () => {
-  const kept = new Map<string, unknown>();
+  const stored = new Map<string, unknown>();
   const host: RunHost = {
     cluster: {
       trace: { subscribe: () => () => {}, events: () => [] },
@@ -31,8 +31,8 @@ test('a task is checked only once its step is opened, since it may pass by chanc
       kubectl: async () => ({ stdout: '', stderr: '', exitCode: 0 }),
       shell: async () => ({ stdout: '', stderr: '', exitCode: 0 }),
     },
-    recall: (key) => kept.get(key),
-    keep: (key, value) => void kept.set(key, value),
+    recall: (key) => stored.get(key),
+    keep: (key, value) => void stored.set(key, value),
     put: () => {},
     now: () => Date.now(),
     later: (milliseconds, callback) => {

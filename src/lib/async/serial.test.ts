@@ -4,9 +4,9 @@ import { Serial } from './serial.ts';
 it('starts a task after the previous one ends', async () => {
   const serial = new Serial();
   const seen: string[] = [];
-  const work = (name: string, turns: number) => async () => {
+  const work = (name: string, ticks: number) => async () => {
     seen.push(`${name} begins`);
-    for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+    for (let tick = 0; tick < ticks; tick++) await Promise.resolve();
     seen.push(`${name} ends`);
     return name;
   };

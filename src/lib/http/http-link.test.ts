@@ -59,11 +59,11 @@ test.each([
   ['empty', () => new Response(null)],
   ['whole', () => new Response('ok', { headers: { 'content-length': '2' } })],
   ['streamed', () => new Response('ok')],
-])('a pending read of the request ends after a %s response', async (_, answer) => {
+])('a pending read of the request ends after a %s response', async (_, respond) => {
   let read: Promise<unknown> | undefined;
   const client = connect(async (request) => {
     read = request.text().catch((error: Error) => error.message);
-    return answer();
+    return respond();
   });
   await (await client.fetch('http://node-1:10250/exec', { method: 'POST', body: new ReadableStream() })).text();
   expect(await read).toBe('the request was answered');
@@ -85,8 +85,8 @@ test('a handler can buffer a streamed request, and detects a client abort', asyn
         controller.close();
       },
     });
-  const answer = await client.fetch('http://a/json', { method: 'POST', body: body() });
-  expect(await answer.json()).toEqual({ a: 1 });
+  const response = await client.fetch('http://a/json', { method: 'POST', body: body() });
+  expect(await response.json()).toEqual({ a: 1 });
 
   const caller = new AbortController();
   const waiting = client.fetch('http://a/wait', { method: 'POST', body: body(), signal: caller.signal });
@@ -131,8 +131,8 @@ test('delivers many small chunks with few acknowledgements', async () => {
     pull: (stream) => (sent++ < chunks ? stream.enqueue(new Uint8Array(1024)) : stream.close()),
   });
   new HttpServerLink(far, async () => new Response(body));
-  const said = vi.spyOn(near, 'send');
+  const send = vi.spyOn(near, 'send');
   const response = await new HttpClientLink(near).fetch('http://server/watch');
   expect((await response.arrayBuffer()).byteLength).toBe(chunks * 1024);
-  expect(said.mock.calls.length).toBeLessThan(chunks / 50);
+  expect(send.mock.calls.length).toBeLessThan(chunks / 50);
 });

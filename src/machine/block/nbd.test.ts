@@ -36,11 +36,11 @@ async function send(device: BlockDevice, ...all: (string[] | Uint8Array)[]): Pro
   const replies = all.find((each) => Array.isArray(each)) ?? [];
   await serveNbd(stream, {
     device,
-    reply: async (answer) => {
-      const view = new DataView(answer.buffer);
+    reply: async (response) => {
+      const view = new DataView(response.buffer);
       expect(view.getUint32(0)).toBe(0x67446698);
       replies.push(
-        `${view.getUint32(4)} ${Number(view.getBigUint64(8)) - 7} ${new Set(answer.subarray(16)).size ? [...new Set(answer.subarray(16))] : ''}`.trim(),
+        `${view.getUint32(4)} ${Number(view.getBigUint64(8)) - 7} ${new Set(response.subarray(16)).size ? [...new Set(response.subarray(16))] : ''}`.trim(),
       );
     },
   });
@@ -98,7 +98,7 @@ test('reads and writes do not wait for a flush, whose reply waits for the disk',
   });
   const piece = (value: number) => new Uint8Array(chunkSize).fill(value);
   const replies: string[] = [];
-  const asked = send(
+  const pending = send(
     device,
     replies,
     request(write, 0, chunkSize, piece(1)),
@@ -109,7 +109,7 @@ test('reads and writes do not wait for a flush, whose reply waits for the disk',
   await expect.poll(() => replies).toEqual(['0 0', '0 0 1', `0 ${chunkSize}`]);
   expect(committed[0]).toContain(0);
   durable();
-  await asked;
+  await pending;
   expect(replies.at(-1)).toBe('0 1');
   // Partially overwriting a recently written chunk needs no disk read.
   expect(await send(device, [], request(write, 10, 10, new Uint8Array(10).fill(3)), request(read, 8, 4))).toEqual([

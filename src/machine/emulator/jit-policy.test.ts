@@ -6,23 +6,23 @@ import { instructionsSince, translateUnderLoad } from './jit-policy.ts';
  * ms, and returns whether the JIT was enabled near the end.
  */
 function guest() {
-  const made = { count: 0, all: 0, cleared: 0, shown: 0 };
+  const counts = { count: 0, all: 0, cleared: 0, shown: 0 };
   let [now, sampledAt] = [0, Number.NEGATIVE_INFINITY];
   const note = translateUnderLoad({
     setJitConfig(_, off) {
       if (off) return;
       sampledAt = now;
-      if (++made.shown % 2 === 0) Object.assign(made, { count: made.count + 1, all: made.all + 1 });
+      if (++counts.shown % 2 === 0) Object.assign(counts, { count: counts.count + 1, all: counts.all + 1 });
     },
-    count: () => made.count,
-    clear: () => Object.assign(made, { count: 0, cleared: made.cleared + 1 }),
+    count: () => counts.count,
+    clear: () => Object.assign(counts, { count: 0, cleared: counts.cleared + 1 }),
   });
   const after = (ms: number, perMs: number) => {
     const slice = perMs > 5000 ? 1 : 10;
     for (const end = now + ms; now < end; now += slice) note(slice * perMs, now);
     return now - sampledAt < 500;
   };
-  return { after, made };
+  return { after, made: counts };
 }
 
 test('under sustained load, the JIT samples one slice in 32', () => {

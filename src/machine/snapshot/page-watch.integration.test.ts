@@ -14,12 +14,12 @@ import { splitState } from './saved-state.ts';
 
 /** Reads the node's programs, through the processor and through a device. */
 async function work(image: NodeImage) {
-  const told = new Set<number>();
+  const reported = new Set<number>();
   let emulator!: LocalEmulator;
   const machine = await Machine.boot({
     image,
     async createEmulator(parts, listeners) {
-      emulator = await createEmulator(parts, listeners, { onPage: (page) => told.add(page) });
+      emulator = await createEmulator(parts, listeners, { onPage: (page) => reported.add(page) });
       return emulator;
     },
   });
@@ -28,7 +28,7 @@ async function work(image: NodeImage) {
     'cp /init /var/lib/layers && sync && find /bin /lib /usr /var/lib/layers -type f | sort | xargs cat | cksum';
   const { stdout } = await machine.agent.run({ command: ['/bin/sh', '-c', script], env: ['PATH=/bin:/usr/bin'] });
   await machine.pause();
-  return { told, said: new TextDecoder().decode(stdout), after: await emulator.save() };
+  return { told: reported, said: new TextDecoder().decode(stdout), after: await emulator.save() };
 }
 
 skipIf(noImage).test(

@@ -77,7 +77,7 @@ describe('cached per-node results', () => {
       const there = Object.fromEntries(
         names.map((each) => [each, [...pods.values()].filter(({ spec }) => spec.nodeName === each)]),
       );
-      const anew = world({
+      const fresh = world({
         nodes: living.cache.nodes().map((info) => info.node as Node),
         pods: there,
         budgets,
@@ -95,7 +95,7 @@ describe('cached per-node results', () => {
           labels: { app: 'web' },
           requests: { cpu: '2' },
         });
-        expect(await outcome(living, each)).toEqual(await outcome(anew, each));
+        expect(await outcome(living, each)).toEqual(await outcome(fresh, each));
       }
     }
   });

@@ -62,21 +62,21 @@ describe('incremental topology counts', () => {
           living.cache.removePod(uid);
         } else {
           const draft = { ...any(shapes), labels: { app: any(apps) }, nodeName: name };
-          const made = known
+          const next = known
             ? {
                 ...known,
                 metadata: { ...known.metadata, ...any([{ labels: draft.labels }, { deletionTimestamp: 'now' }]) },
               }
             : pod(uid.slice(4), draft);
-          pods.set(uid, made);
-          living.cache.setPod(made);
+          pods.set(uid, next);
+          living.cache.setPod(next);
         }
       }
       const there = Object.fromEntries(
         names.map((each) => [each, [...pods.values()].filter(({ spec }) => spec.nodeName === each)]),
       );
-      const anew = world({ nodes: [...nodes.values()], pods: there });
-      for (const each of incoming) expect(verdict(living, each)).toEqual(verdict(anew, each));
+      const fresh = world({ nodes: [...nodes.values()], pods: there });
+      for (const each of incoming) expect(verdict(living, each)).toEqual(verdict(fresh, each));
     }
   });
 });

@@ -274,10 +274,10 @@ describe('filters of the default profile', () => {
   });
 
   test('a nominated pod reserves resources against lower-priority pods', () => {
-    const rival = pod('rival', { requests: { cpu: '4' }, priority: 10 });
-    const w = world({ nodes: [node('a')], nominated: { a: [rival] } });
+    const nominee = pod('rival', { requests: { cpu: '4' }, priority: 10 });
+    const w = world({ nodes: [node('a')], nominated: { a: [nominee] } });
     expect(w.place(pod('lesser', { requests: { cpu: '1' }, priority: 5 }))).toContain('Insufficient cpu');
     expect(w.place(pod('greater', { requests: { cpu: '1' }, priority: 20 }))).toBe('a');
-    expect(w.place(rival)).toBe('a');
+    expect(w.place(nominee)).toBe('a');
   });
 });

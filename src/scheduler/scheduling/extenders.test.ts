@@ -10,22 +10,22 @@ import { cycleRecord } from './record.ts';
 const { clock } = new Simulation({ seed: 1 }).env('scheduler');
 const nodes = [node('a'), node('b'), node('c')];
 
-let asked: { url: string; body: Record<string, unknown> }[];
+let requests: { url: string; body: Record<string, unknown> }[];
 /** Extender responses, or functions that produce them, by verb. */
-let answers: Record<string, unknown>;
+let responses: Record<string, unknown>;
 beforeEach(() => {
-  asked = [];
-  answers = {};
+  requests = [];
+  responses = {};
 });
 const client = new RestClient({
   server: 'http://kube-apiserver',
   userAgent: 'test',
   async fetch(url, init) {
     const body = JSON.parse(String(init?.body));
-    asked.push({ url: url.replace('http://kube-apiserver', ''), body });
-    const known = answers[url.split('/').at(-1) ?? ''];
-    const answer = typeof known === 'function' ? known(body) : known;
-    return answer === undefined ? new Response('no', { status: 503 }) : Response.json(answer);
+    requests.push({ url: url.replace('http://kube-apiserver', ''), body });
+    const known = responses[url.split('/').at(-1) ?? ''];
+    const response = typeof known === 'function' ? known(body) : known;
+    return response === undefined ? new Response('no', { status: 503 }) : Response.json(response);
   },
 });
 
@@ -48,16 +48,20 @@ extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', ${extender}}]`);
 }
 
 test('an extender filters nodes and reports its reasons', async () => {
-  answers['filter'] = { nodenames: ['b'], failedNodes: { a: 'no licence', c: 'no licence' }, error: '' };
+  responses['filter'] = { nodenames: ['b'], failedNodes: { a: 'no licence', c: 'no licence' }, error: '' };
   const { decide } = extended('filterVerb: filter, nodeCacheCapable: true');
   expect(await decide()).toMatchObject({ nodeName: 'b' });
-  expect(asked).toMatchObject([
+  expect(requests).toMatchObject([
     {
       url: '/api/v1/namespaces/tools/services/mine:8888/proxy/v1/filter',
       body: { Pod: { metadata: { name: 'web' } }, Nodes: null, NodeNames: ['a', 'b', 'c'] },
     },
   ]);
-  answers['filter'] = { NodeNames: [], FailedNodes: { a: 'no licence' }, FailedAndUnresolvableNodes: { b: 'too old' } };
+  responses['filter'] = {
+    NodeNames: [],
+    FailedNodes: { a: 'no licence' },
+    FailedAndUnresolvableNodes: { b: 'too old' },
+  };
   const decision = await decide();
   const { diagnosis } = decision as Extract<typeof decision, { diagnosis: unknown }>;
   const plugin = 'http://mine.tools.svc:8888/v1/';
@@ -74,14 +78,14 @@ test('the trace lists an extender last, with its weight, and as skipped after an
     'filterVerb: filter, prioritizeVerb: rank, weight: 5, ignorable: true, nodeCacheCapable: true',
   );
   expect((await record()).skipped).toContain(url);
-  answers['filter'] = { NodeNames: ['a', 'b'] };
+  responses['filter'] = { NodeNames: ['a', 'b'] };
   const { filters, skipped, weights, rejected } = await record();
   expect([filters.at(-1), skipped.includes(url), weights[url]]).toEqual([url, false, 5]);
   expect(rejected).toEqual([{ node: 'c', plugin: url, reasons: [] }]);
 });
 
 test('other nodes are tried if an extender rejects the nominated node', async () => {
-  answers['filter'] = ({ NodeNames }: { NodeNames: string[] }) => ({
+  responses['filter'] = ({ NodeNames }: { NodeNames: string[] }) => ({
     NodeNames: NodeNames.filter((name) => name === 'b'),
     FailedNodes: { a: 'no licence' },
   });
@@ -90,29 +94,29 @@ test('other nodes are tried if an extender rejects the nominated node', async ()
 });
 
 test('an extender without nodeCacheCapable exchanges full Node objects', async () => {
-  answers['filter'] = { Nodes: { items: [nodes[2]] } };
+  responses['filter'] = { Nodes: { items: [nodes[2]] } };
   expect(await extended('filterVerb: filter').decide()).toMatchObject({ nodeName: 'c' });
-  expect(asked[0]?.body).toMatchObject({ Nodes: JSON.parse(JSON.stringify({ items: nodes })), NodeNames: null });
-  answers['filter'] = { Nodes: { items: [node('z')] } };
+  expect(requests[0]?.body).toMatchObject({ Nodes: JSON.parse(JSON.stringify({ items: nodes })), NodeNames: null });
+  responses['filter'] = { Nodes: { items: [node('z')] } };
   await expect(extended('filterVerb: filter').decide()).rejects.toThrow(
     'claims a filtered node "z" which is not found in the input node list',
   );
 });
 
 test('extender scores are weighted, and scoring failures are ignored', async () => {
-  answers['rank'] = [{ Host: 'b', Score: 10 }];
+  responses['rank'] = [{ Host: 'b', Score: 10 }];
   const decision = await extended('prioritizeVerb: rank, weight: 5').decide();
   expect(decision).toMatchObject({ nodeName: 'b' });
   const { scored } = decision as Extract<typeof decision, { scored: unknown }>;
   expect(scored.parts.get('http://mine.tools.svc:8888/v1/')).toEqual([0, 500, 0]);
-  answers = {};
+  responses = {};
   expect(await extended('prioritizeVerb: rank, weight: 5').decide()).toHaveProperty('nodeName');
 });
 
 test('a filter failure fails the attempt unless the extender is ignorable', async () => {
   await expect(extended('filterVerb: filter').decide()).rejects.toThrow('failed at "filter"');
   expect(await extended('filterVerb: filter, ignorable: true').decide()).toHaveProperty('nodeName');
-  answers['filter'] = { Error: 'I am confused' };
+  responses['filter'] = { Error: 'I am confused' };
   await expect(extended('filterVerb: filter').decide()).rejects.toThrow('I am confused');
 });
 
@@ -134,44 +138,44 @@ extenders: [{urlPrefix: 'http://mine.tools.svc:8888/v1/', preemptVerb: preempt, 
   const leave = (node: string, ...uids: string[]) => ({
     NodeNameToMetaVictims: { [node]: { Pods: uids.map((UID) => ({ UID })), NumPDBViolations: 0 } },
   });
-  answers['preempt'] = leave('b', 'uid-low-b');
+  responses['preempt'] = leave('b', 'uid-low-b');
   const chosen = preempt('nodeCacheCapable: true');
   expect(await chosen.result).toMatchObject({ nominatedNodeName: 'b' });
   expect(chosen.evicted).toEqual(['low-b']);
   const victims = (name: string) => ({ Pods: [{ UID: `uid-low-${name}` }], NumPDBViolations: 0 });
-  expect(asked[0]?.body).toMatchObject({
+  expect(requests[0]?.body).toMatchObject({
     Pod: { metadata: { name: 'high' } },
     NodeNameToMetaVictims: { a: victims('a'), b: victims('b'), c: victims('c') },
   });
   await preempt('ignorable: false').result;
-  expect(asked[1]?.body).toMatchObject({ NodeNameToVictims: { a: { Pods: [{ metadata: { name: 'low-a' } }] } } });
-  answers['preempt'] = { NodeNameToMetaVictims: {} };
+  expect(requests[1]?.body).toMatchObject({ NodeNameToVictims: { a: { Pods: [{ metadata: { name: 'low-a' } }] } } });
+  responses['preempt'] = { NodeNameToMetaVictims: {} };
   expect(await preempt('weight: 1').result).toEqual({
     message: 'no new claims to deallocate, preemption: no candidate node for preemption',
   });
-  answers['preempt'] = leave('a', 'uid-low-b');
+  responses['preempt'] = leave('a', 'uid-low-b');
   expect((await preempt('weight: 1').result).message).toContain('claims to preempt pod (UID: uid-low-b) on node: a');
-  answers['preempt'] = leave('a');
+  responses['preempt'] = leave('a');
   expect((await preempt('weight: 1').result).message).toMatch(
     / preemption: expected at least one victim pod on node "a"$/,
   );
-  answers = {};
+  responses = {};
   expect(await preempt('ignorable: true').result).toHaveProperty('nominatedNodeName');
 });
 
 test('an extender with bindVerb replaces the Bind plugins', async () => {
-  answers['bind'] = {};
+  responses['bind'] = {};
   expect(await extended('bindVerb: bind').bind()).toBeUndefined();
-  expect(asked[0]?.body).toEqual({ PodName: 'web', PodNamespace: 'default', PodUID: 'uid-web', Node: 'a' });
+  expect(requests[0]?.body).toEqual({ PodName: 'web', PodNamespace: 'default', PodUID: 'uid-web', Node: 'a' });
   expect(await extended('filterVerb: filter').bind()).toMatchObject({ reasons: ['the plugins were asked'] });
 });
 
 test('managedResources limits which pods are sent, and ignoredByScheduler skips the fit check', async () => {
-  answers['filter'] = { NodeNames: ['c'] };
+  responses['filter'] = { NodeNames: ['c'] };
   const { decide } = extended(
     'filterVerb: filter, nodeCacheCapable: true, managedResources: [{name: shop.example/seat, ignoredByScheduler: true}]',
   );
   expect(await decide()).toHaveProperty('nodeName');
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
   expect(await decide(pod('guest', { requests: { 'shop.example/seat': '1' } }))).toMatchObject({ nodeName: 'c' });
 });

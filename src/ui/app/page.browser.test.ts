@@ -31,10 +31,10 @@ describe('the page', () => {
   });
 
   test("applies the open file by button, shows kubectl's output, and keeps the text", async () => {
-    const asked: unknown[] = [];
+    const calls: unknown[] = [];
     const { screen, workspace } = await openPage({
       kubectl: async (args, io) => {
-        asked.push([args, new TextDecoder().decode((await io.files.read('web.yaml')) as Uint8Array)]);
+        calls.push([args, new TextDecoder().decode((await io.files.read('web.yaml')) as Uint8Array)]);
         io.stdout('deployment.apps/web created\n');
         return 0;
       },
@@ -42,7 +42,7 @@ describe('the page', () => {
     workspace.files.typed('web.yaml', 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n');
     await screen.getByRole('button', { name: /^Apply/ }).click();
     await expect.element(screen.getByText('deployment.apps/web created')).toBeVisible();
-    expect(asked).toEqual([[['apply', '-f', 'web.yaml'], 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n']]);
+    expect(calls).toEqual([[['apply', '-f', 'web.yaml'], 'apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n']]);
   });
 
   test('shows pods as they change, and the first steps follow', async () => {

@@ -4,16 +4,16 @@ import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
 import { Workspace } from './workspace.ts';
 
-const kept = new Map<string, string>();
+const stored = new Map<string, string>();
 
 beforeEach(() => {
   vi.useFakeTimers();
-  kept.clear();
+  stored.clear();
   vi.stubGlobal('location', { search: '' });
   vi.stubGlobal('document', { visibilityState: 'hidden' });
   vi.stubGlobal('localStorage', {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value),
+    getItem: (key: string) => stored.get(key) ?? null,
+    setItem: (key: string, value: string) => void stored.set(key, value),
   });
 });
 afterEach(() => {
@@ -39,7 +39,7 @@ function adopt(readOnly: boolean) {
 }
 
 test('breakpoints of the last visit stop the cluster of this one', () => {
-  kept.set('drydock/breakpoints', JSON.stringify([{ kind: 'Pod', name: 'web' }]));
+  stored.set('drydock/breakpoints', JSON.stringify([{ kind: 'Pod', name: 'web' }]));
   const { page, conductor } = adopt(false);
   const about = (name: string) => ({
     gate: 'bind' as const,

@@ -30,15 +30,15 @@ test('a network partition keeps quorum, and heals completely', async () => {
 });
 
 test('a bad image is deployed with kubectl', async () => {
-  const asked: unknown[] = [];
+  const calls: unknown[] = [];
   const { screen, cluster } = await openReady({
     kubectl: async (args) => {
-      asked.push(args);
+      calls.push(args);
       return 0;
     },
   });
   cluster.put('deployments', webDeployment(1));
   await screen.getByRole('button', { name: 'Faults', exact: true }).click();
   await screen.getByRole('button', { name: 'Break web' }).click();
-  expect(asked).toEqual([['set', 'image', 'deployment/web', '-n', 'default', '*=nginx:does-not-exist']]);
+  expect(calls).toEqual([['set', 'image', 'deployment/web', '-n', 'default', '*=nginx:does-not-exist']]);
 });

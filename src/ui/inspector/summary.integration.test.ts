@@ -45,42 +45,42 @@ async function why(kind: string, name: string, figure: string) {
   if (!object || !read) throw new Error(`no ${figure} of ${kind} ${name}`);
   const valueAt = async (revision: number) =>
     read(await (await fetchAt(cluster.fetch, { revision, time: 0 })(pathOf(key) ?? '')).json());
-  const looking = { log: cluster.trace, now: cluster.clock.now(), valueAt };
-  const { sentence, event } = await lastChange(looking, key, Number(object.metadata.resourceVersion), read(object));
+  const context = { log: cluster.trace, now: cluster.clock.now(), valueAt };
+  const { sentence, event } = await lastChange(context, key, Number(object.metadata.resourceVersion), read(object));
   const story = event ? causalChain(cluster.trace, event).map(({ text }) => text) : [];
   return { meaning: await explainSummaryValue(world(), object, figure), sentence, story };
 }
-const ask = (...what: Parameters<typeof why>) => cluster.simulation.finish(why(...what));
+const diagnose = (...what: Parameters<typeof why>) => cluster.simulation.finish(why(...what));
 
 beforeAll(async () => {
   await type('create deployment web --image=nginx --replicas=2', 'run crash --image=busybox -- sh -c "exit 3"');
 });
 
 test('traces a number to the write that last changed it, despite later writes and earlier equal values', async () => {
-  expect(await ask('Deployment', 'web', 'Desired')).toMatchObject({
+  expect(await diagnose('Deployment', 'web', 'Desired')).toMatchObject({
     sentence: expect.stringMatching(/^It has not changed since the Deployment was created, \d+ \w+ ago\.$/),
     story: ['You created Deployment web.'],
   });
   await type('scale deployment web --replicas=3', 'scale deployment web --replicas=2', 'label deployment web a=b');
-  expect(await ask('Deployment', 'web', 'Desired')).toMatchObject({
+  expect(await diagnose('Deployment', 'web', 'Desired')).toMatchObject({
     sentence: expect.stringMatching(/^It changed from 3 to 2, \d+ \w+ ago\.$/),
     story: ['You scaled Deployment web.'],
   });
-  const ready = await ask('Deployment', 'web', 'Ready');
+  const ready = await diagnose('Deployment', 'web', 'Ready');
   expect(ready.meaning).toMatch(/^All 2 of its pods are ready/);
   expect(ready.sentence).toMatch(/^It changed from 3 to 2, /);
   expect(ready.story[0]).toBe('You scaled Deployment web.');
 });
 
 test('its explanation names its inputs', async () => {
-  expect((await ask('Pod', 'crash', 'Restarts')).meaning).toMatch(
+  expect((await diagnose('Pod', 'crash', 'Restarts')).meaning).toMatch(
     /^Container crash was restarted (once|\d times), most recently after exit code 3\./,
   );
   await type('set image deployment/web nginx=nginx:does-not-exist', 'autoscale deployment web --min=2 --max=5');
-  expect((await ask('Deployment', 'web', 'Ready')).meaning).toMatch(
+  expect((await diagnose('Deployment', 'web', 'Ready')).meaning).toMatch(
     /^1 of its 3 pods is not ready\. web-\S+: .*does-not-exist/,
   );
-  expect((await ask('Deployment', 'web', 'Desired')).meaning).toMatch(
+  expect((await diagnose('Deployment', 'web', 'Desired')).meaning).toMatch(
     /^HorizontalPodAutoscaler web .* between 2 and 5\.$/,
   );
 });
@@ -93,7 +93,7 @@ test('every summary value has an explanation', async () => {
     'create job once --from=cronjob/tick',
     'create pdb web --selector=app=web --min-available=1',
   );
-  let asked = 0;
+  let checked = 0;
   for (const kind of Object.keys(kinds)) {
     const now = world();
     for (const object of (await cluster.simulation.finish(now.list(kind))).slice(0, 8))
@@ -101,8 +101,8 @@ test('every summary value has an explanation', async () => {
         if (value === undefined || value === '') continue;
         const meaning = await cluster.simulation.finish(explainSummaryValue(now, object, name));
         expect(meaning, `${name} of ${kind} ${object.metadata.name}`).toMatch(/^(?!.*(undefined|NaN)).{10,}\.$/s);
-        asked++;
+        checked++;
       }
   }
-  expect(asked).toBeGreaterThan(200);
+  expect(checked).toBeGreaterThan(200);
 });

@@ -9,11 +9,13 @@ const site = siteOf({ kind: 'pods', namespace: 'default', name: 'shop', port: '8
 
 /** A server that sets a cookie and redirects to `?to=`. */
 function shop() {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const fetch = async (path: string, init: RequestInit = {}) => {
     if (/\/(services|nodes|ingresses)$/.test(path)) return Response.json({ items: [] });
     const { pathname, searchParams } = new URL(path.replace(site.proxy ?? '', ''), site.origin);
-    asked.push([pathname, init.body ?? '-', ...unwrap(new Headers(init.headers)).map(([, value]) => value)].join(' '));
+    requests.push(
+      [pathname, init.body ?? '-', ...unwrap(new Headers(init.headers)).map(([, value]) => value)].join(' '),
+    );
     const location = searchParams.get('to');
     if (location === null) return new Response('welcome');
     return new Response('', {
@@ -23,7 +25,7 @@ function shop() {
   };
   const browser = new Browser(() => ({ fetch, config: { value: { clusters: [] } } }) as unknown as RoutingContext);
   return {
-    asked,
+    asked: requests,
     open: (path: string, posted?: URLSearchParams) => browser.open({ url: new URL(path, site.origin), posted }, site),
   };
 }
@@ -38,9 +40,9 @@ test.each([
   ['http://kubernetes.default/api/v1/secrets', 'is the API server'],
   ['https://elsewhere.invalid/', 'is outside the cluster'],
   ['', 'Too many redirects'],
-])('a page cannot send it to "%s"', async (to, said) => {
+])('a page cannot send it to "%s"', async (to, expected) => {
   const { asked, open } = shop();
-  await expect(open(`/go?to=${to}`)).rejects.toThrow(said);
+  await expect(open(`/go?to=${to}`)).rejects.toThrow(expected);
   expect(asked.filter((each) => !each.startsWith('/go '))).toEqual([]);
 });
 

@@ -18,15 +18,15 @@ async function meet(serve: (socket: WebSocket) => void, path = '/chat?room=1') {
   });
   const { readable, writable } = Duplex.toWeb(socket);
   const connection = { stdin: writable, stdout: readable, close: () => socket.end() } as unknown as Connection;
-  const heard: SocketMessage[] = [];
+  const received: SocketMessage[] = [];
   const headers = { 'sec-websocket-protocol': 'chat, other' };
-  const say = openWebSocket(connection, new URL(path, 'ws://shop.test'), headers, (news) => heard.push(news));
+  const send = openWebSocket(connection, new URL(path, 'ws://shop.test'), headers, (message) => received.push(message));
   const after = async (count: number) => {
-    await expect.poll(() => heard.length).toBeGreaterThanOrEqual(count);
-    return heard.slice(1);
+    await expect.poll(() => received.length).toBeGreaterThanOrEqual(count);
+    return received.slice(1);
   };
   await after(1);
-  return { say, heard, after };
+  return { say: send, heard: received, after };
 }
 
 test('round-trips text and binary messages of every size, and closes cleanly', async () => {

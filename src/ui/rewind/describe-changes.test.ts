@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { describeChanges } from './describe-changes.ts';
 import { fieldChanges } from './field-changes.ts';
 
-const said = (kind: string, before: object, after: object) => describeChanges(kind, fieldChanges(before, after));
+const description = (kind: string, before: object, after: object) => describeChanges(kind, fieldChanges(before, after));
 
 test('a scaled Deployment and its new pods', () => {
   const web = (replicas: number, there: number, ready: number) => ({
@@ -15,15 +15,15 @@ test('a scaled Deployment and its new pods', () => {
       ...(there > ready && { unavailableReplicas: there - ready }),
     },
   });
-  expect(said('Deployment', web(2, 2, 2), web(5, 5, 5))).toEqual([
+  expect(description('Deployment', web(2, 2, 2), web(5, 5, 5))).toEqual([
     'It specifies 5 replicas instead of 2.',
     '5 pods are present, up to date, ready and available now, instead of 2.',
   ]);
-  expect(said('Deployment', web(1, 1, 0), web(1, 1, 1))).toEqual([
+  expect(description('Deployment', web(1, 1, 0), web(1, 1, 1))).toEqual([
     '1 pod is ready and available now.',
     'No pod is unavailable any more; it was 1.',
   ]);
-  expect(said('Deployment', { status: {} }, { status: { replicas: 2, terminatingReplicas: 0 } })).toEqual([
+  expect(description('Deployment', { status: {} }, { status: { replicas: 2, terminatingReplicas: 0 } })).toEqual([
     '2 pods are present now.',
   ]);
 });
@@ -41,7 +41,7 @@ test('a pod that gets its node and runs', () => {
       containerStatuses: [{ name: 'main', restartCount: 0, state: { running: { startedAt: 'now' } } }],
     },
   };
-  expect(said('Pod', before, after)).toEqual([
+  expect(description('Pod', before, after)).toEqual([
     'It is assigned to node-1.',
     'It is Running.',
     'Its IP address is 10.1.0.7.',
@@ -52,7 +52,7 @@ test('a pod that gets its node and runs', () => {
   crashed.status['containerStatuses'] = [
     { name: 'main', restartCount: 3, state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState: {} },
   ];
-  expect(said('Pod', after, crashed)).toEqual([
+  expect(description('Pod', after, crashed)).toEqual([
     'Container main has restarted 3 times.',
     'Container main is waiting: CrashLoopBackOff.',
   ]);
@@ -61,19 +61,21 @@ test('a pod that gets its node and runs', () => {
 test("omits controllers' bookkeeping", () => {
   const node = (annotations: object) => ({ metadata: { annotations } });
   const attach = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
-  expect(said('Node', node(attach), node({ ...attach, 'node.alpha.kubernetes.io/ttl': '0' }))).toEqual([
+  expect(description('Node', node(attach), node({ ...attach, 'node.alpha.kubernetes.io/ttl': '0' }))).toEqual([
     'Only system-managed fields changed.',
   ]);
-  expect(said('Node', node(attach), node({ ...attach, team: 'blue' }))).toEqual(['Its annotation team is blue now.']);
+  expect(description('Node', node(attach), node({ ...attach, team: 'blue' }))).toEqual([
+    'Its annotation team is blue now.',
+  ]);
 });
 
 test('user edits: images, labels, entries and custom resource fields', () => {
   const spec = (image: string) => ({ template: { spec: { containers: [{ name: 'web', image }] } } });
-  expect(said('Deployment', { spec: spec('nginx:1') }, { spec: spec('nginx:2') })).toEqual([
+  expect(description('Deployment', { spec: spec('nginx:1') }, { spec: spec('nginx:2') })).toEqual([
     'Container web specifies the image nginx:2 instead of nginx:1.',
   ]);
   expect(
-    said(
+    description(
       'ConfigMap',
       { metadata: { labels: { 'a.io/tier': 'x' } }, data: { at: 'first' } },
       { metadata: { labels: { 'a.io/tier': 'y' } }, data: { at: 'later', new: '1' } },
@@ -83,10 +85,12 @@ test('user edits: images, labels, entries and custom resource fields', () => {
     'Its key at is later instead of first.',
     'Its key new is 1 now.',
   ]);
-  expect(said('Secret', { data: { key: 'YQ==' } }, { data: { key: 'Yg==' } })).toEqual([
+  expect(description('Secret', { data: { key: 'YQ==' } }, { data: { key: 'Yg==' } })).toEqual([
     'Its key key has a new value.',
   ]);
-  expect(said('Boat', { spec: { sails: 2 } }, { spec: {} })).toEqual(['spec.sails is not set any more. It was 2.']);
+  expect(description('Boat', { spec: { sails: 2 } }, { spec: {} })).toEqual([
+    'spec.sails is not set any more. It was 2.',
+  ]);
 });
 
 test('a node that stops reporting and becomes unschedulable', () => {
@@ -94,20 +98,23 @@ test('a node that stops reporting and becomes unschedulable', () => {
     spec: { ...(unschedulable && { unschedulable }) },
     status: { conditions: [{ type: 'Ready', status: ready, message: ready }] },
   });
-  expect(said('Node', node('True'), node('Unknown', true))).toEqual(['It is cordoned.', 'Its readiness is unknown.']);
+  expect(description('Node', node('True'), node('Unknown', true))).toEqual([
+    'It is cordoned.',
+    'Its readiness is unknown.',
+  ]);
   const silent = ['NoSchedule', 'NoExecute'].map((effect) => ({ key: 'node.kubernetes.io/unreachable', effect }));
-  for (const [before, after, says] of [
+  for (const [before, after, expected] of [
     [silent.slice(0, 1), silent, /^A taint was added/],
     [silent, silent.slice(0, 1), /^A taint was removed/],
     [silent.slice(0, 1), undefined, /^A taint was removed/],
   ] as const)
-    expect(said('Node', { spec: { taints: before } }, { spec: { taints: after } })).toEqual([
-      expect.stringMatching(says),
+    expect(description('Node', { spec: { taints: before } }, { spec: { taints: after } })).toEqual([
+      expect.stringMatching(expected),
     ]);
 });
 
 test('always returns a description', () => {
-  expect(said('Pod', { status: { qosClass: 'a' } }, { status: { qosClass: 'b' } })).toEqual([
+  expect(description('Pod', { status: { qosClass: 'a' } }, { status: { qosClass: 'b' } })).toEqual([
     'Only system-managed fields changed.',
   ]);
 });

@@ -82,7 +82,7 @@ async function open(seed: number) {
   };
 }
 
-const told = (way: RecipeSteps) => contentsOf({ note: '', config, files: {}, ...way }).slice(1);
+const summarize = (way: RecipeSteps) => contentsOf({ note: '', config, files: {}, ...way }).slice(1);
 
 test('a stuck rollout is reproduced, and can be undone', async () => {
   const [maker, reader] = [await open(1), await open(2)];
@@ -91,7 +91,7 @@ test('a stuck rollout is reproduced, and can be undone', async () => {
     'set image deployment/web nginx=nginx:does-not-exist',
   );
   const way = await maker.way();
-  expect(told(way)).toEqual([
+  expect(summarize(way)).toEqual([
     'Then it creates Deployment web.',
     'Then it updates Deployment web.',
     'It runs containers in this page from the images nginx:1.22 and nginx:does-not-exist.',
@@ -153,7 +153,7 @@ test('reproduces the evictions from a node that was down', async () => {
   maker.setDown();
   await maker.simulation.run(30_000);
   const way = await maker.way();
-  expect(told(way).slice(1, 3)).toEqual(['Then it kills node-2.', 'Then it clears the earlier faults.']);
+  expect(summarize(way).slice(1, 3)).toEqual(['Then it kills node-2.', 'Then it clears the earlier faults.']);
   await reader.follow(way);
   await reader.simulation.run(30_000);
   for (const each of [maker, reader])
@@ -168,7 +168,7 @@ test('changes beyond the reach of the history or a link become the initial state
   }
   const way = await maker.way();
   expect(way.actions).toHaveLength(40);
-  expect(told(way)[0]).toMatch(/^It creates 6 objects: ConfigMap c0, .* and ConfigMap c5\.$/);
+  expect(summarize(way)[0]).toMatch(/^It creates 6 objects: ConfigMap c0, .* and ConfigMap c5\.$/);
   await reader.follow(way);
   expect(await reader.state()).toEqual(await maker.state());
   maker.history.forget(maker.simulation.now() + 7_200_000, 0);
@@ -180,7 +180,7 @@ test("undoing a change does not delete an add-on's objects on replay", async () 
   await maker.simulation.finish(enableAddons(addonClient(maker.cluster.fetch), ['ingress-nginx']));
   await maker.simulation.run(8000);
   await maker.type('create cm notes -n ingress-nginx --from-literal=a=b', 'delete cm notes -n ingress-nginx');
-  expect(told(await maker.way()).at(-1)).toBe('Then it deletes ConfigMap notes.');
+  expect(summarize(await maker.way()).at(-1)).toBe('Then it deletes ConfigMap notes.');
   await maker.type('label ingressclass nginx a=b', 'label ingressclass nginx a-');
-  expect(told(await maker.way())).toEqual([]);
+  expect(summarize(await maker.way())).toEqual([]);
 });

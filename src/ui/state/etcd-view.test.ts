@@ -4,21 +4,21 @@ import { MemberViews } from './etcd-view.ts';
 
 test('polls members in turn, all on demand and a new one immediately; a stopped member has no status', async () => {
   const members = ['a', 'b', 'c'].map((name): ProcessStatus => ({ name, role: 'etcd', state: 'running' }));
-  let asked = '';
+  let calls = '';
   const views = new MemberViews({
     processes: () => members,
     async inspect(name) {
-      asked += name;
-      return { revision: asked.length };
+      calls += name;
+      return { revision: calls.length };
     },
   });
-  const ask = async (all: boolean) => {
+  const poll = async (all: boolean) => {
     await views.ask(all);
-    asked += ' ';
+    calls += ' ';
   };
-  for (const all of [false, false, false, false, true]) await ask(all);
-  expect(asked).toBe('abc b c a abc ');
+  for (const all of [false, false, false, false, true]) await poll(all);
+  expect(calls).toBe('abc b c a abc ');
   members[2] = { name: 'c', role: 'etcd', state: 'killed' };
-  await ask(false);
+  await poll(false);
   expect(Object.keys(views.told)).toEqual(['a', 'b']);
 });

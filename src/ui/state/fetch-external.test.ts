@@ -5,32 +5,32 @@ afterEach(() => vi.unstubAllGlobals());
 
 /** A page whose cross-origin requests fail. `local` responds as its server. */
 function page(local: () => Response): string[] {
-  const asked: string[] = [];
+  const requests: string[] = [];
   vi.stubGlobal('fetch', async (url: string) => {
-    asked.push(url);
+    requests.push(url);
     if (!url.startsWith('./')) throw new TypeError('Failed to fetch');
     return local();
   });
-  return asked;
+  return requests;
 }
 
-const said = (how: string, text: string, status = 200) =>
+const responseWith = (how: string, text: string, status = 200) =>
   new Response(text, { status, headers: { 'x-drydock-fetch': how } });
 
 test('requests that the browser blocks go through the local server', async () => {
-  const asked = page(() => said('answered', 'kind: Pod'));
+  const requests = page(() => responseWith('answered', 'kind: Pod'));
   expect(await (await fetchExternal('https://files.test/a b.yaml')).text()).toBe('kind: Pod');
-  expect(asked).toEqual(['https://files.test/a b.yaml', './fetch?url=https%3A%2F%2Ffiles.test%2Fa%20b.yaml']);
+  expect(requests).toEqual(['https://files.test/a b.yaml', './fetch?url=https%3A%2F%2Ffiles.test%2Fa%20b.yaml']);
 });
 
 test("a refusal is reported as the local server's error, not as the remote response", async () => {
-  page(() => said('refused', '10.0.0.1 is not a public address\n', 403));
+  page(() => responseWith('refused', '10.0.0.1 is not a public address\n', 403));
   await expect(fetchExternal('https://files.test/a.yaml')).rejects.toThrow(/^10\.0\.0\.1 is not a public address$/);
 });
 
 test('without egress, explains how to import the file', async () => {
   page(() => new Response('not found', { status: 404 }));
   await expect(fetchExternal('https://files.test/a.yaml')).rejects.toThrow(/files\.test.*drop it on the editor/);
-  page(() => said('offline', 'started offline', 403));
+  page(() => responseWith('offline', 'started offline', 403));
   await expect(fetchExternal('https://files.test/a.yaml')).rejects.toThrow(/drop it on the editor/);
 });

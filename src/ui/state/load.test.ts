@@ -5,14 +5,14 @@ import { ServiceLoad } from './load.svelte.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function pageWith(answer: () => Promise<Response>) {
+function pageWith(respond: () => Promise<Response>) {
   const signals: AbortSignal[] = [];
   const page = {
     connection: {
       cluster: {
         fetch(_: string, { signal }: { signal: AbortSignal }) {
           signals.push(signal);
-          return answer();
+          return respond();
         },
       },
     },

@@ -10,7 +10,7 @@ const failed = "wget: bad address 'shop'\r\n";
 function start(explain: ExplainCall) {
   const seen = { text: '', calls: [] as FailedConnection[] };
   const decoder = new TextDecoder();
-  const remarks = new ConnectionHints(
+  const hints = new ConnectionHints(
     (data) => {
       seen.text += typeof data === 'string' ? data : decoder.decode(data, { stream: true });
     },
@@ -19,8 +19,8 @@ function start(explain: ExplainCall) {
       return explain(call);
     },
   );
-  remarks.speaker = { namespace: 'default', pod: 'box', command: ['sh'] };
-  return { remarks, seen };
+  hints.speaker = { namespace: 'default', pod: 'box', command: ['sh'] };
+  return { remarks: hints, seen };
 }
 
 test('the hint appears between the error and the prompt, for any chunking of the output', async () => {

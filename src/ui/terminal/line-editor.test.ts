@@ -25,9 +25,9 @@ function editor(options: { candidates?: string[]; history?: string[]; start?: nu
       written = '';
     },
   };
-  const made = new LineEditor(host, { text: '$ ', width: 2 }, options.history ?? []);
-  made.start();
-  return { made, ran, written: () => written, finish: (more?: 'more') => finish(more) };
+  const instance = new LineEditor(host, { text: '$ ', width: 2 }, options.history ?? []);
+  instance.start();
+  return { made: instance, ran, written: () => written, finish: (more?: 'more') => finish(more) };
 }
 
 const settled = () => new Promise((resolve) => setTimeout(resolve, 0));

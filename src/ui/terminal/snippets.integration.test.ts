@@ -118,7 +118,7 @@ async function openSession(namespace: string) {
   } as unknown as Features;
   let seen = '';
   let idle = true;
-  let look = () => {};
+  let onOutput = () => {};
   const session = kubectlSession(page, {
     columns: () => 200,
     rows: () => 50,
@@ -129,15 +129,15 @@ async function openSession(namespace: string) {
       // Bracketed paste is enabled only at the prompt.
       if (text.includes('\x1b[?2004')) idle = text.includes('\x1b[?2004h');
       seen += text.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, '').replaceAll('\r\n', '\n');
-      look();
+      onOutput();
     },
   });
-  let turn = 0;
+  let counter = 0;
   return async (text: string) => {
     seen = '';
-    const end = `end-of-snippet-${++turn}`;
+    const end = `end-of-snippet-${++counter}`;
     const over = new Promise<void>((resolve) => {
-      look = () => {
+      onOutput = () => {
         if (idle && seen.includes(end)) setTimeout(resolve, 0);
       };
     });

@@ -13,10 +13,10 @@ const event = (seq: number): TraceEvent => ({
 const seqs = (search: Search) => search.newest(1000).map(({ seq }) => seq);
 
 test('searches newest first, stops early and resumes on demand', () => {
-  let looked = 0;
+  let examined = 0;
   const events = Array.from({ length: 1000 }, (_, i) => event(i + 1));
   const search = new Search(events, ({ component }) => {
-    looked++;
+    examined++;
     return component === 'node-1';
   });
   expect(search.look(15, 3)).toBe(false);
@@ -24,7 +24,7 @@ test('searches newest first, stops early and resumes on demand', () => {
   search.add([event(1001), event(1010)]);
   expect(search.look(100, 3)).toBe(true);
   expect(seqs(search)).toEqual([990, 1000, 1010]);
-  expect(looked).toBe(17);
+  expect(examined).toBe(17);
   expect(search.look(100, 4)).toBe(true);
   expect(seqs(search)).toEqual([980, 990, 1000, 1010]);
   expect(search.look(2000, 2000)).toBe(true);

@@ -28,10 +28,10 @@ test('a breakpoint stops the cluster before a component acts, and stays', async 
 
 test('runs until a condition holds, and says so when it never can', async () => {
   let met = () => {};
-  const asked: unknown[] = [];
+  const calls: unknown[] = [];
   const { screen, cluster } = await openPage({
     kubectl: (args, io) => {
-      asked.push(args);
+      calls.push(args);
       if (String(args).includes('nonsense')) {
         io.stderr('error: unrecognized condition: "nonsense"\n');
         return Promise.resolve(1);
@@ -50,7 +50,7 @@ test('runs until a condition holds, and says so when it never can', async () => 
   expect(cluster.conductor.state.paused).toBe(false);
   met();
   await expect.element(screen.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
-  expect(asked).toEqual(['wait --timeout=24h --for=condition=Ready pod/web']);
+  expect(calls).toEqual(['wait --timeout=24h --for=condition=Ready pod/web']);
   await screen.getByRole('textbox', { name: 'kubectl wait' }).fill('--for=nonsense pod/web');
   await screen.getByRole('button', { name: 'Run', exact: true }).click();
   await expect.element(screen.getByText('error: unrecognized condition: "nonsense"')).toBeVisible();

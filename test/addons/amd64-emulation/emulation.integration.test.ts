@@ -31,14 +31,14 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
     c.files.set('image.tar', archive);
     return c.sh('docker load -i image.tar');
   };
-  const advice = (says: RegExp) =>
+  const advice = (expected: RegExp) =>
     c.eventually(async () => {
       const why = await explain(readerOf(c.cluster, c.now()), {
         kind: 'Deployment',
         namespace: 'default',
         name: 'app',
       });
-      expect(why?.sentence).toMatch(says);
+      expect(why?.sentence).toMatch(expected);
       return why?.fix?.command ?? '';
     });
 

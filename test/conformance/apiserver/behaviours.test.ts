@@ -356,28 +356,28 @@ describe('user identity', () => {
 
   test('ServiceAccounts should update a ServiceAccount', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}/serviceaccounts`;
-    const made = await must(201, 'POST', path, { metadata: { name: 'robot' } });
-    made.automountServiceAccountToken = false;
-    expect((await must(200, 'PUT', `${path}/robot`, made)).automountServiceAccountToken).toBe(false);
+    const created = await must(201, 'POST', path, { metadata: { name: 'robot' } });
+    created.automountServiceAccountToken = false;
+    expect((await must(200, 'PUT', `${path}/robot`, created)).automountServiceAccountToken).toBe(false);
   });
 
   test('SubjectReview should support SubjectReview API operations', async () => {
     const namespace = await cluster.namespace();
     const user = `system:serviceaccount:${namespace}:default`;
     const attributes = { verb: 'list', resource: 'configmaps', version: 'v1', namespace };
-    const ask = async () =>
+    const review = async () =>
       (
         await must(201, 'POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews', {
           spec: { user, resourceAttributes: attributes },
         })
       ).status.allowed;
-    expect(await ask()).toBe(false);
+    expect(await review()).toBe(false);
     await must(201, 'POST', `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}/rolebindings`, {
       metadata: { name: 'viewers' },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
       subjects: [{ kind: 'ServiceAccount', name: 'default', namespace }],
     });
-    expect(await ask()).toBe(true);
+    expect(await review()).toBe(true);
     const local = await must(
       201,
       'POST',
@@ -474,12 +474,12 @@ describe('collections', () => {
 
   test('PodTemplates should replace a pod template', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}/podtemplates`;
-    const made = await must(201, 'POST', path, {
+    const created = await must(201, 'POST', path, {
       metadata: { name: 't' },
       template: { spec: { containers: [container] } },
     });
-    made.metadata.annotations = { updated: 'true' };
-    expect((await must(200, 'PUT', `${path}/t`, made)).metadata.annotations).toEqual({ updated: 'true' });
+    created.metadata.annotations = { updated: 'true' };
+    expect((await must(200, 'PUT', `${path}/t`, created)).metadata.annotations).toEqual({ updated: 'true' });
   });
 });
 
@@ -499,9 +499,9 @@ describe('config maps and secrets', () => {
 
     test(`${title} should be immutable if \`immutable\` field is set`, async () => {
       const path = `/api/v1/namespaces/${await cluster.namespace()}/${kind}`;
-      const made = await must(201, 'POST', path, { metadata: { name: 'x' }, data: { a: 'dmFsdWU=' } });
-      made.data.a = 'b3RoZXI=';
-      const changed = await must(200, 'PUT', `${path}/x`, made);
+      const created = await must(201, 'POST', path, { metadata: { name: 'x' }, data: { a: 'dmFsdWU=' } });
+      created.data.a = 'b3RoZXI=';
+      const changed = await must(200, 'PUT', `${path}/x`, created);
       changed.immutable = true;
       const fixed = await must(200, 'PUT', `${path}/x`, changed);
       const message = (await must(422, 'PUT', `${path}/x`, { ...fixed, data: { a: 'dmFsdWU=' } })).message;
@@ -517,9 +517,9 @@ describe('config maps and secrets', () => {
 
   test('ConfigMap should update ConfigMap successfully [NodeConformance]', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}/configmaps`;
-    const made = await must(201, 'POST', path, configMap('x', { a: 'b' }));
-    made.data = { b: 'value' };
-    expect((await must(200, 'PUT', `${path}/x`, made)).data).toEqual({ b: 'value' });
+    const created = await must(201, 'POST', path, configMap('x', { a: 'b' }));
+    created.data = { b: 'value' };
+    expect((await must(200, 'PUT', `${path}/x`, created)).data).toEqual({ b: 'value' });
   });
 });
 
@@ -529,13 +529,13 @@ describe('pods', () => {
   test('Pods Extended Pods Set QOS Class should be set on Pods with matching resource requests and limits for memory and cpu', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}/pods`;
     const resources = { cpu: '100m', memory: '100Mi' };
-    const made = await must(
+    const created = await must(
       201,
       'POST',
       path,
       pod('p', { containers: [{ ...container, resources: { requests: resources, limits: resources } }] }),
     );
-    expect(made.status.qosClass).toBe('Guaranteed');
+    expect(created.status.qosClass).toBe('Guaranteed');
   });
 
   test('RuntimeClass should reject a Pod requesting a non-existent RuntimeClass [NodeConformance]', async () => {
@@ -585,8 +585,8 @@ describe('pods', () => {
         ],
       },
     });
-    const made = await must(201, 'POST', `${path}/pods`, pod('p'));
-    expect(made.spec.containers[0].resources).toEqual({
+    const created = await must(201, 'POST', `${path}/pods`, pod('p'));
+    expect(created.spec.containers[0].resources).toEqual({
       requests: { cpu: '100m', memory: '200Mi' },
       limits: { cpu: '500m', memory: '500Mi' },
     });
@@ -599,8 +599,8 @@ describe('pods', () => {
   test('CSIInlineVolumes should support CSIVolumeSource in Pod API', async () => {
     const path = `/api/v1/namespaces/${await cluster.namespace()}/pods`;
     const csi = { driver: 'e2e.example.com', readOnly: true, volumeAttributes: { a: 'b' } };
-    const made = await must(201, 'POST', path, pod('p', { volumes: [{ name: 'v', csi }] }));
-    expect(made.spec.volumes[0].csi).toEqual(csi);
+    const created = await must(201, 'POST', path, pod('p', { volumes: [{ name: 'v', csi }] }));
+    expect(created.spec.volumes[0].csi).toEqual(csi);
     await must(200, 'DELETE', `${path}/p?gracePeriodSeconds=0`);
   });
 });
@@ -616,7 +616,7 @@ describe('admission policies', () => {
     matchResources: { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } } },
   });
   /** Asks with dry runs until the policy is in force. */
-  async function inForce(path: string, body: object, holds: (answer: { code: number; body: Any }) => boolean) {
+  async function inForce(path: string, body: object, holds: (response: { code: number; body: Any }) => boolean) {
     for (let i = 0; i < 100; i++) {
       if (holds(await call('POST', `${path}?dryRun=All`, body))) return;
       await new Promise((resolve) => setTimeout(resolve, 50));
@@ -686,9 +686,9 @@ describe('admission policies', () => {
         spec: { policyName: name, ...here(namespace) },
       });
       await inForce(path, deployment('marker', 1), ({ body }) => body.metadata?.[name]?.['made'] === 'here');
-      const made = await must(201, 'POST', path, deployment('x'));
-      expect(made.metadata[name]).toMatchObject({ made: 'here' });
-      expect(made.metadata.labels['app']).toBe('x');
+      const created = await must(201, 'POST', path, deployment('x'));
+      expect(created.metadata[name]).toMatchObject({ made: 'here' });
+      expect(created.metadata.labels['app']).toBe('x');
     });
 });
 

@@ -69,8 +69,8 @@ async function makeRequest(subject: string, names: { type: 'dns' | 'ip'; value: 
 /** Makes a request, approves it, and waits for a certificate or a refusal. */
 async function signed(name: string, signerName: string, pem: string, usages: string[], more = {}) {
   const spec = { request: btoa(pem), signerName, usages, ...more };
-  const made = await call('POST', path, { metadata: { name }, spec });
-  expect(made.code, JSON.stringify(made.body)).toBe(201);
+  const created = await call('POST', path, { metadata: { name }, spec });
+  expect(created.code, JSON.stringify(created.body)).toBe(201);
   const condition = { type: 'Approved', status: 'True', reason: 'Test', message: 'it may' };
   await call('PATCH', `${path}/${name}/approval`, { status: { conditions: [condition] } });
   for (let i = 0; i < 200; i++) {
@@ -143,8 +143,8 @@ describe('the signers', () => {
       reason: 'SignerValidationFailure',
       message: 'DNS or IP subjectAltName is required',
     });
-    const stranger = await makeRequest('CN=jane,O=system:nodes', [{ type: 'dns', value: 'a' }]);
-    expect((await signed('stranger', signer, stranger.pem, usages)).failed.message).toContain('common name');
+    const nonNodeRequest = await makeRequest('CN=jane,O=system:nodes', [{ type: 'dns', value: 'a' }]);
+    expect((await signed('stranger', signer, nonNodeRequest.pem, usages)).failed.message).toContain('common name');
   });
 
   test('kube-apiserver-client-kubelet: nodes only, with the usages of a client', async () => {

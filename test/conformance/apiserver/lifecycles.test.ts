@@ -39,9 +39,9 @@ async function replace(path: string, change: (object: Any) => void): Promise<Any
   for (let i = 0; ; i++) {
     const object: Any = await cluster.must(200, 'GET', path);
     change(object);
-    const answer = await cluster.call('PUT', path, object);
-    if (answer.code === 200) return answer.body;
-    expect(answer.code, JSON.stringify(answer.body)).toBe(409);
+    const response = await cluster.call('PUT', path, object);
+    if (response.code === 200) return response.body;
+    expect(response.code, JSON.stringify(response.body)).toBe(409);
     expect(i).toBeLessThan(20);
   }
 }
@@ -55,16 +55,16 @@ describe('lives', () => {
       const path = row.path.replace('NS', namespace);
       const selector = 'labelSelector=e2e%3Dyes';
 
-      const made: Any = await must(201, 'POST', path, text);
-      const one = `${path}/${made.metadata.name}`;
-      expect(made.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
-      const watching = await watch(`${path}?watch=1&${selector}&resourceVersion=${made.metadata.resourceVersion}`);
+      const created: Any = await must(201, 'POST', path, text);
+      const one = `${path}/${created.metadata.name}`;
+      expect(created.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
+      const watching = await watch(`${path}?watch=1&${selector}&resourceVersion=${created.metadata.resourceVersion}`);
 
       const read: Any = await must(200, 'GET', one);
-      expect(read.metadata.uid).toBe(made.metadata.uid);
+      expect(read.metadata.uid).toBe(created.metadata.uid);
       for (const key of Object.keys(row.object)) expect(read, `field ${key}`).toHaveProperty(key);
       const listed: Any = await must(200, 'GET', `${path}?${selector}`);
-      expect(listed.items.map((item: Any) => item.metadata.name)).toEqual([made.metadata.name]);
+      expect(listed.items.map((item: Any) => item.metadata.name)).toEqual([created.metadata.name]);
       if (namespace) {
         const everywhere: Any = await must(
           200,
@@ -89,7 +89,7 @@ describe('lives', () => {
       });
       expect(updated.metadata.annotations).toMatchObject({ patched: 'true', updated: 'true' });
       await seen(watching, 'MODIFIED', ({ metadata }) => metadata.annotations?.['updated'] === 'true');
-      const stale: Any = await must(409, 'PUT', one, made);
+      const stale: Any = await must(409, 'PUT', one, created);
       expect(stale.reason).toBe('Conflict');
 
       if (row.status) {

@@ -26,7 +26,7 @@ let api: ApiServer;
 let web: Server;
 /** The "address:port" of each connection from the node, and each path requested from the pods. */
 const dialled: string[] = [];
-const asked: string[] = [];
+const requests: string[] = [];
 
 interface Thing {
   apiVersion: string;
@@ -46,7 +46,7 @@ interface Review {
 }
 
 /** The webhook's responses on its three paths. */
-function answer(path: string, { apiVersion, kind, request }: Review): object {
+function respond(path: string, { apiVersion, kind, request }: Review): object {
   const { uid, object, objects = [], desiredAPIVersion } = request;
   if (path === '/convert') {
     const convertedObjects = objects.map((thing) => ({
@@ -85,10 +85,10 @@ beforeAll(async () => {
       text += String(chunk);
     });
     message.on('end', () => {
-      asked.push(`${message.headers.host}${message.url}`);
+      requests.push(`${message.headers.host}${message.url}`);
       const { pathname } = new URL(message.url ?? '/', 'http://pod');
       const body = JSON.parse(text);
-      const found = pathname === '/scheduler/filter' ? filter(body) : answer(pathname, body);
+      const found = pathname === '/scheduler/filter' ? filter(body) : respond(pathname, body);
       out.setHeader('content-type', 'application/json').end(JSON.stringify(found));
     });
   });
@@ -158,8 +158,8 @@ async function call(method: string, path: string, body?: object, type = 'applica
     }),
   );
   // biome-ignore lint/suspicious/noExplicitAny: tests read answers of every shape
-  const answered: { code: number; body: any } = { code: response.status, body: await response.json() };
-  return { ...answered, warning: response.headers.get('warning') };
+  const result: { code: number; body: any } = { code: response.status, body: await response.json() };
+  return { ...result, warning: response.headers.get('warning') };
 }
 
 async function until(holds: () => Promise<boolean>): Promise<void> {
@@ -204,7 +204,7 @@ async function scale(replicas: number): Promise<void> {
 test('a Service of running pods', { timeout: 60_000 }, async () => {
   const labels = { app: 'hook' };
   const container = { name: 'main', image: 'hook', ports: [{ name: 'hooks', containerPort: 9443 }] };
-  const made = await call('POST', deployments, {
+  const created = await call('POST', deployments, {
     metadata: { name: 'hook' },
     spec: {
       replicas: 0,
@@ -212,7 +212,7 @@ test('a Service of running pods', { timeout: 60_000 }, async () => {
       template: { metadata: { labels }, spec: { containers: [container] } },
     },
   });
-  expect(made.code).toBe(201);
+  expect(created.code).toBe(201);
   const exposed = await call('POST', '/api/v1/namespaces/default/services', {
     metadata: { name: 'hook' },
     spec: { selector: labels, ports: [{ port: 8443, targetPort: 'hooks' }] },
@@ -230,9 +230,9 @@ test('mutates and validates', { timeout: 60_000 }, async () => {
     metadata: { name: 'v' },
     webhooks: [webhook('validating', '/validate')],
   });
-  let turn = 0;
-  await until(async () => (await create(`probe-${turn++}`)).body.data?.seen !== undefined);
-  asked.length = 0;
+  let attempt = 0;
+  await until(async () => (await create(`probe-${attempt++}`)).body.data?.seen !== undefined);
+  requests.length = 0;
   dialled.length = 0;
   const good = await create('good');
   expect(good.body.data).toEqual({ seen: 'by a pod' });
@@ -242,7 +242,7 @@ test('mutates and validates', { timeout: 60_000 }, async () => {
     code: 400,
     body: { message: 'admission webhook "validating.example.com" denied the request: a pod says no' },
   });
-  expect(new Set(asked)).toEqual(
+  expect(new Set(requests)).toEqual(
     new Set(['hook.default.svc/mutate?timeout=10s', 'hook.default.svc/validate?timeout=10s']),
   );
   // addresses of pods and the port that the Service's name stands for
@@ -311,7 +311,7 @@ test('converts objects of a custom resource', { timeout: 60_000 }, async () => {
   const rope = { apiVersion: 'sea.example.com/v1', kind: 'Rope', metadata: { name: 'long' }, spec: { size: 7 } };
   await until(async () => (await call('POST', ropes('v1'), rope)).code === 201);
   expect((await call('GET', `${ropes('v2')}/long`)).body.spec).toEqual({ length: 7 });
-  expect(asked.at(-1)).toBe('hook.default.svc/convert?timeout=30s');
+  expect(requests.at(-1)).toBe('hook.default.svc/convert?timeout=30s');
 });
 
 test('influences scheduling as an extender', { timeout: 60_000 }, async () => {
@@ -324,17 +324,17 @@ extenders: [{urlPrefix: 'http://hook.default.svc:8443/scheduler', filterVerb: fi
   const run = (name: string) =>
     call('POST', pods, { metadata: { name }, spec: { containers: [{ name: 'main', image: 'nginx' }] } });
   const read = async (name: string) => (await call('GET', `${pods}/${name}`)).body;
-  let turn = 0;
+  let attempt = 0;
   // The extender is not called until the configuration takes effect.
   await until(async () => {
-    await run(`bad-${turn}`);
+    await run(`bad-${attempt}`);
     await until(async () => {
-      const { spec, status } = await read(`bad-${turn}`);
+      const { spec, status } = await read(`bad-${attempt}`);
       return spec.nodeName !== undefined || status.conditions !== undefined;
     });
-    return (await read(`bad-${turn++}`)).spec.nodeName === undefined;
+    return (await read(`bad-${attempt++}`)).spec.nodeName === undefined;
   });
-  const [scheduled] = (await read(`bad-${turn - 1}`)).status.conditions;
+  const [scheduled] = (await read(`bad-${attempt - 1}`)).status.conditions;
   expect(scheduled).toMatchObject({ type: 'PodScheduled', reason: 'Unschedulable' });
   expect(scheduled.message).toMatch(/^0\/1 nodes are available: 1 not for this pod\./);
   await run('good');

@@ -168,8 +168,8 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     running.add(etcd);
     try {
       for (let i = 0; i < 100; i++) {
-        const answer = await fetch(`${url}/health`).catch(() => undefined);
-        if (answer?.ok) break;
+        const response = await fetch(`${url}/health`).catch(() => undefined);
+        if (response?.ok) break;
         await new Promise((resolve) => setTimeout(resolve, 100));
       }
       const { child, exit } = await serve(`--etcd-servers=${url}`, '--hollow-nodes=1');

@@ -23,10 +23,10 @@ describe('typed calls in each group', () => {
 
   test('core', async () => {
     const core = api(k8s.CoreV1Api);
-    const made = await core.createNamespacedConfigMap({ namespace, body: { metadata, data: { a: 'b' } } });
-    expect(made.metadata?.creationTimestamp).toBeInstanceOf(Date);
-    made.data = { a: 'c' };
-    const replaced = await core.replaceNamespacedConfigMap({ name: 'x', namespace, body: made });
+    const created = await core.createNamespacedConfigMap({ namespace, body: { metadata, data: { a: 'b' } } });
+    expect(created.metadata?.creationTimestamp).toBeInstanceOf(Date);
+    created.data = { a: 'c' };
+    const replaced = await core.replaceNamespacedConfigMap({ name: 'x', namespace, body: created });
     expect(replaced.data).toEqual({ a: 'c' });
     const list = await core.listNamespacedConfigMap({ namespace, fieldSelector: 'metadata.name=x' });
     expect(list.items.map((item) => item.metadata?.name)).toEqual(['x']);
@@ -39,11 +39,11 @@ describe('typed calls in each group', () => {
 
   test('apps, batch, autoscaling, policy', async () => {
     const apps = api(k8s.AppsV1Api);
-    const made = await apps.createNamespacedDeployment({
+    const created = await apps.createNamespacedDeployment({
       namespace,
       body: { metadata, spec: { replicas: 1, selector: { matchLabels: labels }, template } },
     });
-    expect(made.spec?.strategy?.rollingUpdate?.maxSurge).toBe('25%');
+    expect(created.spec?.strategy?.rollingUpdate?.maxSurge).toBe('25%');
     // The Deployment controller writes status concurrently, so conflicts are retried.
     const scaled = await eventually(async () => {
       const scale = await apps.readNamespacedDeploymentScale({ name: 'x', namespace });
@@ -128,12 +128,12 @@ describe('typed calls in each group', () => {
         subjects: [{ kind: 'User', apiGroup: 'rbac.authorization.k8s.io', name: 'jane' }],
       },
     });
-    const ask = (verb: string) =>
+    const review = (verb: string) =>
       api(k8s.AuthorizationV1Api).createSubjectAccessReview({
         body: { spec: { user: 'jane', resourceAttributes: { namespace, verb, resource: 'pods' } } },
       });
-    await eventually(async () => (await ask('get')).status?.allowed);
-    expect((await ask('delete')).status?.allowed).toBe(false);
+    await eventually(async () => (await review('get')).status?.allowed);
+    expect((await review('delete')).status?.allowed).toBe(false);
     const who = await api(k8s.AuthenticationV1Api).createSelfSubjectReview({ body: {} });
     expect(who.status?.userInfo?.username).toBe('kubernetes-admin');
     const token = await api(k8s.CoreV1Api).createNamespacedServiceAccountToken({
@@ -272,10 +272,10 @@ describe('streams', () => {
       if (file) own.loadFromFile(file);
       else own.loadFromString(client.cluster.kubeconfig);
       const streams = { output: new PassThrough(), error: new PassThrough(), input: new PassThrough() };
-      const said = { output: '', error: '' };
+      const output = { output: '', error: '' };
       for (const name of ['output', 'error'] as const)
         streams[name].on('data', (chunk) => {
-          said[name] += String(chunk);
+          output[name] += String(chunk);
         });
       await new k8s.PortForward(own).portForward(
         namespace,
@@ -286,7 +286,7 @@ describe('streams', () => {
         streams.input,
       );
       streams.input.write('hello');
-      return said;
+      return output;
     };
     try {
       const listening = await forward(join(folder, 'listening'), 80);

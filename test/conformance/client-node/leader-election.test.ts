@@ -66,8 +66,8 @@ describe('leader election over a Lease', () => {
     const late = now + 60_000;
     const second = await Promise.all(others.map((who) => codeOf(replace(claim(who, late, renewed)))));
     expect([...second].sort()).toEqual([200, 409, 409]);
-    const heir = others[second.indexOf(200)] as string;
-    expect((await read()).spec).toMatchObject({ holderIdentity: heir, leaseTransitions: 1 });
+    const successor = others[second.indexOf(200)] as string;
+    expect((await read()).spec).toMatchObject({ holderIdentity: successor, leaseTransitions: 1 });
     expect(await codeOf(replace(claim(leader, late + 1000, renewed)))).toBe(409);
 
     // The leader releases the Lease, as with ReleaseOnCancel, and the next takes over immediately.

@@ -102,10 +102,10 @@ test("Garbage collector should not delete dependents that have both valid owner 
 test('Garbage collector should not be blocked by dependency circle', async () => {
   const ns = await cluster.namespace();
   const path = core(ns, 'pods');
-  const made: Any[] = [];
-  for (const name of ['pod1', 'pod2', 'pod3']) made.push(await must(201, 'POST', path, bare(name)));
-  for (const [i, { metadata }] of made.entries()) {
-    const ownerReferences = [reference(made[(i + 2) % 3], 'Pod', { blockOwnerDeletion: true })];
+  const created: Any[] = [];
+  for (const name of ['pod1', 'pod2', 'pod3']) created.push(await must(201, 'POST', path, bare(name)));
+  for (const [i, { metadata }] of created.entries()) {
+    const ownerReferences = [reference(created[(i + 2) % 3], 'Pod', { blockOwnerDeletion: true })];
     await must(200, 'PATCH', `${path}/${metadata.name}`, { metadata: { ownerReferences } }, mergePatch);
   }
   await remove(`${path}/pod1`, 'Foreground');

@@ -46,7 +46,7 @@ describe('Jobs', () => {
     const { name } = pod.metadata;
     await must(201, 'POST', `${core(ns, 'pods')}/${name}/eviction`, { metadata: { name } });
     await podsWhen(ns, 'evicted', (pods) => allReady(1)(pods) && pods[0].metadata.name !== name);
-    const { body } = await until(`${jobs(ns)}/evicted`, (answer) => answer.body.status.ready === 1);
+    const { body } = await until(`${jobs(ns)}/evicted`, (response) => response.body.status.ready === 1);
     expect([body.status.failed, conditionOf(body, 'Failed')]).toEqual([undefined, undefined]);
   });
 
@@ -141,6 +141,6 @@ describe('CronJobs', () => {
     const { uid } = body.status.active[0];
     await minute();
     await active(ns, 'replace', (list) => list.length === 1 && list[0].uid !== uid);
-    await until(jobs(ns), (answer) => answer.body.items.length === 1);
+    await until(jobs(ns), (response) => response.body.items.length === 1);
   });
 });

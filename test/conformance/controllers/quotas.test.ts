@@ -87,22 +87,22 @@ test('ResourceQuota should create a ResourceQuota and capture the life of a serv
   await used({ services: '0', 'services.nodeports': '0' });
 });
 
-const asking = (name: string, requests: object, more: object = {}) =>
+const requesting = (name: string, requests: object, more: object = {}) =>
   bare(name, { containers: [{ name: 'c', image: 'nginx', resources: { requests, ...more } }] });
 
 test('ResourceQuota should create a ResourceQuota and capture the life of a pod.', async () => {
   const { ns, used } = await quota();
   const path = core(ns, 'pods');
   await used({ pods: '0', cpu: '0' });
-  const asked = { cpu: '500m', memory: '252Mi', 'ephemeral-storage': '30Gi' };
-  await must(201, 'POST', path, asking('fits', asked));
+  const requested = { cpu: '500m', memory: '252Mi', 'ephemeral-storage': '30Gi' };
+  await must(201, 'POST', path, requesting('fits', requested));
   const counted = { pods: '1', cpu: '500m', memory: '252Mi', 'requests.ephemeral-storage': '30Gi' };
   await used(counted);
   const refused = await must(
     403,
     'POST',
     path,
-    asking('large', { ...asked, cpu: '600m', 'ephemeral-storage': '10Gi' }),
+    requesting('large', { ...requested, cpu: '600m', 'ephemeral-storage': '10Gi' }),
   );
   expect(refused.message).toBe(
     'pods "large" is forbidden: exceeded quota: quota, requested: cpu=600m,memory=252Mi, used: cpu=500m,memory=252Mi, limited: cpu=1,memory=500Mi',
@@ -162,7 +162,7 @@ async function scoped(scopes: [string, string], pods: Any[]): Promise<void> {
 }
 
 test('ResourceQuota should verify ResourceQuota with best effort scope.', () =>
-  scoped(['BestEffort', 'NotBestEffort'], [bare('free'), asking('paid', { cpu: '100m' })]));
+  scoped(['BestEffort', 'NotBestEffort'], [bare('free'), requesting('paid', { cpu: '100m' })]));
 
 test('ResourceQuota should verify ResourceQuota with terminating scopes.', () =>
   scoped(['Terminating', 'NotTerminating'], [bare('short', { activeDeadlineSeconds: 3600 }), bare('long')]));

@@ -56,9 +56,9 @@ async function keepsStatus(ns: string, path: string): Promise<void> {
 /** A pod that was there first is adopted, and released when its label changes. */
 async function adoptsAndReleases(ns: string, path: string, workload: object): Promise<void> {
   const orphan = await must(201, 'POST', core(ns, 'pods'), bare('pod'));
-  const made = await must(201, 'POST', path, workload);
+  const created = await must(201, 'POST', path, workload);
   const one = `${core(ns, 'pods')}/pod`;
-  await until(one, ({ body }) => owner(body)?.uid === made.metadata.uid);
+  await until(one, ({ body }) => owner(body)?.uid === created.metadata.uid);
   expect(uids(await podsWhen(ns, 'pod', allReady(1)))).toEqual([orphan.metadata.uid]);
   await must(200, 'PATCH', one, { metadata: { labels: { app: 'free' } } }, mergePatch);
   await until(one, ({ body }) => owner(body) === undefined);
@@ -81,13 +81,13 @@ describe('Deployments', () => {
     const watching = await cluster.watch(`${core(ns, 'pods')}?watch=1&resourceVersion=${metadata.resourceVersion}`);
     await must(200, 'PATCH', `${path}/again`, { spec: { template: template('again', 'nginx:1.27') } }, mergePatch);
     const old = new Set<string>();
-    for (let gone = 0, made = 0; made < 2; ) {
+    for (let gone = 0, created = 0; created < 2; ) {
       const { type, object } = await watching.next();
       if (object.spec.containers[0].image === 'nginx:1.26') old.add(object.metadata.name);
-      else if (type === 'ADDED') made++;
+      else if (type === 'ADDED') created++;
       if (type === 'DELETED') gone++;
       // Never a new pod beside an old one.
-      if (made > 0) expect([gone, old.size]).toEqual([2, 2]);
+      if (created > 0) expect([gone, old.size]).toEqual([2, 2]);
     }
     watching.stop();
     await podsWhen(ns, 'again', allReady(2, 'nginx:1.27'));
@@ -102,7 +102,7 @@ describe('Deployments', () => {
     const deployment = set('roll', { replicas: 1, template: template('roll', 'nginx:1.27') });
     await must(201, 'POST', apps(ns, 'deployments'), deployment);
     await podsWhen(ns, 'roll', allReady(1, 'nginx:1.27'));
-    const { body } = await until(`${apps(ns, 'replicasets')}/roll`, (answer) => answer.body.status.replicas === 0);
+    const { body } = await until(`${apps(ns, 'replicasets')}/roll`, (response) => response.body.status.replicas === 0);
     expect([body.metadata.uid, owner(body).name]).toEqual([replicaSet.metadata.uid, 'roll']);
   });
 
@@ -149,7 +149,7 @@ describe('Deployments', () => {
     await podsWhen(ns, 'over', allReady(1, 'nginx:1.27'));
     const { body } = await until(
       apps(ns, 'replicasets'),
-      (answer) => answer.body.items.filter((item: Any) => item.spec.replicas > 0).length === 1,
+      (response) => response.body.items.filter((item: Any) => item.spec.replicas > 0).length === 1,
     );
     expect(body.items).toHaveLength(3);
   });
@@ -171,7 +171,7 @@ describe('Deployments', () => {
     expect((await must(200, 'GET', '/apis/apps/v1/deployments?labelSelector=seen%3Dyes')).items).toHaveLength(1);
     const { body } = await until(
       one,
-      (answer) => conditionOf(answer.body, 'Progressing')?.reason === 'NewReplicaSetAvailable',
+      (response) => conditionOf(response.body, 'Progressing')?.reason === 'NewReplicaSetAvailable',
     );
     body.spec.replicas = 1;
     delete body.metadata.resourceVersion;
@@ -263,13 +263,13 @@ describe('ReplicationControllers', () => {
     await must(201, 'POST', core(ns, 'resourcequotas'), { metadata: { name: 'two' }, spec: { hard: { pods: '2' } } });
     await until(`${core(ns, 'resourcequotas')}/two`, ({ body }) => body.status.hard?.pods === '2');
     await must(201, 'POST', core(ns, 'replicationcontrollers'), controller('condition-test', 3));
-    const { body } = await until(one, (answer) => conditionOf(answer.body, 'ReplicaFailure')?.status === 'True');
+    const { body } = await until(one, (response) => conditionOf(response.body, 'ReplicaFailure')?.status === 'True');
     expect(conditionOf(body, 'ReplicaFailure')).toMatchObject({
       reason: 'FailedCreate',
       message: expect.stringContaining('exceeded quota: two, requested: pods=1, used: pods=2, limited: pods=2'),
     });
     await must(200, 'PATCH', one, { spec: { replicas: 2 } }, mergePatch);
-    await until(one, (answer) => conditionOf(answer.body, 'ReplicaFailure') === undefined);
+    await until(one, (response) => conditionOf(response.body, 'ReplicaFailure') === undefined);
   });
 
   test('ReplicationController should test the lifecycle of a ReplicationController', async () => {

@@ -45,9 +45,9 @@ describe('endpoints', () => {
       const pods = await podsWhen(ns, 'web', allReady(2));
       const wanted = pods.map((pod) => `${pod.status.podIP}:${pod.spec.containers[0].ports[0].containerPort}`).sort();
       const all = (found: string[]) => found.join() === wanted.join();
-      await until(`${core(ns, 'endpoints')}/web`, (answer) => all(inEndpoints(answer)));
+      await until(`${core(ns, 'endpoints')}/web`, (response) => all(inEndpoints(response)));
       // One slice for each port that the name stands for.
-      const { body } = await until(slices(ns, 'web'), (answer) => all(inSlices(answer)));
+      const { body } = await until(slices(ns, 'web'), (response) => all(inSlices(response)));
       expect(body.items).toHaveLength(2);
       for (const { endpoints } of body.items)
         expect(endpoints[0]).toMatchObject({ conditions: { ready: true }, targetRef: { kind: 'Pod', namespace: ns } });
@@ -61,11 +61,11 @@ describe('endpoints', () => {
       const ns = await cluster.namespace();
       await must(201, 'POST', core(ns, 'services'), service('empty'));
       await until(`${core(ns, 'endpoints')}/empty`, ({ code }) => code === 200);
-      const { body } = await until(slices(ns, 'empty'), (answer) => answer.body.items.length === 1);
+      const { body } = await until(slices(ns, 'empty'), (response) => response.body.items.length === 1);
       expect(body.items[0].endpoints ?? []).toEqual([]);
       await must(200, 'DELETE', `${core(ns, 'services')}/empty`);
       await until(`${core(ns, 'endpoints')}/empty`, ({ code }) => code === 404);
-      await until(slices(ns, 'empty'), (answer) => answer.body.items.length === 0);
+      await until(slices(ns, 'empty'), (response) => response.body.items.length === 0);
     });
 
   // Checks only that every Service gets endpoints. Benchmarks measure the latency.
@@ -78,7 +78,7 @@ describe('endpoints', () => {
       names.map((name) => must(201, 'POST', core(ns, 'services'), service(name, { selector: { app: 'busy' } }))),
     );
     for (const name of names)
-      await until(`${core(ns, 'endpoints')}/${name}`, (answer) => inEndpoints(answer).length === 1);
+      await until(`${core(ns, 'endpoints')}/${name}`, (response) => inEndpoints(response).length === 1);
   });
 });
 
@@ -88,7 +88,7 @@ test('ServiceAccounts should guarantee kube-root-ca.crt exist in any namespace',
   const isWhole = ({ code, body }: Any) => code === 200 && /BEGIN CERTIFICATE/.test(body.data?.['ca.crt']);
   const { metadata } = (await until(one, isWhole)).body;
   await must(200, 'DELETE', one);
-  await until(one, (answer) => isWhole(answer) && answer.body.metadata.uid !== metadata.uid);
+  await until(one, (response) => isWhole(response) && response.body.metadata.uid !== metadata.uid);
   await must(200, 'PATCH', one, { data: { 'ca.crt': '' } }, mergePatch);
   await until(one, isWhole);
 });

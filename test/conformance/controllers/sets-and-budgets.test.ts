@@ -87,9 +87,9 @@ describe('daemon sets', () => {
     await kubectl(ns, 'rollout undo ds/back');
     expect(await kubectl(ns, 'rollout status ds/back --timeout=30s')).toContain('successfully rolled out');
     const after = await podsWhen(ns, 'back', allReady(3, 'nginx:1.26'));
-    const kept = uids(during).filter((uid) => uids(before).includes(uid));
-    expect(kept.length).toBe(2);
-    expect(uids(after)).toEqual(expect.arrayContaining(kept));
+    const retained = uids(during).filter((uid) => uids(before).includes(uid));
+    expect(retained.length).toBe(2);
+    expect(uids(after)).toEqual(expect.arrayContaining(retained));
   });
 
   test('Daemon set [Serial] should list and delete a collection of DaemonSets', async () => {
@@ -118,7 +118,7 @@ describe('daemon sets', () => {
     // The set takes a new look at itself, and its pods stay.
     const { body } = await until(
       path,
-      (answer) => answer.body.items?.length === 1 && !answer.body.items[0].metadata.labels.mark,
+      (response) => response.body.items?.length === 1 && !response.body.items[0].metadata.labels.mark,
     );
     expect(body.items[0]).toMatchObject({ revision: 1, data: own.data });
   });
@@ -174,7 +174,7 @@ describe('stateful sets', () => {
     await must(200, 'PATCH', one, { spec: { template: template('phased', 'nginx:1.27') } }, mergePatch);
     const { body } = await until(
       one,
-      (answer) => answer.body.status.updateRevision !== answer.body.status.currentRevision,
+      (response) => response.body.status.updateRevision !== response.body.status.currentRevision,
     );
     expect(body.status.updatedReplicas ?? 0).toBe(0);
     await must(200, 'PATCH', one, { spec: partition(2) }, mergePatch);
@@ -188,7 +188,7 @@ describe('stateful sets', () => {
       await must(200, 'PATCH', one, { spec: partition(from) }, mergePatch);
       await when(wanted);
     }
-    await until(one, (answer) => answer.body.status.currentRevision === body.status.updateRevision);
+    await until(one, (response) => response.body.status.currentRevision === body.status.updateRevision);
     expect(await kubectl(ns, 'rollout status sts/phased')).toContain('partitioned roll out complete: 3 new pods');
     expect(await kubectl(ns, 'rollout history sts/phased')).toMatch(/^1 +<none>\n2 +<none>$/m);
     await kubectl(ns, 'rollout undo sts/phased');
@@ -212,7 +212,7 @@ describe('stateful sets', () => {
     expect(patched.status.conditions).toContainEqual(expect.objectContaining(condition));
     // The controller leaves it there when it counts again.
     await must(200, 'PATCH', `${path}/status`, { spec: { template: template('status', 'nginx:1.27') } }, mergePatch);
-    const { body } = await until(`${path}/status`, (answer) => answer.body.status.observedGeneration === 2);
+    const { body } = await until(`${path}/status`, (response) => response.body.status.observedGeneration === 2);
     expect(body.status.conditions).toContainEqual(expect.objectContaining(condition));
   });
 });
@@ -263,7 +263,7 @@ describe('disruption budgets', () => {
     const ns = await cluster.namespace();
     await must(201, 'POST', budgets(ns), budget('seen', { minAvailable: 1 }));
     await pods(ns, 'seen', 3);
-    const { body } = await until(`${budgets(ns)}/seen`, (answer) => answer.body.status?.currentHealthy === 3);
+    const { body } = await until(`${budgets(ns)}/seen`, (response) => response.body.status?.currentHealthy === 3);
     expect(body.status).toMatchObject({ desiredHealthy: 1, expectedPods: 3, disruptionsAllowed: 2 });
   });
 

@@ -49,7 +49,7 @@ async function define(versions: object[], more: { kind?: string; group?: string 
   const group = more.group ?? `g${count}.example.com`;
   const kind = more.kind ?? `Foo${count}`;
   const plural = `${kind.toLowerCase()}s`;
-  const made = await must(201, 'POST', base, {
+  const created = await must(201, 'POST', base, {
     metadata: { name: `${plural}.${group}`, labels: { e2e: 'yes' } },
     spec: {
       group,
@@ -64,7 +64,15 @@ async function define(versions: object[], more: { kind?: string; group?: string 
   const first = (versions[0] as { name: string }).name;
   const path = `/apis/${group}/${first}/namespaces/default/${plural}`;
   await until(path, ({ code }) => code === 200);
-  return { made, definition: `${base}/${plural}.${group}`, group, kind, plural, path, apiVersion: `${group}/${first}` };
+  return {
+    made: created,
+    definition: `${base}/${plural}.${group}`,
+    group,
+    kind,
+    plural,
+    path,
+    apiVersion: `${group}/${first}`,
+  };
 }
 
 /** The schema that OpenAPI v3 publishes for a kind, once it does (or once it no longer does). */
@@ -108,8 +116,8 @@ describe('publishing', () => {
   test(`${prefix} works for CRD preserving unknown fields at the schema root`, async () => {
     const { group, kind, path, apiVersion } = await define([version('v1', anything)]);
     expect((await published(group, 'v1', kind))['x-kubernetes-preserve-unknown-fields']).toBe(true);
-    const made = await must(201, 'POST', path, { apiVersion, kind, metadata: { name: 'a' }, free: { form: 1 } });
-    expect(made.free).toEqual({ form: 1 });
+    const created = await must(201, 'POST', path, { apiVersion, kind, metadata: { name: 'a' }, free: { form: 1 } });
+    expect(created.free).toEqual({ form: 1 });
   });
 
   test(`${prefix} works for CRD preserving unknown fields in an embedded object`, async () => {
@@ -234,9 +242,9 @@ describe('definitions', () => {
     const { definition, path, apiVersion, kind } = await define([
       version('v1', schema({ a: { type: 'string', default: 'A' }, b: { type: 'string' } })),
     ]);
-    const made = await must(201, 'POST', path, { apiVersion, kind, metadata: { name: 'x' } });
-    expect(made).toMatchObject({ a: 'A' });
-    expect(made.b).toBeUndefined();
+    const created = await must(201, 'POST', path, { apiVersion, kind, metadata: { name: 'x' } });
+    expect(created).toMatchObject({ a: 'A' });
+    expect(created.b).toBeUndefined();
     await must(
       200,
       'PATCH',

@@ -117,8 +117,10 @@ export function revisedSchema(random: Random, schema: Schema): Schema {
   const items = itemsOf(schema);
   if (items) revised.items = revisedSchema(random, items);
   if (schema.properties) {
-    const kept = Object.entries(schema.properties).filter(([name]) => name.length > 1 || chance(random, 0.8));
-    revised.properties = Object.fromEntries(kept.map(([name, property]) => [name, revisedSchema(random, property)]));
+    const retained = Object.entries(schema.properties).filter(([name]) => name.length > 1 || chance(random, 0.8));
+    revised.properties = Object.fromEntries(
+      retained.map(([name, property]) => [name, revisedSchema(random, property)]),
+    );
   } else if (chance(random, 0.2)) constrain(random, revised);
   else if (chance(random, 0.25)) Object.assign(revised, { default: randomValue(random, schema, 0) });
   return revised;

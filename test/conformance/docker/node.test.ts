@@ -110,7 +110,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     expect.poll(() => kubectl(args), { timeout: 100_000, interval: 500 }).toMatch(expected);
 
   /** Sends a request from a pod to the Service's DNS name. */
-  const answers = () =>
+  const expectResponse = () =>
     eventually(
       ['exec', 'client', '--', 'sh', '-c', 'printf "GET /index.html HTTP/1.0\\r\\n\\r\\n" | nc -w 5 web 80'],
       /^web-\w+-\w+$/m,
@@ -141,7 +141,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     // Pods with CSI volumes are scheduled on other nodes.
     const disks = ['get', 'csinode', 'docker-1', '-o', 'jsonpath={.spec.drivers[0].allocatable.count}'];
     expect(await kubectl(disks)).toBe('0');
-    await answers();
+    await expectResponse();
     expect(await kubectl(['logs', 'deployment/web'])).toContain('serving');
     expect(await kubectl(['exec', '-i', 'client', '--', 'tr', 'a-z', 'A-Z'], 'hello')).toBe('HELLO');
     expect(await kubectl(['exec', 'client', '--', 'nslookup', 'kubernetes.default.svc.cluster.local'])).toContain(
@@ -153,10 +153,10 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
   test('a Service routes to pods on all hosts', async () => {
     const nodes = ['get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].spec.nodeName}'];
     expect((await kubectl(nodes)).split(' ').sort()).toEqual(['docker-1', 'docker-2']);
-    const ask =
+    const script =
       'for i in $(seq 20); do printf "GET /index.html HTTP/1.0\\r\\n\\r\\n" | nc -w 5 web 80 | grep web-; done';
     const names = async (from: string) =>
-      new Set((await kubectl(['exec', from, '--', 'sh', '-c', ask])).match(/^web-\S+/gm)).size;
+      new Set((await kubectl(['exec', from, '--', 'sh', '-c', script])).match(/^web-\S+/gm)).size;
     // a pod also reaches itself through its Service
     for (const from of ['client', 'deployment/web']) await expect.poll(() => names(from), { timeout: 60_000 }).toBe(2);
   });
@@ -186,7 +186,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     await end('SIGKILL');
     await serve();
     await eventually(['get', 'nodes'], /docker-1 +Ready/);
-    await answers();
+    await expectResponse();
     expect(await kubectl(facts)).toBe(before);
   });
 
@@ -198,7 +198,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     await host.start();
     await eventually(['get', 'nodes'], /docker-1 +Ready/);
     await eventually(['get', 'pod', 'client'], /1\/1 +Running/);
-    await answers();
+    await expectResponse();
   });
 
   test('creating and deleting 100 pods leaves nothing on the host', { timeout: 600_000 }, async () => {

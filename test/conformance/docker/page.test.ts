@@ -102,10 +102,10 @@ for (const place of places)
       const { execFile } = await import('node:child_process');
       const args = ['--target', String(pid), '--net', process.execPath, '-e', program];
       const env = { CA: plan.pki?.authority.certificate };
-      const said = await new Promise<string>((resolve) => {
+      const output = await new Promise<string>((resolve) => {
         execFile('nsenter', args, { env, timeout: 30_000 }, (_, stdout, stderr) => resolve(stdout || stderr));
       });
-      expect(JSON.parse(said)).toEqual({ path: '/api', from: 'Bearer pod' });
+      expect(JSON.parse(output)).toEqual({ path: '/api', from: 'Bearer pod' });
       expect(commands.some((command) => command.includes('/containers/create'))).toBe(true);
     });
 
@@ -121,9 +121,9 @@ for (const place of places)
       // An ARP request from node-1.
       const arp = [8, 6, 0, 1, 8, 0, 6, 4, 0, 1, ...mac('172.18.0.2'), ...own, 0, 0, 0, 0, 0, 0, ...its];
       ethernet.send([Uint8Array.of(...Array(6).fill(255), ...mac('172.18.0.2'), ...arp)]);
-      const answers = () => got.filter((frame) => frame[12] === 8 && frame[13] === 6 && frame[21] === 2);
-      await expect.poll(() => answers().length).toBe(1);
-      expect([...(answers()[0] as Uint8Array).slice(22, 32)]).toEqual([...mac(node.ip), ...its]);
+      const replies = () => got.filter((frame) => frame[12] === 8 && frame[13] === 6 && frame[21] === 2);
+      await expect.poll(() => replies().length).toBe(1);
+      expect([...(replies()[0] as Uint8Array).slice(22, 32)]).toEqual([...mac(node.ip), ...its]);
       ethernet.close();
     });
 

@@ -20,13 +20,13 @@ async function start(...args: string[]): Promise<string[]> {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   running = child;
-  let said = '';
+  let output = '';
   for await (const chunk of child.stdout) {
-    said += String(chunk);
-    const line = /serving the etcd v3 JSON API at (.*)\n/.exec(said);
+    output += String(chunk);
+    const line = /serving the etcd v3 JSON API at (.*)\n/.exec(output);
     if (line?.[1]) return line[1].split(', ');
   }
-  throw new Error(`it ended: ${said}`);
+  throw new Error(`it ended: ${output}`);
 }
 
 function end(signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null> {
@@ -75,11 +75,11 @@ test('serves the gateway on consecutive members, and answers with a length', asy
 /** Runs the command and returns its exit code and the first line of its error. */
 function fail(...args: string[]): Promise<[number | null, string]> {
   const child = spawn(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', ...args]);
-  let said = '';
+  let output = '';
   child.stderr.on('data', (chunk) => {
-    said += String(chunk);
+    output += String(chunk);
   });
-  return new Promise((resolve) => child.once('exit', (code) => resolve([code, said.split('\n')[0] ?? ''])));
+  return new Promise((resolve) => child.once('exit', (code) => resolve([code, output.split('\n')[0] ?? ''])));
 }
 
 test('two processes never share a data directory; what cannot start says why and exits', async () => {

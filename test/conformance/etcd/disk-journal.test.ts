@@ -22,10 +22,10 @@ class Folder implements SegmentFolder {
   remove = async (name: string) => void this.files.delete(name);
 
   async open(name: string): Promise<SegmentFile> {
-    const ask = (what: string) => {
+    const failIfRefused = (what: string) => {
       if (this.refuses === what) throw new Error(`no ${what}`);
     };
-    ask('open');
+    failIfRefused('open');
     const file = this.files.get(name) ?? { bytes: new Uint8Array() };
     this.files.set(name, file);
     return {
@@ -33,11 +33,11 @@ class Folder implements SegmentFolder {
       readAll: () => file.bytes,
       append(bytes) {
         file.bytes = concat([file.bytes, bytes.subarray(0, 10)]);
-        ask('append');
+        failIfRefused('append');
         file.bytes = concat([file.bytes, bytes.subarray(10)]);
       },
       truncate(size) {
-        ask('truncate');
+        failIfRefused('truncate');
         file.bytes = file.bytes.slice(0, size);
       },
       close() {},

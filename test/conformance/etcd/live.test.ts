@@ -123,15 +123,15 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('while a call waits',
 
   /** Sends a blocking call to both sides. The result checks whether they still block, and compares their responses. */
   function waiting(parityCase: ParityCase) {
-    let answered = false;
-    const answers = pair.ask(parityCase).then((shown) => {
-      answered = true;
+    let responded = false;
+    const responses = pair.ask(parityCase).then((shown) => {
+      responded = true;
       return shown;
     });
     return {
-      waits: () => !answered,
+      waits: () => !responded,
       compare: async () => {
-        const [ours, theirs] = await answers;
+        const [ours, theirs] = await responses;
         expect(ours).toEqual(theirs);
         return ours;
       },

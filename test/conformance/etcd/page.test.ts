@@ -39,7 +39,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('a real etcd behind t
   beforeAll(async () => {
     etcd = await startRealEtcd();
     page = await openInvitedPage(clock, {});
-    pretender = createServer((_, answer) => answer.end(version)).listen(0, '127.0.0.1');
+    pretender = createServer((_, response) => response.end(version)).listen(0, '127.0.0.1');
     for (const name of ['zoë', 'ada', 'bob']) await own.client.put(`/registry/pods/${name}`, `{"name":"${name}"}`);
     await own.client.put('/registry/pods/bob', '{"again":true}');
     await own.client.put('history_notes', '[]');

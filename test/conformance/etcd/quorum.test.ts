@@ -17,7 +17,7 @@ const put = (key: string, value: string): ParityCase => ({
 
 const get = { key: b('k') };
 const here = { ...get, serializable: true };
-const stranger = { ID: 5 };
+const unknownId = { ID: 5 };
 calls.push(put('k', 'new'));
 add('txn', 'kv/txn', {
   success: [{ request_put: { key: b('t1'), value: b('x') } }, { request_put: { key: b('t2'), value: b('x') } }],
@@ -31,15 +31,15 @@ add('txn that reads nothing', 'kv/txn', {});
 add('a put that is wrong anyhow', 'kv/put', {});
 add('compaction', 'kv/compaction', { revision: 1 });
 add('grant', 'lease/grant', { TTL: 60 });
-add('revoke', 'lease/revoke', stranger);
+add('revoke', 'lease/revoke', unknownId);
 add('leases', 'lease/leases', {});
-add('time to live', 'lease/timetolive', stranger);
-add('keep alive', 'lease/keepalive', stranger, { lines: 1, patience: 12_000 });
+add('time to live', 'lease/timetolive', unknownId);
+add('keep alive', 'lease/keepalive', unknownId, { lines: 1, patience: 12_000 });
 add('members', 'cluster/member/list', {});
 add('add a member', 'cluster/member/add', { peerURLs: ['http://x:1'] });
 add('add a learner', 'cluster/member/add', { peerURLs: ['http://x:1'], isLearner: true });
 // Member removal and update are omitted: without quorum, etcd blocks on them forever.
-add('promote a stranger', 'cluster/member/promote', stranger);
+add('promote a stranger', 'cluster/member/promote', unknownId);
 add('hand over', 'maintenance/transfer-leadership', { targetID: 5 });
 add('alarms', 'maintenance/alarm', {});
 add('raise an alarm', 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: 5 });
@@ -54,7 +54,7 @@ calls.push({ name: 'health', path: '/health', body: '', method: 'GET' });
 
 skipIf(!hasRealEtcd() && 'etcd is not installed').describe('without a quorum', () => {
   let pair: EtcdPair;
-  const answers = new Map<string, ReturnType<EtcdPair['ask']>>();
+  const responses = new Map<string, ReturnType<EtcdPair['ask']>>();
 
   beforeAll(async () => {
     pair = await startEtcdPair(3);
@@ -63,8 +63,8 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('without a quorum', (
     // Wait for the remaining member to notice.
     await new Promise((resolve) => setTimeout(resolve, 3500));
     // Most calls block for seconds, so send them concurrently.
-    for (const call of calls) answers.set(call.name, pair.ask(call));
-    await Promise.allSettled(answers.values());
+    for (const call of calls) responses.set(call.name, pair.ask(call));
+    await Promise.allSettled(responses.values());
   }, 90_000);
 
   afterAll(async () => {
@@ -72,7 +72,7 @@ skipIf(!hasRealEtcd() && 'etcd is not installed').describe('without a quorum', (
   });
 
   test.each(calls)('$name', async ({ name }) => {
-    const [ours, theirs] = (await answers.get(name)) ?? [];
+    const [ours, theirs] = (await responses.get(name)) ?? [];
     expect(ours).toEqual(theirs);
   });
 

@@ -16,18 +16,18 @@ const calls = 10;
 const everything = JSON.stringify({ key: 'AA==', range_end: 'AA==' });
 
 function revisionOf({ body }: Shown): number {
-  const [answer] = body as { header?: { revision?: string } }[];
-  return Number(answer?.header?.revision ?? 0);
+  const [result] = body as { header?: { revision?: string } }[];
+  return Number(result?.header?.revision ?? 0);
 }
 
 /** Empties both, then compares call by call. */
 async function runSequence(pair: EtcdPair, seed: number): Promise<void> {
   const maker = new CallMaker(seededRandom(seed));
-  const made: string[] = [];
+  const history: string[] = [];
   const both = async (call: ParityCase): Promise<Shown> => {
-    made.push(`${call.path} ${call.body}`);
+    history.push(`${call.path} ${call.body}`);
     const [ours, theirs] = await pair.ask(call);
-    expect(ours, `seed ${seed}:\n${made.join('\n')}\n`).toEqual(theirs);
+    expect(ours, `seed ${seed}:\n${history.join('\n')}\n`).toEqual(theirs);
     return ours;
   };
   const start = await both({ name: 'empty it', path: '/v3/kv/deleterange', body: everything });
@@ -37,10 +37,10 @@ async function runSequence(pair: EtcdPair, seed: number): Promise<void> {
   let since = revision + 1;
   for (let i = 0; i < calls; i++) {
     const call = maker.next(revision);
-    const answer = await both(call);
-    revision = Math.max(revision, revisionOf(answer));
+    const result = await both(call);
+    revision = Math.max(revision, revisionOf(result));
     // At the compacted revision, etcd returns the surviving events and ours returns none (docs/etcd.md).
-    if (call.path === '/v3/kv/compaction' && answer.status === 200)
+    if (call.path === '/v3/kv/compaction' && result.status === 200)
       since = Math.max(since, (JSON.parse(call.body) as { revision: number }).revision + 1);
   }
   await both({ name: 'all there is', path: '/v3/kv/range', body: everything });

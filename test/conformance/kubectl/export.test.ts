@@ -14,7 +14,7 @@ import { useKubectl } from './steps.ts';
 const found = findKubectl();
 const binary = found.path ?? '';
 
-const made = `
+const manifests = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: boats.harbour.example}
@@ -120,8 +120,8 @@ skipIf(found.missing).describe('the objects of a sandbox', { timeout: 120_000 },
     // Simulates the installation of the ingress controller with the first Ingress.
     const create = async (path: string, manager: string, object: object) => {
       const headers = { 'content-type': 'application/json', 'user-agent': manager };
-      const answer = await ioOf(sandbox).fetch(path, { method: 'POST', headers, body: JSON.stringify(object) });
-      expect(answer.status).toBe(201);
+      const response = await ioOf(sandbox).fetch(path, { method: 'POST', headers, body: JSON.stringify(object) });
+      expect(response.status).toBe(201);
     };
     const within = '/api/v1/namespaces/ingress-nginx';
     await create('/api/v1/namespaces', 'addon-manager', { metadata: { name: 'ingress-nginx' } });
@@ -132,7 +132,7 @@ skipIf(found.missing).describe('the objects of a sandbox', { timeout: 120_000 },
       'kind: Namespace',
       'kind: ConfigMap',
     ]);
-    for (const file of [made, boat])
+    for (const file of [manifests, boat])
       await expect.poll(() => runKubectl('apply -f file.yaml', ioOf(sandbox, file)), { timeout: 20_000 }).toBe(0);
 
     const { text, command, needs } = await exportManifests(ioOf(sandbox), ['docker.io/library/argo:1']);
@@ -149,8 +149,8 @@ skipIf(found.missing).describe('the objects of a sandbox', { timeout: 120_000 },
     expect(applied.code, applied.output).toBe(0);
     expect(applied.output).toContain('boat.harbour.example/argo created');
 
-    const soon = (args: string, said: string) =>
-      expect.poll(async () => (await kubectl.run(args.split(' '))).output, { timeout: 60_000 }).toBe(said);
+    const soon = (args: string, output: string) =>
+      expect.poll(async () => (await kubectl.run(args.split(' '))).output, { timeout: 60_000 }).toBe(output);
     await soon(
       'get deployment,statefulset,job -n shop -o jsonpath={.items[*].status.readyReplicas}{.items[*].status.succeeded}',
       '2 11',

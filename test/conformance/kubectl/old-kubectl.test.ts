@@ -45,10 +45,10 @@ skipIf(found.missing).describe('multi-step commands', { timeout: 90_000 }, () =>
     const printed = await kubectl.background(
       ['port-forward', 'silent', ':80'],
       /127\.0\.0\.1:\d+ -> 80/,
-      async (begun, heard) => {
-        const port = Number(/127\.0\.0\.1:(\d+)/.exec(begun)?.[1]);
+      async (firstOutput, waitForOutput) => {
+        const port = Number(/127\.0\.0\.1:(\d+)/.exec(firstOutput)?.[1]);
         for (let i = 0; i < 2; i++) expect(await talk(port, 'hello')).toBe('');
-        await heard(/(an error occurred[\s\S]*){2}/);
+        await waitForOutput(/(an error occurred[\s\S]*){2}/);
       },
     );
     expect(printed.match(/Handling connection for \d+/g)).toHaveLength(2);
@@ -65,12 +65,12 @@ skipIf(found.missing).describe('multi-step commands', { timeout: 90_000 }, () =>
       await kubectl.background(
         [...config, 'port-forward', 'silent', ':80'],
         /127\.0\.0\.1:\d+ -> 80/,
-        async (begun) => {
-          const port = Number(/127\.0\.0\.1:(\d+)/.exec(begun)?.[1]);
-          const answers = await Promise.all(['hello', long, 'bye'].map((text) => talk(port, text)));
-          expect(answers.map((text) => text.length)).toEqual([5, 3_000_000, 3]);
-          expect([answers[0], answers[2]]).toEqual(['HELLO', 'BYE']);
-          expect(answers[1]).toBe(long.toUpperCase());
+        async (firstOutput) => {
+          const port = Number(/127\.0\.0\.1:(\d+)/.exec(firstOutput)?.[1]);
+          const responses = await Promise.all(['hello', long, 'bye'].map((text) => talk(port, text)));
+          expect(responses.map((text) => text.length)).toEqual([5, 3_000_000, 3]);
+          expect([responses[0], responses[2]]).toEqual(['HELLO', 'BYE']);
+          expect(responses[1]).toBe(long.toUpperCase());
         },
       );
     } finally {

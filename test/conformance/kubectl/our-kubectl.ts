@@ -110,15 +110,15 @@ async function serveHttp(fetch: KubectlFixture['fetch']): Promise<{ url: string;
       if (typeof value === 'string') headers[name] = value;
     }
     const body = Buffer.concat(chunks);
-    const answer = await fetch(request.url ?? '/', {
+    const result = await fetch(request.url ?? '/', {
       method: request.method ?? 'GET',
       headers,
       ...(body.length > 0 ? { body } : {}),
     });
-    response.writeHead(answer.status, Object.fromEntries(answer.headers));
+    response.writeHead(result.status, Object.fromEntries(result.headers));
     // A watch sends its headers before any event.
     response.flushHeaders();
-    for await (const chunk of (answer.body ?? []) as AsyncIterable<Uint8Array>) {
+    for await (const chunk of (result.body ?? []) as AsyncIterable<Uint8Array>) {
       if (!response.write(chunk) && response.destroyed) break;
     }
     response.end();

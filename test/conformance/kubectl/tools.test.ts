@@ -138,10 +138,10 @@ spec:
       await background(
         [...config, ...forward],
         /-> 81/,
-        async (begun) => {
-          const [first = 0] = await ports(begun);
-          const answers = await Promise.all(['one', 'x'.repeat(200_000), 'two'].map((text) => talk(first, text)));
-          expect(answers).toEqual(['ONE', 'X'.repeat(200_000), 'TWO']);
+        async (firstOutput) => {
+          const [first = 0] = await ports(firstOutput);
+          const responses = await Promise.all(['one', 'x'.repeat(200_000), 'two'].map((text) => talk(first, text)));
+          expect(responses).toEqual(['ONE', 'X'.repeat(200_000), 'TWO']);
         },
         env,
       );
@@ -152,8 +152,8 @@ spec:
     const printed = await background(
       forward,
       /-> 81/,
-      async (begun, waitForOutput) => {
-        const [first = 0] = await ports(begun);
+      async (firstOutput, waitForOutput) => {
+        const [first = 0] = await ports(firstOutput);
         expect(await talk(first, 'hello')).toBe('');
         await waitForOutput(/error forwarding port 80/);
       },
@@ -173,9 +173,9 @@ skipIf(found.missing ?? (others.length === 0 && 'not applicable: no second kubec
   () => {
     for (const program of others)
       test(`${program} creates, applies, gets, patches and deletes`, async () => {
-        const say = async (...args: string[]) => (await run(args, { program })).output;
-        expect(await say('version')).toMatch(/Server Version:.*v?1\.?.*36/);
-        expect(await say('create', 'configmap', 'old', '--from-literal=a=b')).toContain('configmap/old created');
+        const outputOf = async (...args: string[]) => (await run(args, { program })).output;
+        expect(await outputOf('version')).toMatch(/Server Version:.*v?1\.?.*36/);
+        expect(await outputOf('create', 'configmap', 'old', '--from-literal=a=b')).toContain('configmap/old created');
         const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: older}\ndata: {a: b}\n';
         expect((await run(['apply', '-f', '-'], { program, stdin: manifest })).output).toContain(
           'configmap/older created',
@@ -183,15 +183,17 @@ skipIf(found.missing ?? (others.length === 0 && 'not applicable: no second kubec
         expect(
           (await run(['apply', '-f', '-'], { program, stdin: manifest.replace('a: b', 'a: c') })).output,
         ).toContain('configmap/older configured');
-        expect(await say('get', 'configmap', 'older', '-o', 'jsonpath={.data.a}')).toBe('c');
-        expect(await say('patch', 'configmap', 'older', '-p', '{"data":{"x":"y"}}')).toContain('patched');
-        expect(await say('label', 'configmap', 'older', 'tier=back')).toContain('labeled');
-        expect(await say('get', 'nodes')).toMatch(/^node-1 +Ready/m);
-        expect(await say('describe', 'node', 'node-1')).toContain('Kubelet Version');
-        expect(await say('explain', 'pod.spec')).toContain('containers');
-        expect(await say('create', 'deployment', 'old', '--image=nginx')).toContain('deployment.apps/old created');
-        expect(await say('rollout', 'status', 'deployment/old', '--timeout=60s')).toContain('successfully rolled out');
-        expect(await say('delete', 'deployment/old', 'configmap/old', 'configmap/older')).toContain('deleted');
+        expect(await outputOf('get', 'configmap', 'older', '-o', 'jsonpath={.data.a}')).toBe('c');
+        expect(await outputOf('patch', 'configmap', 'older', '-p', '{"data":{"x":"y"}}')).toContain('patched');
+        expect(await outputOf('label', 'configmap', 'older', 'tier=back')).toContain('labeled');
+        expect(await outputOf('get', 'nodes')).toMatch(/^node-1 +Ready/m);
+        expect(await outputOf('describe', 'node', 'node-1')).toContain('Kubelet Version');
+        expect(await outputOf('explain', 'pod.spec')).toContain('containers');
+        expect(await outputOf('create', 'deployment', 'old', '--image=nginx')).toContain('deployment.apps/old created');
+        expect(await outputOf('rollout', 'status', 'deployment/old', '--timeout=60s')).toContain(
+          'successfully rolled out',
+        );
+        expect(await outputOf('delete', 'deployment/old', 'configmap/old', 'configmap/older')).toContain('deleted');
       });
   },
 );

@@ -149,8 +149,8 @@ describe('RuntimeClass', () => {
     const ns = await cluster.namespace();
     const metadata = { name: `class-of-${ns}` };
     await must(201, 'POST', '/apis/node.k8s.io/v1/runtimeclasses', { metadata, handler: 'runc', overhead });
-    const made = await must(201, 'POST', core(ns, 'pods'), bare('classy', { runtimeClassName: metadata.name }));
-    expect(made.spec.overhead).toEqual(overhead?.podFixed);
+    const created = await must(201, 'POST', core(ns, 'pods'), bare('classy', { runtimeClassName: metadata.name }));
+    expect(created.spec.overhead).toEqual(overhead?.podFixed);
     await podsWhen(ns, 'classy', allReady(1));
   });
 });

@@ -10,12 +10,12 @@ const { must, until } = cluster;
 const { podsWhen } = kitOf(cluster);
 
 const resource = 'example.com/fakecpu';
-const asking = (amount: string) => ({
+const requesting = (amount: string) => ({
   containers: [
     { name: 'c', image: 'nginx', resources: { requests: { [resource]: amount }, limits: { [resource]: amount } } },
   ],
 });
-const pod = (name: string, amount: string, more: object = {}) => bare(name, { ...asking(amount), ...more });
+const pod = (name: string, amount: string, more: object = {}) => bare(name, { ...requesting(amount), ...more });
 const unschedulable = (ns: string, name: string, text: string) =>
   until(`${core(ns, 'pods')}/${name}`, ({ body }) => {
     const condition = conditionOf(body, 'PodScheduled');
@@ -25,7 +25,7 @@ let nodes: string[];
 
 /** Both nodes get ten units of an extended resource that only these tests request. */
 beforeAll(async () => {
-  const { body } = await until('/api/v1/nodes', (answer) => answer.body.items?.length === 2);
+  const { body } = await until('/api/v1/nodes', (response) => response.body.items?.length === 2);
   nodes = body.items.map(({ metadata }: Any) => metadata.name);
   for (const node of nodes) {
     await must(
@@ -35,7 +35,7 @@ beforeAll(async () => {
       { status: { capacity: { [resource]: '10' } } },
       mergePatch,
     );
-    await until(`/api/v1/nodes/${node}`, (answer) => answer.body.status.allocatable[resource] === '10');
+    await until(`/api/v1/nodes/${node}`, (response) => response.body.status.allocatable[resource] === '10');
   }
   for (const [name, value] of [
     ['low', 1],

@@ -43,9 +43,9 @@ function real(script: string): ShellResult {
 
 async function ours(script: string): Promise<ShellResult> {
   const { shell } = await openShell();
-  const said = { out: '', err: '' };
+  const output = { out: '', err: '' };
   const into = (stream: 'out' | 'err') => (data: string | Uint8Array) => {
-    said[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
+    output[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
   };
   const code = await shell.run('bash ~/.script < /dev/null', {
     fetch: () => Promise.reject(new Error('no cluster')),
@@ -61,7 +61,7 @@ async function ours(script: string): Promise<ShellResult> {
     stdout: into('out'),
     stderr: into('err'),
   });
-  return { out: said.out, err: bare(said.err, '/home/you/.script'), code };
+  return { out: output.out, err: bare(output.err, '/home/you/.script'), code };
 }
 
 test.each(scripts.map((script, i) => ({ script, number: i + 1 })))('$number: $script', async ({ script }) => {

@@ -31,7 +31,7 @@ export interface Cluster {
   /** A namespace of its own for a test, with its default service account. */
   namespace(): Promise<string>;
   /** Asks until `holds`; returns the last answer. */
-  until(path: string, holds: (answer: Answer) => boolean): Promise<Answer>;
+  until(path: string, holds: (response: Answer) => boolean): Promise<Answer>;
 }
 
 export const mergePatch = 'application/merge-patch+json';
@@ -63,9 +63,9 @@ export function useCluster(options: ServeOptions = plainCluster): Cluster {
     fetch: (path, init = {}) => raw(init.method ?? 'GET', path, init),
     call: callOver(raw),
     async must(code, method, path, body, type) {
-      const answer = await cluster.call(method, path, body, type === undefined ? {} : { 'content-type': type });
-      expect(answer.code, `${method} ${path}: ${JSON.stringify(answer.body).slice(0, 600)}`).toBe(code);
-      return answer.body;
+      const response = await cluster.call(method, path, body, type === undefined ? {} : { 'content-type': type });
+      expect(response.code, `${method} ${path}: ${JSON.stringify(response.body).slice(0, 600)}`).toBe(code);
+      return response.body;
     },
     async watch(path) {
       const abort = new AbortController();
@@ -112,9 +112,9 @@ export function useCluster(options: ServeOptions = plainCluster): Cluster {
     },
     async until(path, holds) {
       for (let i = 0; ; i++) {
-        const answer = await cluster.call('GET', path);
-        if (holds(answer)) return answer;
-        if (i > 800) throw new Error(`${path} stayed ${answer.code} ${JSON.stringify(answer.body).slice(0, 600)}`);
+        const response = await cluster.call('GET', path);
+        if (holds(response)) return response;
+        if (i > 800) throw new Error(`${path} stayed ${response.code} ${JSON.stringify(response.body).slice(0, 600)}`);
         await sleep(50);
       }
     },

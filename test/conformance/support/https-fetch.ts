@@ -23,14 +23,16 @@ export function httpsFetch(port: number, ca: () => string | Buffer): Send {
         headers: sent,
         ...(signal && { signal }),
       };
-      const out = request(options, (answer) => {
-        const { statusCode: status = 0, headers: received } = answer;
+      const out = request(options, (response) => {
+        const { statusCode: status = 0, headers: received } = response;
         const heads = new Headers(
           Object.entries(received).map(([name, value]) => [name, String(value)] as [string, string]),
         );
         const bodiless = status === 204 || status === 304;
-        if (bodiless) answer.resume();
-        resolve(new Response(bodiless ? null : (Readable.toWeb(answer) as ReadableStream), { status, headers: heads }));
+        if (bodiless) response.resume();
+        resolve(
+          new Response(bodiless ? null : (Readable.toWeb(response) as ReadableStream), { status, headers: heads }),
+        );
       });
       out.on('error', reject);
       out.end(text);

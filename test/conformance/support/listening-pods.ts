@@ -42,7 +42,7 @@ export async function openListeningPods(cluster: Headless, home: string): Promis
 
 function shout(body: ReadableStream<Uint8Array>): Response {
   const frames: AsyncGenerator<Frame> = decodeFrames(body);
-  const answer = new ReadableStream<Uint8Array<ArrayBuffer>>({
+  const responseBody = new ReadableStream<Uint8Array<ArrayBuffer>>({
     async pull(controller) {
       const { done, value } = await frames.next();
       if (!done && value.channel === channels.stdin) {
@@ -52,16 +52,16 @@ function shout(body: ReadableStream<Uint8Array>): Response {
       else controller.enqueue(encodeFrame(channels.stdout, new Uint8Array()));
     },
   });
-  return new Response(answer, { headers: { 'content-type': channelStreamType } });
+  return new Response(responseBody, { headers: { 'content-type': channelStreamType } });
 }
 
 /** Sends text to a local port, half-closes, and resolves with the response. */
 export function talk(port: number, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
-    const answer: Buffer[] = [];
-    socket.on('data', (chunk) => answer.push(chunk as Buffer));
-    socket.on('end', () => resolve(Buffer.concat(answer).toString('latin1')));
+    const chunks: Buffer[] = [];
+    socket.on('data', (chunk) => chunks.push(chunk as Buffer));
+    socket.on('end', () => resolve(Buffer.concat(chunks).toString('latin1')));
     socket.on('error', reject);
     socket.end(text);
   });

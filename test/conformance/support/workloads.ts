@@ -46,20 +46,20 @@ interface Kit {
 export function kitOf(cluster: Cluster): Kit {
   return {
     async kubectl(namespace, line, files = {}) {
-      let said = '';
-      const say = (data: string | Uint8Array) => {
-        said += typeof data === 'string' ? data : new TextDecoder().decode(data);
+      let output = '';
+      const print = (data: string | Uint8Array) => {
+        output += typeof data === 'string' ? data : new TextDecoder().decode(data);
       };
       const code = await runKubectl(shellSplit(`${line} -n ${namespace}`), {
         fetch: cluster.fetch,
-        stdout: say,
-        stderr: say,
+        stdout: print,
+        stderr: print,
         files: memoryFiles(files),
         clock: new ScaledClock(),
         config: createKubeconfig(),
       });
-      expect(code, said).toBe(0);
-      return said;
+      expect(code, output).toBe(0);
+      return output;
     },
     async podsWhen(namespace, app, holds) {
       const path = `${core(namespace, 'pods')}?labelSelector=app%3D${app}`;

@@ -36,12 +36,12 @@ export const ordinals: Scenario = (stage) => {
     [1, 2],
     [3, 1],
   ] as const);
-  const everMade = new Set<string>();
+  const everCreated = new Set<string>();
   mirror.on(pods, ({ metadata: { name } }, old) => {
     const ordinal = Number(name.slice('it-'.length));
-    if (!old && ordinal > 0 && !everMade.has(`it-${ordinal - 1}`)) violation(`${name} came before its predecessor`);
+    if (!old && ordinal > 0 && !everCreated.has(`it-${ordinal - 1}`)) violation(`${name} came before its predecessor`);
     if (!old && ordinal >= Math.max(first, last)) violation(`${name} was never asked for`);
-    everMade.add(name);
+    everCreated.add(name);
     const going = mirror.all(pods).filter((pod) => pod.metadata.deletionTimestamp);
     if (going.length > 1 && !stage.split)
       violation(`${going.map((pod) => pod.metadata.name).join(' and ')} go at once`);

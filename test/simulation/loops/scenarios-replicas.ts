@@ -35,9 +35,9 @@ export const rollout: Scenario = (stage) => {
   const strategy = { rollingUpdate: { maxSurge, maxUnavailable } };
   let rolling = false;
   mirror.on(replicaSets, () => {
-    const asked = mirror.all(replicaSets).reduce((sum, { spec }) => sum + (spec?.replicas ?? 0), 0);
-    if (asked > replicas + maxSurge && !stage.split)
-      violation(`${asked} pods are asked for, with maxSurge ${maxSurge}`);
+    const desired = mirror.all(replicaSets).reduce((sum, { spec }) => sum + (spec?.replicas ?? 0), 0);
+    if (desired > replicas + maxSurge && !stage.split)
+      violation(`${desired} pods are asked for, with maxSurge ${maxSurge}`);
   });
   mirror.on(pods, () => {
     const { length } = serving(stage);
@@ -81,8 +81,8 @@ export const budget: Scenario = (stage) => {
   async function evict(name: string): Promise<void> {
     const path = client.path(pods, 'default', name, 'eviction');
     for (;;) {
-      const asked = client.request('POST', path, { body: { metadata: inDefault(name) } });
-      const code = await asked.then(
+      const pending = client.request('POST', path, { body: { metadata: inDefault(name) } });
+      const code = await pending.then(
         () => 201,
         (error: ApiError) => error.code,
       );

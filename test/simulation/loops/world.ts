@@ -20,8 +20,11 @@ import { budget, cascade, rollout } from './scenarios-replicas.ts';
 export const scenarios = { rollout, budget, ordinals, daemons, completions, disks, cascade };
 
 /** The garbage collector watches every kind, and costs as much as all other scenarios together. */
-const turns: Scenario[] = [...times(5, () => [rollout, budget, ordinals, daemons, completions, disks]).flat(), cascade];
-export const scenarioOf = (seed: number) => turns[seed % turns.length] as Scenario;
+const rotation: Scenario[] = [
+  ...times(5, () => [rollout, budget, ordinals, daemons, completions, disks]).flat(),
+  cascade,
+];
+export const scenarioOf = (seed: number) => rotation[seed % rotation.length] as Scenario;
 
 const faultPeriodMs = 90_000;
 /** Longer than any backoff and the expectations timeout. */

@@ -175,7 +175,7 @@ describe('ResourceQuota', () => {
   test('is not exceeded by concurrent writers', async () => {
     await namespace('crowded');
     await quota('crowded', { hard: { 'count/configmaps': '3' } });
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 10 }, (_, i) =>
         api.call('POST', '/api/v1/namespaces/crowded/configmaps', {
           apiVersion: 'v1',
@@ -184,8 +184,8 @@ describe('ResourceQuota', () => {
         }),
       ),
     );
-    expect(answers.filter(({ code }) => code === 201)).toHaveLength(3);
-    expect(answers.filter(({ code }) => code === 403)).toHaveLength(7);
+    expect(responses.filter(({ code }) => code === 201)).toHaveLength(3);
+    expect(responses.filter(({ code }) => code === 403)).toHaveLength(7);
   });
 
   test('counts only what its scopes select', async () => {
@@ -260,9 +260,9 @@ describe('ResourceQuota', () => {
       { name: 'a', port: 80 },
       { name: 'b', port: 81 },
     ];
-    const made = await api.call('POST', services, service({ ports: ports.slice(0, 1) }));
+    const created = await api.call('POST', services, service({ ports: ports.slice(0, 1) }));
     expect(await used('served')).toEqual({ services: '1', 'services.nodeports': '0' });
-    const opened = { ...made.body, spec: { ...made.body.spec, type: 'NodePort' } };
+    const opened = { ...created.body, spec: { ...created.body.spec, type: 'NodePort' } };
     expect((await api.call('PUT', `${services}/s`, opened)).code).toBe(200);
     expect(await used('served')).toEqual({ services: '1', 'services.nodeports': '1' });
     const more = await api.call(

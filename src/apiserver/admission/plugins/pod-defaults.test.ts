@@ -8,7 +8,7 @@ beforeAll(async () => {
 const pods = '/api/v1/namespaces/default/pods';
 const merge = { 'content-type': 'application/merge-patch+json' };
 
-async function made(path: string, object: object) {
+async function create(path: string, object: object) {
   const { code, body } = await api.call('POST', path, object);
   expect([code, code === 201 ? '' : body.message]).toEqual([201, '']);
   return body;
@@ -19,7 +19,7 @@ const pod = (name: string, spec: object = {}, metadata: object = {}) => ({
 });
 let count = 0;
 const run = async (spec: object = {}, metadata: object = {}) =>
-  (await made(pods, pod(`p${++count}`, spec, metadata))).spec;
+  (await create(pods, pod(`p${++count}`, spec, metadata))).spec;
 const refusal = async (path: string, object: object) => {
   const { code, body } = await api.call('POST', path, object);
   expect(code).toBe(403);
@@ -51,7 +51,7 @@ describe('DefaultTolerationSeconds', () => {
 describe('Priority', () => {
   const classes = '/apis/scheduling.k8s.io/v1/priorityclasses';
   test('priority and preemptionPolicy come only from the PriorityClass', async () => {
-    await made(classes, { metadata: { name: 'calm' }, value: 50, preemptionPolicy: 'Never' });
+    await create(classes, { metadata: { name: 'calm' }, value: 50, preemptionPolicy: 'Never' });
     expect(await run({ priorityClassName: 'calm' })).toMatchObject({ priority: 50, preemptionPolicy: 'Never' });
     expect(await run({ priorityClassName: 'system-node-critical' })).toMatchObject({ priority: 2000001000 });
     expect(await run()).toMatchObject({ priority: 0, preemptionPolicy: 'PreemptLowerPriority' });
@@ -67,7 +67,7 @@ describe('Priority', () => {
   });
 
   test('allows at most one default PriorityClass', async () => {
-    await made(classes, { metadata: { name: 'usual' }, value: 7, globalDefault: true });
+    await create(classes, { metadata: { name: 'usual' }, value: 7, globalDefault: true });
     expect(await run()).toMatchObject({ priorityClassName: 'usual', priority: 7 });
     expect(await refusal(classes, { metadata: { name: 'usual-too' }, value: 8, globalDefault: true })).toBe(
       'PriorityClass usual is already marked as default. Only one default can exist',
@@ -80,7 +80,7 @@ describe('Priority', () => {
 
 test('TaintNodesByCondition adds the not-ready taint to a new node', async () => {
   const node = async (name: string, spec: object) =>
-    (await made('/api/v1/nodes', { metadata: { name }, spec })).spec.taints;
+    (await create('/api/v1/nodes', { metadata: { name }, spec })).spec.taints;
   const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
   expect(await node('new', {})).toEqual([taint]);
   expect(await node('tainted', { taints: [taint] })).toEqual([taint]);
@@ -93,23 +93,23 @@ describe('default classes', () => {
     const claims = '/api/v1/namespaces/default/persistentvolumeclaims';
     const claim = async (spec: object) =>
       (
-        await made(claims, {
+        await create(claims, {
           metadata: { name: `c${++count}` },
           spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, ...spec },
         })
       ).spec.storageClassName;
     expect(await claim({})).toBe(undefined);
-    await made(classes, { metadata: { name: 'old', ...isDefault('storageclass') }, provisioner: 'p' });
+    await create(classes, { metadata: { name: 'old', ...isDefault('storageclass') }, provisioner: 'p' });
     expect(await claim({})).toBe('old');
     await api.simulation.run(2000);
-    await made(classes, { metadata: { name: 'new', ...isDefault('storageclass') }, provisioner: 'p' });
+    await create(classes, { metadata: { name: 'new', ...isDefault('storageclass') }, provisioner: 'p' });
     expect(await claim({})).toBe('new');
     // Ties in creationTimestamp are broken by name.
     for (const name of ['b', 'a', 'c'])
-      await made(classes, { metadata: { name, ...isDefault('storageclass') }, provisioner: 'p' });
+      await create(classes, { metadata: { name, ...isDefault('storageclass') }, provisioner: 'p' });
     await api.simulation.run(2000);
     for (const name of ['z', 'x', 'y'])
-      await made(classes, { metadata: { name, ...isDefault('storageclass') }, provisioner: 'p' });
+      await create(classes, { metadata: { name, ...isDefault('storageclass') }, provisioner: 'p' });
     expect(await claim({})).toBe('x');
     expect(await claim({ storageClassName: '' })).toBe('');
     expect(await claim({ storageClassName: 'other' })).toBe('other');
@@ -119,13 +119,13 @@ describe('default classes', () => {
     const ingresses = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
     const ingress = async (more: object = {}, annotations: object = {}) =>
       (
-        await made(ingresses, {
+        await create(ingresses, {
           metadata: { name: `i${++count}`, annotations },
           spec: { defaultBackend: { service: { name: 's', port: { number: 80 } } }, ...more },
         })
       ).spec.ingressClassName;
     expect(await ingress()).toBe(undefined);
-    await made('/apis/networking.k8s.io/v1/ingressclasses', {
+    await create('/apis/networking.k8s.io/v1/ingressclasses', {
       metadata: { name: 'nginx', ...isDefault('ingressclass') },
       spec: { controller: 'example.com/c' },
     });
@@ -136,17 +136,17 @@ describe('default classes', () => {
 });
 
 test('PersistentVolumeClaimResize lets a bound PVC expand only if its StorageClass allows it', async () => {
-  await made('/apis/storage.k8s.io/v1/storageclasses', {
+  await create('/apis/storage.k8s.io/v1/storageclasses', {
     metadata: { name: 'elastic' },
     provisioner: 'p',
     allowVolumeExpansion: true,
   });
-  await made('/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'rigid' }, provisioner: 'p' });
+  await create('/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'rigid' }, provisioner: 'p' });
   const grow = async (storageClassName: string) => {
     const path = '/api/v1/namespaces/default/persistentvolumeclaims';
     const name = `grow-${++count}`;
     const requests = { storage: '1Gi' };
-    await made(path, {
+    await create(path, {
       metadata: { name },
       spec: { accessModes: ['ReadWriteOnce'], resources: { requests }, storageClassName, volumeName: 'v' },
     });
@@ -167,7 +167,7 @@ test('PersistentVolumeClaimResize lets a bound PVC expand only if its StorageCla
 });
 
 test('RuntimeClass applies overhead and scheduling constraints, and requires the class to exist', async () => {
-  await made('/apis/node.k8s.io/v1/runtimeclasses', {
+  await create('/apis/node.k8s.io/v1/runtimeclasses', {
     metadata: { name: 'vm' },
     handler: 'kata',
     overhead: { podFixed: { memory: '64Mi' } },
@@ -198,7 +198,7 @@ test('ServiceAccount gives a pod its account, token volume and imagePullSecrets'
   expect(usual.containers[0].volumeMounts).toEqual([
     { name: volume.name, readOnly: true, mountPath: '/var/run/secrets/kubernetes.io/serviceaccount' },
   ]);
-  await made(accounts, {
+  await create(accounts, {
     metadata: { name: 'quiet' },
     automountServiceAccountToken: false,
     imagePullSecrets: [{ name: 'reg' }],
@@ -216,7 +216,7 @@ test('ServiceAccount gives a pod its account, token volume and imagePullSecrets'
 test('NamespaceLifecycle rejects creation in missing or terminating namespaces, and protects system namespaces', async () => {
   const none = await api.call('POST', '/api/v1/namespaces/none/configmaps', { metadata: { name: 'x' } });
   expect([none.code, none.body.message]).toEqual([404, 'namespaces "none" not found']);
-  await made('/api/v1/namespaces', { metadata: { name: 'going' } });
+  await create('/api/v1/namespaces', { metadata: { name: 'going' } });
   await api.call('DELETE', '/api/v1/namespaces/going');
   const going = await api.call('POST', '/api/v1/namespaces/going/configmaps', { metadata: { name: 'x' } });
   expect([going.code, going.body.message, going.body.details.causes]).toEqual([
@@ -232,13 +232,13 @@ test('NamespaceLifecycle rejects creation in missing or terminating namespaces, 
 
 test("PodTopologyLabels copies the node's zone and region to the pod", async () => {
   const place = { 'topology.kubernetes.io/zone': 'z1', 'topology.kubernetes.io/region': 'r1' };
-  await made('/api/v1/nodes', {
+  await create('/api/v1/nodes', {
     metadata: { name: 'placed', labels: { ...place, disk: 'ssd', 'topology.kubernetes.io/rack': '7' } },
   });
-  await made(pods, pod('bound', {}, { labels: { app: 'a' } }));
+  await create(pods, pod('bound', {}, { labels: { app: 'a' } }));
   const binding = { metadata: { name: 'bound' }, target: { kind: 'Node', name: 'placed' } };
   expect((await api.call('POST', `${pods}/bound/binding`, binding)).code).toBe(201);
   expect((await api.call('GET', `${pods}/bound`)).body.metadata.labels).toEqual({ app: 'a', ...place });
-  expect((await made(pods, pod('direct', { nodeName: 'placed' }))).metadata.labels).toEqual(place);
-  expect((await made(pods, pod('lost', { nodeName: 'nowhere' }))).metadata.labels).toBe(undefined);
+  expect((await create(pods, pod('direct', { nodeName: 'placed' }))).metadata.labels).toEqual(place);
+  expect((await create(pods, pod('lost', { nodeName: 'nowhere' }))).metadata.labels).toBe(undefined);
 });

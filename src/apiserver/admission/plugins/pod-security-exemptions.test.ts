@@ -83,7 +83,7 @@ test.each<[string, string, object, string]>([
 ])('a pod with an exempt %s is admitted without a warning', async (reason, namespace, spec, user) => {
   const response = await call('POST', pods(namespace), pod(`exempt-${reason.toLowerCase()}`, spec), user);
   expect(response).toMatchObject({ code: 201, warning: null, notes: { [`${label}exempt`]: reason } });
-  const made = await call(
+  const created = await call(
     'POST',
     `/apis/apps/v1/namespaces/${namespace}/deployments`,
     {
@@ -95,7 +95,7 @@ test.each<[string, string, object, string]>([
     },
     user,
   );
-  expect([made.code, made.warning]).toEqual([201, null]);
+  expect([created.code, created.warning]).toEqual([201, null]);
 });
 
 test('labelling an exempt namespace warns that the policy is ignored', async () => {

@@ -11,10 +11,10 @@ interface Review {
     [field: string]: unknown;
   };
 }
-type Answer = (review: Review, url: URL) => object | Promise<object>;
+type WebhookHandler = (review: Review, url: URL) => object | Promise<object>;
 
 let api: Harness;
-let answers: Record<string, Answer> = {};
+let handlers: Record<string, WebhookHandler> = {};
 let seen: { url: URL; review: Review }[] = [];
 const group = '/apis/admissionregistration.k8s.io/v1';
 const configmaps = '/api/v1/namespaces/default/configmaps';
@@ -31,9 +31,9 @@ beforeAll(async () => {
       const url = new URL(text);
       const review = JSON.parse(String(init.body)) as Review;
       seen.push({ url, review });
-      const answer = answers[url.hostname];
-      if (!answer) throw new TypeError('dial tcp: lookup failed');
-      const response = await answer(review, url);
+      const respond = handlers[url.hostname];
+      if (!respond) throw new TypeError('dial tcp: lookup failed');
+      const response = await respond(review, url);
       return Response.json({
         apiVersion: 'admission.k8s.io/v1',
         kind: 'AdmissionReview',
@@ -43,7 +43,7 @@ beforeAll(async () => {
   });
 });
 beforeEach(() => {
-  answers = {};
+  handlers = {};
   seen = [];
 });
 
@@ -74,7 +74,7 @@ test.each([
   [{ code: 'ENOTFOUND', hostname: 'mute' }, 'dial tcp: lookup mute: no such host'],
   [{ code: 'UND_ERR_SOCKET' }, 'EOF'],
 ])('reports why a webhook call failed: %j', async (cause, why) => {
-  answers['mute'] = () => {
+  handlers['mute'] = () => {
     throw new TypeError('fetch failed', { cause });
   };
   const drop = await configure('Validating', webhook('mute'));
@@ -99,7 +99,7 @@ test('a webhook without rules is never called', async () => {
 describe('validating webhooks', () => {
   test('allow, warn and deny', async () => {
     const drop = await configure('Validating', webhook('judge'));
-    answers['judge'] = ({ request }) =>
+    handlers['judge'] = ({ request }) =>
       request.object.metadata.name === 'bad'
         ? { allowed: false, status: { message: 'no bad names', code: 403, reason: 'Forbidden' } }
         : { allowed: true, warnings: ['hmm'] };
@@ -128,7 +128,7 @@ describe('validating webhooks', () => {
         options: { kind: 'CreateOptions', apiVersion: 'meta.k8s.io/v1' },
       },
     });
-    answers['judge'] = () => ({ allowed: false });
+    handlers['judge'] = () => ({ allowed: false });
     const silent = await api.call('POST', configmaps, configmap('silent'));
     expect([silent.code, silent.body.message]).toEqual([
       400,
@@ -152,10 +152,10 @@ describe('validating webhooks', () => {
 
   test('that are slow time out', async () => {
     const drop = await configure('Validating', webhook('slow', { timeoutSeconds: 2 }));
-    answers['slow'] = () => new Promise(() => {});
-    const answer = api.call('POST', configmaps, configmap('late'));
+    handlers['slow'] = () => new Promise(() => {});
+    const response = api.call('POST', configmaps, configmap('late'));
     await api.simulation.run(3000);
-    expect((await answer).body.message).toContain(
+    expect((await response).body.message).toContain(
       'failed calling webhook "slow.example.com": failed to call webhook: Post "https://slow/hook?timeout=2s": context deadline exceeded',
     );
     await drop();
@@ -164,7 +164,7 @@ describe('validating webhooks', () => {
   test("are not called when another webhook's matchCondition fails to evaluate", async () => {
     const matchConditions = [{ name: 'odd', expression: "object.data.none == 'x'" }];
     const drop = await configure('Validating', webhook('judge'), webhook('unsure', { matchConditions }));
-    answers['judge'] = () => ({ allowed: false });
+    handlers['judge'] = () => ({ allowed: false });
     expect((await api.call('POST', configmaps, configmap('untold'))).code).toBe(403);
     expect(seen).toEqual([]);
     await drop();
@@ -172,7 +172,7 @@ describe('validating webhooks', () => {
 
   test('must return the UID of the request', async () => {
     const drop = await configure('Validating', webhook('odd'));
-    answers['odd'] = () => ({ uid: 'other', allowed: true });
+    handlers['odd'] = () => ({ uid: 'other', allowed: true });
     expect((await api.call('POST', configmaps, configmap('o'))).body.message).toContain(
       'received invalid webhook response: expected response.uid=',
     );
@@ -184,7 +184,7 @@ describe('validating webhooks', () => {
       'Validating',
       webhook('picky', { matchConditions: [{ name: 'marked', expression: "object.metadata.name.startsWith('m')" }] }),
     );
-    answers['picky'] = () => ({ allowed: false });
+    handlers['picky'] = () => ({ allowed: false });
     expect((await api.call('POST', configmaps, configmap('plain'))).code).toBe(201);
     expect((await api.call('POST', configmaps, configmap('marked'))).code).toBe(400);
     expect(seen).toHaveLength(1);
@@ -198,12 +198,12 @@ describe('mutating webhooks', () => {
   test('apply JSON Patches, and are reinvoked under IfNeeded', async () => {
     const drop = await configure('Mutating', webhook('first', { reinvocationPolicy: 'IfNeeded' }), webhook('second'));
     let calls = 0;
-    answers['first'] = ({ request }) => {
+    handlers['first'] = ({ request }) => {
       calls++;
       const { data } = request.object as unknown as { data: Record<string, string> };
       return jsonPatch({ op: 'add', path: '/data/saw', value: Object.keys(data).sort().join(',') });
     };
-    answers['second'] = () => jsonPatch({ op: 'add', path: '/data/second', value: 'yes' });
+    handlers['second'] = () => jsonPatch({ op: 'add', path: '/data/second', value: 'yes' });
     const { body } = await api.call('POST', configmaps, configmap('mut', { a: '1' }));
     expect(body.data).toEqual({ a: '1', second: 'yes', saw: 'a,saw,second' });
     expect(calls).toBe(2);
@@ -212,11 +212,11 @@ describe('mutating webhooks', () => {
 
   test('must return a valid patch and patchType', async () => {
     const drop = await configure('Mutating', webhook('mad'));
-    answers['mad'] = () => ({ allowed: true, patch: btoa('nope'), patchType: 'JSONPatch' });
+    handlers['mad'] = () => ({ allowed: true, patch: btoa('nope'), patchType: 'JSONPatch' });
     expect((await api.call('POST', configmaps, configmap('n'))).body.message).toContain(
       'received undecodable patch in webhook response',
     );
-    answers['mad'] = () => ({ allowed: true, patch: btoa('[]') });
+    handlers['mad'] = () => ({ allowed: true, patch: btoa('[]') });
     expect((await api.call('POST', configmaps, configmap('n'))).body.message).toContain(
       'received invalid webhook response: webhook returned response.patch but not response.patchType',
     );

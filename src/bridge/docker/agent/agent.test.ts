@@ -80,11 +80,11 @@ it('accepts its pairing code once, and then authenticates by certificate', async
   await expect(pair('another', agent.code)).rejects.toThrow('the code is invalid or already used');
 
   const { link, close } = await line('mine');
-  const answer = await link.fetch('http://docker/open', {
+  const response = await link.fetch('http://docker/open', {
     method: 'POST',
     body: JSON.stringify({ engine: '/of/another.sock', nodeName: 'node-3' }),
   });
-  expect(await answer.text()).toContain('the server was not started with --docker=unix:///of/another.sock');
+  expect(await response.text()).toContain('the server was not started with --docker=unix:///of/another.sock');
   close();
 });
 
@@ -92,15 +92,15 @@ it('routes pods to their page after another connection from its server closes', 
   const first = await line('mine');
   const body = JSON.stringify({ engine: '', nodeName: 'node-3' });
   await first.link.fetch('http://docker/open', { method: 'POST', body });
-  const ask = async () => (await forPods[0]?.(new Request('https://172.18.0.1:6443/version')))?.text();
-  expect(await ask()).toBe('the page');
+  const send = async () => (await forPods[0]?.(new Request('https://172.18.0.1:6443/version')))?.text();
+  expect(await send()).toBe('the page');
   const second = await line('mine');
   second.close();
   await second.closed;
-  await expect.poll(() => ask().catch(String)).toBe('the page');
+  await expect.poll(() => send().catch(String)).toBe('the page');
   first.close();
   await first.closed;
-  await expect.poll(() => ask().catch(String)).toContain('the page is closed');
+  await expect.poll(() => send().catch(String)).toContain('the page is closed');
 });
 
 it('starts nothing for a page that has disconnected', async () => {

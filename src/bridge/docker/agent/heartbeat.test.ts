@@ -6,13 +6,13 @@ import { closeOnMissedHeartbeat } from './heartbeat.ts';
 
 test('closes a connection only when the peer misses a heartbeat', async () => {
   const clock = new ScaledClock({ cluster: realNow(), real: realNow(), rate: 3000 });
-  let answers = true;
+  let responsive = true;
   let pings = 0;
   let ended = false;
   const socket: EventEmitter = Object.assign(new EventEmitter(), {
     ping() {
       pings++;
-      if (answers) socket.emit('pong');
+      if (responsive) socket.emit('pong');
     },
     terminate() {
       ended = true;
@@ -22,7 +22,7 @@ test('closes a connection only when the peer misses a heartbeat', async () => {
   closeOnMissedHeartbeat(socket as unknown as WebSocket, clock);
   await expect.poll(() => pings).toBeGreaterThan(3);
   expect(ended).toBe(false);
-  answers = false;
+  responsive = false;
   await expect.poll(() => ended).toBe(true);
   clock.close();
 });

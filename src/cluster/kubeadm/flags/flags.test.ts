@@ -32,7 +32,7 @@ const instantClock: Clock = {
 async function start<C extends Component>(component: C, ...flags: string[]) {
   const pod = parseYaml(files[`${manifestsDir}/${component}.yaml`]!)[0]!.value as unknown as Pod;
   const { command = [], volumeMounts = [] } = pod.spec!.containers[0]!;
-  const kept = command.slice(1).filter((arg) => !flags.some((flag) => flag.split('=')[0] === arg.split('=')[0]));
+  const retained = command.slice(1).filter((arg) => !flags.some((flag) => flag.split('=')[0] === arg.split('=')[0]));
   const lines: string[] = [];
   const stop = new AbortController();
   const host = {
@@ -41,9 +41,11 @@ async function start<C extends Component>(component: C, ...flags: string[]) {
     log: (line: string) => lines.push(line) > 10 && stop.abort(),
     signal: stop.signal,
   };
-  const settings = await readSettings(component, [...kept, ...flags], { ...layout, host, clock: instantClock }).catch(
-    (error) => void lines.push(messageOf(error)),
-  );
+  const settings = await readSettings(component, [...retained, ...flags], {
+    ...layout,
+    host,
+    clock: instantClock,
+  }).catch((error) => void lines.push(messageOf(error)));
   return { settings, log: lines.join('\n') };
 }
 

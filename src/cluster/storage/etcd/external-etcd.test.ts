@@ -141,10 +141,10 @@ test('an interrupted migration back leaves the objects in etcd, and Go on withou
 test('an abandoned etcd is not overwritten, and can be adopted again', async () => {
   const { settings, outside, cluster, storage } = await pageWith();
   await storage.move(there);
-  const kept = settings['drydock/etcd'] ?? '';
+  const stored = settings['drydock/etcd'] ?? '';
   await outside.client.put('/registry/pods/there', 'there');
 
-  const line = { ...cluster.config, etcd: JSON.parse(kept) };
+  const line = { ...cluster.config, etcd: JSON.parse(stored) };
   await new PageStorage({ ...cluster, config: line } as unknown as WorkerCluster).forsake();
   expect(settings['drydock/etcd']).toBeUndefined();
   await expect(storage.move(there)).rejects.toThrow('that etcd still holds objects from before you disconnected it');

@@ -14,7 +14,7 @@ let target: StandaloneEtcd;
 /** Intercepts each call to etcd, and may respond instead. */
 let before: (body: string) => Response | undefined | Promise<Response | undefined>;
 
-const answer: Handler = async (request) => {
+const respond: Handler = async (request) => {
   const body = await request.text();
   const { url, method } = request;
   // without its headers: a real etcd speaks the gateway's form only
@@ -30,7 +30,7 @@ async function storeWith(...names: string[]): Promise<EtcdAccess & StandaloneEtc
 const namesThere = async () => (await target.client.range(all)).kvs.map(({ value }) => value);
 
 beforeEach(() => {
-  vi.stubGlobal('WebSocket', socketTo(answer));
+  vi.stubGlobal('WebSocket', socketTo(respond));
   target = startStandaloneEtcd({ clock, random: systemRandom });
   before = () => undefined;
 });

@@ -74,11 +74,11 @@ test.each(['', 'null', '[]', '{"started":false,"passed":"x","step":-1,"answers":
 
 test('consent is needed only to add to existing progress', () => {
   const file = settings({ 'lesson/a': passed('x') });
-  const asks = [[], ['y'], ['x', 'y']].map((tasks) => {
+  const prompts = [[], ['y'], ['x', 'y']].map((tasks) => {
     store({ 'lesson/a': passed(...tasks) });
     return needsProgressConsent(file);
   });
-  expect(asks).toEqual([false, true, false]);
+  expect(prompts).toEqual([false, true, false]);
 });
 
 /** Each imported lesson's source, text and passed tasks. */

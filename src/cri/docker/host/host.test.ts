@@ -13,7 +13,7 @@ test('closing a host during startup leaves no agent that would block the next ku
     ExecIDs: null,
     NetworkSettings: { Networks: {} },
   };
-  const answers: Record<string, unknown> = {
+  const responses: Record<string, unknown> = {
     '/version': { Arch: 'amd64' },
     '/networks': [{ IPAM: { Config: [{ Subnet: '10.244.1.0/24' }] } }],
     '/containers/drydock-node-1/json': container,
@@ -22,12 +22,12 @@ test('closing a host during startup leaves no agent that would block the next ku
   const socket = new PassThrough();
   let connect = () => {};
   const connected = new Promise<void>((resolve) => (connect = resolve));
-  let asked = () => {};
-  const connecting = new Promise<void>((resolve) => (asked = resolve));
+  let onConnect = () => {};
+  const connecting = new Promise<void>((resolve) => (onConnect = resolve));
   const engine = {
-    json: async (_: string, path: string) => answers[path] ?? { Id: 'agent' },
+    json: async (_: string, path: string) => responses[path] ?? { Id: 'agent' },
     takeOver: async () => {
-      asked();
+      onConnect();
       await connected;
       return socket;
     },

@@ -12,13 +12,13 @@ const runtimeOn = (clock: ScaledClock, host: object, containers: object) =>
 test('queued sandboxes are not created after the host is closed', async () => {
   let isOpen = true;
   let started = 0;
-  let answer = () => {};
-  const answered = new Promise<void>((resolve) => (answer = resolve));
+  let respond = () => {};
+  const responded = new Promise<void>((resolve) => (respond = resolve));
   const engine = {
     async json(_: string, path: string) {
       if (path !== '/containers/create') return {};
       started++;
-      await answered;
+      await responded;
       return { Id: `sandbox-${started}` };
     },
   };
@@ -35,7 +35,7 @@ test('queued sandboxes are not created after the host is closed', async () => {
   await expect.poll(() => started).toBeGreaterThan(0);
   const before = started;
   isOpen = false;
-  answer();
+  respond();
   expect((await ends).map(({ status }) => status)).not.toContain('fulfilled');
   expect(started).toBe(before);
   clock.close();

@@ -28,9 +28,9 @@ skipIf(noImage).describe('images', () => {
       const { state, exitCode } = await node.runtime.containerStatus(id);
       if (state === 'exited') return `${text}\nthe container ended with ${exitCode}`;
       // The container may exit meanwhile.
-      const answer = await node.runtime.execSync(id, check, within).catch(() => undefined);
-      if (answer) text = decoder.decode(answer.stdout) + decoder.decode(answer.stderr);
-      if (answer?.exitCode === 0 && prints.test(text)) return text;
+      const result = await node.runtime.execSync(id, check, within).catch(() => undefined);
+      if (result) text = decoder.decode(result.stdout) + decoder.decode(result.stderr);
+      if (result?.exitCode === 0 && prints.test(text)) return text;
       await new Promise((resolve) => setTimeout(resolve, 500));
     }
     return text;

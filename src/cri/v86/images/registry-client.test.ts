@@ -148,7 +148,7 @@ describe('a registry', () => {
 });
 
 describe('cached blobs', () => {
-  const disk = (room = Number.POSITIVE_INFINITY) => {
+  const disk = (capacity = Number.POSITIVE_INFINITY) => {
     const store = createMemoryDisks().open('images');
     return {
       get: (name: string) => store.get(name),
@@ -156,7 +156,7 @@ describe('cached blobs', () => {
       delete: (name: string) => store.delete(name),
       put: async (name: string, bytes: Uint8Array) => {
         const held = (await store.list()).filter((each) => each.startsWith('sha256:')).length;
-        if (name.startsWith('sha256:') && held >= room) throw new Error('QuotaExceededError');
+        if (name.startsWith('sha256:') && held >= capacity) throw new Error('QuotaExceededError');
         await store.put(name, bytes);
       },
     };

@@ -106,8 +106,8 @@ test.each<[string[], string, RegExp]>([
   [['nslookup ring'], "** server can't find ring.svc.cluster.local: NXDOMAIN", /`ring` is headless/],
   [['nslookup web.default'], "** server can't find web.default: NXDOMAIN", /needs a search domain/],
   [[], refused('127.0.0.1'), /is the pod itself/],
-])('%j, then %s', async (before, line, said) => {
-  expect(await why(before, line)).toMatch(said);
+])('%j, then %s', async (before, line, expected) => {
+  expect(await why(before, line)).toMatch(expected);
 });
 
 test("takes the destination from the pod's command", async () => {

@@ -5,7 +5,7 @@ import { createClusterReader, explain } from '../diagnose.ts';
 const app = (name: string) => ({ matchLabels: { app: name } });
 const dns = { to: [{ namespaceSelector: {} }], ports: [{ protocol: 'UDP', port: 53 }] };
 
-async function said(...specs: object[]) {
+async function diagnose(...specs: object[]) {
   const objects: Record<string, object[]> = {
     Pod: [{ metadata: { name: 'db', namespace: 'shop', labels: { app: 'db' } }, spec: { containers: [] } }],
     NetworkPolicy: specs.map((spec, i) => ({
@@ -42,11 +42,11 @@ test.each([
   ],
   [{ egress: [dns] }, 'It selects 1 pod and allows no ingress, and egress to all pods in any namespace on UDP 53.'],
 ])('%j', async (spec, sentence) => {
-  expect(await said(spec)).toBe(sentence);
+  expect(await diagnose(spec)).toBe(sentence);
 });
 
 test('policies add up', async () => {
-  expect(await said({ policyTypes: ['Egress'] }, { egress: [dns] })).toBe(
+  expect(await diagnose({ policyTypes: ['Egress'] }, { egress: [dns] })).toBe(
     'It selects 1 pod and allows no egress. Policies are additive: what `fence-1` allows is allowed too.',
   );
 });

@@ -6,9 +6,9 @@ import { explainContainer } from './container.ts';
 it.each([
   [1, 'It was killed and restarted, because'],
   [4, 'It is repeatedly killed and restarted (4 times), because'],
-])('a container whose liveness probe fails, after %i restarts', async (restartCount, says) => {
+])('a container whose liveness probe fails, after %i restarts', async (restartCount, expected) => {
   const pod = { kind: 'Pod', metadata: { name: 'horn', namespace: 'default', uid: 'u' }, spec: {} } as Pod;
-  const told = {
+  const event = {
     metadata: { name: 'horn.1' },
     involvedObject: { kind: 'Pod', name: 'horn', namespace: 'default', uid: 'u' },
     reason: 'Unhealthy',
@@ -18,8 +18,8 @@ it.each([
     fetch: async () =>
       Response.json({
         items: [
-          told,
-          { ...told, reason: 'Killing', message: 'Container horn failed liveness probe, will be restarted' },
+          event,
+          { ...event, reason: 'Killing', message: 'Container horn failed liveness probe, will be restarted' },
         ],
       }),
     now: 0,
@@ -31,7 +31,7 @@ it.each([
     lastState: { terminated: { exitCode: 137 } },
   } as ContainerStatus;
   const why = await explainContainer(reader, { pod, spec: { name: 'horn' }, status, who: 'It' });
-  expect(why?.sentence).toContain(says);
+  expect(why?.sentence).toContain(expected);
 });
 
 const at = (minute: number) => `2026-01-01T00:0${minute}:00Z`;
@@ -63,8 +63,8 @@ it.each([
   ['crashes by itself since', 1, liveness, 0, 'It exited with code 1'],
   ['starts too slowly', 137, 'Container web failed startup probe', 2, 'its startup probe fails: connection refused.'],
   ['has a hook that fails', 0, 'FailedPostStartHook', 1, 'because its postStart hook, `print it`, fails.'],
-])('a container that %s', async (_, exitCode, killing, minute, says) => {
-  expect(await whyAfter(exitCode, killing, minute)).toContain(says);
+])('a container that %s', async (_, exitCode, killing, minute, expected) => {
+  expect(await whyAfter(exitCode, killing, minute)).toContain(expected);
 });
 
 it('reports a recently failed hook with its output', async () => {

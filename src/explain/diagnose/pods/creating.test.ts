@@ -28,8 +28,8 @@ async function why(...events: object[]) {
     fetch: async () => Response.error(),
     known: (kind) => (objects[kind] ?? []) as KubeObject[],
   });
-  const answer = await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' });
-  return [answer?.state, answer?.sentence];
+  const result = await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' });
+  return [result?.state, result?.sentence];
 }
 
 it('an earlier scheduling failure is not blamed for containers that are not created yet', async () => {

@@ -272,7 +272,7 @@ describe('a claim gets', () => {
   test('shared capacity rounded up by the request policy', () => {
     const requestPolicy = { default: '1Gi', validRange: { min: '1Gi', step: '2Gi' } };
     const shared = gpu('0', { allowMultipleAllocations: true, capacity: { memory: { value: '10Gi', requestPolicy } } });
-    const asks = (value: string) => ({ requests: [wants({ capacity: { requests: { memory: value } } })] });
+    const requesting = (value: string) => ({ requests: [wants({ capacity: { requests: { memory: value } } })] });
     const taken = (consumed: string) => ({
       resourceClaims: [
         claim(
@@ -297,9 +297,9 @@ describe('a claim gets', () => {
         ),
       ],
     });
-    expect(outcome(asks('4Gi'), [slice('a', [shared])], taken('5Gi'))).toBe('a: r=0');
-    expect(outcome(asks('4Gi'), [slice('a', [shared])], taken('6Gi'))).toBe('cannot allocate all claims');
-    expect(outcome(asks('12Gi'), [slice('a', [shared])])).toBe('cannot allocate all claims');
+    expect(outcome(requesting('4Gi'), [slice('a', [shared])], taken('5Gi'))).toBe('a: r=0');
+    expect(outcome(requesting('4Gi'), [slice('a', [shared])], taken('6Gi'))).toBe('cannot allocate all claims');
+    expect(outcome(requesting('12Gi'), [slice('a', [shared])])).toBe('cannot allocate all claims');
   });
 });
 

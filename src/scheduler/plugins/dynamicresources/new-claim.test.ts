@@ -51,24 +51,24 @@ function start() {
   return { cluster, client, informers, signal, plugin, fits, begin };
 }
 
-const asking = (name: string) => pod(name, { requests: { 'example.com/gpu': '1' } });
+const requesting = (name: string) => pod(name, { requests: { 'example.com/gpu': '1' } });
 
 test('a generated claim holds its devices before the informer sees it', async () => {
   const { cluster, client, informers, signal, fits, begin } = start();
-  const user = await cluster.simulation.finish(client.create(pods, asking('p')));
+  const user = await cluster.simulation.finish(client.create(pods, requesting('p')));
   const { bound } = begin(user);
   await cluster.simulation.run(5000);
   expect((await cluster.simulation.finish(client.list(resourceClaims))).items).toHaveLength(1);
-  expect(fits(asking('q'))).toBe(false);
+  expect(fits(requesting('q'))).toBe(false);
   informers.start(signal);
   expect(await cluster.simulation.finish(bound)).toBeUndefined();
-  expect(fits(asking('q'))).toBe(false);
+  expect(fits(requesting('q'))).toBe(false);
 });
 
 test('a generated claim is deleted if the pod status update fails', async () => {
   const { cluster, client, informers, signal, plugin, begin } = start();
   informers.start(signal);
-  const gone = asking('p');
+  const gone = requesting('p');
   const { state, bound } = begin(gone);
   expect(await cluster.simulation.finish(bound)).toMatchObject({ code: 'Error' });
   plugin.unreserve?.(state, gone, 'a');

@@ -12,7 +12,7 @@ const service = {
 
 /** A shell beside one Service, whose server sends visitors of "/" to /login and its form back to "/done". */
 async function blog() {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const { io, seen } = podsTerminal(async (path, init) => {
     if (path.startsWith('/api/v1/services')) return Response.json({ items: [service] });
     const [, below = ''] = path.split('/services/blog:80/proxy');
@@ -26,14 +26,14 @@ async function blog() {
       ]);
       return new Response('', { headers: { [visitorHeader]: cookies, 'audit-id': '1' } });
     }
-    asked.push(`${init?.method} ${below} ${init?.body ?? ''}`.trim());
+    requests.push(`${init?.method} ${below} ${init?.body ?? ''}`.trim());
     const to = { '/': '/login', '/send': 'http://10.96.0.9/done', '/again': '/again', '/keep': '/done' }[below];
     const status = below === '/keep' ? 307 : 302;
     return to ? new Response('moved', { status, headers: { location: to } }) : new Response(`at ${below}\n`);
   });
   const { shell } = await openShell({ help: () => '', history: () => '' });
   return {
-    asked,
+    asked: requests,
     run: async (line: string) => {
       seen.out = seen.err = '';
       await shell.run(line, io);

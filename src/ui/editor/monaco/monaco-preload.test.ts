@@ -8,7 +8,7 @@ test.each([
 ])('on $cores cores, with a cluster busy for $restsAfter ms, Monaco comes after $comesAfter', async (each) => {
   vi.useFakeTimers({ now: 0 }).stubGlobal('navigator', { hardwareConcurrency: each.cores });
   onTestFinished(() => void vi.useRealTimers().unstubAllGlobals());
-  const came = scheduleMonacoPreload(() => Date.now() >= each.restsAfter).then(() => Date.now());
+  const loadedAt = scheduleMonacoPreload(() => Date.now() >= each.restsAfter).then(() => Date.now());
   await vi.advanceTimersByTimeAsync(20_000);
-  expect(await came).toBe(each.comesAfter);
+  expect(await loadedAt).toBe(each.comesAfter);
 });

@@ -8,11 +8,11 @@ import './placement.ts';
 import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';
 
-const kept = new Map<string, string>();
+const stored = new Map<string, string>();
 
 beforeEach(() => {
   vi.useFakeTimers();
-  kept.clear();
+  stored.clear();
   const move = (_state: unknown, _title: string, url: string) => {
     location.hash = url.startsWith('#') ? url : '';
   };
@@ -21,9 +21,9 @@ beforeEach(() => {
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('removeEventListener', () => {});
   vi.stubGlobal('localStorage', {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value),
-    removeItem: (key: string) => void kept.delete(key),
+    getItem: (key: string) => stored.get(key) ?? null,
+    setItem: (key: string, value: string) => void stored.set(key, value),
+    removeItem: (key: string) => void stored.delete(key),
   });
 });
 afterEach(() => {
@@ -160,7 +160,7 @@ test('a lesson moves to a replaced cluster, and a read-only tab stores no progre
   runs[0]?.ready();
   await vi.advanceTimersByTimeAsync(0);
   runs[0]?.host.keep('lesson/one', { step: 3 });
-  expect(kept.has('drydock/lesson/one')).toBe(false);
+  expect(stored.has('drydock/lesson/one')).toBe(false);
 
   const own = {};
   page.connection.cluster = own;
@@ -168,7 +168,7 @@ test('a lesson moves to a replaced cluster, and a read-only tab stores no progre
   expect(runs[0]?.closed).toBe(true);
   expect(runs[1]?.host.cluster).toBe(own);
   runs[1]?.host.keep('lesson/one', { step: 3 });
-  expect(kept.has('drydock/lesson/one')).toBe(true);
+  expect(stored.has('drydock/lesson/one')).toBe(true);
   session.close();
 });
 
@@ -282,7 +282,7 @@ test('opening a sandbox without a lesson closes the lesson pane', () => {
 });
 
 test.each([
-  ['was last open but is not set up', () => kept.set('drydock/lesson-open', '"one"')],
+  ['was last open but is not set up', () => stored.set('drydock/lesson-open', '"one"')],
   ['another sandbox left in the URL', () => Object.assign(location, { hash: '#lesson/one/2' })],
 ])('loading a sandbox does not start a lesson that %s', async (_, arrange) => {
   const { session, page, runs } = open();

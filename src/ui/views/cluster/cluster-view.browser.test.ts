@@ -35,11 +35,11 @@ test('a pod shows its image pull progress', async () => {
   const metadata = { name: 'slow', namespace: 'default', uid: 'uid-slow' };
   const spec = { nodeName: 'node-1', containers: [{ name: 'main', image: 'node' }] };
   cluster.put('pods', { metadata, spec, status: { phase: 'Pending' } });
-  const tell = (name: string, reason: string, message: string) =>
+  const recordEvent = (name: string, reason: string, message: string) =>
     cluster.put('events', { metadata: { name, namespace: 'default' }, involvedObject: metadata, reason, message });
-  tell('slow.1', 'Pulling', 'Pulling image "node": 10 MB of 40 MB');
+  recordEvent('slow.1', 'Pulling', 'Pulling image "node": 10 MB of 40 MB');
   await expect.element(screen.getByRole('button', { name: 'Pod slow Pulling 25%' })).toBeVisible();
-  tell('slow.2', 'Pulled', 'Successfully pulled image "node"');
+  recordEvent('slow.2', 'Pulled', 'Successfully pulled image "node"');
   await expect.element(screen.getByRole('button', { name: 'Pod slow ContainerCreating' })).toBeVisible();
 });
 
@@ -55,10 +55,10 @@ test('many pods are squares under their owners, thousands a heat map', async () 
 test('the text view announces changes and opens the objects it names', async () => {
   const { screen, cluster } = await openReady();
   await choose('Options', 'Show as text');
-  const news = screen.getByRole('log', { name: 'Recent changes' });
-  await expect.element(news).toBeVisible();
+  const changes = screen.getByRole('log', { name: 'Recent changes' });
+  await expect.element(changes).toBeVisible();
   fillKinds(cluster);
-  await expect.element(news).toHaveTextContent(/Pod \S+ was added/);
+  await expect.element(changes).toHaveTextContent(/Pod \S+ was added/);
   await screen.getByRole('button', { name: 'StatefulSet db' }).click();
   await expect.element(screen.getByRole('heading', { name: 'db' })).toBeVisible();
   await choose('Options', 'Show as text');

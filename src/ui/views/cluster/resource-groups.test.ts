@@ -8,7 +8,7 @@ import { searchFor } from './search.ts';
 // biome-ignore lint/suspicious/noExplicitAny: only the fields that matter are written down
 type Any = any;
 
-const made = (by: Any) => ({
+const ownedBy = (by: Any) => ({
   ownerReferences: [{ kind: by.kind, name: by.metadata.name, uid: by.metadata.uid, controller: true }],
 });
 const object = (kind: string, name: string, rest: Any = {}): Any => ({
@@ -18,15 +18,15 @@ const object = (kind: string, name: string, rest: Any = {}): Any => ({
 });
 const pod = (name: string, { labels = {}, by, ...rest }: Any = {}): Any =>
   object('Pod', name, {
-    metadata: { labels, ...(by ? made(by) : {}) },
+    metadata: { labels, ...(by ? ownedBy(by) : {}) },
     spec: { containers: [{ name: 'main', image: 'busybox' }], ...rest },
     status: { phase: 'Running', podIP: '10.244.1.2' },
   });
 
 const web = object('Deployment', 'web', { spec: { replicas: 2 }, status: { readyReplicas: 1 } });
-const set = object('ReplicaSet', 'web-7d4b9c6f5', { metadata: made(web), spec: { replicas: 2 }, status: {} });
+const set = object('ReplicaSet', 'web-7d4b9c6f5', { metadata: ownedBy(web), spec: { replicas: 2 }, status: {} });
 const hourly = object('CronJob', 'hello', { spec: { schedule: '0 * * * *' } });
-const job = object('Job', 'hello-29960304', { metadata: made(hourly), spec: {}, status: {} });
+const job = object('Job', 'hello-29960304', { metadata: ownedBy(hourly), spec: {}, status: {} });
 const pods = [
   pod('web-7d4b9c6f5-x7k2p', { by: set, labels: { app: 'web' } }),
   pod('hello-29960304-abcde', { by: job }),
