@@ -45,6 +45,6 @@ export default defineConfig({
     // it starts before the global setup
     env: { XDG_STATE_HOME: join(tmpdir(), `drydock-state-${port}`) },
     reuseExistingServer: false,
-    timeout: 180_000,
+    timeout: dist ? 180_000 : 900_000,
   },
 });

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Browser, expect, type Page } from '@playwright/test';
 import type {} from '../../src/ui/app/automation.ts';
+import { isReleaseTier } from './tier.ts';
 
 export interface KubectlResult {
   stdout: string;
@@ -178,7 +179,7 @@ export async function seeOnScreen(page: Page, pattern: RegExp, timeout = 90_000)
 }
 
 /** `expect` with a long timeout, for slow operations on a busy machine. */
-export const patiently = expect.configure({ timeout: 90_000 });
+export const patiently = expect.configure({ timeout: isReleaseTier ? 180_000 : 90_000 });
 
 /** Opens a file in the editor, whether or not it has a tab. */
 export async function openFile(page: Page, name: string): Promise<void> {

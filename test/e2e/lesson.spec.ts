@@ -145,6 +145,8 @@ test('Reset clears progress; Show me solves steps, fills in answers and lists it
   await Promise.all([page.waitForFunction(isPreparing), page.getByRole('button', { name: 'Reset' }).click()]);
   await expect(task(/Apply greeter.yaml/)).toContainText('(open)');
   await expect.poll(() => page.evaluate(() => window.drydock.files.read('greeter.yaml'))).toContain('cpu: "64"');
+  // A reset ends by opening step 1.
+  await expect(button('Show me')).toBeEnabled();
   await page.getByRole('button', { name: /^Step 3/ }).click();
   await page.getByRole('button', { name: 'Show me' }).click();
   await expect(task(/Lower the CPU request/)).toContainText('(passed)');

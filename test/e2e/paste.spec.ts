@@ -174,6 +174,7 @@ test('drydock.shell runs a script and remembers', async () => {
 
 for (const file of snippetFiles())
   test(`pasted snippets of ${file} print their expected output`, { tag: '@release' }, async () => {
+    test.setTimeout(1_800_000);
     // Snippets count pods, so each file has its own namespace.
     const namespace = `sitting-${file.slice(0, 2)}`;
     await paste(`cd; kubectl create ns ${namespace}; kubectl config set-context --current --namespace=${namespace}\n`);
