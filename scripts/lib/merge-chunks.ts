@@ -71,9 +71,9 @@ function merge(chunks: Set<Chunk>, into: Chunk, from: Chunk): void {
     if (chunk.loads.delete(from) || chunk.loads.has(into)) for (const loaded of loads) chunk.loads.add(loaded);
   const seen = new Map<bigint, Chunk>();
   for (const chunk of chunks) {
-    const twin = seen.get(chunk.entries);
-    if (twin) {
-      merge(chunks, twin, chunk);
+    const duplicate = seen.get(chunk.entries);
+    if (duplicate) {
+      merge(chunks, duplicate, chunk);
       break;
     }
     seen.set(chunk.entries, chunk);

@@ -97,15 +97,17 @@ function checkRevisions(world: ScenarioRun): void {
   });
   world.on(replicaSets, ({ object: set, old, gone, replica }) => {
     if (!replica || gone) return;
-    const its = versionOf(set.spec?.template);
+    const setVersion = versionOf(set.spec?.template);
     const fail = (problem: string) =>
-      world.violate(revisions, `${replica} wrote ReplicaSet ${set.metadata.name} for ${its}, ${problem}.`);
-    const twin = world.mirror.all(replicaSets).find((each) => each !== set && versionOf(each.spec?.template) === its);
+      world.violate(revisions, `${replica} wrote ReplicaSet ${set.metadata.name} for ${setVersion}, ${problem}.`);
+    const duplicate = world.mirror
+      .all(replicaSets)
+      .find((each) => each !== set && versionOf(each.spec?.template) === setVersion);
     if (getControllerOf(set.metadata)?.uid !== world.mirror.get(deployments, metadata.name)?.metadata.uid)
       fail('without the Deployment as the controller in its ownerReferences');
-    if (!versions.has(its)) fail('which the Deployment never specified');
-    if (old && versionOf(old.spec?.template) !== its) fail('by changing its template, which replaces no pods');
-    if (twin) fail(`although ${twin.metadata.name} has the same template`);
+    if (!versions.has(setVersion)) fail('which the Deployment never specified');
+    if (old && versionOf(old.spec?.template) !== setVersion) fail('by changing its template, which replaces no pods');
+    if (duplicate) fail(`although ${duplicate.metadata.name} has the same template`);
   });
 }
 

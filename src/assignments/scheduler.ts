@@ -126,10 +126,10 @@ function stage(id: string, title: string, seeds: number, workload: Workload, fau
       ...(limit ? [{ name: 'Nodes examined', unit: 'per pod', target: limit / total }] : []),
     ],
     scenario(world) {
-      let most = 0;
+      let max = 0;
       return play(world, workload, (count) => {
-        most = Math.max(most, count);
-        world.scores.set('Nodes examined', most / total);
+        max = Math.max(max, count);
+        world.scores.set('Nodes examined', max / total);
         if (!limited || count <= (limit ?? 0)) return;
         const bound = world.mirror.all(pods).filter(({ spec }) => spec.nodeName).length;
         world.violate(limited, `The program made examination ${count} when ${bound} of ${total} pods were bound.`);

@@ -153,7 +153,7 @@ export class ScenarioRun {
     const client = this.clientFor('kubelet');
     const random = randomFor(simulation.seed, 'pods');
     await client.create(nodes, { metadata: { name: 'node-1' }, spec: {} });
-    const wait = (most: number) => this.sleep(most * random.next());
+    const wait = (max: number) => this.sleep(max * random.next());
     // A program can write a pod that the kubelet cannot run. The properties judge the consequences.
     const violation = (text: string) => this.recording?.print('node-1', text);
     playNodes({ simulation, mirror, client, random, wait, until: (holds) => this.until(holds), violation }, behaviour);

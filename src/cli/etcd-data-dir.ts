@@ -71,8 +71,8 @@ export async function takeDataDir(directory: string, names: readonly string[]): 
   const extraMembers = (await readdir(directory)).filter((name) => /^etcd-\d+$/.test(name) && !names.includes(name));
   if (extraMembers.length > 0) {
     await release();
-    const most = Math.max(...[...extraMembers, ...names].map((name) => Number(name.slice('etcd-'.length))));
-    throw new StartError(`--data-dir=${directory} holds a cluster of ${most}: start it with --members=${most}`);
+    const max = Math.max(...[...extraMembers, ...names].map((name) => Number(name.slice('etcd-'.length))));
+    throw new StartError(`--data-dir=${directory} holds a cluster of ${max}: start it with --members=${max}`);
   }
   return release;
 }

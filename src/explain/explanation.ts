@@ -75,9 +75,9 @@ export const shellQuote = (text: string): string =>
 /** Suggested commands always name the namespace, because the user's current one may have an object of the same name. */
 export const namespaceFlag = (namespace = 'default'): string => ` -n ${shellQuote(namespace)}`;
 
-/** "a", "a and b", "a, b and c"; beyond `most` items, only the first `shown`: "a, b and 3 more". */
-export function formatList(items: readonly string[], most = 4, shown = most - 1): string {
-  if (items.length > most) return `${items.slice(0, shown).join(', ')} and ${items.length - shown} more`;
+/** "a", "a and b", "a, b and c"; beyond `max` items, only the first `shown`: "a, b and 3 more". */
+export function formatList(items: readonly string[], max = 4, shown = max - 1): string {
+  if (items.length > max) return `${items.slice(0, shown).join(', ')} and ${items.length - shown} more`;
   if (items.length < 2) return items[0] ?? '';
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }

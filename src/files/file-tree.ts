@@ -143,7 +143,7 @@ export class FileTree {
 
   symlink(target: string, path: string): void {
     checkPath(target);
-    this.#volume.change(path, () => this.#create(this.#vacant(path), 'symlink', 0o777, toBytes(target)));
+    this.#volume.change(path, () => this.#create(this.#resolveUnused(path), 'symlink', 0o777, toBytes(target)));
   }
 
   readlink(path: string): string {
@@ -155,7 +155,7 @@ export class FileTree {
   link(existing: string, path: string): void {
     this.#volume.change(path, () => {
       const [, inode] = this.#existing(existing, false);
-      const real = this.#vacant(path);
+      const real = this.#resolveUnused(path);
       if (inode.type === 'directory') throw new FileError('EPERM', existing);
       this.#table.set(real, inode);
     });
@@ -230,7 +230,7 @@ export class FileTree {
     return [real, inode];
   }
 
-  #vacant(path: string): string {
+  #resolveUnused(path: string): string {
     const [real, inode] = this.#resolve(path, false);
     if (inode || path.endsWith('/')) throw new FileError(inode ? 'EEXIST' : 'ENOENT', path);
     return real;

@@ -33,7 +33,7 @@ export class TrashView {
     const item = this.#volume.trash.items.get(id);
     if (!item) throw new FileError('ENOENT', path ?? '');
     const content = await this.read(id);
-    const target = this.#vacantPath(path ?? item.path);
+    const target = this.#unusedPath(path ?? item.path);
     this.#tree.writeFile(target, content, { mode: item.mode, parents: true });
     await this.#tree.sync([target]);
     await this.#delete([id]);
@@ -51,7 +51,7 @@ export class TrashView {
   }
 
   /** Renames the component that is in the way, which may be a file that has replaced a parent directory. */
-  #vacantPath(path: string): string {
+  #unusedPath(path: string): string {
     const isTaken = (each: string, isLast: boolean) =>
       this.#tree.lstat(each) !== undefined && (isLast || this.#tree.stat(each)?.type !== 'directory');
     return divertPath(path, 'restored', isTaken);

@@ -119,8 +119,8 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
       const list = given || io.kubeconfig;
       if (!list) return new Kube(io, flags);
       // `config` creates the file, and the page's kubeconfig is not in the file system.
-      const isThere = entry.name === 'config' || given.endsWith('/.kube/config');
-      if (given && !isThere && (await io.files.read(given)) === undefined)
+      const exists = entry.name === 'config' || given.endsWith('/.kube/config');
+      if (given && !exists && (await io.files.read(given)) === undefined)
         throw new CliError(`stat ${given}: no such file or directory`);
       const opened = await (await import('./kubeconfig-file.ts')).openKubeconfig(list, io.files, io.config);
       save = opened.save;

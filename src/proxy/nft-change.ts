@@ -24,7 +24,7 @@ export function renderChange(from: Table, to: Table): string {
     const other = others.get(set.name);
     return other && declarationOf(other) === declarationOf(set) ? other : undefined;
   };
-  const lacking = (set: NftSet, others: Map<string, NftSet>) => {
+  const missing = (set: NftSet, others: Map<string, NftSet>) => {
     const existing = new Set(counterpartOf(set, others)?.elements);
     return set.elements.filter((element) => !existing.has(element));
   };
@@ -41,7 +41,7 @@ export function renderChange(from: Table, to: Table): string {
     ...from.sets.flatMap((set) =>
       staleSets.has(set.name)
         ? [command('delete', set.kind, set.name)]
-        : elements('delete', set, lacking(set, setsAfter).map(keyOf)),
+        : elements('delete', set, missing(set, setsAfter).map(keyOf)),
     ),
     ...from.chains.filter(({ name }) => !chainsAfter.has(name)).map(({ name }) => command('delete', 'chain', name)),
     ...to.sets
@@ -53,7 +53,7 @@ export function renderChange(from: Table, to: Table): string {
     ...to.chains
       .filter(differsIn(chainsBefore))
       .flatMap(({ name, rules }) => rules.map((rule) => command('add', 'rule', name, rule))),
-    ...to.sets.flatMap((set) => elements('add', set, lacking(set, setsBefore))),
+    ...to.sets.flatMap((set) => elements('add', set, missing(set, setsBefore))),
     '',
   ].join('\n');
 }

@@ -89,7 +89,7 @@ async function schedule(
     listed.length > 0 ? new (await import('./scheduling/extenders.ts')).Extenders(listed, client, clock) : undefined;
   const podsOn = (node: string) => [...(cache.node(node)?.pods.values() ?? [])].map(({ pod }) => pod);
   const consultExtenders: ProfileActions['consultExtenders'] =
-    extenders && ((pod, ways) => extenders.preempt(pod, ways, podsOn));
+    extenders && ((pod, candidates) => extenders.preempt(pod, candidates, podsOn));
   const profiles = new Map(
     configuration.profiles.map((profile) => {
       const { schedulerName, percentageOfNodesToScore } = profile;

@@ -80,10 +80,10 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
 function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
   // A request is recorded with its response, after its writes.
   const first = spanEvents.find(({ gate }) => gate === 'request') ?? (spanEvents[0] as TraceEvent);
-  const took = Number((first.detail as { milliseconds?: number } | undefined)?.milliseconds ?? 0);
+  const durationMs = Number((first.detail as { milliseconds?: number } | undefined)?.milliseconds ?? 0);
   const parentSpanId = spanEvents.find((event) => event.parentSpanId)?.parentSpanId;
   const subject = spanEvents.find((event) => event.subject)?.subject;
-  const times = [first.time - took, ...spanEvents.map(({ time }) => time)];
+  const times = [first.time - durationMs, ...spanEvents.map(({ time }) => time)];
   return {
     traceId: first.traceId,
     spanId: first.spanId,

@@ -68,7 +68,7 @@ function guards({ ingress, options }: Route, declared: Declarations): string[] {
   ];
 }
 
-const usualHeaders =
+const defaultCorsHeaders =
   'DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization';
 
 function cors(options: IngressOptions, declared: Declarations): string[] {
@@ -81,7 +81,7 @@ function cors(options: IngressOptions, declared: Declarations): string[] {
     'Allow-Origin': origins.includes('*') ? '*' : declared.map('$http_origin', patterns, ''),
     'Allow-Credentials': options['cors-allow-credentials'] === 'false' ? '' : 'true',
     'Allow-Methods': options['cors-allow-methods'] ?? 'GET, PUT, POST, DELETE, PATCH, OPTIONS',
-    'Allow-Headers': options['cors-allow-headers'] ?? usualHeaders,
+    'Allow-Headers': options['cors-allow-headers'] ?? defaultCorsHeaders,
     'Expose-Headers': options['cors-expose-headers'] ?? '',
     'Max-Age': options['cors-max-age'] ?? '1728000',
   };
@@ -124,24 +124,25 @@ function destination(route: Route, key: string | undefined, declared: Declaratio
             ...endpoints.map((endpoint) => `server ${endpoint};`),
           ]),
         );
-  const usual = upstream(route);
-  if (!route.canary || !canServe(route.canary)) return usual;
+  const primary = upstream(route);
+  if (!route.canary || !canServe(route.canary)) return primary;
   const { options } = route.canary;
   const canary = upstream(route.canary);
   const share = Math.min(
     100,
     (100 * Number(options['canary-weight'] ?? 0)) / Number(options['canary-weight-total'] ?? 100),
   );
-  const lot = (name: string) =>
+  const splitClients = (name: string) =>
     block(`split_clients "lot $request_id" $${name}`, [`${share.toFixed(2)}% yes;`, '* no;']);
-  let chosen = share >= 0.01 ? declared.map(`$${declared.name('lot', lot)}`, [['yes', canary]], usual) : usual;
+  let chosen =
+    share >= 0.01 ? declared.map(`$${declared.name('lot', splitClients)}`, [['yes', canary]], primary) : primary;
   const cookie = options['canary-by-cookie'];
   if (cookie)
     chosen = declared.map(
       '$http_cookie',
       [
         [cookieNamed(cookie, 'always'), canary],
-        [cookieNamed(cookie, 'never'), usual],
+        [cookieNamed(cookie, 'never'), primary],
       ],
       chosen,
     );
@@ -155,7 +156,7 @@ function destination(route: Route, key: string | undefined, declared: Declaratio
       ? [[pattern, canary]]
       : [
           ['^always$', canary],
-          ['^never$', usual],
+          ['^never$', primary],
         ],
     chosen,
   );

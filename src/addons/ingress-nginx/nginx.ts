@@ -33,10 +33,10 @@ export class Nginx {
     return this.#hasResponded && this.#reload(config, attempts.later);
   }
 
-  async #reload(config: string, most: number): Promise<boolean> {
+  async #reload(config: string, max: number): Promise<boolean> {
     this.#generation += 1;
     const pidFile = `/tmp/nginx-${this.#run}-${this.#generation}.pid`;
-    for (let attempt = 0; attempt < most; attempt++) {
+    for (let attempt = 0; attempt < max; attempt++) {
       await this.#host.write('/tmp/nginx.conf', `pid ${pidFile};\n${config}`);
       this.#host.kill(hangUp);
       for (let poll = 0; poll < maxPolls; poll++) {

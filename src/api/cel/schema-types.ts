@@ -132,12 +132,12 @@ function objectOf(schema: JSONSchemaProps, name: string): SchemaType | undefined
   }
   const fields: [string, Type][] = [];
   let minSize = 2;
-  for (const [property, its] of Object.entries(schema.properties ?? {})) {
+  for (const [property, propertySchema] of Object.entries(schema.properties ?? {})) {
     const field = escapeField(property);
-    const inner = schemaType(its, false, `${name}.${field ?? property}`);
+    const inner = schemaType(propertySchema, false, `${name}.${field ?? property}`);
     if (!inner) continue;
     if (field !== undefined) fields.push([field, inner.type]);
-    if (schema.required?.includes(property) && its.default === undefined)
+    if (schema.required?.includes(property) && propertySchema.default === undefined)
       minSize += property.length + inner.minSize + 4;
   }
   return { type: objectType(name, fields), minSize };

@@ -28,8 +28,8 @@ export function withScaleOwners<T extends ManagedObject>(parent: T, scale: Manag
   );
   const owners = readOwners(parent.metadata).map((owner) => {
     const replicas = setOf(path(owner.entry.apiVersion ?? ''));
-    const stays = owner.entry.subresource !== 'scale' && owning.has(identity(owner));
-    return stays ? owner : { ...owner, fields: owner.fields.difference(replicas) };
+    const isRetained = owner.entry.subresource !== 'scale' && owning.has(identity(owner));
+    return isRetained ? owner : { ...owner, fields: owner.fields.difference(replicas) };
   });
   const { apiVersion } = parent;
   for (const entry of owning.values())

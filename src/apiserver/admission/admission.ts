@@ -119,10 +119,10 @@ export class Admission {
     let chain = this.#chains.get(resource);
     if (!chain) {
       const name = qualifiedResource(resource.groupResource);
-      const concerned = this.#plugins.filter(({ resources }) => resources === undefined || resources.includes(name));
+      const applicable = this.#plugins.filter(({ resources }) => resources === undefined || resources.includes(name));
       chain = {
-        mutating: concerned.filter((plugin): plugin is Mutating => plugin.mutate !== undefined),
-        validating: concerned.filter((plugin): plugin is Validating => plugin.validate !== undefined),
+        mutating: applicable.filter((plugin): plugin is Mutating => plugin.mutate !== undefined),
+        validating: applicable.filter((plugin): plugin is Validating => plugin.validate !== undefined),
       };
       this.#chains.set(resource, chain);
     }

@@ -68,8 +68,9 @@ function validateResources(errors: FieldErrorList, resources: readonly string[],
       continue;
     }
     const [resource, sub] = [text.slice(0, slash), text.slice(slash + 1)];
-    for (const wild of [`${resource}/*`, `*/${sub}`])
-      if (seen.has(wild)) errors.push(invalid(at.index(i), text, `if '${wild}' is present, must not specify ${text}`));
+    for (const wildcard of [`${resource}/*`, `*/${sub}`])
+      if (seen.has(wildcard))
+        errors.push(invalid(at.index(i), text, `if '${wildcard}' is present, must not specify ${text}`));
     if (sub === '*' || resource === '*') seen.add(text);
   }
   if (resources.length > 1 && resources.includes('*/*'))

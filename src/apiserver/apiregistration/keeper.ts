@@ -38,11 +38,11 @@ async function settle(core: Dependencies, definitions: string, services: string)
       }),
     ),
   );
-  const there = new Map(all<APIService>(services).map((service) => [service.metadata?.name ?? '', service]));
-  const outdated = [...there].filter(
+  const existing = new Map(all<APIService>(services).map((service) => [service.metadata?.name ?? '', service]));
+  const outdated = [...existing].filter(
     ([name, { metadata }]) => metadata?.labels?.[automanaged] === 'true' && !wanted.has(name),
   );
-  const missing = [...wanted].filter(([name]) => !there.has(name));
+  const missing = [...wanted].filter(([name]) => !existing.has(name));
   await Promise.all([
     ...missing.map(([, object]) => ensure(core, group, 'apiservices', object)),
     ...outdated.map(([name]) => remove(core, name)),

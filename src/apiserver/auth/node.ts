@@ -59,9 +59,9 @@ class BoundPods implements EventSink {
   event({ type, entry, previous }: StoreEvent): boolean {
     if (previous) {
       const node = nodeNameOf(previous);
-      const there = this.#byNode.get(node);
-      there?.delete(entry.key);
-      if (there?.size === 0) this.#byNode.delete(node);
+      const onNode = this.#byNode.get(node);
+      onNode?.delete(entry.key);
+      if (onNode?.size === 0) this.#byNode.delete(node);
       this.#onChange(node);
     }
     if (type !== 'DELETED') this.#put(entry);
@@ -75,8 +75,8 @@ class BoundPods implements EventSink {
   #put(entry: Entry): void {
     const node = nodeNameOf(entry);
     if (node === '') return;
-    const there = this.#byNode.get(node) ?? new Map<string, Entry>();
-    this.#byNode.set(node, there.set(entry.key, entry));
+    const onNode = this.#byNode.get(node) ?? new Map<string, Entry>();
+    this.#byNode.set(node, onNode.set(entry.key, entry));
     this.#onChange(node);
   }
 }

@@ -40,15 +40,15 @@ export function addMissing(existing: DefaultRole, wanted: DefaultRole): boolean 
   } else if ('aggregationRule' in wanted && wanted.aggregationRule) {
     const role = existing as ClusterRole;
     const held = role.aggregationRule?.clusterRoleSelectors ?? [];
-    const lacking = (wanted.aggregationRule.clusterRoleSelectors ?? []).filter(
+    const missing = (wanted.aggregationRule.clusterRoleSelectors ?? []).filter(
       (one) => !held.some((own) => deepEqual(own, one)),
     );
-    if (lacking.length > 0) role.aggregationRule = { clusterRoleSelectors: [...held, ...lacking] };
+    if (missing.length > 0) role.aggregationRule = { clusterRoleSelectors: [...held, ...missing] };
   } else if ('rules' in wanted) {
     const role = existing as ClusterRole;
     const held = role.rules ?? [];
-    const lacking = deepEqual(held, wanted.rules) ? [] : uncovered(held, wanted.rules ?? []);
-    if (lacking.length > 0) role.rules = [...held, ...compacted(lacking)];
+    const missing = deepEqual(held, wanted.rules) ? [] : uncovered(held, wanted.rules ?? []);
+    if (missing.length > 0) role.rules = [...held, ...compacted(missing)];
   }
   return !deepEqual(before, existing);
 }

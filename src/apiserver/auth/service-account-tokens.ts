@@ -225,8 +225,8 @@ const claimsOf = (token: string): Claims | LegacyClaims =>
   JSON.parse(new TextDecoder().decode(bytesOfBase64Url(token.split('.')[1] as string))) as Claims | LegacyClaims;
 
 async function sharedKey(etcd: EtcdClient): Promise<JsonWebKey> {
-  const there = (await etcd.range({ key: keyName })).kvs[0];
-  if (there) return JSON.parse(there.value) as JsonWebKey;
+  const existing = (await etcd.range({ key: keyName })).kvs[0];
+  if (existing) return JSON.parse(existing.value) as JsonWebKey;
   const fresh = (await withCrypto((subtle) =>
     subtle.generateKey(algorithm, true, ['sign', 'verify']),
   )) as CryptoKeyPair;

@@ -52,8 +52,8 @@ async function settleOne(core: Pick<Core, 'env' | 'config' | 'catalog' | 'tokens
   const accountName = annotations[annotation.name] ?? '';
   const account = await core.catalog.registry('', 'serviceaccounts').find(namespace, accountName);
   const uid = account?.object.metadata.uid;
-  const noted = annotations[annotation.uid];
-  if (!uid || (noted && noted !== uid)) {
+  const annotatedUid = annotations[annotation.uid];
+  if (!uid || (annotatedUid && annotatedUid !== uid)) {
     const context = ownContext(core, 'DELETE', `/api/v1/namespaces/${namespace}/secrets/${name}`);
     await core.catalog.registry('', 'secrets').delete(namespace, name, context, {});
     return;
@@ -62,7 +62,7 @@ async function settleOne(core: Pick<Core, 'env' | 'config' | 'catalog' | 'tokens
   if (core.config.caBundle) wanted['ca.crt'] = btoa(core.config.caBundle);
   const data = secret.data ?? {};
   const complete = data['token'] && Object.entries(wanted).every(([key, value]) => data[key] === value);
-  if (complete && noted) return;
+  if (complete && annotatedUid) return;
   wanted['token'] =
     data['token'] || btoa(await core.tokens.issueLegacy({ namespace, secret: name, name: accountName, uid }));
   await updateOwn<Secret>(

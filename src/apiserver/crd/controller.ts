@@ -149,18 +149,20 @@ function acceptNames(
   all: readonly CustomResourceDefinition[],
 ): { names: Names; conflict: { reason: string; message: string } | undefined } {
   const { names: wanted } = definition.spec;
-  const had = definition.status?.acceptedNames;
+  const previous = definition.status?.acceptedNames;
   const { resources, kinds } = takenNames(definition, all);
-  const names: Names = { ...(had ?? { plural: '', kind: '' }) };
+  const names: Names = { ...(previous ?? { plural: '', kind: '' }) };
   let conflict: { reason: string; message: string } | undefined;
   const claim = (field: 'plural' | 'singular' | 'kind' | 'listKind', taken: ReadonlySet<string>, reason: string) => {
     const name = wanted[field] ?? '';
-    if (name !== had?.[field] && taken.has(name)) conflict = { reason, message: inUse(name) };
+    if (name !== previous?.[field] && taken.has(name)) conflict = { reason, message: inUse(name) };
     else if (name !== '') names[field] = name;
   };
   claim('plural', resources, 'PluralConflict');
   claim('singular', resources, 'SingularConflict');
-  const refused = (wanted.shortNames ?? []).filter((name) => !had?.shortNames?.includes(name) && resources.has(name));
+  const refused = (wanted.shortNames ?? []).filter(
+    (name) => !previous?.shortNames?.includes(name) && resources.has(name),
+  );
   if (refused.length > 0) {
     const messages = refused.map(inUse);
     conflict = {

@@ -16,8 +16,8 @@ const isKnown = (type: string | undefined, format: string): boolean =>
 /** One entry per occurrence. A schema shared by all versions counts once. */
 export function unknownFormats({ spec }: CustomResourceDefinition): string[] {
   const schemas = (spec.versions ?? []).map(({ schema }) => schema?.openAPIV3Schema);
-  const alike = schemas.every((schema) => JSON.stringify(schema) === JSON.stringify(schemas[0]));
-  return (alike ? schemas.slice(0, 1) : schemas)
+  const identical = schemas.every((schema) => JSON.stringify(schema) === JSON.stringify(schemas[0]));
+  return (identical ? schemas.slice(0, 1) : schemas)
     .flatMap(subschemas)
     .flatMap(({ type, format }) => (format && !isKnown(type, format) ? format : []));
 }

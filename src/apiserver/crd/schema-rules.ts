@@ -107,10 +107,10 @@ class Walk {
   readonly ruleErrors: FieldErrorList = [];
   totalCost = 0;
   readonly #costs: { at: FieldPath; cost: number }[] = [];
-  readonly #sound: boolean;
+  readonly #valid: boolean;
 
-  constructor(sound: boolean) {
-    this.#sound = sound;
+  constructor(valid: boolean) {
+    this.#valid = valid;
   }
 
   expensive(): FieldPath[] {
@@ -182,7 +182,7 @@ class Walk {
     const rules = schema['x-kubernetes-validations'] ?? [];
     for (const [i, rule] of rules.entries())
       ruleForm(errors, schema, rule, at.child('x-kubernetes-validations').index(i));
-    if (rules.length > 0 && errors.length === 0 && inRules && this.#sound) this.#rules(schema, rules, at, place);
+    if (rules.length > 0 && errors.length === 0 && inRules && this.#valid) this.#rules(schema, rules, at, place);
     return errors;
   }
 

@@ -122,8 +122,8 @@ function walk(
 /** An embedded resource needs an apiVersion, a kind and valid metadata. */
 export function embeddedErrors(value: unknown, schema: JSONSchemaProps | undefined, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
-  walk(value, schema, at, (part, its, where) => {
-    if (!flag(its, 'embedded-resource') || !isObject(part)) return;
+  walk(value, schema, at, (part, partSchema, where) => {
+    if (!flag(partSchema, 'embedded-resource') || !isObject(part)) return;
     for (const field of ['apiVersion', 'kind'])
       if (part[field] === undefined) errors.push(required(where.child(field)));
     for (const [field, given] of Object.entries(part))
@@ -164,15 +164,15 @@ export function listTypeErrors(
 ): FieldErrorList {
   if (old !== undefined && listTypeErrors(old, schema, at).length > 0) return [];
   const errors: FieldErrorList = [];
-  walk(value, schema, at, (part, its, where) => {
-    const type = its['x-kubernetes-list-type'];
+  walk(value, schema, at, (part, partSchema, where) => {
+    const type = partSchema['x-kubernetes-list-type'];
     if (!Array.isArray(part) || (type !== 'set' && type !== 'map')) return;
     const scalar = type === 'map' ? part.findIndex((item) => item !== null && !isObject(item)) : -1;
     if (scalar >= 0)
       return void errors.push(
         invalid(where.index(scalar), part[scalar], 'must be an object for an array of list-type map'),
       );
-    const keys = its['x-kubernetes-list-map-keys'] ?? [];
+    const keys = partSchema['x-kubernetes-list-map-keys'] ?? [];
     const identities =
       type === 'set'
         ? part

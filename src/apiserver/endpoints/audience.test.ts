@@ -19,7 +19,7 @@ function pod(name: string, revision: number, labels: Record<string, string> = {}
   return new Entry(`/registry/pods/${name}`, revision, value);
 }
 
-class Ear implements Listener {
+class FakeListener implements Listener {
   readonly batches: Batch[] = [];
   patient = true;
   wasCut = false;
@@ -57,7 +57,7 @@ function gathering(of: View = view) {
 
 test('events between deliveries form one chunk, shared by all watchers', () => {
   const { collection, audience, work, round } = gathering();
-  const [a, b] = [new Ear(), new Ear()];
+  const [a, b] = [new FakeListener(), new FakeListener()];
   audience.join(a);
   audience.join(b);
   collection.put(pod('x', 2));
@@ -75,7 +75,7 @@ test('events between deliveries form one chunk, shared by all watchers', () => {
 
 test('a new watcher does not receive events buffered before it joined', () => {
   const { collection, audience, round } = gathering();
-  const [a, late] = [new Ear(), new Ear()];
+  const [a, late] = [new FakeListener(), new FakeListener()];
   audience.join(a);
   collection.put(pod('x', 2));
   audience.join(late);
@@ -94,7 +94,7 @@ test('objects that enter and leave a selection are ADDED and DELETED', () => {
     },
   };
   const { collection, audience, round } = gathering(blue);
-  const listener = new Ear();
+  const listener = new FakeListener();
   audience.join(listener);
   collection.put(pod('x', 2));
   collection.put(pod('x', 3, { blue: '1' }));
@@ -106,7 +106,7 @@ test('objects that enter and leave a selection are ADDED and DELETED', () => {
 
 test('a slow watcher is terminated without affecting the others', () => {
   const { collection, audience, round } = gathering();
-  const [slow, quick] = [new Ear(), new Ear()];
+  const [slow, quick] = [new FakeListener(), new FakeListener()];
   slow.patient = false;
   audience.join(slow);
   audience.join(quick);
@@ -117,17 +117,17 @@ test('a slow watcher is terminated without affecting the others', () => {
 
 test('a full audience overflows into a new one, and freed slots are reused', () => {
   const { collection, audience, work, round } = gathering();
-  const listeners = Array.from({ length: 128 }, () => new Ear());
+  const listeners = Array.from({ length: 128 }, () => new FakeListener());
   for (const listener of listeners) audience.join(listener);
   const other = Audience.of(collection, 'key', view, (it) => work.push(it));
   expect(other).not.toBe(audience);
-  const late = new Ear();
+  const late = new FakeListener();
   other.join(late);
   collection.put(pod('x', 2));
   expect(work.length).toBe(2);
   round();
   expect([listeners[127]?.lines, late.lines]).toEqual([[['ADDED x 2']], [['ADDED x 2']]]);
-  audience.leave(listeners[5] as Ear);
+  audience.leave(listeners[5] as FakeListener);
   expect(Audience.of(collection, 'key', view, (it) => work.push(it))).toBe(audience);
   other.leave(late);
   expect(collection.sinks.size).toBe(1);
@@ -135,7 +135,7 @@ test('a full audience overflows into a new one, and freed slots are reused', () 
 
 test('an empty audience is discarded', () => {
   const { collection, audience } = gathering();
-  const [a, b] = [new Ear(), new Ear()];
+  const [a, b] = [new FakeListener(), new FakeListener()];
   audience.join(a);
   audience.join(b);
   expect(collection.sinks.size).toBe(1);
@@ -149,7 +149,7 @@ test('an empty audience is discarded', () => {
 
 test('rebuilding a collection flushes buffered events, then terminates all watchers', () => {
   const { collection, audience } = gathering();
-  const listener = new Ear();
+  const listener = new FakeListener();
   audience.join(listener);
   collection.put(pod('x', 2));
   collection.cutAll();

@@ -65,9 +65,9 @@ export const objects = <T>(collection: Collection, prefix: string): T[] =>
 
 const nameOf = (object: { metadata?: { name?: string } }) => object.metadata?.name ?? '';
 
-function withMandatory<T extends { metadata?: { name?: string } }>(there: T[], defaults: readonly T[]): T[] {
-  const names = new Set(there.map(nameOf));
-  return [...there, ...defaults.filter((each) => mandatory.has(nameOf(each)) && !names.has(nameOf(each)))];
+function withMandatory<T extends { metadata?: { name?: string } }>(existing: T[], defaults: readonly T[]): T[] {
+  const names = new Set(existing.map(nameOf));
+  return [...existing, ...defaults.filter((each) => mandatory.has(nameOf(each)) && !names.has(nameOf(each)))];
 }
 
 function inOrder(schemas: FlowSchema[], levels: PriorityLevelConfiguration[]): Candidate[] {

@@ -35,9 +35,9 @@ export function keepFlowControl(core: Dependencies): { stop(): void } {
 async function settle(core: Dependencies): Promise<void> {
   const all = <T extends FlowControlObject>(prefix: string) => objects<T>(core.store.cache.collection(prefix), prefix);
   for (const [plural, prefix, wanted] of defaults) {
-    const there = new Map(all(prefix).map((object) => [nameOf(object), object]));
-    if (wanted.some((object) => !there.has(nameOf(object)))) await ensureFlowControl(core);
-    await Promise.all(wanted.map((object) => restore(core, plural, object, there.get(nameOf(object)))));
+    const existing = new Map(all(prefix).map((object) => [nameOf(object), object]));
+    if (wanted.some((object) => !existing.has(nameOf(object)))) await ensureFlowControl(core);
+    await Promise.all(wanted.map((object) => restore(core, plural, object, existing.get(nameOf(object)))));
   }
   const levels = new Set(all(levelsPrefix).map(nameOf));
   await Promise.all(all<FlowSchema>(schemasPrefix).map((schema) => updateStatus(core, schema, levels)));
@@ -50,11 +50,11 @@ async function restore(
   core: Pick<Core, 'env' | 'catalog'>,
   plural: string,
   wanted: FlowControlObject,
-  there: FlowControlObject | undefined,
+  existing: FlowControlObject | undefined,
 ): Promise<void> {
-  if (!there || deepEqual(there.spec, wanted.spec)) return;
-  if (there.metadata?.annotations?.[autoUpdate] !== 'true') return;
-  await updateOwn(core, group, plural, nameOf(there), '', (it: FlowControlObject) => {
+  if (!existing || deepEqual(existing.spec, wanted.spec)) return;
+  if (existing.metadata?.annotations?.[autoUpdate] !== 'true') return;
+  await updateOwn(core, group, plural, nameOf(existing), '', (it: FlowControlObject) => {
     Object.assign(it, { spec: deepCopy(wanted.spec) });
   });
 }

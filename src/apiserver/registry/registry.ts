@@ -184,8 +184,8 @@ export class Registry {
       const key = this.key(metadata.namespace ?? '', metadata.name);
       if (metadata.resourceVersion) throw newBadRequest('resourceVersion should not be set on objects to be created');
       if (options.dryRun) {
-        const there = await this.find(metadata.namespace ?? '', metadata.name, context);
-        if (there) throw this.#exists(object, there, generated);
+        const existing = await this.find(metadata.namespace ?? '', metadata.name, context);
+        if (existing) throw this.#exists(object, existing, generated);
         return new Entry(key, 0, encodeForStorage(object));
       }
       const result = await this.#objects.create(key, object, this.observer(context, 'create'));
@@ -197,11 +197,11 @@ export class Registry {
     }
   }
 
-  #exists(object: KubeObject, there: Entry | undefined, generated: boolean): Error {
+  #exists(object: KubeObject, existing: Entry | undefined, generated: boolean): Error {
     const { name } = object.metadata;
     const { groupResource } = this.resource;
     const error = generated ? newGenerateNameConflict(groupResource, name) : newAlreadyExists(groupResource, name);
-    if (!there?.object.metadata.deletionTimestamp) return error;
+    if (!existing?.object.metadata.deletionTimestamp) return error;
     return new ApiError({ ...error.status, message: `object is being deleted: ${error.message}` });
   }
 
@@ -430,8 +430,8 @@ const maxNamesTried = 8;
 const ungenerated = ['status', 'binding'];
 
 /** Upstream's message for a failed UID precondition (storage.Preconditions). */
-const uidPrecondition = (key: string, uid: string, there: KubeObject | undefined): string =>
-  `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${there?.metadata.uid ?? ''}`;
+const uidPrecondition = (key: string, uid: string, existing: KubeObject | undefined): string =>
+  `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${existing?.metadata.uid ?? ''}`;
 
 function copyField(object: KubeObject, old: KubeObject, field: string): void {
   if (old[field] === undefined) delete object[field];

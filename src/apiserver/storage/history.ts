@@ -44,11 +44,11 @@ async function keepOnce(etcd: EtcdClient, now: number, limits: HistoryLimits): P
   // Skip if another server just sampled. Half an interval allows for clock skew.
   if (last && now - last[0] < beat / 2) return;
   notes = [...notes, [now, revision]];
-  const noted = await etcd.txn({
+  const recorded = await etcd.txn({
     compare: [{ target: 'modRevision', key, result: 'equal', value: before?.modRevision ?? 0 }],
     success: [{ type: 'put', key, value: JSON.stringify(notes) }],
   });
-  if (!noted.succeeded) return;
+  if (!recorded.succeeded) return;
 
   const expired = notes.filter(([time]) => time <= now - limits.age).length;
   let gone = Math.max(0, expired - 1);

@@ -41,8 +41,8 @@ export const serviceAccountToken: SpecialHandler = (core, context, served) => {
       ]);
     if (seconds < 600) throw refuse('may not specify a duration less than 10 minutes');
     if (seconds > 2 ** 32) throw refuse('may not specify a duration larger than 2^32 seconds');
-    const { name: itsName, namespace } = account.metadata;
-    const metadata = { ...review.metadata, name: review.metadata.name || itsName, namespace: namespace as string };
+    const { name: accountName, namespace } = account.metadata;
+    const metadata = { ...review.metadata, name: review.metadata.name || accountName, namespace: namespace as string };
     await gate.validate({ ...review, metadata });
     const reference = spec.boundObjectRef;
     let bound: BoundObject | undefined;

@@ -22,8 +22,8 @@ export interface Cluster {
   random: Random;
   client: RestClient;
   mirror: Mirror;
-  /** Waits a random time of at most `most` ms. */
-  wait(most: number): Promise<void>;
+  /** Waits a random time of at most `max` ms. */
+  wait(max: number): Promise<void>;
   until(condition: () => unknown): Promise<unknown>;
   violation(text: string): void;
 }

@@ -73,7 +73,7 @@ export function openClass(
     }
   };
   const write = (file: string, content: object) => attempt(() => writePrivateFile(file, JSON.stringify(content)));
-  const setAside = (file: string, consequence: string) =>
+  const quarantine = (file: string, consequence: string) =>
     attempt(() => {
       const target = `${file}.damaged-${randomUUID().slice(0, 8)}`;
       renameSync(file, target);
@@ -84,7 +84,7 @@ export function openClass(
   let secrets = isNew ? undefined : readSecrets(current);
   if (!secrets && !isNew && existsSync(current)) {
     secrets = backupSecrets(state);
-    setAside(current, secrets ? 'The links were restored from a backup.' : 'The class has new links.');
+    quarantine(current, secrets ? 'The links were restored from a backup.' : 'The class has new links.');
   }
   secrets ??= { code: newCode(), board: secret() };
   const directory = join(boardsDirectory(state), secrets.code);
@@ -94,7 +94,7 @@ export function openClass(
     const id = /^([\w-]{16})\.json$/.exec(name)?.[1];
     if (!id) return [];
     const row = readRow(join(directory, name), id);
-    if (!row) setAside(join(directory, name), 'The row returns when its student next opens the page.');
+    if (!row) quarantine(join(directory, name), 'The row returns when its student next opens the page.');
     return row ?? [];
   });
   const save = (row: StoredRow) =>

@@ -37,9 +37,9 @@ export async function openPkiFile(
         throw new DamagedDataError(
           `${problem}\nRestore it from a backup, or run the same command with --recover to generate ${consequence}.`,
         );
-      const aside = quarantinePath(file);
-      renameSync(file, aside);
-      warn(`${problem} It was moved to ${aside}. Generating ${consequence}.`);
+      const quarantined = quarantinePath(file);
+      renameSync(file, quarantined);
+      warn(`${problem} It was moved to ${quarantined}. Generating ${consequence}.`);
     }
   } else if (expected) warn(`${file} is missing. Generating ${consequence}.`);
   const { authority, adminToken } = await generatePki(now);

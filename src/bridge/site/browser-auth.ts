@@ -36,7 +36,7 @@ export interface BrowserAuthOptions {
 
 export class BrowserAuth {
   readonly #clock: Clock;
-  readonly #remember: (browsers: readonly string[]) => void;
+  readonly #persist: (browsers: readonly string[]) => void;
   readonly #refusal: number;
   readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: 2 ** 28 });
   #browsers: readonly string[];
@@ -45,7 +45,7 @@ export class BrowserAuth {
   constructor({ clock, browsers = [], remember = () => {}, refusal = unknownKey }: BrowserAuthOptions) {
     this.#clock = clock;
     this.#browsers = browsers;
-    this.#remember = remember;
+    this.#persist = remember;
     this.#refusal = refusal;
   }
 
@@ -69,7 +69,7 @@ export class BrowserAuth {
 
   #set(browsers: readonly string[]): void {
     this.#browsers = browsers;
-    this.#remember(browsers);
+    this.#persist(browsers);
   }
 
   /** POST bridge: exchanges an invitation for a key. */
@@ -82,12 +82,12 @@ export class BrowserAuth {
       : new Response(key);
   }
 
-  /** Upgrades a connection and passes it to `welcome` once it has authenticated. */
+  /** Upgrades a connection and passes it to `onAuthenticated` once it has authenticated. */
   upgrade(
     message: IncomingMessage,
     socket: Duplex,
     head: Buffer,
-    welcome: (socket: WebSocket, key: string) => void,
+    onAuthenticated: (socket: WebSocket, key: string) => void,
   ): void {
     this.#sockets.handleUpgrade(message, socket, head, (webSocket) => {
       const cancel = this.#clock.after(timeoutMs, () => webSocket.terminate());
@@ -96,7 +96,7 @@ export class BrowserAuth {
       webSocket.once('message', (data) => {
         cancel();
         const key = String(data);
-        if (this.#browsers.includes(digest(key))) welcome(webSocket, key);
+        if (this.#browsers.includes(digest(key))) onAuthenticated(webSocket, key);
         else webSocket.close(this.#refusal, 'not authorized');
       });
     });

@@ -150,12 +150,12 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     upgrade(message, socket, head) {
       const { docker, context: cluster } = options;
       admission.upgrade(message, socket, head, (webSocket, key) => {
-        const [, way] = /\/bridge\/(docker|etcd)$/.exec(message.url ?? '') ?? [];
-        if (way) {
+        const [, channel] = /\/bridge\/(docker|etcd)$/.exec(message.url ?? '') ?? [];
+        if (channel) {
           connections.set(webSocket, key);
           webSocket.on('close', () => connections.delete(webSocket));
           webSocket.send('welcome');
-          if (way === 'etcd') serveEtcds(webSocket, options.etcd ?? { servers: [] }, clock);
+          if (channel === 'etcd') serveEtcds(webSocket, options.etcd ?? { servers: [] }, clock);
           else if (docker?.sockets.length)
             serveDockerHost(webSocket, { ...docker, cluster, clock, apiServer: forPods });
           else webSocket.close(1008, 'the server was started without --docker, and no agent was paired');
@@ -164,7 +164,8 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
         webSocket.on('close', (code) => {
           if (code !== revoked) return;
           admission.forget(key);
-          for (const [line, its] of connections) if (its === key) line.close(1008, 'the page was disconnected');
+          for (const [line, connectionKey] of connections)
+            if (connectionKey === key) line.close(1008, 'the page was disconnected');
           print(`The page was disconnected from kubectl. To reconnect, open ${invitation()}`);
         });
         webSocket.send(JSON.stringify({ docker: docker?.sockets ?? [] }));

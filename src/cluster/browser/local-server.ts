@@ -39,8 +39,8 @@ export async function redeemInvitation(): Promise<string | undefined> {
 }
 
 /** The base URL of the server's WebSocket endpoints. */
-export function serverAddress(way = ''): string {
-  const address = new URL(`./bridge${way}`, location.href);
+export function serverAddress(suffix = ''): string {
+  const address = new URL(`./bridge${suffix}`, location.href);
   address.protocol = address.protocol.replace('http', 'ws');
   address.hash = '';
   return address.href;

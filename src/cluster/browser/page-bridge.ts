@@ -136,7 +136,7 @@ export class PageBridge implements ClusterBridge {
     return last?.runtime === 'docker' && this.#cluster.config.nodes.at(-1)?.engine ? last.name : undefined;
   }
 
-  async removeEngine(anyway = false): Promise<void> {
+  async removeEngine(force = false): Promise<void> {
     const server = localServer();
     if (!server || this.removable === undefined) return;
     this.#removing = true;
@@ -145,7 +145,7 @@ export class PageBridge implements ClusterBridge {
       const node = workerNodes(this.#cluster.config).at(-1) as WorkerNode;
       this.#cluster.faults.kill(node.name);
       await clearHost(node, server).catch((error) => {
-        if (anyway) return;
+        if (force) return;
         // It stays a node and is retried as before.
         this.#cluster.faults.start(node.name);
         throw error;

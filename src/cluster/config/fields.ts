@@ -30,9 +30,9 @@ export function oneOf<T extends string>(
   return allowed[0];
 }
 
-export function whole(value: unknown, path: string, least: number, most: number, errors: string[]): number {
-  if (typeof value === 'number' && Number.isInteger(value) && value >= least && value <= most) return value;
-  errors.push(`${path}: Invalid value: ${show(value)}: must be a whole number between ${least} and ${most}`);
+export function whole(value: unknown, path: string, least: number, max: number, errors: string[]): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= least && value <= max) return value;
+  errors.push(`${path}: Invalid value: ${show(value)}: must be a whole number between ${least} and ${max}`);
   return least;
 }
 

@@ -124,8 +124,8 @@ function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
 function readControlPlane(value: unknown, errors: string[]): ClusterConfig['controlPlane'] {
   const defaults = defaultClusterConfig.controlPlane;
   const fields = object(value ?? {}, 'controlPlane', Object.keys(defaults), errors);
-  const count = (key: keyof typeof defaults, most: number) =>
-    whole(fields[key] ?? defaults[key], `controlPlane.${key}`, 1, most, errors);
+  const count = (key: keyof typeof defaults, max: number) =>
+    whole(fields[key] ?? defaults[key], `controlPlane.${key}`, 1, max, errors);
   return {
     etcd: count('etcd', limits.etcd),
     apiServers: count('apiServers', limits.replicas),

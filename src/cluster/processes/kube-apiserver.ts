@@ -26,7 +26,7 @@ export const apiServerProcess =
       fetch: env.network.fetch,
     };
     // of each component the one that stands beside this server, as on a control-plane node
-    const beside = (role: ProcessRole) =>
+    const colocated = (role: ProcessRole) =>
       named(role).find((name) => name.endsWith(env.name.replace('kube-apiserver', ''))) ?? `${role}-1`;
     const etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random: env.random });
     const server = await start(env, {
@@ -35,8 +35,8 @@ export const apiServerProcess =
       tokens: plan.credentials,
       components: [
         ...endpoints.map((url, i) => ({ name: `etcd-${i}`, url: `${url}/health`, fetch })),
-        { name: 'controller-manager', url: `http://${beside('kube-controller-manager')}:10257/healthz` },
-        { name: 'scheduler', url: `http://${beside('kube-scheduler')}:10259/healthz` },
+        { name: 'controller-manager', url: `http://${colocated('kube-controller-manager')}:10257/healthz` },
+        { name: 'scheduler', url: `http://${colocated('kube-scheduler')}:10259/healthz` },
       ],
       history,
       serviceCidr: plan.config.networking.serviceSubnet,

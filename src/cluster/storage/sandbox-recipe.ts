@@ -60,8 +60,8 @@ export const isStringMap = (value: unknown): value is Record<string, string> =>
 export const isSize = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 export const damagedSandboxError = () => new Error('this sandbox is damaged: parts of it are missing');
 
-const isUpTo = (value: unknown, most: number): value is number =>
-  typeof value === 'number' && value >= 0 && value <= most;
+const isUpTo = (value: unknown, max: number): value is number =>
+  typeof value === 'number' && value >= 0 && value <= max;
 
 export async function readConfig(text: string): Promise<ClusterConfig> {
   const { parseClusterConfig } = await import('../config/parse-config.ts');

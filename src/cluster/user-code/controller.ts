@@ -113,8 +113,8 @@ export async function runController(
   }
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;
-  const there = informer.lister.list().length;
-  print(`${name}: reconciles ${there} ${there === 1 ? watched.kind.toLowerCase() : watched.resource}`);
+  const count = informer.lister.list().length;
+  print(`${name}: reconciles ${count} ${count === 1 ? watched.kind.toLowerCase() : watched.resource}`);
   await newController({
     env,
     name,

@@ -59,9 +59,9 @@ function aggregate(role: Role, all: readonly Role[]): PolicyRule[] {
   const sorted = [...all].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   for (const labels of role.aggregationRule?.clusterRoleSelectors ?? []) {
     const selector = labelSelectorAsSelector(labels);
-    for (const { metadata, rules: its } of sorted) {
+    for (const { metadata, rules: sourceRules } of sorted) {
       if (metadata.name === role.metadata.name || !selectorMatches(selector, metadata.labels)) continue;
-      for (const rule of its ?? []) if (!rules.some((known) => semanticEqual(known, rule))) rules.push(rule);
+      for (const rule of sourceRules ?? []) if (!rules.some((known) => semanticEqual(known, rule))) rules.push(rule);
     }
   }
   return rules;

@@ -69,8 +69,8 @@ export const initCronJobController: InitController = ({
     if (!cached || cached.metadata.deletionTimestamp) return {};
     const cron = structuredClone(cached);
     const known = jobInformer.lister.byIndex(jobsByOwner, cron.metadata.uid ?? '');
-    await trimHistory(cron, known.filter(isThere), context);
-    const own = known.filter(isThere);
+    await trimHistory(cron, known.filter(isPresent), context);
+    const own = known.filter(isPresent);
     await noteFinished(cron, own, context);
     let requeueAfterMs: number | undefined;
     if (!cron.spec.suspend) requeueAfterMs = await runDue(cron, own, context);
@@ -80,7 +80,7 @@ export const initCronJobController: InitController = ({
     return requeueAfterMs === undefined ? {} : { requeueAfterMs };
   }
 
-  const isThere = (job: Job) => !deleted.has(job.metadata.uid ?? '');
+  const isPresent = (job: Job) => !deleted.has(job.metadata.uid ?? '');
 
   /** Starts the latest due run, if any. Returns the ms until the next one. */
   async function runDue(cron: CronJob, own: readonly Job[], context: ReconcileContext): Promise<number | undefined> {

@@ -69,8 +69,8 @@ export const initDaemonSetController: InitController = (controllerContext) => {
   });
   revisionInformer.addHandler(ownedRevisionHandler(sets, queue));
 
-  function enqueueForNode(node: Node, concerned: (set: DaemonSet) => boolean): void {
-    for (const set of sets.lister.list()) if (concerned(set)) queue.add(keyOf(set), causeOf(node));
+  function enqueueForNode(node: Node, isAffected: (set: DaemonSet) => boolean): void {
+    for (const set of sets.lister.list()) if (isAffected(set)) queue.add(keyOf(set), causeOf(node));
   }
 
   async function claimPods(set: DaemonSet, context: ReconcileContext): Promise<Pod[]> {

@@ -54,12 +54,12 @@ export function placePods(view: View, ended: (pod: Pod, node: string) => boolean
   const changes: Changes = { create: [], remove: [] };
   for (const { metadata } of nodes) {
     const { run, stay } = fits.get(metadata.name)!;
-    const there = podsByNode.get(metadata.name);
-    if (!there) {
+    const nodePods = podsByNode.get(metadata.name);
+    if (!nodePods) {
       if (run) changes.create.push(metadata.name);
       continue;
     }
-    const left = there.filter((pod) => !pod.metadata.deletionTimestamp);
+    const left = nodePods.filter((pod) => !pod.metadata.deletionTimestamp);
     if (!stay) {
       changes.remove.push(...left);
       continue;

@@ -170,9 +170,9 @@ async function notePause(sync: DeploymentSync): Promise<void> {
   if (!hasProgressDeadline(deployment)) return;
   const condition = progressingCondition(deployment.status);
   if (condition?.reason === 'ProgressDeadlineExceeded') return;
-  const noted = condition?.reason === 'DeploymentPaused';
+  const hasCondition = condition?.reason === 'DeploymentPaused';
   const paused = deployment.spec.paused ?? false;
-  if (paused === noted) return;
+  if (paused === hasCondition) return;
   const [reason, message] = paused
     ? (['DeploymentPaused', 'Deployment is paused'] as const)
     : (['DeploymentResumed', 'Deployment is resumed'] as const);

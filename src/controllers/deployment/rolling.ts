@@ -35,13 +35,14 @@ async function growNew(sync: DeploymentSync, newOne: ReplicaSet): Promise<boolea
 }
 
 /** Available replicas, excluding those beyond spec.replicas, which are about to be deleted. */
-const staying = (set: ReplicaSet): number => Math.min(set.status?.availableReplicas ?? 0, wantedReplicas(set));
+const availableAfterScaling = (set: ReplicaSet): number =>
+  Math.min(set.status?.availableReplicas ?? 0, wantedReplicas(set));
 
 async function shrinkOld(sync: DeploymentSync, newOne: ReplicaSet, old: readonly ReplicaSet[]): Promise<boolean> {
   const oldest = activeReplicaSets(old).sort(byCreation);
   if (oldest.length === 0) return false;
   const minAvailable = wantedReplicas(sync.deployment) - maxUnavailable(sync.deployment);
-  const newUnavailable = wantedReplicas(newOne) - staying(newOne);
+  const newUnavailable = wantedReplicas(newOne) - availableAfterScaling(newOne);
   // Unavailable new pods may never become available, so they do not justify scaling down old ones.
   const maxScaleDown = sumReplicas([...oldest, newOne]) - minAvailable - newUnavailable;
   if (maxScaleDown <= 0) return false;
@@ -72,7 +73,7 @@ async function removeAvailable(
   newOne: ReplicaSet,
   minAvailable: number,
 ): Promise<number> {
-  const available = [...old, newOne].reduce((sum, each) => sum + staying(each), 0);
+  const available = [...old, newOne].reduce((sum, each) => sum + availableAfterScaling(each), 0);
   let left = available - minAvailable;
   let removed = 0;
   for (const each of old) {

@@ -27,8 +27,8 @@ export async function scaleReplicaSet(sync: DeploymentSync, replicaSet: ReplicaS
   };
   const from = wantedReplicas(replicaSet);
   const { name } = replicaSet.metadata;
-  const noted = Object.entries(notes).every(([key, value]) => replicaSet.metadata.annotations?.[key] === value);
-  if (from === size && noted) return false;
+  const isAnnotated = Object.entries(notes).every(([key, value]) => replicaSet.metadata.annotations?.[key] === value);
+  if (from === size && isAnnotated) return false;
   const direction = from < size ? 'up' : 'down';
   const changed = structuredClone(replicaSet);
   changed.spec = { ...changed.spec!, replicas: size };
@@ -51,8 +51,8 @@ export async function scaleReplicaSet(sync: DeploymentSync, replicaSet: ReplicaS
 /** Whether the Deployment's spec.replicas changed since its ReplicaSets were last scaled. */
 export function isScalingEvent(sync: DeploymentSync): boolean {
   return activeReplicaSets(sync.replicaSets).some((each) => {
-    const noted = each.metadata.annotations?.[annotations.desiredReplicas];
-    return noted !== undefined && Number(noted) !== wantedReplicas(sync.deployment);
+    const annotated = each.metadata.annotations?.[annotations.desiredReplicas];
+    return annotated !== undefined && Number(annotated) !== wantedReplicas(sync.deployment);
   });
 }
 

@@ -101,8 +101,8 @@ export class ExpectedPods {
       return scale.metadata.uid === uid ? { uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      const there = await this.#client.get(of, { namespace, name }, { trace }).catch(() => undefined);
-      if (there) throw new Error(`${groupResource(of)} does not implement the scale subresource`);
+      const existing = await this.#client.get(of, { namespace, name }, { trace }).catch(() => undefined);
+      if (existing) throw new Error(`${groupResource(of)} does not implement the scale subresource`);
       return undefined;
     }
   }

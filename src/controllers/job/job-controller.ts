@@ -166,9 +166,9 @@ export const initJobController: InitController = (manager) => {
 
   /** The status changes for suspending or resuming a Job. */
   function noteSuspension(job: Job, now: number): JobStatus {
-    const noted = findCondition(job.status?.conditions, 'Suspended')?.status === 'True';
+    const hasCondition = findCondition(job.status?.conditions, 'Suspended')?.status === 'True';
     const suspended = job.spec?.suspend === true;
-    if (suspended === noted) return {};
+    if (suspended === hasCondition) return {};
     const [event, reason, message] = suspended
       ? ['Suspended', 'JobSuspended', 'Job suspended']
       : ['Resumed', 'JobResumed', 'Job resumed'];

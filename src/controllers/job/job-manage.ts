@@ -110,13 +110,13 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
       return reduce(job, victims, context);
     }
     const leaving = replacesFailedOnly(job) ? pods.filter(isPodTerminating) : [];
-    const lacking = wanted - active.length - leaving.length;
-    if (lacking <= 0) return nothing;
+    const missing = wanted - active.length - leaving.length;
+    if (missing <= 0) return nothing;
     const waitMs = hasLimitPerIndex(job) ? 0 : backoff.until(job) - now;
     if (waitMs > 0) return { deleted: [], requeueAfterMs: waitMs };
-    let indexes: (number | undefined)[] = Array.from({ length: lacking }, () => undefined);
+    let indexes: (number | undefined)[] = Array.from({ length: missing }, () => undefined);
     if (isIndexed(job)) {
-      const free = freeIndexes(job, survey, leaving, lacking);
+      const free = freeIndexes(job, survey, leaving, missing);
       const waits = free.map((index) => waitOf(survey.awaiting.get(index), now));
       indexes = free.filter((_, i) => (waits[i] as number) <= 0);
       if (indexes.length === 0)

@@ -31,8 +31,8 @@ function zoneOf({ metadata }: Node): string {
 /** Milliseconds between node evictions, or Infinity if they are suspended. */
 export function intervalOf({ ready, notReady }: Zone): number {
   const size = ready + notReady;
-  const mostAreGone = ready > 0 && notReady > 2 && notReady / size >= unhealthyShare;
-  if (!mostAreGone) return normalIntervalMs;
+  const isPartialDisruption = ready > 0 && notReady > 2 && notReady / size >= unhealthyShare;
+  if (!isPartialDisruption) return normalIntervalMs;
   return size > largeZone ? reducedIntervalMs : Number.POSITIVE_INFINITY;
 }
 

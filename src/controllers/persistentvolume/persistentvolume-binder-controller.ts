@@ -53,9 +53,9 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
 
   const isWaiting = (claim: PersistentVolumeClaim) => !hasAnnotation(claim, volumeAnnotations.bindCompleted);
   /** Enqueues the pending PVCs that a change may unblock. */
-  const enqueuePending = (cause: Cause, concerned: (claim: PersistentVolumeClaim) => boolean) => {
+  const enqueuePending = (cause: Cause, isAffected: (claim: PersistentVolumeClaim) => boolean) => {
     for (const claim of claimInformer.lister.list())
-      if (isWaiting(claim) && concerned(claim)) enqueueClaim(keyOf(claim), cause);
+      if (isWaiting(claim) && isAffected(claim)) enqueueClaim(keyOf(claim), cause);
   };
   const onClaim = (claim: PersistentVolumeClaim) => enqueueClaim(keyOf(claim), causeOf(claim));
   claimInformer.addHandler({

@@ -74,11 +74,11 @@ export const initPodGcController: InitController = ({ env, client, informers, co
       const since = missing.get(name) ?? now;
       missing.set(name, since);
       if (now - since < quarantineMs) continue;
-      const there = await client.get(nodes, { name }).then(
+      const exists = await client.get(nodes, { name }).then(
         () => true,
         (error) => !isNotFound(error),
       );
-      if (!there) gone.push(name);
+      if (!exists) gone.push(name);
     }
     return gone;
   }

@@ -41,8 +41,8 @@ function prefixOf(pod: string, entry: string): string {
 
 const namesIn = (pod: Pod, nameOf: (entry: PodResourceClaim) => string | undefined): string[] =>
   (pod.spec.resourceClaims ?? []).flatMap((entry) => {
-    const its = nameOf(entry);
-    return its === undefined ? [] : [`${pod.metadata.namespace}/${its}`];
+    const claimName = nameOf(entry);
+    return claimName === undefined ? [] : [`${pod.metadata.namespace}/${claimName}`];
   });
 
 const claimKey = (uid = '', entry = '') => `${uid} ${entry}`;

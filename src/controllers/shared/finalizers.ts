@@ -39,10 +39,10 @@ export async function keepProtection<T extends KubernetesObject>(
   context: ReconcileContext,
 ): Promise<void> {
   const { finalizers = [] } = object.metadata;
-  const lacking = lacksProtection(object, finalizer);
-  if (!lacking && !(awaitsRelease(object, finalizer) && !(await isUsed()))) return;
-  const next = lacking ? [...finalizers, finalizer] : finalizers.filter((each) => each !== finalizer);
+  const missing = lacksProtection(object, finalizer);
+  if (!missing && !(awaitsRelease(object, finalizer) && !(await isUsed()))) return;
+  const next = missing ? [...finalizers, finalizer] : finalizers.filter((each) => each !== finalizer);
   const what = `${object.kind} ${keyOf(object)}`;
-  await context.plan({ subject: referenceTo(object), will: `${lacking ? 'protect' : 'let go of'} ${what}` });
+  await context.plan({ subject: referenceTo(object), will: `${missing ? 'protect' : 'let go of'} ${what}` });
   await client.update(resource, withFinalizers(object, next), { trace: context.trace }).catch(ignoreNotFound);
 }

@@ -46,9 +46,9 @@ export async function createMissingClaims(control: ClaimControl, set: StatefulSe
   const failures: string[] = [];
   for (const template of set.spec.volumeClaimTemplates ?? []) {
     const name = claimName(set, template, ordinal);
-    const there = claims.get(namespace, name);
-    if (there?.metadata.deletionTimestamp) failures.push(`pvc ${name} is being deleted`);
-    if (there) continue;
+    const existing = claims.get(namespace, name);
+    if (existing?.metadata.deletionTimestamp) failures.push(`pvc ${name} is being deleted`);
+    if (existing) continue;
     const about = `Pod ${podName(set, ordinal)} in StatefulSet ${set.metadata.name}`;
     const { annotations, labels } = template.metadata;
     const metadata = {

@@ -34,14 +34,14 @@ export function batchTrace(send: (records: StampedRecord[]) => void) {
   return { append, flush };
 }
 
-const firstOfItsKind = memoize((text) => text);
+const intern = memoize((text) => text);
 
 /** Deduplicates the strings of a received batch in place, because the page keeps tens of thousands of records. */
 export function internStrings(arrived: object, depth = 5): void {
   const parts = arrived as Record<string, unknown>;
   for (const key in parts) {
     const part = parts[key];
-    if (typeof part === 'string') parts[key] = firstOfItsKind(part);
+    if (typeof part === 'string') parts[key] = intern(part);
     else if (typeof part === 'object' && part && depth > 1) internStrings(part, depth - 1);
   }
 }

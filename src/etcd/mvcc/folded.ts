@@ -10,7 +10,7 @@ const seam = '","';
 /** Folding saves nothing below this average fragment length. */
 const shortestPiece = 16;
 /** The intern table is cleared at this many characters, so that unused fragments can be garbage collected. */
-const mostKnown = 2 << 20;
+const maxInterned = 2 << 20;
 
 export class FoldedVersion implements Version {
   readonly key: string;
@@ -51,7 +51,7 @@ export function createFolder(): (version: Version) => Version {
     return interned;
   };
   return (version) => {
-    if (characters > mostKnown) {
+    if (characters > maxInterned) {
       known.clear();
       characters = 0;
     }

@@ -168,13 +168,16 @@ function handleAppendResponse(raft: Raft, m: Message): void {
     if (!needsHeartbeat(raft)) raft.heartbeatElapsed = 0;
   } else if (wasPaused && m.from !== raft.id) sendAppend(raft, m.from, true);
   if (m.from !== raft.id) while (sendAppend(raft, m.from, false));
-  if (m.from === raft.transferee && progress.match === raft.log.lastIndex) handOver(raft, m.from);
+  if (m.from === raft.transferee && progress.match === raft.log.lastIndex) sendTimeoutNow(raft, m.from);
 }
 
 /** Whether a broadcast append cannot replace the heartbeat: a read needs confirming, or a follower lags. */
 function needsHeartbeat({ id, pendingReads, progress }: Raft): boolean {
   const isBehind = ({ state, inflight }: Progress) => state !== 'replicate' || inflight.length > 1;
-  return pendingReads.length > 0 || [...progress].some(([member, its]) => member !== id && isBehind(its));
+  return (
+    pendingReads.length > 0 ||
+    [...progress].some(([member, memberProgress]) => member !== id && isBehind(memberProgress))
+  );
 }
 
 function handleHeartbeatResponse(raft: Raft, m: Message): void {
@@ -246,11 +249,11 @@ function transfer(raft: Raft, m: Message): void {
   if (!progress) return;
   raft.transferee = to;
   raft.electionElapsed = 0;
-  if (progress.match === raft.log.lastIndex) handOver(raft, to);
+  if (progress.match === raft.log.lastIndex) sendTimeoutNow(raft, to);
   else sendAppend(raft, to, true);
 }
 
-function handOver(raft: Raft, to: string): void {
+function sendTimeoutNow(raft: Raft, to: string): void {
   raft.handedOver = true;
   raft.send({ type: 'timeoutNow', to });
 }

@@ -111,10 +111,10 @@ export async function writeMember(
 ): Promise<void> {
   const { head, chunks } = readBackup(text);
   const storage = new Storage(disk);
-  const founding = foundingIdentity(config.name, config.members, {});
+  const initialIdentity = foundingIdentity(config.name, config.members, {});
   // A new cluster ID keeps members of the original cluster from communicating with this one.
-  const clusterId = hashId(`${founding.clusterId}/restored/${text.slice(-64)}`);
-  const initial = founding.initial.map((member) => ({ ...member, id: hashId(`${clusterId}/${member.name}`) }));
+  const clusterId = hashId(`${initialIdentity.clusterId}/restored/${text.slice(-64)}`);
+  const initial = initialIdentity.initial.map((member) => ({ ...member, id: hashId(`${clusterId}/${member.name}`) }));
   const id = hashId(`${clusterId}/${config.name}`);
   const voters = initial.map((member) => member.id).sort();
   const conf = { voters, votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
@@ -128,7 +128,7 @@ export async function writeMember(
       saved: false,
       afterSave: [],
     });
-    await storage.writeIdentity({ ...founding, id, clusterId, initial });
+    await storage.writeIdentity({ ...initialIdentity, id, clusterId, initial });
   } finally {
     storage.close();
   }

@@ -85,8 +85,8 @@ export class LeaseKeeper {
         return;
       }
       const ttl = state.lessor.renew(id, this.host.now());
-      const noted = (state.lessor.get(id)?.remainingTtl ?? 0) > 0 || this.checkpointing > 0;
-      if (ttl === undefined || !noted) done(ttl ?? 0);
+      const isCheckpointed = (state.lessor.get(id)?.remainingTtl ?? 0) > 0 || this.checkpointing > 0;
+      if (ttl === undefined || !isCheckpointed) done(ttl ?? 0);
       // Clear the checkpoint, or the next leader would expire the lease early.
       else this.checkpoint(replica, [{ ID: id, remainingTTL: 0 }], (failure) => done(failure ?? ttl));
     });

@@ -198,7 +198,7 @@ export class EtcdMember {
     for (const { id, name, peerURLs, clientURLs } of identity.initial)
       this.state.attributes.set(id, { name, peerURLs, clientURLs });
     if (snapshot) loadSnapshot(this.state, snapshot.head, snapshot.chunks);
-    const founding: ConfState = {
+    const initialConf: ConfState = {
       voters: identity.initial.map((member) => member.id).sort(),
       votersOutgoing: [],
       learners: [],
@@ -209,7 +209,7 @@ export class EtcdMember {
       id: identity.id,
       log,
       hardState,
-      conf: snapshot?.conf ?? founding,
+      conf: snapshot?.conf ?? initialConf,
       random: () => env.random.next(),
       electionTicks,
       heartbeatTicks: this.config.heartbeatTicks ?? 1,
@@ -281,16 +281,16 @@ export class EtcdMember {
   private standSoon({ raft }: Replica): void {
     let tries = 0;
     let { term } = raft;
-    const stand = () => {
+    const campaign = () => {
       if (this.stopped || raft.leader !== '' || raft.role === 'leader' || tries++ === maxEarlyTries) return;
-      this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, stand);
+      this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, campaign);
       const isNewTerm = raft.term !== term && raft.vote !== raft.id;
       term = raft.term;
       if (isNewTerm || this.peers.paused || raft.role === 'candidate') return;
       raft.campaign();
       this.replica?.drain();
     };
-    this.cancels[0] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, stand);
+    this.cancels[0] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, campaign);
   }
 
   /** The index, term and configuration of the applied state. */

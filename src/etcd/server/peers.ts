@@ -183,11 +183,11 @@ export class Peers {
 
   private note(peer: string, wire: Wire, fate: 'dropped' | 'delivered'): void {
     if (wire.k !== 'raft' || !this.env.trace.wants('raft send')) return;
-    const way = fate === 'delivered' ? { from: peer, to: this.env.name } : { from: this.env.name, to: peer };
+    const direction = fate === 'delivered' ? { from: peer, to: this.env.name } : { from: this.env.name, to: peer };
     this.env.trace.record({
       gate: 'raft send',
       will: `${wire.m.type} ${fate}`,
-      detail: { ...summary(wire.m), ...way, fate },
+      detail: { ...summary(wire.m), ...direction, fate },
     });
   }
 

@@ -136,8 +136,8 @@ export function* piecesAt(chunks: Iterable<string>, revision: number, leases: Re
     const piece = new Piece();
     for (const version of versions) {
       if (version.modRevision > revision) continue;
-      const lives = version.lease === '0' || leases.has(version.lease);
-      piece.add(lives ? version : { ...version, value: '', version: 0, lease: '0' });
+      const hasValidLease = version.lease === '0' || leases.has(version.lease);
+      piece.add(hasValidLease ? version : { ...version, value: '', version: 0, lease: '0' });
     }
     if (piece.last !== undefined) yield piece.parts().join('');
   }

@@ -107,6 +107,6 @@ export async function explain(
     why &&= await withManager(reader, object, why);
   }
   if (!why || why.state === 'ok' || !reader.unread?.size) return why;
-  const blind = `Objects of kind ${formatList([...reader.unread].sort())} could not be read, so this diagnosis may be incomplete.`;
-  return { ...why, facts: [...(why.facts ?? []), blind] };
+  const incompleteNote = `Objects of kind ${formatList([...reader.unread].sort())} could not be read, so this diagnosis may be incomplete.`;
+  return { ...why, facts: [...(why.facts ?? []), incompleteNote] };
 }

@@ -101,12 +101,12 @@ function controlPlaneOutage({ how }: FaultyProcess, { processes }: FaultContext)
 function nodeOutlook({ how, since }: FaultyProcess, { node, pods = 0 }: FaultContext): FaultImpact {
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
   // A Docker Engine keeps its containers running without the kubelet.
-  const lives = node?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:');
+  const isDocker = node?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:');
   const containers = {
     off: 'Its containers have stopped',
     cut: 'Its containers are running but unreachable',
     frozen: 'Its containers are frozen',
-  }[lives ? 'cut' : (how as 'off')];
+  }[isDocker ? 'cut' : (how as 'off')];
   const those = pods === 1 ? 'its pod' : `its ${pods} pods`;
   if (ready?.status === 'True')
     return {

@@ -70,13 +70,13 @@ async function errorOf(
   const where = pod.spec.containers.length > 1 ? `The container ${code(spec.name)} of ${name}` : `The pod ${name}`;
   const { time } = line;
   // A cause that still holds is reported however old the line is.
-  const isDated = time && !(cause && reader.now - time >= evidenceWindowMs);
+  const hasRecentTime = time && !(cause && reader.now - time >= evidenceWindowMs);
   return [
     {
       source: 'log',
       text: `${where} logged ${code(line.text)}.`,
       log: { namespace, pod: name, container: spec.name, filter: line.text.slice(0, 60) },
-      ...(isDated && { time }),
+      ...(hasRecentTime && { time }),
       ...(cause && { cause: { text: cause.text, fix: cause.fix } }),
     },
   ];
@@ -96,6 +96,6 @@ export const logEvidence: EvidenceSource = async (reader, subject) => {
     ),
   );
   const { length } = subject.pods;
-  const whose = read.size < length ? ` of ${read.size} of its ${pluralize(length, 'pod')}` : '';
-  return { failures: failures.flat(), checked: read.size > 0 ? [`the last log lines${whose}`] : [] };
+  const scope = read.size < length ? ` of ${read.size} of its ${pluralize(length, 'pod')}` : '';
+  return { failures: failures.flat(), checked: read.size > 0 ? [`the last log lines${scope}`] : [] };
 };

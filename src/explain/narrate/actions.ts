@@ -15,7 +15,7 @@ import {
 } from './narrate.ts';
 import { whereEvicted, whyTainted } from './reasons.ts';
 
-interface Way {
+interface ActionMatch {
   /** Events of one key are of one action. */
   key: string;
   /** Only if the action has such an event about this object already. */
@@ -49,7 +49,7 @@ const isRestart = ({ gate, will = '', saw }: UnplacedEvent): boolean =>
 const isNoStart = ({ will = '' }: UnplacedEvent): boolean => will.startsWith('do without container ');
 
 /** The actions an event may belong to, most likely first. It joins one in progress, or else starts the last. */
-export function candidateActions(event: UnplacedEvent): readonly Way[] {
+export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
   const { gate, component, will = '', subject, saw, detail } = event;
   const { kind = '', name = '' } = subject ?? {};
   const set = `${subject?.namespace} ${ownerNameOf(subject)}`;
@@ -274,9 +274,9 @@ function pods(events: readonly TraceEvent[], log: Log | undefined): string | und
   // A final rejection matters more than the earlier successes.
   if (log?.cameOf(events.at(-1)?.spanId ?? '').some(({ gate }) => gate === 'request')) return undefined;
   const { wanted } = asRecord(events.at(-1)?.saw);
-  const did = `${subject?.kind} controller ${verb === 'create' ? 'created' : 'deleted'}`;
+  const action = `${subject?.kind} controller ${verb === 'create' ? 'created' : 'deleted'}`;
   const set = `${subject?.kind} ${subject?.name}`;
   return typeof wanted === 'number'
-    ? `${set} now specifies ${pluralize(wanted, 'replica')}, so the ${did} ${pluralize(done.length, 'pod')} in several steps.`
-    : `The ${did} ${pluralize(done.length, 'pod')} for ${set} in several steps.`;
+    ? `${set} now specifies ${pluralize(wanted, 'replica')}, so the ${action} ${pluralize(done.length, 'pod')} in several steps.`
+    : `The ${action} ${pluralize(done.length, 'pod')} for ${set} in several steps.`;
 }

@@ -19,8 +19,8 @@ function reasonFor(log: TraceLog, event: TraceEvent): TraceEvent | undefined {
   const origin = event.gate === 'reconcile' && log.originOf(event);
   if (origin) return origin;
   const causes = log.causesOf(event);
-  const doing = causes.filter((cause) => cause.spanId === event.spanId || cause.spanId === event.parentSpanId);
-  return (doing.length > 0 ? doing : causes).at(-1) ?? lastSpecChange(log, event);
+  const inSpan = causes.filter((cause) => cause.spanId === event.spanId || cause.spanId === event.parentSpanId);
+  return (inSpan.length > 0 ? inSpan : causes).at(-1) ?? lastSpecChange(log, event);
 }
 
 /** A kubelet also syncs its pods unprompted; the cause is then the last write that was not a status update. */
@@ -46,8 +46,8 @@ function pathTo(log: TraceLog, event: TraceEvent): TraceEvent[] {
   return path.reverse();
 }
 
-/** At most `most` rows that lead to an event, the first cause on top. */
-export function causalChain(log: TraceLog, event: TraceEvent, most = 6): CausalChainRow[] {
+/** At most `max` rows that lead to an event, the first cause on top. */
+export function causalChain(log: TraceLog, event: TraceEvent, max = 6): CausalChainRow[] {
   const rows: CausalChainRow[] = [];
   for (const each of pathTo(log, event).filter(decides)) {
     const text = narrate(each, log);
@@ -56,8 +56,8 @@ export function causalChain(log: TraceLog, event: TraceEvent, most = 6): CausalC
     if (before >= 0) rows.splice(before, 1);
     rows.push({ text, event: each });
   }
-  if (rows.length <= most) return rows;
-  return [rows[0]!, ...rows.slice(1 - most)];
+  if (rows.length <= max) return rows;
+  return [rows[0]!, ...rows.slice(1 - max)];
 }
 
 function decides(event: TraceEvent): boolean {

@@ -19,7 +19,7 @@ export function describeObserved(event: UnplacedEvent): string {
     case 'dequeue':
       return 'attempts' in saw ? queued(saw) : '';
     case 'schedule':
-      return weighed(asRecord(detail));
+      return describeScores(asRecord(detail));
     case 'sync pod':
       return found(saw);
     case 'sync proxy':
@@ -44,7 +44,7 @@ function queued({ attempts, active, backoff, unschedulable, gated }: Facts): str
   return `${nth} ${others.length > 0 ? `Other queued pods: ${formatList(others)}.` : 'No other pod is queued.'}`;
 }
 
-function weighed(detail: Facts): string {
+function describeScores(detail: Facts): string {
   const [scores, refusals] = [detail['scores'], detail['rejected']].map((list) =>
     Array.isArray(list) ? list.map(asRecord) : [],
   );
@@ -70,14 +70,14 @@ const states: Readonly<Record<string, string>> = {
   unknown: 'is in an unknown state',
 };
 
-function found({ wanted, found: there, running }: Facts): string {
+function found({ wanted, found: actual, running }: Facts): string {
   if (Array.isArray(running)) {
     const [one] = running;
     if (running.length < 2) return one === undefined ? 'None of its containers runs.' : `Container ${one} still runs.`;
     return `Containers ${formatList(running.map(String))} still run.`;
   }
   if (!Array.isArray(wanted)) return '';
-  const containers = asRecord(there);
+  const containers = asRecord(actual);
   if (Object.keys(containers).length === 0) return 'No container of the pod is on this node yet.';
   return `Of the pod's containers, ${formatList(wanted.map((name) => `${name} ${states[String(containers[String(name)])] ?? 'has not been created yet'}`))}.`;
 }
@@ -195,8 +195,8 @@ function compared({ saw, subject }: UnplacedEvent): string {
   const known = comparisons.find(([wanted]) => wanted.split(' ').every((name) => name in facts));
   if (known) return known[1](facts, subject?.kind ?? 'object').replace(/(^|\. )no /g, '$1No ');
   // User-written controllers trace arbitrary values.
-  const noted = typeof saw === 'object' && !Array.isArray(saw) ? pairs(facts) : inText(saw ?? '');
-  return noted && `It observed: ${noted}.`;
+  const formatted = typeof saw === 'object' && !Array.isArray(saw) ? pairs(facts) : inText(saw ?? '');
+  return formatted && `It observed: ${formatted}.`;
 }
 
 const reasons: Readonly<Record<string, string>> = {

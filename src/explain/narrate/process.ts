@@ -71,8 +71,8 @@ function served(recentEvents: readonly TraceEvent[]): string {
     const who = describeUser(asRecord(detail)['user']);
     askers.set(who, (askers.get(who) ?? 0) + 1);
   }
-  const [most, count] = [...askers].sort(([, a], [, b]) => b - a)[0] ?? [];
-  const by = askers.size === 1 ? `, all from ${most}` : `, the most (${count}) from ${most}`;
+  const [topClient, count] = [...askers].sort(([, a], [, b]) => b - a)[0] ?? [];
+  const by = askers.size === 1 ? `, all from ${topClient}` : `, the most (${count}) from ${topClient}`;
   return `In the last minute it served ${pluralize(requests.length, 'request')}${by}, and stored ${writes === 0 ? 'no change' : pluralize(writes, 'change')}.`;
 }
 

@@ -205,12 +205,12 @@ function same(actions: readonly SceneAction[], before: SceneAction | undefined, 
   const started = pods(({ gate, will }) => gate === 'container' && will?.endsWith(' runs') === true);
   const stopped = pods(({ gate, saw }) => gate === 'sync pod' && Boolean(asRecord(saw)['deleted']));
   if (started + stopped === 0 || actions.every((action) => stageOf(action) === stageOf(last))) {
-    const alike = [...(before ? [before] : []), ...actions].filter(({ key }) => key === last.key);
-    return describeAction({ key: last.key, events: alike.flatMap((action) => action.events) }, log);
+    const similar = [...(before ? [before] : []), ...actions].filter(({ key }) => key === last.key);
+    return describeAction({ key: last.key, events: similar.flatMap((action) => action.events) }, log);
   }
   const [run, were] = [started === 1 ? 'runs' : 'run', stopped === 1 ? 'was' : 'were'];
-  const did = [started > 0 && `${started} more ${run} now`, stopped > 0 && `${stopped} ${were} stopped`];
-  return `The other pods follow the same steps: ${did.filter(Boolean).join(', and ')}.`;
+  const changes = [started > 0 && `${started} more ${run} now`, stopped > 0 && `${stopped} ${were} stopped`];
+  return `The other pods follow the same steps: ${changes.filter(Boolean).join(', and ')}.`;
 }
 
 /** Whether a user who watches from outside would call it a step. */
@@ -252,10 +252,10 @@ function isScene(event: TraceEvent): boolean {
 
 /** "You created Deployment web and Service web." */
 function yours(events: readonly TraceEvent[]): string {
-  const things = new Map<string, string[]>();
+  const targetsByVerb = new Map<string, string[]>();
   for (const action of new Set(events.map(describeUserAction))) {
     const [verb = '', ...objectWords] = action.split(' ');
-    things.set(verb, [...(things.get(verb) ?? []), objectWords.join(' ')]);
+    targetsByVerb.set(verb, [...(targetsByVerb.get(verb) ?? []), objectWords.join(' ')]);
   }
-  return `You ${formatList([...things].map(([verb, done]) => `${verb} ${formatList(done)}`))}.`;
+  return `You ${formatList([...targetsByVerb].map(([verb, done]) => `${verb} ${formatList(done)}`))}.`;
 }

@@ -49,8 +49,8 @@ function lookupHops(
 ): Finding[] {
   const { name, client, server, rcode, addresses } = lookup;
   const outcome: Outcome = rcode ? { completed: true } : { completed: false, timedOut: true, error: 'timeout' };
-  const way = follower.connection(node, client, outcome);
-  const responder = way?.request.at(-1);
+  const path = follower.connection(node, client, outcome);
+  const responder = path?.request.at(-1);
   const by = rcode && responder?.kind === 'pod' ? ` (${responder.label} on ${responder.node})` : '';
   const answer = answerOf(lookup);
   const failed = isLast && !probe.address;
@@ -66,7 +66,7 @@ function lookupHops(
   };
   if (!failed) return [hop];
   if (rcode) return [{ ...hop, failure: 'not-found' }];
-  return way ? [hop, ...way.request, ...way.reply] : [{ ...hop, failure: 'dropped' }];
+  return path ? [hop, ...path.request, ...path.reply] : [{ ...hop, failure: 'dropped' }];
 }
 
 function dnsHops(context: Context, host: string): Finding[] {

@@ -69,10 +69,13 @@ export class Follower {
       );
     }
     if (outcome.completed) {
-      const reply = this.#wayBack(legs, (replies) => replies.find(({ first }) => hasData(first.packet)) ?? replies[0]);
+      const reply = this.#returnPath(
+        legs,
+        (replies) => replies.find(({ first }) => hasData(first.packet)) ?? replies[0],
+      );
       return { ...result, reply };
     }
-    const lostReply = this.#wayBack(
+    const lostReply = this.#returnPath(
       legs,
       (replies) => replies.find((each) => !this.#follow(each).arrival) ?? replies[0],
     );
@@ -174,7 +177,7 @@ export class Follower {
   }
 
   /** Follows the reply that `choose` picks on each leg, from the server to the client. */
-  #wayBack(legs: Leg[], choose: (replies: Traversal[]) => Traversal | undefined): Finding[] {
+  #returnPath(legs: Leg[], choose: (replies: Traversal[]) => Traversal | undefined): Finding[] {
     const hops: Finding[] = [];
     for (const leg of legs.toReversed()) {
       const reply = leg.arrival && choose(this.#replies(leg.arrival));
@@ -183,8 +186,8 @@ export class Follower {
       const description =
         "kube-proxy reads the reply from its connection to the endpoint, and writes it to the client's.";
       const proxy: Finding = { kind: 'proxy', node, label: 'kube-proxy', description, packet: headerOf(first.packet) };
-      const { hops: way, arrival } = this.#follow(reply);
-      hops.push(hops.length > 0 ? proxy : this.#endHop(node, first.packet, 'source'), ...way);
+      const { hops: replyHops, arrival } = this.#follow(reply);
+      hops.push(hops.length > 0 ? proxy : this.#endHop(node, first.packet, 'source'), ...replyHops);
       if (!arrival) break;
       if (leg === legs[0]) hops.push(this.#endHop(arrival.node, arrival.packet, 'destination'));
     }

@@ -6,7 +6,7 @@ import { references } from './names.ts';
 import type { Step, Traversal } from './nftrace.ts';
 import { filterHop, policyHops, rewriteOf } from './rule-hops.ts';
 
-interface NodePassage {
+interface NodeSegment {
   hops: Finding[];
   /** Where the packet went: into a pod, to a process of the node, or out through a device. Unset if it was lost. */
   exit?: { to: 'pod' | 'process' | 'proxy' } | { to: 'device'; device: string };
@@ -67,7 +67,7 @@ function lostHop(evidence: Evidence, { node, last }: Traversal): Finding {
   };
 }
 
-export function crossNode(evidence: Evidence, traversal: Traversal): NodePassage {
+export function crossNode(evidence: Evidence, traversal: Traversal): NodeSegment {
   const { node, steps, first, last } = traversal;
   const at = (point: string) => steps.findLast((step) => step.point === point);
   const [bridgeIn, bridgeOut, sent] = [at('bridge-in'), at('bridge-out'), at('sent')];

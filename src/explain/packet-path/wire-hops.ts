@@ -6,7 +6,7 @@ import { type Evidence, type Finding, type Frame, headerOf } from './evidence.ts
 import { references } from './names.ts';
 import type { Traversal } from './nftrace.ts';
 
-interface WirePassage {
+interface WireSegment {
   hops: Finding[];
   /** The packet on the next node. Unset if it was lost. */
   next?: Traversal | undefined;
@@ -92,7 +92,7 @@ function routerHop(frame: Frame, { verdict, fromRack, toRack, mtu }: Routing): F
 }
 
 /** Follows a packet that `node` sent through `device`. */
-export function crossWire(evidence: Evidence, node: string, device: string, packet: Packet): WirePassage {
+export function crossWire(evidence: Evidence, node: string, device: string, packet: Packet): WireSegment {
   if (device === 'lo') return { hops: [], next: evidence.arrivalOf(node, packet) };
   const frame = evidence.sentFrame(node, packet);
   if (!frame) return { hops: unsentHops(evidence, node, device, packet) };

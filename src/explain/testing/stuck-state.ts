@@ -15,8 +15,8 @@ export interface StuckState {
   after?: [string, string, Json][];
 }
 
-const stays = { command: ['sleep', '86400'] };
-export const busybox = { name: 'main', image: 'busybox', ...stays };
+const longRunning = { command: ['sleep', '86400'] };
+export const busybox = { name: 'main', image: 'busybox', ...longRunning };
 
 export const pod = (name: string, container: Json = {}, spec: Json = {}, labels: Json = {}): Json => ({
   apiVersion: 'v1',

@@ -36,8 +36,8 @@ export function merge(
     const current = table.get(path);
     if (current && (current.type === 'directory') !== (inode.type === 'directory')) {
       const [folder, file] = inode.type === 'directory' ? [inode, current] : [current, inode];
-      const aside = unusedPath(path, 'conflict', (each) => table.entries.has(each));
-      table.set(aside, file);
+      const conflictPath = unusedPath(path, 'conflict', (each) => table.entries.has(each));
+      table.set(conflictPath, file);
       table.set(path, folder);
       return;
     }

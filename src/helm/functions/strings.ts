@@ -27,8 +27,8 @@ const separateWords = (separator: string) =>
 
 function trimAll(cutset: string, text: string): string {
   const chars = [...text];
-  const stays = (char: string) => !cutset.includes(char);
-  return chars.slice(chars.findIndex(stays), chars.findLastIndex(stays) + 1).join('');
+  const isRetained = (char: string) => !cutset.includes(char);
+  return chars.slice(chars.findIndex(isRetained), chars.findLastIndex(isRetained) + 1).join('');
 }
 
 function wrap(columns: number, newline: string, text: string, breakWords: boolean): string {

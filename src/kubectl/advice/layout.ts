@@ -57,8 +57,8 @@ function endOfBlock(lines: string[], at: number): number {
   for (let i = at + 1; i < lines.length; i++) {
     const each = lines[i]!;
     if (each.trim() === '') continue;
-    const itsList = /:\s*$/.test(line) && indentOf(each) === own && /^\s*- /.test(each) && !/^\s*- /.test(line);
-    if (indentOf(each) <= own && !itsList) break;
+    const isChildList = /:\s*$/.test(line) && indentOf(each) === own && /^\s*- /.test(each) && !/^\s*- /.test(line);
+    if (indentOf(each) <= own && !isChildList) break;
     last = i;
   }
   return last;

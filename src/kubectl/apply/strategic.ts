@@ -78,9 +78,9 @@ function diffLists(
   }
   if (merges && !mergeKey) {
     const text = (item: Json) => JSON.stringify(item);
-    const had = new Set(before.map(text));
+    const previous = new Set(before.map(text));
     const has = new Set(after.map(text));
-    const added = options.ignoreChangesAndAdditions ? [] : after.filter((item) => !had.has(text(item)));
+    const added = options.ignoreChangesAndAdditions ? [] : after.filter((item) => !previous.has(text(item)));
     const removed = options.ignoreDeletions ? [] : before.filter((item) => !has.has(text(item)));
     if (added.length > 0) patch[key] = added;
     if (removed.length > 0) patch[`$deleteFromPrimitiveList/${key}`] = removed;

@@ -194,15 +194,15 @@ interface Subject {
 }
 const subjectText = (each: Subject) =>
   `{Kind:${each.kind} APIGroup:${each.apiGroup ?? ''} Name:${each.name} Namespace:${each.namespace ?? ''}}`;
-const lackingSubjects = (given: Subject[], wanted: Subject[]) =>
+const missingSubjects = (given: Subject[], wanted: Subject[]) =>
   wanted.filter((each) => !given.some((one) => subjectText(one) === subjectText(each)));
 
 /** The missing and extra rules or subjects, in upstream's format, and the desired list. */
 function difference(live: KubeObject | undefined, object: KubeObject, only: boolean) {
   if (object.kind.endsWith('Binding')) {
     const [have, want] = [(live?.['subjects'] ?? []) as Subject[], (object['subjects'] ?? []) as Subject[]];
-    const missing = lackingSubjects(have, want);
-    const extra = only ? lackingSubjects(want, have) : [];
+    const missing = missingSubjects(have, want);
+    const extra = only ? missingSubjects(want, have) : [];
     return {
       missing: missing.map(subjectText),
       extra: extra.map(subjectText),

@@ -111,12 +111,12 @@ async function run(context: CommandContext, which: Which): Promise<number> {
         if (which === 'label' && !(key in values)) kube.out(`${which} ${JSON.stringify(key)} not found.\n`);
         delete values[key];
       }
-      const had = JSON.stringify(before.metadata[field] ?? {});
+      const previous = JSON.stringify(before.metadata[field] ?? {});
       Object.assign(values, set);
       after.metadata[field] = values;
       const version = flags.string('resource-version');
       const patch = twoWayMergePatch(asJson(before) as never, asJson(after) as never);
-      const unchanged = JSON.stringify(values) === had;
+      const unchanged = JSON.stringify(values) === previous;
       const operation = operationOf(which, unchanged, set, remove, before);
       let shown: KubeObject = after;
       if (dryRun !== 'client' && Object.keys(patch).length > 0) {

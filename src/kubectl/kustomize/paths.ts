@@ -24,7 +24,7 @@ export function splitPath(path: string): string[] {
 }
 
 const isContainer = (value: unknown): value is Container => typeof value === 'object' && value !== null;
-const meansList = (part: string | undefined): boolean => part !== undefined && /^(\d+|\*|-|\[.*=.*\])$/.test(part);
+const isListIndex = (part: string | undefined): boolean => part !== undefined && /^(\d+|\*|-|\[.*=.*\])$/.test(part);
 
 /** The fields that a path selects. With `create`, adds missing parents. Throws for a missing list element. */
 export function placesAt(value: Container, path: readonly string[], create = false, refused = ''): Place[] {
@@ -33,7 +33,7 @@ export function placesAt(value: Container, path: readonly string[], create = fal
     if (!Object.hasOwn(value, key)) {
       if (!create) return [];
       // An assignment would follow "__proto__".
-      const empty = rest.length === 0 ? undefined : meansList(rest[0]) ? [] : {};
+      const empty = rest.length === 0 ? undefined : isListIndex(rest[0]) ? [] : {};
       Object.defineProperty(value, key, { value: empty, writable: true, enumerable: true, configurable: true });
     }
     if (rest.length === 0) return [{ holder: value, key }];

@@ -63,8 +63,8 @@ export class ImageCollector {
     const { runtime } = this.#options;
     const [images, containers] = await Promise.all([runtime.listImages(), runtime.listContainers()]);
     const inUse = new Set(containers.flatMap(({ imageRef, mountedImageRefs = [] }) => [imageRef, ...mountedImageRefs]));
-    const there = new Set(images.map(({ id }) => id));
-    for (const id of this.#used.keys()) if (!there.has(id)) this.#used.delete(id);
+    const existing = new Set(images.map(({ id }) => id));
+    for (const id of this.#used.keys()) if (!existing.has(id)) this.#used.delete(id);
     const free: string[] = [];
     for (const { id, repoDigests } of images) {
       const busy = inUse.has(id) || repoDigests.some((digest) => inUse.has(digest));

@@ -21,7 +21,7 @@ export function admitPod(
   node: Node,
   pressures: readonly Pressure[] = [],
 ): Rejection | undefined {
-  if (!bearsPressure(pod, pressures))
+  if (!toleratesPressure(pod, pressures))
     return { reason: 'Evicted', message: `The node had condition: [${pressures.join(' ')}]. ` };
   if ((pod.spec.os?.name ?? 'linux') !== 'linux')
     return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
@@ -58,7 +58,7 @@ export function admitPod(
 }
 
 /** Upstream's Admit of the eviction manager. */
-function bearsPressure(pod: Pod, pressures: readonly Pressure[]): boolean {
+function toleratesPressure(pod: Pod, pressures: readonly Pressure[]): boolean {
   if (pressures.length === 0 || isCritical(pod)) return true;
   if (pressures.some((pressure) => pressure !== 'MemoryPressure')) return false;
   const taint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' };

@@ -62,7 +62,7 @@ export class Allocations {
     const before = this.given(pod);
     const changed = before !== pod && !jsonEqual([...resourcesOf(pod)], [...resourcesOf(before)]);
     const problem =
-      changed && node ? (obstacle(pod, others(), node) ?? (await tooFull(pod, before, memory))) : undefined;
+      changed && node ? (findBlocker(pod, others(), node) ?? (await tooFull(pod, before, memory))) : undefined;
     const known = this.#problems.get(uid);
     this.#given.set(uid, resourcesOf(problem ? before : pod));
     if (problem) {
@@ -110,7 +110,7 @@ function resizeMessage({ metadata, spec }: Pod, what: string, error?: string): s
   return `Pod resize ${what}: ${JSON.stringify(payload)}`;
 }
 
-function obstacle(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefined {
+function findBlocker(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefined {
   const { allocatable } = node.status ?? {};
   const wanted = podRequests(pod);
   const beyond = [
@@ -140,8 +140,8 @@ async function tooFull(pod: Pod, before: Pod, memory: ResizeContext['memory']): 
   const messages = lowered.flatMap((container) => {
     const { name } = container;
     const usage = name === whole ? [...used.values()].reduce((sum, bytes) => sum + bytes, 0) : (used.get(name) ?? 0);
-    const [limit, whose] = [limitOf(container), name === whole ? 'pod' : `container "${name}"`];
-    return usage < limit ? [] : [`attempting to set ${whose} memory limit (${limit}) below current usage (${usage})`];
+    const [limit, subject] = [limitOf(container), name === whole ? 'pod' : `container "${name}"`];
+    return usage < limit ? [] : [`attempting to set ${subject} memory limit (${limit}) below current usage (${usage})`];
   });
   return messages.length === 0
     ? undefined

@@ -41,8 +41,8 @@ export class UsageMeter {
   async read(): Promise<ContainerUsage[]> {
     const [stats, whole] = await Promise.all([this.#runtime.stats(), this.#os.usage?.()]);
     const at = this.#clock.now();
-    const there = new Set([machine, ...stats.map(({ containerId }) => containerId)]);
-    for (const id of this.#samples.keys()) if (!there.has(id)) this.#samples.delete(id);
+    const existing = new Set([machine, ...stats.map(({ containerId }) => containerId)]);
+    for (const id of this.#samples.keys()) if (!existing.has(id)) this.#samples.delete(id);
     this.machine = whole && { ...whole, ...this.#rate(machine, whole.cpuUsageNanos, at) };
     return stats.map((stat) => ({ ...stat, ...this.#rate(stat.containerId, stat.cpuUsageNanos, at) }));
   }

@@ -147,8 +147,8 @@ export class ClaimVolumes {
     const { hostPath, local, csi } = source.spec;
     if (hostPath) return { path: await os.hostPath(hostPath.path, hostPath.type ?? '') };
     if (local) {
-      const there = await os.hostPath(local.path, 'Directory').catch(() => undefined);
-      if (there !== undefined) return { path: there };
+      const resolved = await os.hostPath(local.path, 'Directory').catch(() => undefined);
+      if (resolved !== undefined) return { path: resolved };
       throw new VolumeError(
         `MountVolume.NewMounter initialization failed for volume "${name}" : path "${local.path}" does not exist`,
       );

@@ -91,8 +91,8 @@ export class VolumeManager {
       if (subPath.startsWith('/')) throw new Error(`error SubPath \`${subPath}\` must not be an absolute path`);
       if (subPath.split('/').includes('..'))
         throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
-      const whose = `volumeMount "${mount.name}" of container "${container.name}"`;
-      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath, whose);
+      const subject = `volumeMount "${mount.name}" of container "${container.name}"`;
+      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath, subject);
       const containerPath = mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`;
       const readonly = (mount.readOnly ?? false) || (volume.readonly ?? false);
       const { mountPropagation = 'None' } = mount;
@@ -128,10 +128,10 @@ export class VolumeManager {
     return bytes && new TextDecoder().decode(bytes);
   }
 
-  /** `whose` names the mount and its container in error messages. */
-  private async subPath({ path, files }: Mounted, subPath: string, whose: string): Promise<string> {
+  /** `subject` names the mount and its container in error messages. */
+  private async subPath({ path, files }: Mounted, subPath: string, subject: string): Promise<string> {
     if (!files?.some((file) => file.path === subPath))
-      await this.os.prepareSubPath(path, subPath).catch(wrapError(`failed to prepare subPath for ${whose}`));
+      await this.os.prepareSubPath(path, subPath).catch(wrapError(`failed to prepare subPath for ${subject}`));
     return `${path}/${subPath}`;
   }
 

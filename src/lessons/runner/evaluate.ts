@@ -141,8 +141,8 @@ async function checkObjects(context: Look, condition: ObjectCondition): Promise<
   const labelled = pairs.length > 0 ? ` with ${pairs.join(', ')}` : '';
   if (named.length === 0) {
     const others = all.slice(0, 3).map(({ metadata }) => metadata.name);
-    const there = others.length > 0 ? ` Found: ${others.join(', ')}${all.length > 3 ? ' and more' : ''}.` : '';
-    return `There is no ${kindName}${name ? ` named ${name}` : labelled}${where}.${there}`;
+    const foundNote = others.length > 0 ? ` Found: ${others.join(', ')}${all.length > 3 ? ' and more' : ''}.` : '';
+    return `There is no ${kindName}${name ? ` named ${name}` : labelled}${where}.${foundNote}`;
   }
   const test = field ? ` and ${field.path}${field.is ? ` ${field.is.operator} ${field.is.value}` : ''}` : '';
   return `Found ${fitting.length} ${resource.name}${labelled}${test}${where}; expected ${count.number}${count.orMore ? ' or more' : ''}.`;

@@ -61,7 +61,7 @@ export function planScenarios(
   if (!solution) fail('solution/steps.txt', 1, 'is missing');
   const solved = solution ? read({ ...solution, name: 'solution/steps.txt' }) : [];
 
-  const ways = scripts(lesson.ways, 'ways').map(read);
+  const alternatives = scripts(lesson.ways, 'ways').map(read);
   const wrongs = scripts(lesson.wrong, 'wrong').map((file) => {
     const actions = read(file);
     const failing = actions.flat().filter(({ operation }) => 'fails' in operation);
@@ -70,7 +70,7 @@ export function planScenarios(
   });
   const perStep = lesson.steps.map((step, at) => {
     const own = (all: Action[][][]) => all.map((each) => each[at] ?? []).filter((each) => each.length > 0);
-    const other = own(ways);
+    const other = own(alternatives);
     const wrong = own(wrongs);
     for (const { id, line, answerLabel } of step.tasks) {
       if (answerLabel === undefined && !other.flat().some((action) => taskOf(action) === id))

@@ -35,19 +35,19 @@ export function sleep(clock: Pick<Clock, 'after'>, milliseconds: number, signal?
 }
 
 /**
- * A signal that aborts with a TimeoutError after `milliseconds` of cluster time, or with `sooner`. Call `cancel`
+ * A signal that aborts with a TimeoutError after `milliseconds` of cluster time, or with `parentSignal`. Call `cancel`
  * afterwards to release it.
  */
 export function timeoutSignal(
   clock: Clock,
   milliseconds: number,
-  sooner?: AbortSignal,
+  parentSignal?: AbortSignal,
 ): { signal: AbortSignal; cancel: Cancel } {
   const controller = new AbortController();
   const cancelTimer = clock.after(milliseconds, () => {
     controller.abort(new DOMException(`timed out after ${milliseconds} ms`, 'TimeoutError'));
   });
-  const unsubscribe = sooner && onAbort(sooner, () => controller.abort(sooner.reason));
+  const unsubscribe = parentSignal && onAbort(parentSignal, () => controller.abort(parentSignal.reason));
   const cancel = () => {
     cancelTimer();
     unsubscribe?.();

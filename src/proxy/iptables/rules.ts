@@ -126,7 +126,7 @@ function addPickChain(nat: Chains, route: Route, kind: 'SVC' | 'SVL', { clusterC
 
 function addEndpointChain(nat: Chains, route: Route, endpoint: ProxyEndpoint): void {
   const chain = chainOf('SEP', route, endpoint);
-  const remember = route.affinitySeconds > 0 ? `-m recent --name ${chain} --set ` : '';
+  const recordAffinity = route.affinitySeconds > 0 ? `-m recent --name ${chain} --set ` : '';
   nat.add(chain, route.title, `-s ${endpoint.ip}/32 -j KUBE-MARK-MASQ`);
-  nat.add(chain, route.title, `${remember}-p ${route.protocol} -j DNAT --to-destination ${addressOf(endpoint)}`);
+  nat.add(chain, route.title, `${recordAffinity}-p ${route.protocol} -j DNAT --to-destination ${addressOf(endpoint)}`);
 }

@@ -11,7 +11,7 @@ export interface Change {
   by: 1 | -1;
 }
 
-const [fewest, most] = [200, 10_000];
+const [fewest, maxSize] = [200, 10_000];
 
 export class Journal {
   readonly #pods: () => number;
@@ -30,7 +30,7 @@ export class Journal {
 
   note(pod: Pod, node: NodeInfo, by: 1 | -1): void {
     const { length } = this.#changes;
-    if (length >= Math.min(Math.max(this.#pods(), fewest), most))
+    if (length >= Math.min(Math.max(this.#pods(), fewest), maxSize))
       this.#first += this.#changes.splice(0, length >> 1).length;
     this.#changes.push({ pod, node, by });
   }

@@ -84,7 +84,7 @@ function checkAffinity(errors: FieldErrorList, at: FieldPath, { addedAffinity }:
 
 function checkNames(errors: FieldErrorList, at: FieldPath, names: readonly string[] = []): void {
   for (const [i, name] of names.entries())
-    for (const flaw of isQualifiedName(name)) errors.push(invalid(at.index(i), name, flaw));
+    for (const problem of isQualifiedName(name)) errors.push(invalid(at.index(i), name, problem));
 }
 
 function checkFit(errors: FieldErrorList, at: FieldPath, args: FitArgs): void {
@@ -144,8 +144,8 @@ function checkSpread(errors: FieldErrorList, at: FieldPath, args: PodTopologySpr
     if (maxSkew <= 0) errors.push(invalid(where.child('maxSkew'), maxSkew, 'not in valid range (0, inf)'));
     if (topologyKey === '') errors.push(required(where.child('topologyKey'), 'can not be empty'));
     else
-      for (const flaw of isQualifiedName(topologyKey))
-        errors.push(invalid(where.child('topologyKey'), topologyKey, flaw));
+      for (const problem of isQualifiedName(topologyKey))
+        errors.push(invalid(where.child('topologyKey'), topologyKey, problem));
     const actions = ['DoNotSchedule', 'ScheduleAnyway'];
     if (whenUnsatisfiable === '') errors.push(required(where.child('whenUnsatisfiable'), 'can not be empty'));
     else if (!actions.includes(whenUnsatisfiable))

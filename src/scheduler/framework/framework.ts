@@ -178,12 +178,12 @@ export class Framework {
     for (const plugin of this.at('preScore'))
       if (plugin.preScore(state, pod, nodes)?.code === 'Skip') skipped.add(plugin.name);
     const plugins = this.at('score').filter(({ name }) => !skipped.has(name));
-    const alike = plugins.filter(({ signPod }) => signPod);
-    const known = this.#scores.of(JSON.stringify(signed(alike, pod)));
-    const find = (node: NodeInfo) => alike.map((plugin) => plugin.score(state, pod, node));
+    const cacheable = plugins.filter(({ signPod }) => signPod);
+    const known = this.#scores.of(JSON.stringify(signed(cacheable, pod)));
+    const find = (node: NodeInfo) => cacheable.map((plugin) => plugin.score(state, pod, node));
     const found = nodes.map((node) => known.at(node.index, pod, find));
     for (const plugin of plugins) {
-      const at = alike.indexOf(plugin);
+      const at = cacheable.indexOf(plugin);
       const scores = at < 0 ? nodes.map((node) => plugin.score(state, pod, node)) : found.map((each) => each[at] ?? 0);
       plugin.normalizeScores?.(state, pod, scores, nodes);
       const weight = this.weightOf(plugin.name);

@@ -150,19 +150,19 @@ export class SchedulingQueue {
     else this.#unschedulable.set(uid, { queued: again, since: this.#options.clock.now() });
   }
 
-  /** Requeues the pods that a cluster event may make schedulable, optionally filtered by `concerns`. */
-  happened(event: ClusterEvent, concerns: (pod: Pod) => boolean = () => true): void {
+  /** Requeues the pods that a cluster event may make schedulable, optionally filtered by `isAffected`. */
+  happened(event: ClusterEvent, isAffected: (pod: Pod) => boolean = () => true): void {
     for (const [uid, { queued }] of this.#unschedulable) {
-      if (!this.#options.helps(event, queued.rejectedBy) || !concerns(queued.pod)) continue;
+      if (!this.#options.helps(event, queued.rejectedBy) || !isAffected(queued.pod)) continue;
       this.#unschedulable.delete(uid);
       this.#backOff(queued);
     }
     for (const [uid, { queued, by }] of [...this.#gated]) {
-      if (!this.#options.helps(event, new Set([by])) || !concerns(queued.pod)) continue;
+      if (!this.#options.helps(event, new Set([by])) || !isAffected(queued.pod)) continue;
       this.#gated.delete(uid);
       this.#admit(queued);
     }
-    for (const inFlight of this.#inFlight.values()) if (concerns(inFlight.queued.pod)) inFlight.events.add(event);
+    for (const inFlight of this.#inFlight.values()) if (isAffected(inFlight.queued.pod)) inFlight.events.add(event);
   }
 
   /** Retries a pod without waiting for a cluster event, such as after a failed preemption. */

@@ -28,7 +28,7 @@ const texts = (value: unknown): [string, string][] =>
   isObject(value) ? Object.entries(value).map(([key, text]) => [key, String(text)]) : [];
 
 /** Whether to call the extender for this pod (IsInterested upstream). */
-function concerns({ managedResources }: Extender, { spec }: Pod): boolean {
+function isInterested({ managedResources }: Extender, { spec }: Pod): boolean {
   if (managedResources.length === 0) return true;
   const wanted = [...(spec.initContainers ?? []), ...spec.containers].flatMap(({ resources }) =>
     Object.keys({ ...resources?.requests, ...resources?.limits }),
@@ -49,7 +49,7 @@ export class Extenders {
 
   /** Algorithm.decide with extenders. Rejects if a non-ignorable extender fails. */
   async decide(algorithm: Algorithm, state: CycleState, pod: Pod): Promise<Decision> {
-    const interested = this.#all.filter((each) => concerns(each, pod));
+    const interested = this.#all.filter((each) => isInterested(each, pod));
     const use: ExtenderUse = {
       filters: interested.filter(({ filterVerb }) => filterVerb).map(({ urlPrefix }) => urlPrefix),
       skipped: [],
@@ -76,7 +76,7 @@ export class Extenders {
   async bind(pod: Pod, node: string, otherwise: () => Promise<Status | undefined>): Promise<Status | undefined> {
     const { name, namespace, uid } = pod.metadata;
     for (const extender of this.#all) {
-      if (!extender.bindVerb || !concerns(extender, pod)) continue;
+      if (!extender.bindVerb || !isInterested(extender, pod)) continue;
       const binding = { PodName: name, PodNamespace: namespace, PodUID: uid, Node: node };
       try {
         await this.#send(extender, extender.bindVerb, binding);
@@ -91,13 +91,13 @@ export class Extenders {
   /** Lets each extender filter the preemption candidates. Rejects if a non-ignorable extender fails. */
   async preempt(
     pod: Pod,
-    ways: ReadonlyMap<string, Way>,
+    candidates: ReadonlyMap<string, Way>,
     podsOn: (node: string) => readonly Pod[],
   ): Promise<ReadonlyMap<string, Way>> {
-    let left = ways;
+    let left = candidates;
     for (const extender of this.#all) {
       if (left.size === 0) break;
-      if (!extender.preemptVerb || !concerns(extender, pod)) continue;
+      if (!extender.preemptVerb || !isInterested(extender, pod)) continue;
       try {
         left = await this.#review(extender, pod, left, podsOn);
       } catch (error) {
@@ -110,12 +110,12 @@ export class Extenders {
   async #review(
     extender: Extender,
     pod: Pod,
-    ways: ReadonlyMap<string, Way>,
+    candidates: ReadonlyMap<string, Way>,
     podsOn: (node: string) => readonly Pod[],
   ): Promise<Map<string, Way>> {
     const { nodeCacheCapable, urlPrefix, ignorable } = extender;
     const victimsByNode = Object.fromEntries(
-      [...ways].map(([node, { victims, budgetViolations: NumPDBViolations }]) => [
+      [...candidates].map(([node, { victims, budgetViolations: NumPDBViolations }]) => [
         node,
         { Pods: nodeCacheCapable ? victims.map(({ metadata }) => ({ UID: metadata.uid })) : victims, NumPDBViolations },
       ]),
@@ -123,19 +123,19 @@ export class Extenders {
     const args = { Pod: pod, [nodeCacheCapable ? 'NodeNameToMetaVictims' : 'NodeNameToVictims']: victimsByNode };
     const response = field(await this.#send(extender, extender.preemptVerb ?? '', args), 'NodeNameToMetaVictims');
     const left = new Map<string, Way>();
-    for (const [node, way] of isObject(response) ? Object.entries(response) : []) {
-      const named = field(way, 'Pods');
-      const there = podsOn(node);
+    for (const [node, candidate] of isObject(response) ? Object.entries(response) : []) {
+      const named = field(candidate, 'Pods');
+      const nodePods = podsOn(node);
       const victims = (Array.isArray(named) ? named : []).map((each) => {
         const uid = field(each, 'UID');
-        const victim = there.find(({ metadata }) => metadata.uid === uid);
+        const victim = nodePods.find(({ metadata }) => metadata.uid === uid);
         if (victim) return victim;
         throw new Error(
           `extender: ${urlPrefix} claims to preempt pod (UID: ${uid}) on node: ${node}, but the pod is not found on that node`,
         );
       });
       if (victims.length > 0)
-        left.set(node, { victims, budgetViolations: Number(field(way, 'NumPDBViolations')) || 0 });
+        left.set(node, { victims, budgetViolations: Number(field(candidate, 'NumPDBViolations')) || 0 });
       else if (!ignorable) throw new Error(`expected at least one victim pod on node ${JSON.stringify(node)}`);
     }
     return left;

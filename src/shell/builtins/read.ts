@@ -29,9 +29,13 @@ const read: ShellCommand = async (args, run) => {
   checkNumbers(flags, 'nNt');
   const input = inputOf(given['u'], run);
   if (given['p'] && input.terminal) err(run, given['p']);
-  const most = Number(given['n'] ?? given['N'] ?? Number.POSITIVE_INFINITY);
+  const maxLength = Number(given['n'] ?? given['N'] ?? Number.POSITIVE_INFINITY);
   let late = false;
-  const pendingLine = input.line({ end: given['N'] ? '' : delimiterOf(given['d']), most, wanted: () => !late });
+  const pendingLine = input.line({
+    end: given['N'] ? '' : delimiterOf(given['d']),
+    most: maxLength,
+    wanted: () => !late,
+  });
   const line = given['t']
     ? await Promise.race([
         pendingLine,
@@ -75,7 +79,7 @@ const read: ShellCommand = async (args, run) => {
     });
   }
   if (late) return 142;
-  return line?.ended || (line && text.length >= most) ? 0 : 1;
+  return line?.ended || (line && text.length >= maxLength) ? 0 : 1;
 };
 
 const mapfile: ShellCommand = async (args, run) => {
@@ -86,11 +90,11 @@ const mapfile: ShellCommand = async (args, run) => {
   checkNumbers(flags, 'nOs');
   const end = delimiterOf(given['d']);
   const skip = Number(given['s'] ?? 0);
-  const most = Number(given['n'] ?? 0) || Number.POSITIVE_INFINITY;
+  const maxLength = Number(given['n'] ?? 0) || Number.POSITIVE_INFINITY;
   const lines: string[] = [];
   const limit = new BufferLimit();
   const input = inputOf(given['u'], run);
-  for (let i = 0; lines.length < most; i++) {
+  for (let i = 0; lines.length < maxLength; i++) {
     const line = await input.line({ end });
     if (!line) break;
     if (i >= skip) lines.push(limit.check(line.text) + (line.ended && !flags.has('t') && end !== '\0' ? end : ''));

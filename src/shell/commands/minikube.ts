@@ -16,7 +16,7 @@ const builtIn: Record<string, string> = {
   volumesnapshots: 'VolumeSnapshots are supported',
 };
 
-const there: Record<string, string> = {
+const messages: Record<string, string> = {
   start: 'The cluster is already running in this page.',
   dashboard: 'Use the cluster view instead of the dashboard.',
   tunnel: 'Services of type LoadBalancer get external IP addresses without a tunnel.',
@@ -74,7 +74,7 @@ async function addon(args: readonly string[], run: CommandContext): Promise<numb
 }
 
 export const minikube: ShellCommand = async ([word = '', ...args], run) => {
-  const output = there[word];
+  const output = messages[word];
   if (output) {
     out(run, `${output}\n`);
     return 0;

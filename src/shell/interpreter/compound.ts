@@ -82,9 +82,9 @@ export async function runCompound(
     case 'While': {
       let code = 0;
       while (((await runStatements(node.clause.commands, inCondition)) === 0) === (node.kind === 'while')) {
-        const goesOn = await once(node.body, run, shell);
+        const shouldContinue = await once(node.body, run, shell);
         code = run.state.lastExit;
-        if (!goesOn) break;
+        if (!shouldContinue) break;
       }
       return code;
     }

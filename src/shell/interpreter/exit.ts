@@ -31,9 +31,9 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
   const command = state.traps.get(signal);
   if (!command) return code;
   // it does not call itself
-  const meanwhile = `: ${signal}`;
+  const placeholder = `: ${signal}`;
   if (signal === 'EXIT') state.traps.delete(signal);
-  else state.traps.inherit([[signal, meanwhile]]);
+  else state.traps.inherit([[signal, placeholder]]);
   state.lastExit = code;
   try {
     // A trap still runs after Ctrl-C.
@@ -51,7 +51,7 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
     }
   } finally {
     // The handler may have replaced or removed the trap.
-    if (state.traps.get(signal) === meanwhile) state.traps.inherit([[signal, command]]);
+    if (state.traps.get(signal) === placeholder) state.traps.inherit([[signal, command]]);
   }
   state.lastExit = code;
   return code;

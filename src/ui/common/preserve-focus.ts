@@ -28,9 +28,9 @@ export function preserveFocus(): () => void {
     if (!byKey || relatedTarget || !document.hasFocus()) return;
     const from = target as HTMLElement;
     // Record ancestors and child indexes now, because a removed element has none.
-    const way: [Element, number][] = [];
+    const ancestry: [Element, number][] = [];
     for (let each: Element = from; each.parentElement; each = each.parentElement)
-      way.push([each.parentElement, [...each.parentElement.children].indexOf(each)]);
+      ancestry.push([each.parentElement, [...each.parentElement.children].indexOf(each)]);
     const isOff = from.matches(':disabled');
     const settle = (tries: number) => {
       if (!isNowhere()) return;
@@ -38,7 +38,7 @@ export function preserveFocus(): () => void {
         if (isOff) comeBack(from);
         return;
       }
-      const place = nearest(way, from.matches(written));
+      const place = nearest(ancestry, from.matches(written));
       if (place) place.focus();
       // The replacement may still be loading.
       else if (tries > 0) stopWaiting = later(100, () => settle(tries - 1));
@@ -69,8 +69,8 @@ export function preserveFocus(): () => void {
   };
 }
 
-function nearest(way: readonly [Element, number][], wrote: boolean): HTMLElement | undefined {
-  for (const [home, place] of way) {
+function nearest(ancestry: readonly [Element, number][], wrote: boolean): HTMLElement | undefined {
+  for (const [home, place] of ancestry) {
     if (!isShown(home)) continue;
     const all = [...home.querySelectorAll<HTMLElement>(focusable)].filter(
       (each) => isShown(each) && (wrote || !each.matches(written)),

@@ -52,18 +52,18 @@ const countOf = ({ path, before, after }: FieldChange): string | undefined =>
 
 /** "5 pods are present, ready and available now, instead of 2.": numbers that moved alike are described together. */
 function countsInWords(fields: readonly FieldChange[]): string[] {
-  const alike = new Map<string, { before: number; after: number; words: string[] }>();
+  const similar = new Map<string, { before: number; after: number; words: string[] }>();
   for (const field of fields) {
     const words = countOf(field);
     if (!words) continue;
     const [before, after] = [Number(field.before ?? 0), Number(field.after ?? 0)];
     // The first status write also includes zero counts.
     if (before === after) continue;
-    const same = alike.get(`${before} ${after}`) ?? { before, after, words: [] };
+    const same = similar.get(`${before} ${after}`) ?? { before, after, words: [] };
     if (!same.words.includes(words)) same.words.push(words);
-    alike.set(`${before} ${after}`, same);
+    similar.set(`${before} ${after}`, same);
   }
-  return [...alike.values()].map(({ before, after, words }) => {
+  return [...similar.values()].map(({ before, after, words }) => {
     if (after === 0) return `No pod is ${words.join(' or ')} any more; it was ${before}.`;
     return `${pluralize(after, 'pod')} ${after === 1 ? 'is' : 'are'} ${formatList(words, 8)} now${before > 0 ? `, instead of ${before}` : ''}.`;
   });

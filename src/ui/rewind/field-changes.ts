@@ -56,8 +56,8 @@ const same = (a: unknown, b: unknown) => a === b || JSON.stringify(a) === JSON.s
 const label = (key: string) => (/[./]/.test(key) ? `[${key}]` : key);
 
 /** A value in one line. */
-export function formatValue(value: unknown, most = 60): string {
+export function formatValue(value: unknown, maxLength = 60): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text || '""';
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text || '""';
 }

@@ -145,16 +145,16 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   let broken = describeFaults(faults);
   if (broken.length > 0) sentences.push(`Then it ${listed(broken)}.`);
 
-  const there = new Set(objects.map(nameOf));
+  const existing = new Set(objects.map(nameOf));
   for (const action of actions) {
     const applied = objectsIn(action.apply ?? '');
     objects.push(...applied);
-    const isThere = (name: string) => there.has(name) || name.startsWith('Node ');
+    const exists = (name: string) => existing.has(name) || name.startsWith('Node ');
     const [all, removed] = [applied.map(nameOf), objectsIn(action.remove ?? '').map(nameOf)];
-    const verbs = { creates: all.filter((name) => !isThere(name)), updates: all.filter(isThere), deletes: removed };
+    const verbs = { creates: all.filter((name) => !exists(name)), updates: all.filter(exists), deletes: removed };
     const phrases = Object.entries(verbs).flatMap(([verb, what]) => (what.length > 0 ? `${verb} ${listed(what)}` : []));
-    for (const name of all) there.add(name);
-    for (const name of removed) there.delete(name);
+    for (const name of all) existing.add(name);
+    for (const name of removed) existing.delete(name);
     if (action.faults) {
       const now = describeFaults(action.faults);
       if (broken.some((words) => !now.includes(words))) phrases.push('clears the earlier faults', ...now);
@@ -211,7 +211,7 @@ export const loginFiles = (entries: readonly FileEntry[]): string[] =>
 
 /** One phrase for each thing that is broken: "kills etcd-2". */
 export function describeFaults({ killed, cuts, troubles = {}, router = {} }: FaultState): string[] {
-  const suffering = (name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults) => [
+  const describeProcessFaults = (name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults) => [
     frozen && `freezes ${name}`,
     delay && `adds ${delay} ms of latency to ${name}`,
     loss && `drops ${Math.round(loss * 100)}% of the messages to and from ${name}`,
@@ -224,7 +224,9 @@ export function describeFaults({ killed, cuts, troubles = {}, router = {} }: Fau
       ({ a, b }) =>
         `disconnects ${a === '*' || b === '*' ? `${a === '*' ? b : a} from the network` : `${a} from ${b}`}`,
     ),
-    ...Object.entries(troubles).flatMap(([name, faults]) => suffering(name, faults).flatMap((words) => words || [])),
+    ...Object.entries(troubles).flatMap(([name, faults]) =>
+      describeProcessFaults(name, faults).flatMap((words) => words || []),
+    ),
     ...describeRouterFaults(router).map((words) => `${words} at the router`),
   ];
 }

@@ -67,7 +67,7 @@ export async function runAction(context: RecipeContext, action: Action): Promise
   const { clock } = context.cluster;
   const { after, ready, apply, remove, faults } = action;
   const startTime = clock.now();
-  const left = (most: number) => startTime + Math.min(after, most) - clock.now();
+  const left = (max: number) => startTime + Math.min(after, max) - clock.now();
   const areReady = async () => readyPods(await list<Pod>(context, 'pods')) >= ready;
   await until(context, Math.min(after, faults ? headStart : hearing), async () => false);
   // a pod that crashes may have been ready for that moment only

@@ -101,13 +101,13 @@ export class Sharing {
     };
     // etcd may compact a revision at any time.
     const steps = stepwise ? await reconstructSteps(traces).catch(() => undefined) : undefined;
-    const way = steps && canReplay(steps, config) ? steps : await stateAt(traces);
+    const recipeSteps = steps && canReplay(steps, config) ? steps : await stateAt(traces);
     const seed = readStored<StoredSeed | undefined>('seed', undefined)?.seed;
     return {
       note: '',
       config,
       files: {},
-      ...way,
+      ...recipeSteps,
       ...(seed !== undefined && { seed }),
     };
   }

@@ -194,6 +194,6 @@ export function cutOff(names: readonly string[], cuts: readonly Cut[]): Readonly
     for (const one of group) for (const other of left) if (reaches(one, other) && left.delete(other)) group.push(other);
     groups.push(group);
   }
-  const largest = groups.reduce((most, group) => (group.length > most.length ? group : most), []);
+  const largest = groups.reduce((best, group) => (group.length > best.length ? group : best), []);
   return new Set(names.filter((name) => !largest.includes(name)));
 }

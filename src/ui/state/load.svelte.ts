@@ -1,6 +1,6 @@
 // Generates load on a Service with GET requests through the API server's proxy. Pods do real work, which the HPA sees.
 //
-// Invariants: one Service at a time; at most `most` requests in flight; none are sent while paused; stopping the load
+// Invariants: one Service at a time; at most `maxInFlight` requests in flight; none are sent while paused; stopping the load
 // or deleting the Service aborts them.
 
 import { messageOf } from '../../lib/errors.ts';
@@ -11,7 +11,7 @@ type Dependencies = Pick<Features, 'clock' | 'connection' | 'lists' | 'serviceLo
 
 /** Requests a second, as the slider offers them. */
 export const rates = [0, 1, 2, 5, 10, 20, 50];
-const most = 30;
+const maxInFlight = 30;
 
 export class ServiceLoad {
   rate = $state(0);
@@ -24,7 +24,7 @@ export class ServiceLoad {
   readonly name: string;
   readonly #page: Dependencies;
   readonly #path: string;
-  #underWay = 0;
+  #inFlight = 0;
   #times: number[] = [];
   #ends: (() => void)[] = [];
   #ending = new AbortController();
@@ -52,8 +52,8 @@ export class ServiceLoad {
   async #poll(): Promise<void> {
     const { cluster } = this.#page.connection;
     const { stopped } = this.#page.clock;
-    if (!cluster || stopped || this.#underWay >= most) return;
-    this.#underWay++;
+    if (!cluster || stopped || this.#inFlight >= maxInFlight) return;
+    this.#inFlight++;
     const began = pageNow();
     const { signal } = this.#ending;
     try {
@@ -64,7 +64,7 @@ export class ServiceLoad {
     } catch (error) {
       if (!signal.aborted) this.errorMessage = messageOf(error);
     } finally {
-      this.#underWay--;
+      this.#inFlight--;
     }
   }
 

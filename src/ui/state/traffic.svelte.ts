@@ -1,6 +1,6 @@
 // Turns trace events into traffic animations in the cluster view.
 //
-// At most `most` signals are in flight; the rest appear only in the timeline. Heartbeats (Leases, Events, Raft) and
+// At most `maxSignals` signals are in flight; the rest appear only in the timeline. Heartbeats (Leases, Events, Raft) and
 // startup traffic only highlight their link until the next pulse. On an idle cluster, animating them cost half a core,
 // and a frame per change 3% of one. While the page is throttled, all traffic is drawn that way.
 
@@ -20,7 +20,7 @@ interface Found extends Omit<Signal, 'id'> {
   heartbeat: boolean;
 }
 
-const most = 24;
+const maxSignals = 24;
 /** Travel time in ms. A signal lives slightly longer, because it starts on the next frame. */
 export const travelTime = 650;
 const flashTime = 900;
@@ -36,7 +36,7 @@ export class Traffic {
   /** Suppresses live traffic while rewound. */
   still = false;
   #activeLinks = new Set<string>();
-  readonly #doing = new Map<string, { what: string; cancel: () => void }>();
+  readonly #activities = new Map<string, { what: string; cancel: () => void }>();
   readonly #waiting = new Map<string, Found>();
   #nextId = 1;
 
@@ -49,7 +49,7 @@ export class Traffic {
     return log.subscribe((events) => {
       if (hasStarted()) countTraceEvents(events.length);
       if (!this.still && document.visibilityState !== 'hidden')
-        this.draw(events.slice(-most), log, store(), !hasStarted() || isThrottled());
+        this.draw(events.slice(-maxSignals), log, store(), !hasStarted() || isThrottled());
     });
   }
 
@@ -95,17 +95,17 @@ export class Traffic {
   }
 
   #flash(process: string, what: string): void {
-    this.#doing.get(process)?.cancel();
+    this.#activities.get(process)?.cancel();
     const cancel = later(flashTime, () => {
-      this.#doing.delete(process);
+      this.#activities.delete(process);
       batchUpdate(this.#showActive);
     });
-    this.#doing.set(process, { what, cancel });
+    this.#activities.set(process, { what, cancel });
     batchUpdate(this.#showActive);
   }
 
   readonly #showActive = () => {
-    this.active = new Map([...this.#doing].map(([process, { what }]) => [process, what]));
+    this.active = new Map([...this.#activities].map(([process, { what }]) => [process, what]));
   };
 
   #send(found: readonly Found[]): void {
@@ -115,7 +115,7 @@ export class Traffic {
   }
 
   readonly #setOut = () => {
-    const chosen = [...this.#waiting.values()].slice(0, most - this.signals.length);
+    const chosen = [...this.#waiting.values()].slice(0, maxSignals - this.signals.length);
     this.#waiting.clear();
     if (chosen.length === 0) return;
     const sent = chosen.map(({ from, to, tone }) => ({ from, to, tone, id: this.#nextId++ }));

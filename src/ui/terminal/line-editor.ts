@@ -30,7 +30,7 @@ export interface LineEditorHost {
   clear(): void;
 }
 
-const most = 500;
+const maxHistory = 500;
 
 export class LineEditor {
   readonly #host: LineEditorHost;
@@ -251,7 +251,7 @@ export class LineEditor {
     this.#host.write('\r\n');
     const line = this.#line;
     const paste = this.#pasted;
-    this.#remember(line);
+    this.#addToHistory(line);
     this.#reset();
     this.#busy = true;
     void this.#host
@@ -266,11 +266,11 @@ export class LineEditor {
       .finally(() => this.start());
   }
 
-  #remember(line: string): void {
+  #addToHistory(line: string): void {
     const { history } = this;
     if (this.#open && history.length > 0) history.push(`${history.pop()}\n${line}`);
     else if (line.trim() !== '' && history.at(-1) !== line.trim()) history.push(line.trim());
-    if (history.length > most) history.splice(0, history.length - most);
+    if (history.length > maxHistory) history.splice(0, history.length - maxHistory);
   }
 
   async #complete(): Promise<void> {

@@ -29,7 +29,7 @@ const setHeaders = (headers: Record<string, string> = {}): HeaderChanges => ({
   set: Object.entries(headers).map(([name, value]) => ({ name, value })),
 });
 const hostsOf = ({ spec }: KnativeIngress) => (spec?.rules ?? []).flatMap(({ hosts = [] }) => hosts);
-const seniority = ({ metadata }: KnativeIngress) =>
+const creationOrder = ({ metadata }: KnativeIngress) =>
   `${metadata.creationTimestamp} ${metadata.namespace} ${metadata.name}`;
 
 /** `problems` says why an Ingress cannot serve all of its requests. */
@@ -115,7 +115,9 @@ export function translate({ ingresses, services, slicesOf, keyPair }: Inputs) {
     });
   }
 
-  for (const ingress of ingresses.toSorted((a, b) => (seniority(a) < seniority(b) ? -1 : 1)).filter(claimHosts)) {
+  for (const ingress of ingresses
+    .toSorted((a, b) => (creationOrder(a) < creationOrder(b) ? -1 : 1))
+    .filter(claimHosts)) {
     const secured = addCertificates(ingress);
     for (const [i, { hosts: domains = [], visibility, http }] of (ingress.spec?.rules ?? []).entries()) {
       const routes = (http?.paths ?? []).map((path, j) => routeOf(ingress, path, `spec.rules[${i}].http.paths[${j}]`));

@@ -46,8 +46,8 @@ export function revisionHealth(revision: Revision, deployment: Deployment, pods:
     // The first message is kept, because later ones only report the backoff.
     if (starting && failure) return old?.status === 'False' && old.reason === failure.reason ? old : failure;
     // The cause outlives the pods if their container failed, or if the Revision never started.
-    const lasting = type === 'ContainerHealthy' || (!initialized && !starting);
-    if (old?.status === 'False' && !available && lasting) return old;
+    const persistent = type === 'ContainerHealthy' || (!initialized && !starting);
+    if (old?.status === 'False' && !available && persistent) return old;
     return initialized ? satisfied : undefined;
   }
 

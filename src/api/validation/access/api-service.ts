@@ -21,9 +21,9 @@ export function validateApiService({ metadata, spec }: APIService): FieldErrorLi
     errors.push(required(specPath.child('group'), 'only v1 may have an empty group and it better be legacy kube'));
   if (group !== '') check(errors, specPath.child('group'), group, isDns1123Subdomain);
   check(errors, specPath.child('version'), version, isDns1035Label);
-  const within = (field: string, value: number | undefined, most: number) => {
-    if (value === undefined || value <= 0 || value > most)
-      errors.push(invalid(specPath.child(field), value ?? 0, `must be positive and less than ${most}`));
+  const within = (field: string, value: number | undefined, max: number) => {
+    if (value === undefined || value <= 0 || value > max)
+      errors.push(invalid(specPath.child(field), value ?? 0, `must be positive and less than ${max}`));
   };
   within('groupPriorityMinimum', groupPriorityMinimum, 20_000);
   within('versionPriority', versionPriority, 1000);

@@ -205,15 +205,15 @@ function queuingErrors({ queues = 0, handSize = 0, queueLengthLimit = 0 }: Queui
   if (queues <= 0) errors.push(invalid(at.child('queues'), queues, 'must be positive'));
   else if (queues > maxQueues)
     errors.push(invalid(at.child('queues'), queues, `must not be greater than ${maxQueues}`));
-  const hand = (why: string) => errors.push(invalid(at.child('handSize'), handSize, why));
-  if (handSize <= 0) hand('must be positive');
-  else if (handSize > queues) hand(`should not be greater than queues (${queues})`);
+  const invalidHandSize = (why: string) => errors.push(invalid(at.child('handSize'), handSize, why));
+  if (handSize <= 0) invalidHandSize('must be positive');
+  else if (handSize > queues) invalidHandSize(`should not be greater than queues (${queues})`);
   else {
     // The entropy that shuffle sharding needs: the logarithm of the number of ordered hands.
     let bits = 0;
     for (let i = 0; i < handSize; i++) bits += Math.log2(queues - i);
     if (Math.ceil(bits) > maxEntropyBits)
-      hand(
+      invalidHandSize(
         `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${maxEntropyBits}`,
       );
   }

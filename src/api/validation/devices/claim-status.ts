@@ -54,7 +54,10 @@ export function validateResourceClaimStatus(
   const before = old.status?.reservedFor ?? [];
   if (reservedFor.length > 0 && !allocation)
     errors.push(forbidden(reservedPath, 'may not be specified when `allocated` is not set'));
-  else if (metadata.deletionTimestamp && reservedFor.some((each) => !before.some((had) => semanticEqual(each, had))))
+  else if (
+    metadata.deletionTimestamp &&
+    reservedFor.some((each) => !before.some((previous) => semanticEqual(each, previous)))
+  )
     errors.push(
       forbidden(
         reservedPath,

@@ -39,7 +39,7 @@ function validateSpec(spec: ResourceSliceSpec, old?: ResourceSliceSpec): FieldEr
     errors.push(invalid(specPath, '', 'only one of `sharedCounters` or `devices` is allowed'));
   const advanced = (devices ?? []).some((each) => each.taints?.length || each.consumesCounters?.length);
   const device = (_: FieldErrorList, at: FieldPath, each: Device) => {
-    const before = old?.devices?.find((had) => had.name === each.name);
+    const before = old?.devices?.find((previous) => previous.name === each.name);
     checkDevice(errors, at, each, perDeviceNodeSelection === true, {
       capacity: before !== undefined && semanticEqual(each.capacity, before.capacity),
       taints: before !== undefined && semanticEqual(each.taints, before.taints),

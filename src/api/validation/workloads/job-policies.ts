@@ -139,13 +139,13 @@ function validateSuccessRule(
   }
   if (count === undefined) return;
   const where = at.child('succeededCount');
-  const atMost = (most: number, what: string) => {
-    if (count > most)
-      errors.push(invalid(where, count, `must be less than or equal to ${most} (the number of ${what})`));
+  const max = (maximum: number, what: string) => {
+    if (count > maximum)
+      errors.push(invalid(where, count, `must be less than or equal to ${maximum} (the number of ${what})`));
   };
   nonNegative(errors, where, count);
-  atMost(completions, 'specified completions');
-  if (indexes !== undefined) atMost(total, 'indexes in the specified succeededIndexes field');
+  max(completions, 'specified completions');
+  if (indexes !== undefined) max(total, 'indexes in the specified succeededIndexes field');
 }
 
 export function validateReplacementPolicy(errors: FieldErrorList, spec: JobSpec, at: FieldPath): void {

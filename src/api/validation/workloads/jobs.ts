@@ -75,10 +75,10 @@ function validateCompletionMode(errors: FieldErrorList, spec: JobSpec, at: Field
     if (failed !== undefined) errors.push(invalid(at.child('maxFailedIndexes'), failed, needsIndexed));
   }
   if (mode !== 'Indexed') return;
-  const tooHigh = (field: 'parallelism' | 'maxFailedIndexes', most: number, why = '') => {
+  const tooHigh = (field: 'parallelism' | 'maxFailedIndexes', max: number, why = '') => {
     const value = spec[field];
-    if (value !== undefined && value > most)
-      errors.push(invalid(at.child(field), value, `must be less than or equal to ${most}${why}`));
+    if (value !== undefined && value > max)
+      errors.push(invalid(at.child(field), value, `must be less than or equal to ${max}${why}`));
   };
   if (completions === undefined) errors.push(required(at.child('completions'), 'when completion mode is Indexed'));
   if (parallelism !== undefined) tooHigh('parallelism', maxParallelism, ' when completion mode is Indexed');

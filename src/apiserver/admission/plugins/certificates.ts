@@ -12,8 +12,10 @@ import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 const group = 'certificates.k8s.io';
 
 function isUpdate({ operation, resource, subresource }: AdmissionAttributes, of: string): boolean {
-  const { group: its, resource: plural } = resource;
-  return operation === 'UPDATE' && its === group && plural === 'certificatesigningrequests' && subresource === of;
+  const { group: requestGroup, resource: plural } = resource;
+  return (
+    operation === 'UPDATE' && requestGroup === group && plural === 'certificatesigningrequests' && subresource === of
+  );
 }
 
 /** Authorizes the verb for the signer, then for its domain's wildcard. Throws Forbidden. */

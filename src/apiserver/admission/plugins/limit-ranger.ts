@@ -25,7 +25,7 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
     );
   };
   // A pod's resources are set at creation and change only through the resize subresource.
-  const concerns = ({ operation, resource: { group, resource }, subresource }: AdmissionAttributes) => {
+  const appliesTo = ({ operation, resource: { group, resource }, subresource }: AdmissionAttributes) => {
     if (group !== '') return false;
     if (resource === 'pods')
       return (operation === 'CREATE' && subresource === '') || (operation === 'UPDATE' && subresource === 'resize');
@@ -36,7 +36,7 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
     resources: ['pods', 'persistentvolumeclaims'],
     async mutate(attributes) {
       const { object, resource } = attributes;
-      if (!concerns(attributes) || !object || resource.resource !== 'pods') return undefined;
+      if (!appliesTo(attributes) || !object || resource.resource !== 'pods') return undefined;
       const pod = object as unknown as Pod;
       const notes: string[] = [];
       for (const item of await items(attributes)) {
@@ -53,7 +53,7 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
     },
     async validate(attributes) {
       const { object, resource } = attributes;
-      if (!concerns(attributes) || !object) return;
+      if (!appliesTo(attributes) || !object) return;
       const errors: string[] = [];
       for (const item of await items(attributes)) {
         if (resource.resource === 'persistentvolumeclaims') {

@@ -187,8 +187,8 @@ function note(
     if (wrong.length === 0) return undefined;
     return `would violate PodSecurity ${JSON.stringify(shown(standard))}: ${wrong.map(({ detail }) => detail).join(', ')}`;
   };
-  const noted = text(audit);
-  if (noted) context.annotations?.set(`${labelPrefix}audit-violations`, noted);
+  const auditViolations = text(audit);
+  if (auditViolations) context.annotations?.set(`${labelPrefix}audit-violations`, auditViolations);
   const warningText = warning ? text(warn) : undefined;
   if (warningText) context.warnings.add(warningText);
 }

@@ -39,17 +39,17 @@ export function resourceQuota(catalog: Catalog): AdmissionPlugin {
       const { resource, namespace, object, context } = attributes;
       if (!resource.namespaced || namespace === '' || !object || !isCharged(attributes)) return;
       const quotas = catalog.registry('', 'resourcequotas');
-      const concerned: [ResourceQuota, Usage][] = [];
+      const applicable: [ResourceQuota, Usage][] = [];
       for (const entry of await quotas.lookUpAll(namespace, context)) {
         const quota = entry.object as unknown as ResourceQuota;
         const delta = request(attributes, object, quota);
-        if (delta && delta.size > 0) concerned.push([quota, delta]);
+        if (delta && delta.size > 0) applicable.push([quota, delta]);
       }
       // Check all quotas first, so that none is charged if another rejects the request.
-      if (concerned.length > 1 || context.background)
-        for (const [quota, delta] of concerned) charged(attributes, quota, delta);
+      if (applicable.length > 1 || context.background)
+        for (const [quota, delta] of applicable) charged(attributes, quota, delta);
       if (context.background) return;
-      for (const [quota, delta] of concerned) await charge(catalog, attributes, quota, delta);
+      for (const [quota, delta] of applicable) await charge(catalog, attributes, quota, delta);
     },
   };
 }

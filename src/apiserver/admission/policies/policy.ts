@@ -60,8 +60,8 @@ export async function paramsOf(
   namespace: string,
 ): Promise<(KubeObject | undefined)[]> {
   if (!paramKind || !ref) return [undefined];
-  const { group: itsGroup, version } = parseGroupVersion(paramKind.apiVersion ?? '') ?? { group: '', version: '' };
-  const served = catalog.findKind(itsGroup, version, paramKind.kind ?? '');
+  const { group: paramGroup, version } = parseGroupVersion(paramKind.apiVersion ?? '') ?? { group: '', version: '' };
+  const served = catalog.findKind(paramGroup, version, paramKind.kind ?? '');
   if (!served)
     throw new ConfigurationError(`paramKind kind \`${paramKind.apiVersion}, Kind=${paramKind.kind}\` not known`);
   const { resource, registry } = served;

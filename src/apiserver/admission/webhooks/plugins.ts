@@ -38,7 +38,7 @@ const criteriaOf = (webhook: Webhook): Criteria => ({
 const plainScope = { params: false, authorizer: true, variables: new Map() };
 
 /** The matched request, if the webhook applies. Throws Forbidden if its matchConditions fail to evaluate. */
-async function concerned(
+async function matchWebhook(
   core: Pick<Core, 'catalog' | 'authorizer'>,
   webhook: Webhook,
   attributes: AdmissionAttributes,
@@ -142,7 +142,7 @@ async function mutate(
   calls: Calls | undefined,
 ): Promise<KubeObject | undefined> {
   const { resource, object } = attributes;
-  const matched = await concerned(core, webhook, attributes);
+  const matched = await matchWebhook(core, webhook, attributes);
   if (!matched || calls?.skips(key)) return object;
   const result = await invoke(core, webhook, attributes, matched, true);
   let out = object;
@@ -192,7 +192,7 @@ async function validateAll(
   // Match all webhooks first, so that a matchCondition error rejects the request before any call.
   const invocations: [Webhook, Matched][] = [];
   for (const webhook of configurations.flatMap(({ webhooks }) => webhooks ?? [])) {
-    const matched = await concerned(core, webhook, attributes);
+    const matched = await matchWebhook(core, webhook, attributes);
     if (matched) invocations.push([webhook, matched]);
   }
   const calls = invocations.map(([webhook, matched]) => invoke(core, webhook, attributes, matched, false));

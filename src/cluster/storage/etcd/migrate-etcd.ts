@@ -175,7 +175,7 @@ async function write(client: EtcdClient, { kvs, leases }: Content, holder: strin
     });
   }
   const { count } = await client.range({ ...objects, countOnly: true });
-  const lasting = kvs.filter(({ lease }) => lease === '0').length;
-  if (count < lasting) throw new Error(`only ${count} of ${lasting} objects were migrated`);
+  const unleased = kvs.filter(({ lease }) => lease === '0').length;
+  if (count < unleased) throw new Error(`only ${count} of ${unleased} objects were migrated`);
   await when(isOurs, mark(holder));
 }

@@ -153,8 +153,8 @@ export class PodNetwork {
     });
   }
 
-  async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, sooner?: AbortSignal): Promise<T> {
-    const { signal, cancel } = timeoutSignal(this.#env.clock, connectTimeout, sooner);
+  async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, parentSignal?: AbortSignal): Promise<T> {
+    const { signal, cancel } = timeoutSignal(this.#env.clock, connectTimeout, parentSignal);
     try {
       return await work(signal);
     } catch (error) {

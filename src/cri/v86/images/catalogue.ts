@@ -185,6 +185,6 @@ export function suggestAlternatives(
     .map((each) => ({ each, steps: editDistance(shortName(each), name, { transpositions: true }) }))
     .sort((a, b) => a.steps - b.steps)[0];
   if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3))) return `did you mean ${familiarName(typo.each)}?`;
-  const usual = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));
-  return `available images: ${usual.map(shortName).join(', ')} and more`;
+  const official = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));
+  return `available images: ${official.map(shortName).join(', ')} and more`;
 }

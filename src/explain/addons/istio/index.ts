@@ -28,7 +28,7 @@ const workloadKinds = ['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet', 'Daemon
 
 const configMessages = perReader(async (reader) => runAnalyzers(await readSnapshot(reader), configAnalyzers));
 
-const concerns = ({ object, related = [] }: Message, key: ObjectKey) =>
+const appliesTo = ({ object, related = [] }: Message, key: ObjectKey) =>
   [keyOf(object), ...related].some((each) => sameKey(each, key));
 
 /** Names the message's object if it is not the one being diagnosed. */
@@ -43,7 +43,7 @@ const toFinding = ({ type, object, text, fix }: Message, key: ObjectKey): Findin
 
 async function explainBlocked(reader: ClusterReader, object: KubeObject): Promise<Explanation | undefined> {
   const key = keyOf(object);
-  const message = (await configMessages(reader)).find((each) => each.blocking && concerns(each, key));
+  const message = (await configMessages(reader)).find((each) => each.blocking && appliesTo(each, key));
   if (!message) return undefined;
   const { field, text, fix } = toFinding(message, key);
   return field ? { ...stuckOn({ text: `${field}: ${text}`, fix }), about: keyOf(message.object) } : stuckOn(message);
@@ -112,7 +112,7 @@ async function warnings(reader: ClusterReader, object: KubeObject): Promise<Find
   const needsIstiod = isConfig || pods.some(proxyTypeOf) || (isWorkload && requestsInjection(snapshot, object));
   return [...(await configMessages(reader)), ...(await runAnalyzers({ ...snapshot, pods: callers }, [callerAnalyzer]))]
     .filter((message) =>
-      message.type === 'IstiodUnavailable' ? needsIstiod : keys.some((each) => concerns(message, each)),
+      message.type === 'IstiodUnavailable' ? needsIstiod : keys.some((each) => appliesTo(message, each)),
     )
     .map((message) => toFinding(message, key));
 }

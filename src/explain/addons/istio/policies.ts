@@ -131,14 +131,14 @@ function* checkCondition(snapshot: Snapshot, object: AuthorizationPolicy, condit
       fix: edit(object, "Remove the condition or, if the traffic is HTTP/1.1, name the Service's port http."),
     };
 
-  const confused =
+  const mistakenPort =
     key === 'destination.port' &&
     ports.find(({ servicePort: { port } }) => values.includes(`${port}`) && !ports.some((each) => each.port === port));
-  if (confused && !values.includes(`${confused.port}`))
+  if (mistakenPort && !values.includes(`${mistakenPort.port}`))
     yield {
       ...never,
-      text: `${fieldPath} has the Service's port ${confused.servicePort.port}, but a policy sees the pod's port.`,
-      fix: edit(object, `Use the targetPort, ${confused.port}.`),
+      text: `${fieldPath} has the Service's port ${mistakenPort.servicePort.port}, but a policy sees the pod's port.`,
+      fix: edit(object, `Use the targetPort, ${mistakenPort.port}.`),
     };
 }
 

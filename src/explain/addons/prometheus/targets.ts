@@ -35,8 +35,8 @@ function explainTarget(target: Target): Finding {
       .slice(0, 200),
   );
   const pod = meta(target, 'pod_name');
-  const whose = pod ? `the pod ${meta(target, 'namespace')}/${pod}` : `a target of the job ${code(scrapePool)}`;
-  const text = `Prometheus cannot scrape ${whose} at ${code(scrapeUrl)}: ${error}.`;
+  const subject = pod ? `the pod ${meta(target, 'namespace')}/${pod}` : `a target of the job ${code(scrapePool)}`;
+  const text = `Prometheus cannot scrape ${subject} at ${code(scrapeUrl)}: ${error}.`;
   const kind = annotatedKinds[scrapePool];
   const [, setting, wanted] = suspects.find(([pattern]) => pattern.test(lastError)) ?? [];
   if (!kind || !setting)

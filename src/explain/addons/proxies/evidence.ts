@@ -149,11 +149,11 @@ async function collect(source: RequestSource, reader: ClusterReader, subject: Su
     candidates?.some((each) => sameKey(each, key) || source.isRouteOf?.(each, subject)),
   );
 
-  const concerned = new Set([...own, ...strays]);
+  const affected = new Set([...own, ...strays]);
   const byTarget = groupBy(requests, targetOf);
   const groups = new Map<string, Recorded[]>();
   for (const request of requests) {
-    if (!(hasFailed(request) || request.suspect) || !concerned.has(request)) continue;
+    if (!(hasFailed(request) || request.suspect) || !affected.has(request)) continue;
     const { proxy, host, status, flags, route, outdated, failedBy } = request;
     const id = JSON.stringify([proxy.pod, host, status, flags, route, failedBy, Boolean(outdated)]);
     getOrInsert(groups, id, () => []).push(request);

@@ -204,12 +204,12 @@ async function serviceFault(
   if (clusterIP === 'None' && pods[0]) return podFault(reader, caller, pods[0], destination);
   const used = ports.find((each) => each.port === port && (each.protocol ?? 'TCP') === protocol);
   if (port && !used && !externalName && clusterIP !== 'None') {
-    const confused = (['targetPort', 'nodePort'] as const).find((field) =>
+    const mistakenField = (['targetPort', 'nodePort'] as const).find((field) =>
       ports.some((each) => each[field] === port && each.port !== port),
     );
     const offered = formatList(ports.map((each) => `${each.protocol ?? 'TCP'} ${each.port}`));
     return finding(
-      `The Service ${name} has no ${protocol} port ${port}${confused ? ` (that is its ${confused})` : ''}; it has ${offered}.`,
+      `The Service ${name} has no ${protocol} port ${port}${mistakenField ? ` (that is its ${mistakenField})` : ''}; it has ${offered}.`,
       "Connect to the Service's port.",
       `kubectl get service ${argsOf(service)}`,
     );

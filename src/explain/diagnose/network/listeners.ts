@@ -70,7 +70,7 @@ export async function checkPort(
   const others = listeners.filter(
     (each) => (each.protocol === 'TCP' || each.port < 32_768) && !isMeshPort(pod, each.port),
   );
-  const young = (pod.status?.containerStatuses ?? []).some(
+  const recentlyStarted = (pod.status?.containerStatuses ?? []).some(
     ({ state }) => time - Date.parse(state?.running?.startedAt ?? '') < startupMs,
   );
   const throttled = others.length === 0 && current && (await throttling(reader, pod));
@@ -79,14 +79,14 @@ export async function checkPort(
       text: `has no listening socket, and ${throttled}. Likely cause: the program is still starting`,
       advice: 'Raise or remove resources.limits.cpu.',
       idle: true,
-      starting: young,
+      starting: recentlyStarted,
     };
   if (others.length === 0)
     return {
       text: `${current ? 'has no listening socket' : 'had no listening socket when it was stopped'}${proxyTypeOf(pod) ? " other than its sidecar's" : ''}${await replacedCommand(reader, pod)}`,
       advice: 'Check that the container starts a server.',
       idle: true,
-      starting: young,
+      starting: recentlyStarted,
     };
   const reachable = new Set(
     others.filter((each) => each.protocol === protocol && !isLoopback(each.address)).map((each) => each.port),
@@ -97,7 +97,7 @@ export async function checkPort(
     text: `listens on ${formatList([...new Set(others.map(format))])}, not on ${protocol} ${port}${declared && !otherProtocol ? ' (containerPort does not change the port that a program opens)' : ''}`,
     ...(otherProtocol && { advice: `Use the protocol ${otherProtocol}.` }),
     alternative: reachable.size === 1 ? [...reachable][0] : undefined,
-    starting: young && pod.spec.containers.length > 1,
+    starting: recentlyStarted && pod.spec.containers.length > 1,
   };
 }
 

@@ -92,7 +92,7 @@ export async function selectorMismatch(reader: ClusterReader, service: Service):
       "Make the selector match the pods' labels.",
       showLabels,
     );
-  const alike = pods
+  const similar = pods
     .filter((pod) => formatLabels(ownLabels(pod)) === formatLabels(labels))
     .map(({ metadata }) => metadata.name);
   const differences = Object.entries(selector)
@@ -105,7 +105,7 @@ export async function selectorMismatch(reader: ClusterReader, service: Service):
     { op: 'replace', path: '/spec/selector', value: shared.length > 0 ? Object.fromEntries(shared) : labels },
   ]);
   return finding(
-    `${summary}; the nearest (${formatList(alike, 2)}) ${alike.length === 1 ? 'has' : 'have'} ${formatList(differences)}${shared.length > 0 ? '' : `, but ${code(formatLabels(labels))}`}.`,
+    `${summary}; the nearest (${formatList(similar, 2)}) ${similar.length === 1 ? 'has' : 'have'} ${formatList(differences)}${shared.length > 0 ? '' : `, but ${code(formatLabels(labels))}`}.`,
     'If the Service is meant for those pods, make the selector match their labels.',
     `kubectl patch service ${argsOf(service)} --type=json -p '${patch}'`,
   );

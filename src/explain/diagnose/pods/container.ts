@@ -251,9 +251,9 @@ async function missingSource(
   name: string,
 ): Promise<Explanation> {
   const namespace = pod.metadata.namespace;
-  const there = (await reader.list(kind, namespace)).map(({ metadata }) => metadata.name);
-  if (there.includes(name)) return willRetry(who, `the ${kind} \`${name}\` exists now`);
-  const suggestion = closestMatch(name, there);
+  const existing = (await reader.list(kind, namespace)).map(({ metadata }) => metadata.name);
+  if (existing.includes(name)) return willRetry(who, `the ${kind} \`${name}\` exists now`);
+  const suggestion = closestMatch(name, existing);
   const elsewhere = (await reader.list(kind)).find(({ metadata }) => metadata.name === name)?.metadata.namespace;
   return {
     state: 'stuck',
@@ -305,10 +305,10 @@ async function explainCreating(reader: ClusterReader, pod: Pod): Promise<Explana
     return { state: 'stuck', sentence: `It cannot start on ${pod.spec.nodeName}: ${sentence(message)}` };
   }
   if (latest?.reason === 'Pulling') {
-    const far = parsePull(message)?.text;
+    const progress = parsePull(message)?.text;
     return {
       state: 'waiting',
-      sentence: `${pod.spec.nodeName} is pulling its image${far ? `, and has downloaded ${far}` : ''}.`,
+      sentence: `${pod.spec.nodeName} is pulling its image${progress ? `, and has downloaded ${progress}` : ''}.`,
     };
   }
   const hooked = pod.spec.containers.find(

@@ -48,11 +48,11 @@ const adviceIn = (message: string) =>
 
 /** The name of an image on the nodes that this one may be a typo of. */
 async function similarImage(reader: ClusterReader, name: string): Promise<string | undefined> {
-  const had = (await reader.list<Node>('Node'))
+  const nodeImages = (await reader.list<Node>('Node'))
     .flatMap((node) => node.status?.images ?? [])
     .flatMap(({ names }) => names ?? []);
   const short = (each: string) => each.replace(/^docker\.io\/(library\/)?/, '').split(/[:@]/)[0] ?? '';
-  const suggestion = closestMatch(short(name), new Set(had.map(short)));
+  const suggestion = closestMatch(short(name), new Set(nodeImages.map(short)));
   return suggestion === short(name) ? undefined : suggestion;
 }
 

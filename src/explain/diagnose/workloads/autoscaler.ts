@@ -74,14 +74,14 @@ async function missingRequest(
   why: Explanation,
 ): Promise<Explanation | undefined> {
   // A request defaults to the limit.
-  const lacking = (spec: PodSpec | undefined) =>
+  const withoutRequests = (spec: PodSpec | undefined) =>
     [
       ...(spec?.containers ?? []),
       ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'),
     ]
       .filter(({ resources }) => !(resources?.requests?.[resource] ?? resources?.limits?.[resource]))
       .map(({ name }) => name);
-  const [container] = lacking(target.spec.template.spec);
+  const [container] = withoutRequests(target.spec.template.spec);
   if (container)
     return {
       ...why,
@@ -90,7 +90,7 @@ async function missingRequest(
         command: `kubectl set resources ${target.kind?.toLowerCase()} ${argsOf(target)} -c ${container} --requests=${resource}=${resource === 'cpu' ? '100m' : '64Mi'}`,
       },
     };
-  const pod = pods.find(({ spec }) => lacking(spec).length > 0);
+  const pod = pods.find(({ spec }) => withoutRequests(spec).length > 0);
   const outdated = pod && (await outdatedPod(reader, pod));
   if (outdated?.fix)
     return { ...why, sentence: `${why.sentence} ${pod?.metadata.name}: ${outdated.text}`, fix: outdated.fix };

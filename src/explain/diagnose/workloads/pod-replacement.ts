@@ -34,7 +34,7 @@ function belowPartition({ metadata }: Pod, { spec }: Workload): number | undefin
 }
 
 /** Why the owner has not replaced an outdated pod; undefined if it will. */
-function obstacle(pod: Pod, [nearest, owner = nearest]: readonly Workload[]): Finding | undefined {
+function findBlocker(pod: Pod, [nearest, owner = nearest]: readonly Workload[]): Finding | undefined {
   if (!nearest || !owner) return undefined;
   const remove = deletePods('Delete the pod; its replacement uses the current template.', [pod]);
   if (owner.kind === 'CronJob')
@@ -71,7 +71,7 @@ export async function outdatedPod(reader: ClusterReader, pod: Pod): Promise<{ te
   const text = `The pod is outdated: the template of the ${titleOf(owners.at(-1)!)} has since changed in ${changes}.`;
   // A controller replaces a failed pod anyway.
   if (pod.status?.phase === 'Failed') return { text };
-  const held = obstacle(pod, owners);
+  const held = findBlocker(pod, owners);
   return held ? { ...held, text: `${text} ${held.text}` } : { text: `${text} The rollout will replace it.` };
 }
 

@@ -33,7 +33,9 @@ export interface PreemptionOptions {
   /** Called if an eviction fails, to requeue the preemptor. */
   onFailure: (preemptor: Pod, error: unknown) => void;
   /** Lets extenders filter the candidates, keyed by node. Rejects if a non-ignorable extender fails. */
-  consultExtenders?: ((pod: Pod, ways: ReadonlyMap<string, Way>) => Promise<ReadonlyMap<string, Way>>) | undefined;
+  consultExtenders?:
+    | ((pod: Pod, candidates: ReadonlyMap<string, Way>) => Promise<ReadonlyMap<string, Way>>)
+    | undefined;
   /** A function, because the framework is built after its plugins. */
   framework: () => Framework;
 }
@@ -186,7 +188,7 @@ function selectVictims(
   const trial = info.clone();
   const trialState = state.clone();
   const lower = [...info.pods.values()]
-    .map((there) => there.pod)
+    .map((existing) => existing.pod)
     .filter((other) => podPriority(other) < podPriority(pod));
   if (lower.length === 0) return unresolvable('No preemption victims found for incoming pod');
   for (const victim of lower) framework.removePod(trialState, pod, victim, trial);

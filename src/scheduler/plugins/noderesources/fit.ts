@@ -48,7 +48,7 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
     name.includes('/') &&
     (ignoredResources.includes(name) || ignoredResourceGroups.includes(name.slice(0, name.indexOf('/'))));
   const { type, resources = [], requestedToCapacityRatio } = scoringStrategy;
-  const weighed = resources.length > 0 ? resources : [{ name: 'cpu' }, { name: 'memory' }];
+  const scoredResources = resources.length > 0 ? resources : [{ name: 'cpu' }, { name: 'memory' }];
   const byShape = type === 'RequestedToCapacityRatio';
   const worth = byShape
     ? brokenLine(requestedToCapacityRatio?.shape ?? [])
@@ -77,7 +77,7 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
       const requests = state.read<Resources>(scoreKey);
       let sum = 0;
       let weightSum = 0;
-      for (const { name = '', weight = 1 } of weighed) {
+      for (const { name = '', weight = 1 } of scoredResources) {
         const capacity = node.allocatable.get(name) ?? 0;
         const wanted = requests.get(name) ?? 0;
         // Extended resources count only if the pod requests them.

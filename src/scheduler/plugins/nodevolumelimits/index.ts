@@ -22,11 +22,11 @@ export function nodeVolumeLimits(view: VolumeView): Plugin {
       const drivers = view.csiNode(node.name)?.spec.drivers ?? [];
       if (!drivers.some(({ allocatable }) => allocatable?.count !== undefined)) return undefined;
       const wanted = new Map(volumesOf(pod));
-      const there = new Map([...node.pods.values()].flatMap((other) => volumesOf(other.pod)));
+      const attached = new Map([...node.pods.values()].flatMap((other) => volumesOf(other.pod)));
       for (const { name, allocatable } of drivers) {
         if (allocatable?.count === undefined) continue;
-        const fresh = [...wanted].filter(([volume, driver]) => driver === name && !there.has(volume)).length;
-        const used = [...there.values()].filter((driver) => driver === name).length;
+        const fresh = [...wanted].filter(([volume, driver]) => driver === name && !attached.has(volume)).length;
+        const used = [...attached.values()].filter((driver) => driver === name).length;
         if (fresh > 0 && used + fresh > allocatable.count) return unschedulable('node(s) exceed max volume count');
       }
       return undefined;

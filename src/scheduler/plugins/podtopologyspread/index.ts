@@ -71,11 +71,11 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
       const { ignored } = state.read<Scoring>(scoreKey);
       const isIgnored = (i: number) => ignored.has(nodes[i] as NodeInfo);
       const considered = ignored.size === 0 ? scores : scores.filter((_, i) => !isIgnored(i));
-      const [most, least] = [highestOf(considered), lowestOf(considered)];
+      const [max, least] = [highestOf(considered), lowestOf(considered)];
       for (let i = 0; i < scores.length; i++) {
         if (ignored.size > 0 && isIgnored(i)) scores[i] = 0;
-        else if (most === 0) scores[i] = maxNodeScore;
-        else scores[i] = Math.floor((maxNodeScore * (most + least - (scores[i] as number))) / most);
+        else if (max === 0) scores[i] = maxNodeScore;
+        else scores[i] = Math.floor((maxNodeScore * (max + least - (scores[i] as number))) / max);
       }
     },
   };

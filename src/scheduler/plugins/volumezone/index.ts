@@ -38,14 +38,14 @@ export function volumeZone(view: VolumeView): Plugin {
       if (!topologyLabels.some((label) => labels[label] !== undefined)) return undefined;
       const fits = state
         .read<Place[]>(stateKey)
-        .every(({ label, values }) => values.includes(labels[label] ?? labels[twinOf(label)] ?? ''));
+        .every(({ label, values }) => values.includes(labels[label] ?? labels[aliasOf(label)] ?? ''));
       return fits ? undefined : unresolvable('node(s) had no available volume zone');
     },
   };
 }
 
 /** Converts between the beta and GA names of a topology label. */
-function twinOf(label: string): string {
+function aliasOf(label: string): string {
   const kind = label.slice(label.indexOf('/'));
   return `${label.startsWith('topology') ? 'failure-domain.beta.kubernetes.io' : 'topology.kubernetes.io'}${kind}`;
 }

@@ -38,9 +38,9 @@ export interface Peer {
   via?: 'port-forward' | 'nodePort' | 'loadBalancer' | 'clusterIP' | 'podIP' | 'ingress' | 'backend';
 }
 
-export type Route = Way & { peer?: Peer };
+export type Route = ResolvedRoute & { peer?: Peer };
 
-type Way =
+type ResolvedRoute =
   | SocketRoute
   /**
    * An API server path. `direct`: the API server itself was addressed. `proxied`: the credentials that `kubectl proxy`

@@ -104,10 +104,10 @@ async function dispatch(root: DockerCommand, words: string[], io: ShellIo, shell
   }
   const { args } = parse((flag) => rejectUnsupported(path, flag), usage);
   if (flags.bool('help') || !command.action) return void io.stdout(help());
-  const [least, most = Infinity] = command.arity ?? [0, 0];
-  if (args.length > most || (args.length < least && !flags.bool('all'))) {
-    const [bound, count] = args.length > most ? ['at most ', most] : ['at least ', least];
-    throw usage(`'${path}' requires ${least === most ? '' : bound}${count} argument${count === 1 ? '' : 's'}`);
+  const [least, max = Infinity] = command.arity ?? [0, 0];
+  if (args.length > max || (args.length < least && !flags.bool('all'))) {
+    const [bound, count] = args.length > max ? ['at most ', max] : ['at least ', least];
+    throw usage(`'${path}' requires ${least === max ? '' : bound}${count} argument${count === 1 ? '' : 's'}`);
   }
   return command.action({ engine: new EngineClient(io), io, shell, flags, args, podman: root.use === 'podman' });
 }

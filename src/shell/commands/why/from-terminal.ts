@@ -16,7 +16,7 @@ import { isLoopback, type Peer, type Route } from '../curl/routing.ts';
 import { exchangeOf, failureOf, pausedNote, timeoutSeconds } from './exchange.ts';
 import { kubectlJson, quietly } from './kubectl.ts';
 
-const ways: Record<NonNullable<Peer['via']>, (name: string, port?: number) => string> = {
+const routeDescriptions: Record<NonNullable<Peer['via']>, (name: string, port?: number) => string> = {
   'port-forward': (name, port) =>
     `is forwarded by kubectl port-forward to port ${port} of the pod ${name}, which bypasses Services and NetworkPolicies`,
   nodePort: (name, port) => `is the nodePort for port ${port} of the Service ${name}`,
@@ -29,13 +29,13 @@ const ways: Record<NonNullable<Peer['via']>, (name: string, port?: number) => st
 
 function routeSteps({ target: { address, port } }: Exchange, route: Route): Step[] {
   const { via, namespace, name, port: to } = route.peer ?? {};
-  const way = via
-    ? ways[via](`${namespace}/${name}`, to)
+  const description = via
+    ? routeDescriptions[via](`${namespace}/${name}`, to)
     : 'direct' in route && route.direct
       ? 'leads to the API server'
       : 'outside' in route && 'is outside the cluster, so the browser or the local server fetches it';
-  if (!way) return [];
-  const connect: Step = { layer: 'connect', text: `${address}:${port} ${way}.` };
+  if (!description) return [];
+  const connect: Step = { layer: 'connect', text: `${address}:${port} ${description}.` };
   if (!via || isLoopback(address) || /^[\d.]+$/.test(address) || via === 'nodePort') return [connect];
   const wildcard = wildcardDnsAddress(address);
   const text = wildcard

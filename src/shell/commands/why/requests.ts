@@ -185,10 +185,10 @@ async function deletedNamespace(failed: FailedRequest, run: CommandContext): Pro
 export async function explainLastFailure(run: CommandContext): Promise<RequestReport | string> {
   const { last, unverified } = run.state.machine.failedRequests;
   const now = run.io.clock.now();
-  const dated = (report: RequestReport | undefined, { time }: FailedRequest) =>
+  const withAge = (report: RequestReport | undefined, { time }: FailedRequest) =>
     report && { ...report, ageSeconds: Math.floor((now - time) / 1000) };
   if (unverified?.from === 'pod' && !(await deletedNamespace(unverified, run))) {
-    const failing = dated(await explainInPod(unverified, run, true), unverified);
+    const failing = withAge(await explainInPod(unverified, run, true), unverified);
     if (failing) return failing;
   }
   const none = 'no request has failed in this terminal, or it has succeeded since';
@@ -200,6 +200,6 @@ export async function explainLastFailure(run: CommandContext): Promise<RequestRe
     const next = last.speaker ? `; try: why pod/${last.speaker.pod} -n ${last.speaker.namespace}` : '';
     return `the last failed command (${commandOf(last.args)}, ${age} ago) reported no failed request${next}`;
   }
-  if (last.from === 'pod') return dated(await explainInPod(last, run), last) ?? none;
-  return dated(await (last.from === 'curl' ? explainCurl(last, run) : explainKubectl(last, run)), last) ?? none;
+  if (last.from === 'pod') return withAge(await explainInPod(last, run), last) ?? none;
+  return withAge(await (last.from === 'curl' ? explainCurl(last, run) : explainKubectl(last, run)), last) ?? none;
 }

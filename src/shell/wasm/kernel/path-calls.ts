@@ -35,7 +35,7 @@ export function pathCalls(process: Process) {
     return (await special(path, O.WRONLY)?.stat()) ?? files.stat(path, follow);
   }
 
-  async function vacant(location: Location): Promise<string> {
+  async function unusedPath(location: Location): Promise<string> {
     const path = process.pathOf(location);
     if (special(path) || (await files.find(path, false))) fail('EEXIST');
     await files.prepareParent(path);
@@ -64,7 +64,7 @@ export function pathCalls(process: Process) {
         (await files.find(process.pathOf(location), true))?.type === 'directory'
       )
         return err(run, `warning: the directory ${location[1]} already exists. On Linux, mkdir fails without -p.\n`);
-      await files.changing().mkdir(await vacant(location), { mode: mode & ~process.umask });
+      await files.changing().mkdir(await unusedPath(location), { mode: mode & ~process.umask });
     },
     async remove(location: Location, isDirectory: boolean): Promise<void> {
       const path = process.pathOf(location);
@@ -97,12 +97,12 @@ export function pathCalls(process: Process) {
       await files.changing().rename(from, to);
       if (draft?.openCount) files.moveDraft(draft, to);
     },
-    symlink: async (target: string, location: Location) => files.changing().symlink(target, await vacant(location)),
+    symlink: async (target: string, location: Location) => files.changing().symlink(target, await unusedPath(location)),
     async link(source: Location, target: Location, follow: boolean): Promise<void> {
       const from = process.pathOf(source);
       const draft = files.draftAt(from);
       if (draft) await files.store(Object.assign(draft, { kind: 'plain' }));
-      await files.changing().link(follow ? await files.fs.realpath(from) : from, await vacant(target));
+      await files.changing().link(follow ? await files.fs.realpath(from) : from, await unusedPath(target));
     },
     readlink: async (location: Location) =>
       (await stat(location, false)).type === 'symlink' ? files.fs.readlink(process.pathOf(location)) : fail('EINVAL'),

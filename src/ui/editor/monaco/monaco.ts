@@ -40,7 +40,7 @@ export interface TextEditor {
 const maxEagerLines = 2000;
 
 /** Features that start Monaco's worker. They stay off until the editor is focused. */
-const byItsWorker = (wanted: boolean): monaco.editor.IEditorOptions => ({
+const workerFeatures = (wanted: boolean): monaco.editor.IEditorOptions => ({
   links: wanted,
   colorDecorators: wanted,
   unicodeHighlight: { nonBasicASCII: false, ambiguousCharacters: wanted, invisibleCharacters: wanted },
@@ -62,7 +62,7 @@ export function openEditor(
     tabSize: 2,
     insertSpaces: true,
     minimap: { enabled: false, showMarkSectionHeaders: false, showRegionSectionHeaders: false },
-    ...byItsWorker(false),
+    ...workerFeatures(false),
     scrollBeyondLastLine: false,
     renderLineHighlight: 'line',
     lineNumbersMinChars: 3,
@@ -83,7 +83,7 @@ export function openEditor(
     fixedOverflowWidgets: true,
     scrollbar: { verticalScrollbarSize: 10, horizontalScrollbarSize: 10 },
   });
-  editor.onDidFocusEditorText(() => editor.updateOptions(byItsWorker(true)));
+  editor.onDidFocusEditorText(() => editor.updateOptions(workerFeatures(true)));
   // Monaco indents after a colon only if the lines above are tokenized, which it leaves until the page is idle.
   editor.onKeyDown(({ keyCode }) => {
     const [model, line] = [editor.getModel(), editor.getPosition()?.lineNumber ?? 1];

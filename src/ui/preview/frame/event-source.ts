@@ -26,9 +26,9 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
       async #follow(): Promise<void> {
         const { signal } = this.#closed;
         while (!signal.aborted) {
-          const goesOn = await this.#read().catch(() => true);
+          const shouldReconnect = await this.#read().catch(() => true);
           if (signal.aborted) return;
-          if (goesOn) this.readyState = 0;
+          if (shouldReconnect) this.readyState = 0;
           else this.close();
           this.tell(new Event('error'));
           await pause(this.#retryMs);

@@ -10,7 +10,7 @@ import { installCookies, installStorage } from './storage.ts';
 import { webSocketOver } from './web-socket.ts';
 import { xmlHttpRequestOver } from './xml-http-request.ts';
 
-function become({ html, url, cookies }: ShowPageMessage, port: MessagePort): void {
+function showPage({ html, url, cookies }: ShowPageMessage, port: MessagePort): void {
   const shown = new URL(url);
   const post = (message: FromFrame, ...ports: MessagePort[]) => port.postMessage(message, ports);
   const line: Line = {
@@ -90,7 +90,7 @@ function fetchImages(fetch: typeof window.fetch): void {
 
 if (origin === 'null') {
   addEventListener('message', ({ source, data, ports: [port] }) => {
-    if (source === parent && port) become(data, port);
+    if (source === parent && port) showPage(data, port);
   });
   parent.postMessage(readyMessage, '*');
 }

@@ -72,7 +72,7 @@ export class PendingWrites {
   /** Gives way to a newer version of the file. Text that exists nowhere else moves to NAME.recovered.EXT. */
   supersede(name: string): void {
     const write = this.#writes.get(name);
-    if (write?.error && !this.#holds(name, write.text)) this.#writeAside(name, write.text);
+    if (write?.error && !this.#holds(name, write.text)) this.#writeConflictCopy(name, write.text);
     this.discard(name);
   }
 
@@ -98,7 +98,7 @@ export class PendingWrites {
       const { text, time = 0 } = readStored<Partial<Write> | null>(key, null) ?? {};
       if (typeof text !== 'string' || this.#holds(name, text)) removeStored(key);
       else if (this.#isNewerThan(name, time)) {
-        this.#writeAside(name, text);
+        this.#writeConflictCopy(name, text);
         removeStored(key);
       } else {
         this.#journaled.add(name);
@@ -107,7 +107,7 @@ export class PendingWrites {
     }
   }
 
-  #writeAside(name: string, text: string): void {
+  #writeConflictCopy(name: string, text: string): void {
     const isTaken = (each: string) => this.#writes.has(each) || this.#tree.lstat(pathOf(each)) !== undefined;
     this.write(unusedPath(name, 'recovered', isTaken), text);
   }

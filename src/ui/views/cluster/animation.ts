@@ -26,7 +26,7 @@ export function createPodAnimation() {
 export type PodAnimation = ReturnType<typeof createPodAnimation>;
 
 const known = new Map<string, Keyframe[]>();
-const mostKnown = 200;
+const maxCached = 200;
 /** Sampling interval along a path, in pixels. */
 const stride = 4;
 
@@ -44,7 +44,7 @@ export function stepsAlong(d: string): Keyframe[] {
     const isStraight = a && b && Math.hypot(a.x + b.x - 2 * x, a.y + b.y - 2 * y) < 0.01;
     return isStraight ? [] : [{ offset: at / count, transform: `translate(${x}px, ${y}px)` }];
   });
-  if (known.size >= mostKnown) known.clear();
+  if (known.size >= maxCached) known.clear();
   known.set(d, steps);
   return steps;
 }

@@ -140,10 +140,10 @@ export function trackPath(points: readonly (readonly [number, number])[], radius
   return d;
 }
 
-function toward(from: readonly [number, number], to: readonly [number, number], most: number): [number, number] {
+function toward(from: readonly [number, number], to: readonly [number, number], max: number): [number, number] {
   const [dx, dy] = [to[0] - from[0], to[1] - from[1]];
   const length = Math.hypot(dx, dy) || 1;
-  const share = Math.min(most, length / 2) / length;
+  const share = Math.min(max, length / 2) / length;
   return [from[0] + dx * share, from[1] + dy * share];
 }
 

@@ -123,9 +123,9 @@ export function activityOf(
 /** "spec.replicas 2 → 3" or "create 2 Pods", for writes to the objects of one node. */
 export function describeWrites(writes: readonly Write[]): string {
   const last = writes.at(-1)!;
-  const alike = writes.filter(({ verb, field }) => verb === last.verb && field === last.field);
+  const similar = writes.filter(({ verb, field }) => verb === last.verb && field === last.field);
   const { verb, kind, field, from, to } = last;
-  const values = [...new Set(alike.map((write) => write.to))];
+  const values = [...new Set(similar.map((write) => write.to))];
   const change =
     field &&
     (to === undefined || values.length > 2
@@ -134,7 +134,7 @@ export function describeWrites(writes: readonly Write[]): string {
   if (verb === 'update') return change && change !== field ? change : `${verb} ${field ?? kindLabel(kind)}`;
   if (kind !== 'Pod') return change ? `${verb}, ${change}` : `${verb} ${kindLabel(kind)}`;
   return `${verb} ${counted(
-    alike.reduce((sum, { count = 1 }) => sum + count, 0),
+    similar.reduce((sum, { count = 1 }) => sum + count, 0),
     kind,
   )}`;
 }

@@ -35,8 +35,8 @@ export function arrowKeys(root: HTMLElement): () => void {
         from.top - to.bottom,
       ];
       const ahead = x > 0 ? right : x < 0 ? left : y > 0 ? below : above;
-      const aside = x === 0 ? Math.max(0, right + 1, left + 1) : Math.max(0, below + 1, above + 1);
-      return ahead > -1 ? { button, distance: ahead + 4 * aside } : [];
+      const crossDistance = x === 0 ? Math.max(0, right + 1, left + 1) : Math.max(0, below + 1, above + 1);
+      return ahead > -1 ? { button, distance: ahead + 4 * crossDistance } : [];
     });
     candidates.sort((a, b) => a.distance - b.distance)[0]?.button.focus();
   }

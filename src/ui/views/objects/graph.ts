@@ -142,10 +142,10 @@ class Builder {
     }
     const absent = this.#objects.has(kind) ? 'missing' : 'unloaded';
     const target = object ? this.#add(object) : this.#ensure({ id, kind, namespace, name, type: absent });
-    const lacking = object && parts?.find((part) => lacksPart(new Field(object), part));
+    const missing = object && parts?.find((part) => lacksPart(new Field(object), part));
     const problem =
       !optional &&
-      (lacking ? `no ${lacking.noun} ${lacking.field.text}` : !object && absent === 'missing' && 'not found');
+      (missing ? `no ${missing.noun} ${missing.field.text}` : !object && absent === 'missing' && 'not found');
     if (problem) target.problem = problem;
     const state = problem ? 'broken' : target.type === 'missing' ? 'idle' : 'ok';
     this.#link(reversed ? target : node, reversed ? node : target, type, state);

@@ -59,8 +59,8 @@ function mismatch({ action }: Policy, rule: Rule, request: Attributes): Conditio
     const failed = alternatives.map((conditions) => conditions.find(fails));
     return failed.every(Boolean) ? failed[0] : undefined;
   };
-  const voided = action === 'ALLOW' ? firstUnevaluable(rule, request) : undefined;
-  return voided ?? inAll(rule.from) ?? inAll(rule.to) ?? rule.when.find(fails);
+  const unevaluable = action === 'ALLOW' ? firstUnevaluable(rule, request) : undefined;
+  return unevaluable ?? inAll(rule.from) ?? inAll(rule.to) ?? rule.when.find(fails);
 }
 
 function describeMismatch({ key, values, negated }: Condition, request: Attributes): string {

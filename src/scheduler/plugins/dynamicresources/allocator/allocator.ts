@@ -83,14 +83,14 @@ export class Allocator {
       : (request.firstAvailable ?? []).map((its) => ({ name: `${request.name}/${its.name}`, its }));
     return options.map(({ name, its }, rank) => {
       const deviceClass = this.#world.deviceClass(its.deviceClassName);
-      const whose = `claim ${keyOf(claim)}`;
+      const subject = `claim ${keyOf(claim)}`;
       if (!deviceClass)
-        throw new Error(`${whose}, request ${name}: could not retrieve device class ${its.deviceClassName}`);
+        throw new Error(`${subject}, request ${name}: could not retrieve device class ${its.deviceClassName}`);
       const changing = its.allocationMode === 'All' ? pools.find(({ problem }) => problem) : undefined;
       if (changing) {
         const state = changing.problem === 'incomplete' ? 'being updated' : 'invalid';
         throw new Refusal(
-          `${whose}, request ${name}: asks for all devices, but resource pool ${changing.id} is currently ${state}`,
+          `${subject}, request ${name}: asks for all devices, but resource pool ${changing.id} is currently ${state}`,
         );
       }
       const devices = pools
@@ -98,7 +98,7 @@ export class Allocator {
         .filter(
           (candidate) =>
             selects(deviceClass.spec.selectors, `class ${deviceClass.metadata.name}`, candidate) &&
-            selects(its.selectors, whose, candidate),
+            selects(its.selectors, subject, candidate),
         );
       return { name, rank, request: its, deviceClass, devices };
     });

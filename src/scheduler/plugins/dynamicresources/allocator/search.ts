@@ -127,13 +127,13 @@ function isSatisfied(
   choices: readonly Choice[],
   next: Choice,
 ): boolean {
-  const concerns = ({ option: { name } }: Choice) =>
+  const appliesTo = ({ option: { name } }: Choice) =>
     requests.length === 0 || requests.includes(name) || requests.includes(name.split('/')[0] ?? '');
-  if (!concerns(next)) return true;
+  if (!appliesTo(next)) return true;
   const attributeIn = ({ candidate }: Choice) =>
     JSON.stringify(attributeOf(candidate, matchAttribute ?? distinctAttribute ?? ''));
   const value = attributeIn(next);
   if (value === undefined) return false;
-  const others = choices.filter(concerns).map(attributeIn);
+  const others = choices.filter(appliesTo).map(attributeIn);
   return matchAttribute === undefined ? !others.includes(value) : others.every((other) => other === value);
 }

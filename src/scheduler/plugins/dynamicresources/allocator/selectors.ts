@@ -32,7 +32,7 @@ class Domains extends MapValue {
       const domain = slash < 0 ? driver : name.slice(0, slash);
       domains.set(domain, [...(domains.get(domain) ?? []), [name.slice(slash + 1), value]]);
     }
-    this.#known = new EntryMap([...domains].map(([domain, its]) => [domain, new EntryMap(its)]));
+    this.#known = new EntryMap([...domains].map(([domain, members]) => [domain, new EntryMap(members)]));
   }
   get(domain: Value): Value {
     return this.#known.get(domain) ?? nothing;
@@ -61,14 +61,14 @@ function deviceValue({ device, slice }: Candidate): Value {
       'attributes',
       new Domains(
         driver,
-        Object.entries(attributes).map(([name, its]) => [name, attributeValue(its)]),
+        Object.entries(attributes).map(([name, attribute]) => [name, attributeValue(attribute)]),
       ),
     ],
     [
       'capacity',
       new Domains(
         driver,
-        Object.entries(capacity).map(([name, its]) => [name, construct('quantity', its.value)]),
+        Object.entries(capacity).map(([name, entry]) => [name, construct('quantity', entry.value)]),
       ),
     ],
     ['allowMultipleAllocations', allowMultipleAllocations],
@@ -87,18 +87,18 @@ function compiledSelector(expression: string): Compiled | string {
   return selector;
 }
 
-/** Whether the device matches all selectors. Throws CEL errors prefixed with `whose`, such as "class gpu". */
+/** Whether the device matches all selectors. Throws CEL errors prefixed with `subject`, such as "class gpu". */
 export function selects(
   selectors: readonly DeviceSelector[] | undefined,
-  whose: string,
+  subject: string,
   candidate: Candidate,
 ): boolean {
   return (selectors ?? []).every(({ cel }, i) => {
     const selector = compiledSelector(cel?.expression ?? '');
-    if (typeof selector === 'string') throw new Error(`${whose}: selector #${i}: CEL compile error: ${selector}`);
+    if (typeof selector === 'string') throw new Error(`${subject}: selector #${i}: CEL compile error: ${selector}`);
     const { value, error } = selector.run(() => deviceValue(candidate), Number.POSITIVE_INFINITY);
     if (error)
-      throw new Error(`${whose}: selector #${i} on device ${candidate.id}: CEL runtime error: ${error.message}`);
+      throw new Error(`${subject}: selector #${i} on device ${candidate.id}: CEL runtime error: ${error.message}`);
     return value === true;
   });
 }
