@@ -1,7 +1,7 @@
 // Generates load on a Service with GET requests through the API server's proxy. Pods do real work, which the HPA sees.
 //
-// Invariants: one Service at a time; at most `maxInFlight` requests in flight; none are sent while paused; stopping the load
-// or deleting the Service aborts them.
+// Invariants: one Service at a time; at most `maxInFlight` requests in flight; none are sent while paused; stopping the
+// load or deleting the Service aborts them.
 
 import { messageOf } from '../../lib/errors.ts';
 import type { Features } from './features.ts';
