@@ -1,8 +1,8 @@
 // Turns trace events into traffic animations in the cluster view.
 //
 // At most `maxSignals` signals are in flight; the rest appear only in the timeline. Heartbeats (Leases, Events, Raft)
-// and startup traffic only highlight their link until the next pulse. On an idle cluster, animating them cost half a core,
-// and a frame per change 3% of one. While the page is throttled, all traffic is drawn that way.
+// and startup traffic only highlight their link until the next pulse. On an idle cluster, animating them cost half a
+// core, and a frame per change 3% of one. While the page is throttled, all traffic is drawn that way.
 
 import type { TraceEvent } from '../../trace/event.ts';
 import { displayIntent } from '../../trace/intent.ts';
