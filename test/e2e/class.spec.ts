@@ -93,6 +93,7 @@ test('the teacher sees each student and passed task live; a student sees no othe
   await teacher.reload();
   await expect(rows).toHaveCount(2);
   await expect(teacher.getByRole('cell', { name: /^1\// })).toBeVisible();
+  teacher.once('dialog', (dialog) => dialog.accept());
   await rows.first().getByRole('button').click();
   await expect(teacher.getByRole('rowheader')).toHaveText(['Ada <b>L</b>']);
 
