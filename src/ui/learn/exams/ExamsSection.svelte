@@ -139,6 +139,7 @@
   }
 
   .card {
+    align-content: start;
     padding: 14px 16px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-m);
@@ -147,6 +148,12 @@
 
   .wrap-row {
     gap: 8px;
+  }
+
+  .btn {
+    height: auto;
+    min-height: 28px;
+    white-space: normal;
   }
 
   .link-btn {
