@@ -36,6 +36,15 @@ export interface Fault {
   description: string;
 }
 
+/** What violates a property, for the replay to highlight. */
+export interface Culprit {
+  object?: KubernetesObject;
+  /** A path in `object`, such as "spec.replicas". */
+  field?: string;
+  /** Text that identifies a line of the external service's state, such as an instance's ID. */
+  external?: string;
+}
+
 export interface Failure {
   seed: number;
   /** A property, or what is wrong with the program itself. */
@@ -70,6 +79,7 @@ export interface Replay {
   /** What the program printed. */
   log: { seq: number; replica: string; text: string }[];
   violationSeq?: number;
+  culprit?: Culprit;
 }
 
 export interface Runner {

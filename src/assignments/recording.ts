@@ -5,7 +5,7 @@ import { ProcessTrace } from '../env/process-trace.ts';
 import { seededRandom } from '../env/random.ts';
 import type { Trace } from '../env/trace.ts';
 import type { TraceEvent } from '../trace/event.ts';
-import type { Replay } from './protocol.ts';
+import type { Culprit, Replay } from './protocol.ts';
 import type { Change } from './simulation/server.ts';
 
 const maxLogLines = 2000;
@@ -21,6 +21,7 @@ export class Recording {
   #events: TraceEvent[] = [];
   #start = 0;
   #violationSeq: number | undefined;
+  #culprit: Culprit | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -49,7 +50,8 @@ export class Recording {
     this.#external.push({ seq: this.#events.length, title, lines });
   }
 
-  violation(message: string): void {
+  violation(message: string, culprit?: Culprit): void {
+    this.#culprit = culprit;
     this.note('checker', `reports: ${message}`);
     this.#violationSeq = this.#events.length;
   }
@@ -75,6 +77,13 @@ export class Recording {
     });
     const violationSeq = this.#violationSeq;
     const [events, external, log] = [[...this.#events], [...this.#external], [...this.#log]];
-    return { start: this.#start, events, changes, external, log, ...(violationSeq && { violationSeq }) };
+    return {
+      start: this.#start,
+      events,
+      changes,
+      external,
+      log,
+      ...(violationSeq && { violationSeq, culprit: this.#culprit }),
+    };
   }
 }

@@ -31,6 +31,8 @@ const requestBudget = 2000;
 export class Replicas {
   /** Set it before the first replica starts. */
   library: LibraryExtension | undefined;
+  /** Called for each API request. The program receives the response once the returned promise has resolved. */
+  delayResponse: ((replica: Replica, method: string, url: string) => Promise<unknown> | undefined) | undefined;
   /** The resources and subresources that the assignment lets the program write. */
   writable: readonly string[] = [];
   /** The last exception that the program did not catch, as a hint when it makes no progress. */
@@ -105,7 +107,12 @@ export class Replicas {
 
   async #fetchUnlessPaused(replica: Replica, input: string, init?: RequestInit): Promise<Response> {
     await replica.paused;
-    return this.#fetch(replica, input, init).finally(() => replica.paused);
+    const delay = this.delayResponse?.(replica, init?.method ?? 'GET', input);
+    return this.#fetch(replica, input, init).finally(async () => {
+      await delay;
+      await replica.paused;
+      if (!replica.alive) await new Promise(() => {});
+    });
   }
 
   #fetch(replica: Replica, input: string, init?: RequestInit): Promise<Response> {

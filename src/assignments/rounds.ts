@@ -1,7 +1,7 @@
 // Structures a scenario as rounds: the user acts while faults occur, the faults end, and the cluster must come to rest.
 
 import { liveness } from './assignment.ts';
-import type { Property } from './protocol.ts';
+import type { Culprit, Property } from './protocol.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** Faults continue for this long after the user's last action. */
@@ -14,6 +14,9 @@ export const quiescence = liveness(
   'quiescence',
   'Once the desired state is reached, the program stops changing Kubernetes objects. Reads and calls outside the cluster do not count.',
 );
+
+/** How the cluster differs from the desired state. */
+export type Problem = Culprit & { message: string };
 
 export class Rounds {
   readonly #world: ScenarioRun;
@@ -51,7 +54,7 @@ export class Rounds {
    * Ends the faults, and waits until `problem` returns nothing and the program has stopped writing. Otherwise violates
    * `property`, with the problem as the message, or `quiescence`.
    */
-  async end(property: Property, problem: () => string | undefined): Promise<void> {
+  async end(property: Property, problem: () => Problem | string | undefined): Promise<void> {
     const world = this.#world;
     await world.sleep(faultMs);
     world.faults.stop();
@@ -61,9 +64,10 @@ export class Rounds {
       const waited = world.elapsed() - quietSince;
       const found = waited >= deadlineMs && problem();
       if (found) {
+        const { message, ...culprit } = typeof found === 'string' ? { message: found } : found;
         const { lastError } = world.replicas;
         const hint = lastError ? ` The program's last uncaught error: ${lastError}` : '';
-        return world.violate(property, `After ${deadlineMs / 1000} s without faults, ${found}.${hint}`);
+        return world.violate(property, `After ${deadlineMs / 1000} s without faults, ${message}.${hint}`, culprit);
       }
       if (waited > deadlineMs + quietMs) {
         const message = `The desired state is reached, but the program still changes ${this.#lastWrite.what}.`;

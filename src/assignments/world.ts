@@ -9,7 +9,7 @@ import type { Random } from '../env/random.ts';
 import type { Simulation } from '../env/simulated/simulation.ts';
 import type { Stage } from './assignment.ts';
 import { Faults, randomFor } from './faults.ts';
-import type { Failure, Property } from './protocol.ts';
+import type { Culprit, Failure, Property } from './protocol.ts';
 import type { Recording } from './recording.ts';
 import { type Program, Replicas } from './replicas.ts';
 import type { ProgramError } from './sandbox/engine.ts';
@@ -120,8 +120,8 @@ export class ScenarioRun {
   }
 
   /** Fails the run, unless the stage does not have the property. */
-  violate(property: Property, message: string): void {
-    if (this.stage.properties.includes(property)) this.#failWith(property, message);
+  violate(property: Property, message: string, culprit?: Culprit): void {
+    if (this.stage.properties.includes(property)) this.#failWith(property, message, culprit);
   }
 
   fail({ kind, line, message }: ProgramError): void {
@@ -164,11 +164,11 @@ export class ScenarioRun {
     this.#ended.abort();
   }
 
-  #failWith(reason: Failure['reason'], message: string): void {
+  #failWith(reason: Failure['reason'], message: string, culprit?: Culprit): void {
     if (this.failure) return;
     this.failure = { reason, message, time: this.elapsed() };
     // The API server records the commit that caused it later in this instant.
-    this.simulation.after(0, () => this.recording?.violation(message));
+    this.simulation.after(0, () => this.recording?.violation(message, culprit));
   }
 
   async #handle(request: Request, replica?: string): Promise<Response> {
