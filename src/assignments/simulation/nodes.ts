@@ -21,6 +21,8 @@ export interface Cluster {
   simulation: Simulation;
   random: Random;
   client: RestClient;
+  /** Sends the Bindings. Defaults to `client`. */
+  scheduler?: RestClient;
   mirror: Mirror;
   /** Waits a random time of at most `max` ms. */
   wait(max: number): Promise<void>;
@@ -43,7 +45,7 @@ const requiredNode = ({ spec }: Pod) =>
     ?.values?.[0];
 
 export function playNodes(stage: Cluster, { succeeds, startMs = 3000 }: PodBehaviour): void {
-  const { client, mirror, random, wait, until, simulation } = stage;
+  const { client, scheduler = client, mirror, random, wait, until, simulation } = stage;
   /** The disks of each pod that has or waits for some, by its uid. */
   const mounted = new Map<string, { node: string; disks: string[] }>();
   let addresses = 1;
@@ -88,7 +90,7 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000 }: PodBehav
     if (!isWanted(pod) || !mirror.get(nodes, node)) return;
     const { name, uid } = pod.metadata;
     const binding = { metadata: { name, uid }, target: { kind: 'Node', name: node } };
-    await client.request('POST', client.path(pods, 'default', name, 'binding'), { body: binding });
+    await scheduler.request('POST', scheduler.path(pods, 'default', name, 'binding'), { body: binding });
     await mount(pod, node);
     await wait(startMs);
     if (!isWanted(pod) || current(pod)?.status?.phase === 'Failed' || !mirror.get(nodes, node)) return;
