@@ -6,7 +6,7 @@ import { createRunner } from './runner.ts';
 const runner = createRunner();
 const submit = (source: string, stage = 'reconcile') => ({ assignment: 'replicaset', stage, source });
 const reference = (folder: 'correct' | 'wrong', name: string) =>
-  programsOf('replicaset', folder).find((program) => program.name === `${folder}/${name}.ts`)?.source ?? '';
+  programsOf('replicaset', folder).find((program) => program.name.startsWith(`${folder}/${name}.`))?.source ?? '';
 /** The body is on line 3. */
 const reconciling = (body: string) => `import { controller } from 'drydock';
 controller({ name: 'test', watches: 'ReplicaSet', async reconcile(set: any, api) {
@@ -30,7 +30,7 @@ test.each([
   ['rolling-update', 'ignores-readiness'],
   ['scheduler', 'ignores-taints'],
 ])('the wrong program %s/%s fails for its stated reason', async (assignment, name) => {
-  const { source, fails } = programsOf(assignment, 'wrong').find((program) => program.name === `wrong/${name}.ts`)!;
+  const { source, fails } = programsOf(assignment, 'wrong').find((program) => program.name === `wrong/${name}.patch`)!;
   const { failure } = await runner.test({ assignment, stage: fails!.stage, source });
   expect(failure && reasonOf(failure)).toBe(fails!.reason);
 });

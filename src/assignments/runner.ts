@@ -38,7 +38,10 @@ async function reduce(failed: Outcome, rerun: (only: string[]) => Promise<Outcom
   return best;
 }
 
-async function test(...[submission, chosen, onSeed]: Parameters<Runner['test']>): Promise<StageResult> {
+async function test(
+  reduceFaults: boolean,
+  ...[submission, chosen, onSeed]: Parameters<Runner['test']>
+): Promise<StageResult> {
   const stage = stageOf(submission);
   const seeds = chosen ?? Array.from({ length: stage.seeds }, (_, i) => i + 1);
   let code: string;
@@ -54,7 +57,9 @@ async function test(...[submission, chosen, onSeed]: Parameters<Runner['test']>)
   for (const seed of seeds) {
     const outcome = await runSeed(stage, code, seed);
     if (outcome.failure) {
-      const { failure, faults } = await reduce(outcome, (only) => runSeed(stage, code, seed, { only }));
+      const { failure, faults } = reduceFaults
+        ? await reduce(outcome, (only) => runSeed(stage, code, seed, { only }))
+        : outcome;
       const originalFaults = outcome.faults.length;
       return { seedsPassed: passed.length, failure: { ...failure, seed, faults, originalFaults } as Failure };
     }
@@ -80,7 +85,8 @@ function serialize<T>(work: () => Promise<T>): Promise<T> {
   return result;
 }
 
-export function createRunner(): Runner {
+/** Without `reduceFaults`, the verdict is the same and comes sooner, but a failure lists all faults of its seed. */
+export function createRunner({ reduceFaults = true } = {}): Runner {
   return {
     stages: async (assignment) =>
       stagesOf(assignment).map(({ id, title, properties, faults, seeds }) => ({
@@ -90,7 +96,7 @@ export function createRunner(): Runner {
         faults,
         seeds,
       })),
-    test: (...args) => serialize(() => test(...args)),
+    test: (...args) => serialize(() => test(reduceFaults, ...args)),
     replay: (...args) => serialize(() => replay(...args)),
   };
 }
