@@ -11,7 +11,7 @@
   import type { LessonSession } from '../session/session.svelte.ts';
   import { studentId } from '../session/student-id.ts';
   import ReplayDialog from './ReplayDialog.svelte';
-  import { readSubmission, writeSubmission } from './submission-file.ts';
+  import { readSubmission, writeSubmission } from '../../../lessons/grading/submission-file.ts';
   import { AssignmentTests } from './tests.svelte.ts';
   import VersionsDialog from './VersionsDialog.svelte';
 

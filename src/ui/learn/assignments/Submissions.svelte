@@ -5,8 +5,8 @@
   import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';
   import type { LessonSummary } from '../session/catalog.ts';
   import { classRun as run } from './class-run.svelte.ts';
-  import { gradesCsv, stagesPassed } from './grading.ts';
-  import { maxSeed, roundScore } from './outcome.ts';
+  import { gradesCsv, stagesPassed } from '../../../lessons/grading/grading.ts';
+  import { maxSeed, roundScore } from '../../../lessons/grading/outcome.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   const assignments = $derived(lessons.flatMap(({ assignment }) => assignment ?? []));

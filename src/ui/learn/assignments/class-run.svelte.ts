@@ -4,8 +4,8 @@ import { randomInt } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { LocalFile } from '../../common/local-files.ts';
-import { type Entry, grade, readEntries } from './grading.ts';
-import { maxSeed } from './outcome.ts';
+import { type Entry, grade, readEntries } from '../../../lessons/grading/grading.ts';
+import { maxSeed } from '../../../lessons/grading/outcome.ts';
 import { WorkerRunner } from './worker-runner.ts';
 
 /** Far above the seeds of the default runs. */

@@ -1,25 +1,5 @@
-// The wording of test results, and the seeds that users enter.
+// The wording of test results in the page.
 
-import type { Failure, StageResult } from '../../../assignments/protocol.ts';
-
-export const maxSeed = 999_999_999;
-
-const programErrors = {
-  compile: 'Compile error',
-  exception: 'Uncaught exception',
-  'endless loop': 'Endless loop',
-  memory: 'Out of memory',
-};
-
-export const failureTitle = ({ reason }: Failure): string =>
-  'id' in reason
-    ? `${reason.kind === 'safety' ? 'Safety' : 'Liveness'} property ${reason.id} violated`
-    : programErrors[reason.kind];
-
-export const lineOf = ({ reason }: Failure): number | undefined => ('id' in reason ? undefined : reason.line);
+export { failureTitle, lineOf, maxSeed, roundScore } from '../../../lessons/grading/outcome.ts';
 
 export const formatSeconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(1)} s`;
-
-export const roundScore = (value: number): number => Math.round(value * 100) / 100;
-
-export type Score = NonNullable<StageResult['scores']>[number];

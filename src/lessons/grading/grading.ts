@@ -1,8 +1,8 @@
 // Reruns a class's submissions, all with the same seeds, and formats the results.
 
-import type { Runner, StageInfo } from '../../../assignments/protocol.ts';
-import { formatCsv } from '../../../lessons/progress/progress-file.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { Runner, StageInfo } from '../../assignments/protocol.ts';
+import { formatCsv } from '../progress/progress-file.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { failureTitle, lineOf, roundScore, type Score } from './outcome.ts';
 import { readSubmission } from './submission-file.ts';
 

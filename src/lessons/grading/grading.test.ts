@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Runner, StageInfo } from '../../../assignments/protocol.ts';
-import { version } from '../../../lib/version.ts';
+import type { Runner, StageInfo } from '../../assignments/protocol.ts';
+import { version } from '../../lib/version.ts';
 import { grade, gradesCsv, readEntries } from './grading.ts';
 import { writeSubmission } from './submission-file.ts';
 

@@ -1,7 +1,7 @@
 // Submission files, as described in docs/assignments.md. They hold no results, and are read as untrusted input.
 
-import { decodeText } from '../../../lib/encoding/text.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { decodeText } from '../../lib/encoding/text.ts';
+import { isObject } from '../../lib/is-object.ts';
 
 export interface SubmissionFile {
   name: string;

@@ -1,0 +1,23 @@
+// The wording of test results, and the seeds that users enter.
+
+import type { Failure, StageResult } from '../../assignments/protocol.ts';
+
+export const maxSeed = 999_999_999;
+
+const programErrors = {
+  compile: 'Compile error',
+  exception: 'Uncaught exception',
+  'endless loop': 'Endless loop',
+  memory: 'Out of memory',
+};
+
+export const failureTitle = ({ reason }: Failure): string =>
+  'id' in reason
+    ? `${reason.kind === 'safety' ? 'Safety' : 'Liveness'} property ${reason.id} violated`
+    : programErrors[reason.kind];
+
+export const lineOf = ({ reason }: Failure): number | undefined => ('id' in reason ? undefined : reason.line);
+
+export const roundScore = (value: number): number => Math.round(value * 100) / 100;
+
+export type Score = NonNullable<StageResult['scores']>[number];
