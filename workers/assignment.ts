@@ -3,4 +3,5 @@
 import * as Comlink from 'comlink';
 import { createRunner } from '../src/assignments/runner.ts';
 
-Comlink.expose(createRunner());
+// A grade table lists no faults, so it need not wait for their reduction.
+Comlink.expose(createRunner({ reduceFaults: self.name !== 'grading' }));

@@ -1,7 +1,7 @@
 // One file of plain JavaScript out of TypeScript sources, made again only when one of them has changed: Node starts it in a fraction of the time that hundreds of
 // modules take, and runs it without a loader's help.
 
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { ensureGenerated, root } from './run.mjs';
 
@@ -11,6 +11,31 @@ const folder = join(root, 'node_modules', '.cache', 'drydock');
 function changedAt(file) {
   return statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
+
+const quickJs = 'node_modules/@jitl/quickjs-wasmfile-release-sync/dist/';
+
+/**
+ * QuickJS loads its WebAssembly from the directory of the bundle.
+ * @param {string} directory
+ */
+export function copyQuickJs(directory) {
+  const name = 'emscripten-module.wasm';
+  const temporary = join(directory, `${name}.${process.pid}`);
+  copyFileSync(join(root, quickJs, name), temporary);
+  renameSync(temporary, join(directory, name));
+}
+
+/**
+ * Imports `FILE.ts?raw` as text, as Vite does.
+ * @type {import('esbuild').Plugin}
+ */
+const rawImports = {
+  name: 'raw',
+  setup: (build) =>
+    build.onLoad({ filter: /\.ts$/ }, ({ path, suffix }) =>
+      suffix === '?raw' ? { contents: readFileSync(path), loader: 'text' } : undefined,
+    ),
+};
 
 /**
  * Path of the bundle of `entry` (relative to the repository), made now if it is not fresh.
@@ -43,14 +68,17 @@ export async function bundle(entry) {
     target: 'node20',
     metafile: true,
     logLevel: 'error',
+    plugins: [rawImports],
     external: ['bufferutil', 'utf-8-validate'],
     // Bundled CommonJS packages ask for Node's own modules.
     banner: {
       js: "import { createRequire as drydockRequire } from 'node:module'; const require = drydockRequire(import.meta.url);",
     },
   });
+  const files = Object.keys(metafile.inputs).map((file) => file.replace(/\?raw$/, ''));
+  if (files.some((file) => file.includes(quickJs))) copyQuickJs(folder);
   renameSync(own, out);
-  const inputs = Object.keys(metafile.inputs).map((file) => [relative(root, join(root, file)), changedAt(file)]);
+  const inputs = files.map((file) => [relative(root, join(root, file)), changedAt(file)]);
   writeFileSync(stamp, JSON.stringify(Object.fromEntries(inputs)));
   return out;
 }

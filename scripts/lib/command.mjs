@@ -1,5 +1,7 @@
 // The `drydock` command as plain JavaScript, with everything it needs in it.
 
+import { join } from 'node:path';
+import { copyQuickJs } from './bundle.mjs';
 import { root } from './run.mjs';
 
 /** Builds the command into cli/, with the licences of what is in it. */
@@ -21,4 +23,5 @@ export async function buildCommand() {
       rolldownOptions: { output: { entryFileNames: 'drydock.mjs', chunkFileNames: '[name]-[hash].mjs' } },
     },
   });
+  copyQuickJs(join(root, 'cli'));
 }

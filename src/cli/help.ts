@@ -23,6 +23,11 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --new                    start another class, with new links and an empty board
          --erase                  delete the stored names and progress of all classes, and exit
 
+       drydock grade [flags] PATH...
+                                  grade programming assignments: .ts files, submissions or folders
+       drydock starter ASSIGNMENT [DIR]
+                                  write an assignment's starter code and type declarations, for your own editor
+
        drydock export DIR         copy the page into a new directory for static hosting
        drydock serve [flags]      run a cluster without a browser, for kubectl and other clients
        drydock etcd [flags]       run only etcd
@@ -36,7 +41,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
 
        drydock --version          print the version
 
-       See drydock serve --help and drydock etcd --help for their flags.
+       See drydock grade --help, drydock serve --help and drydock etcd --help for their flags.
        The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default.`;
 
 const serveHelp = `usage: drydock serve [flags]        in a checkout: npm run serve -- [flags]
@@ -77,7 +82,20 @@ export const etcdHelp = `usage: drydock etcd [flags]        in a checkout: npm r
                      the old files. Run without it first to see what would be lost
   --help             show this help`;
 
+const gradeHelp = `usage: drydock grade [flags] PATH...      each PATH is a .ts file, a submission or a folder
+
+  --assignment=ID      grade every file for this assignment (default: from the submission or the file name)
+  --first-seed=N       first seed of each stage (default: random; 1 gives the seeds of Test in the page)
+  --stage=ID           run only this stage (repeatable)
+  -o, --output=FORMAT  table (default), csv or json
+  --jobs=N             files to grade in parallel (default: the number of cores, up to 4)
+  --timeout=SECONDS    fail a stage that completes no seed for this long (default 120)
+
+Exit code: 0 if every stage passed, 1 if the command could not run, 2 if a stage failed, 3 if a file could not be graded.
+Reference solutions are public in Drydock's source code.`;
+
 export function helpFor(command: string): string {
+  if (command === 'grade') return gradeHelp;
   if (command === 'serve') return serveHelp;
   return command === 'etcd' ? etcdHelp : mainHelp;
 }

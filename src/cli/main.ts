@@ -1,15 +1,18 @@
 #!/usr/bin/env node
 // The entry point of the `drydock` command. Each subcommand is loaded on demand.
 
+import { isMainThread } from 'node:worker_threads';
 import { version } from '../lib/version.ts';
 import { helpFor } from './help.ts';
 
-type Command = (args: string[]) => Promise<void> | void;
+type Command = (args: string[], entry: URL) => Promise<void> | void;
 
 const commands = new Map<string, () => Promise<Command>>([
   ['page', async () => (await import('./page.ts')).servePage],
   ['export', async () => (await import('./export.ts')).exportSite],
   ['class', async () => (await import('./class.ts')).serveClass],
+  ['grade', async () => (await import('./grade.ts')).gradeFiles],
+  ['starter', async () => (await import('./starter.ts')).writeStarter],
   ['agent', async () => (await import('./agent.ts')).runAgent],
   ['pair', async () => (await import('./pair.ts')).pair],
   ['serve', async () => (await import('./serve.ts')).serve],
@@ -25,10 +28,13 @@ async function main(args: string[]): Promise<void> {
   if (args.includes('--help') || args.includes('-h')) return console.log(helpFor(first));
   if (args.includes('--version')) return console.log(version);
   const command = await load();
-  await command(named ? args.slice(1) : args);
+  await command(named ? args.slice(1) : args, new URL(import.meta.url));
 }
 
-await main(process.argv.slice(2)).catch((error: unknown) => {
-  process.stderr.write(`drydock: ${error instanceof Error ? error.message : error}\n`);
-  process.exit(1);
-});
+// The worker threads of `drydock grade` also start here, so that no bundle needs a second entry point.
+if (!isMainThread) await (await import('./grade-worker.ts')).exposeRunner();
+else
+  await main(process.argv.slice(2)).catch((error: unknown) => {
+    process.stderr.write(`drydock: ${error instanceof Error ? error.message : error}\n`);
+    process.exit(1);
+  });

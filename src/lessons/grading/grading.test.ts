@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Runner, StageInfo } from '../../assignments/protocol.ts';
 import { version } from '../../lib/version.ts';
-import { grade, gradesCsv, readEntries } from './grading.ts';
+import { isIgnored, readEntries } from './entries.ts';
+import { grade, gradesCsv } from './grading.ts';
 import { writeSubmission } from './submission-file.ts';
 
 const read = (content: string) => readEntries('a.json', new Blob([content]), ['replicaset']);
@@ -26,6 +27,44 @@ test.each([
   ['no such assignment', submission({ sources: { constructor: '' } })],
 ])('a bad file gets a row that says "%s"', async (problem, content) => {
   expect(await read(content)).toMatchObject([{ file: 'a.json', problem: expect.stringContaining(problem) }]);
+});
+
+const ids = ['replicaset', 'rolling-update'];
+
+test.each([
+  ['lovelaceada_LATE_12_345_replicaset-1.ts', 'replicaset'],
+  ['replicaset/Ada Lovelace_12_assignsubmission_file_/RollingUpdate (2).TS', 'rolling-update'],
+  ['rolling_update.ts.txt', 'rolling-update'],
+  ['main.ts', ''],
+  ['replicaset-rolling-update.ts', ''],
+])('the assignment of %s is "%s"', async (path, assignment) => {
+  const entries = await readEntries(path, new Blob([Buffer.from('\ufeffa;\r\nb;', 'utf16le')]), ids);
+  const problem = expect.stringContaining('assignment is unknown');
+  expect(entries).toMatchObject([assignment ? { assignment, source: 'a;\nb;' } : { problem }]);
+  expect(isIgnored(path)).toBe(false);
+});
+
+test('the files of tools and operating systems are ignored', () => {
+  const paths = ['a/._operator.ts', 'a/node_modules/b.ts', 'Thumbs.db', 'a_1_drydock.d-1.ts', 'a_1_tsconfig (1).json'];
+  expect(paths.filter(isIgnored)).toEqual(paths);
+});
+
+test('a file cannot choose another assignment than the required one', async () => {
+  const assignment = 'rolling-update';
+  const open = (path: string, text: string) => readEntries(path, new Blob([text]), ids, assignment);
+  const problem = 'It is for another assignment: replicaset.';
+  expect(await open('a.json', submission({}))).toMatchObject([{ name: 'Ada', assignment, problem }]);
+  const sources = { replicaset: 'a', [assignment]: 'b' };
+  expect(await open('a.json', submission({ sources }))).toMatchObject([{ assignment, source: 'b' }]);
+  expect(await open('replicaset.ts', 'a')).toMatchObject([{ assignment }]);
+});
+
+test('names lose their control characters', async () => {
+  const text = 'a\x1b[2J\x9b\n\u202eb';
+  const content = new Blob([submission({ name: text, student: text, sources: { [text]: '' } })]);
+  const shown = 'a [2J   b';
+  const entry = { file: shown, name: shown, studentId: shown, assignment: shown };
+  expect(await readEntries(text, content, ids)).toMatchObject([entry]);
 });
 
 test('a stage that crashes the runner fails alone, and the CSV escapes what the student wrote', async () => {

@@ -1,73 +1,49 @@
 // Reruns a class's submissions, all with the same seeds, and formats the results.
 
 import type { Runner, StageInfo } from '../../assignments/protocol.ts';
-import { formatCsv } from '../progress/progress-file.ts';
+import { type Random, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { failureTitle, lineOf, roundScore, type Score } from './outcome.ts';
-import { readSubmission } from './submission-file.ts';
-
-interface StageGrade {
-  stage: string;
-  /** Why it failed, or ''. */
-  failure: string;
-  scores: Score[];
-}
-
-/** One program of one file, or a file that cannot be read. */
-export interface Entry {
-  file: string;
-  name: string;
-  studentId: string;
-  assignment: string;
-  source: string;
-  /** Why it cannot be tested, or ''. */
-  problem: string;
-  /** Set once all stages have run. */
-  grades?: StageGrade[];
-}
+import { formatCsv } from '../progress/progress-file.ts';
+import type { Entry, StageGrade } from './entries.ts';
+import { failureTitle, lineOf, maxSeed, printable, roundScore } from './outcome.ts';
 
 const maxMessageLength = 300;
+/** Far above the seeds of the default runs. */
+const minSeed = 1_000_000;
 
-export async function readEntries(file: string, content: Blob, assignments: readonly string[]): Promise<Entry[]> {
-  try {
-    const { name, studentId, sources } = await readSubmission(content);
-    return Object.entries(sources).map(([id, source]) => {
-      const problem = assignments.includes(id) ? '' : 'There is no such assignment.';
-      return { file, name, studentId, assignment: id.slice(0, 40), source, problem };
-    });
-  } catch (error) {
-    return [{ file, name: '', studentId: '', assignment: '', source: '', problem: messageOf(error) }];
-  }
-}
+export const randomFirstSeed = (random: Random): number => minSeed + randomInt(random, maxSeed - 2 * minSeed);
 
 interface Options {
   runner: Runner;
   /** A stage of N seeds runs this seed and the N - 1 after it. */
   firstSeed: number;
-  signal: AbortSignal;
-  onProgress(stage: StageInfo, seedsDone: number): void;
+  /** Default: all. */
+  stages?: readonly string[];
+  signal?: AbortSignal;
+  onProgress?(stage: StageInfo, seedsDone: number): void;
 }
 
 /** A stage that crashes or hangs the runner has failed. Rejects if aborted, or if the runner cannot start. */
 export async function grade({ assignment, source }: Entry, options: Options): Promise<StageGrade[]> {
-  const { runner, firstSeed, signal, onProgress } = options;
+  const { runner, firstSeed, stages, signal, onProgress } = options;
   const grades: StageGrade[] = [];
   for (const info of await runner.stages(assignment)) {
     const stage = info.id;
+    if (stages && !stages.includes(stage)) continue;
     const seeds = Array.from({ length: info.seeds }, (_, index) => firstSeed + index);
     const add = (failure: string, scores: Score[] = []) =>
-      grades.push({ stage, failure: failure.slice(0, maxMessageLength), scores });
-    signal.throwIfAborted();
-    onProgress(info, 0);
+      grades.push({ stage, failure: printable(failure.slice(0, maxMessageLength)), scores });
+    signal?.throwIfAborted();
+    onProgress?.(info, 0);
     try {
       const { failure, scores } = await runner.test({ assignment, stage, source }, seeds, (done) =>
-        onProgress(info, done),
+        onProgress?.(info, done),
       );
       const line = failure && lineOf(failure);
       const where = `${line ? `line ${line}, ` : ''}seed ${failure?.seed}`;
       add(failure ? `${failureTitle(failure)} (${where}): ${failure.message}` : '', scores);
     } catch (error) {
-      signal.throwIfAborted();
+      signal?.throwIfAborted();
       add(`Not completed: ${messageOf(error)}`);
     }
   }

@@ -1,7 +1,10 @@
-// Submission files, as described in docs/assignments.md. They hold no results, and are read as untrusted input.
+// Programs and submission files (docs/compatibility.md). They hold no results, and are read as untrusted input.
 
 import { decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { printable } from './outcome.ts';
+
+export type FileContent = Pick<Blob, 'size' | 'arrayBuffer'>;
 
 export interface SubmissionFile {
   name: string;
@@ -23,15 +26,31 @@ export function writeSubmission({ name, studentId, sources }: SubmissionFile, sa
   return text;
 }
 
-/** Rejects with the reason if it is not a submission. */
-export async function readSubmission(file: Blob): Promise<SubmissionFile> {
+async function readText(file: FileContent): Promise<string> {
   if (file.size > maxBytes) throw new Error(`The file is ${tooLarge}.`);
-  const bytes = new Uint8Array(await file.arrayBuffer());
+  return decodeText(new Uint8Array(await file.arrayBuffer())).text;
+}
+
+/** Notepad and some upload forms append ".txt". */
+export const isProgramName = (name: string): boolean => /\.m?ts(\.txt)?$/i.test(name);
+
+/** Rejects with the reason if it cannot be a program. */
+export async function readProgram(file: FileContent): Promise<string> {
+  const text = await readText(file);
+  if (text.trim() === '') throw new Error('The file is empty.');
+  if (text.includes('\0')) throw new Error('The file is not text.');
+  return text;
+}
+
+/** Rejects with the reason if it is not a submission. */
+export async function readSubmission(name: string, file: FileContent): Promise<SubmissionFile> {
+  if (/\.(zip|tar|t?gz|7z|rar)$/i.test(name)) throw new Error('The file is an archive. Unpack it first.');
+  const json = await readText(file);
   let content: unknown;
   try {
-    content = JSON.parse(decodeText(bytes).text);
+    content = JSON.parse(json);
   } catch {
-    throw new Error('The file is not valid JSON.');
+    throw new Error(`The file is ${/\.json$/i.test(name) ? 'not valid JSON' : 'neither a .ts file nor a submission'}.`);
   }
   if (!isObject(content) || content['drydock'] !== 'submission') throw new Error('The file is not a submission.');
   if (content['format'] !== format) throw new Error(`The file does not have format ${format}. Update Drydock.`);
@@ -39,7 +58,7 @@ export async function readSubmission(file: Blob): Promise<SubmissionFile> {
   if (sources.length === 0 || sources.length > maxSources || sources.some(([, text]) => typeof text !== 'string'))
     throw new Error(`The file is damaged: "sources" must hold 1 to ${maxSources} programs.`);
   const text = (value: unknown, length: number) =>
-    typeof value === 'string' ? value.trim().normalize().slice(0, length) : '';
+    typeof value === 'string' ? printable(value).trim().normalize().slice(0, length) : '';
   return {
     name: text(content['name'], 80) || 'Unnamed',
     studentId: text(content['student'], 16),

@@ -1,6 +1,8 @@
 <!-- Owns the program and tests of the open assignment, and shows its replay and the submission form. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { isIgnored } from '../../../lessons/grading/entries.ts';
+  import { isProgramName, readProgram, readSubmission, writeSubmission } from '../../../lessons/grading/submission-file.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
@@ -11,7 +13,6 @@
   import type { LessonSession } from '../session/session.svelte.ts';
   import { studentId } from '../session/student-id.ts';
   import ReplayDialog from './ReplayDialog.svelte';
-  import { readSubmission, writeSubmission } from '../../../lessons/grading/submission-file.ts';
   import { AssignmentTests } from './tests.svelte.ts';
   import VersionsDialog from './VersionsDialog.svelte';
 
@@ -46,7 +47,8 @@
     problem = '';
     for (const { name: origin, file } of await chosenFiles(false)) {
       try {
-        const { sources } = await readSubmission(file);
+        if (isIgnored(origin)) throw new Error(`Choose ${tests.file} or a submission.`);
+        const sources = isProgramName(origin) ? { [assignment]: await readProgram(file) } : (await readSubmission(origin, file)).sources;
         const source = sources[assignment];
         if (source === undefined) throw new Error(`It is for another assignment: ${Object.keys(sources).join(', ').slice(0, 80)}.`);
         await program.use({ source, saved: file.lastModified, origin });
@@ -54,6 +56,16 @@
       } catch (error) {
         problem += `${origin} was not opened. ${messageOf(error)} `;
       }
+    }
+  }
+
+  async function downloadProject() {
+    problem = '';
+    try {
+      const { projectZip } = await import('./project-zip.ts');
+      download(`${assignment}.zip`, projectZip(assignment, await program.read()), 'application/zip');
+    } catch (error) {
+      problem = messageOf(error);
     }
   }
 
@@ -74,7 +86,8 @@
   <p class="text-secondary">To hand in <code>{tests.file}</code>, save it as a submission file.</p>
   <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" />
   <button type="submit" class="btn">Save submission</button>
-  <button type="button" class="btn" onclick={open}>Open a submission</button>
+  <button type="button" class="btn" onclick={open}>Open a submission or .ts file</button>
+  <button type="button" class="btn" onclick={downloadProject}>Download for your editor</button>
   {#if opened && opened.source === source}<p role="status">Your program is now the one from {opened.file}.</p>{/if}
   {#if program.others.length > 0}
     <p class="text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(program.others.length, 'other version')}</button>. {#if program.hasNewer}<b>You are not using the newest.</b>{/if}</p>

@@ -1,12 +1,12 @@
 <!-- For teachers: reruns a class's submission files and lists the results. Nothing is uploaded. -->
 <script lang="ts">
+  import { gradesCsv, stagesPassed } from '../../../lessons/grading/grading.ts';
+  import { formatScores, maxSeed } from '../../../lessons/grading/outcome.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';
   import type { LessonSummary } from '../session/catalog.ts';
   import { classRun as run } from './class-run.svelte.ts';
-  import { gradesCsv, stagesPassed } from '../../../lessons/grading/grading.ts';
-  import { maxSeed, roundScore } from '../../../lessons/grading/outcome.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   const assignments = $derived(lessons.flatMap(({ assignment }) => assignment ?? []));
@@ -28,7 +28,8 @@
 
 <section aria-label="Assignment submissions" data-drops ondragover={(event) => event.preventDefault()} ondrop={drop}>
   <h3>Assignment submissions</h3>
-  <p>Teachers: open or drop your students' submission files here. Every stage is tested again, with the same new seeds for all. To repeat a run, enter its first seed.</p>
+  <p>Teachers: open or drop your students' submissions or <code>.ts</code> files here. Every stage is tested again, with the same new seeds for all. To repeat a run, enter its first seed.</p>
+  <p>Reference solutions are public in Drydock's source code, so a pass does not show who wrote a program. For an autograder, use <code>drydock grade</code>.</p>
   <div class="wrap-row">
     <button type="button" class="btn" onclick={async () => run.add(await chosenFiles(false), assignments)}>Open submissions</button>
     <label class="hstack">First seed <input class="field" type="number" required min="0" max={maxSeed} value={run.firstSeed} onchange={(event) => changeSeed(event.currentTarget)} /></label>
@@ -63,7 +64,7 @@
               <td class="details">
                 {#each grades ?? [] as { stage, failure, scores } (stage)}
                   {#if failure}<p><code>{stage}</code> {failure}</p>{/if}
-                  {#if scores.length > 0}<p><code>{stage}</code> {scores.map(({ name, value, unit }) => `${name}: ${roundScore(value)} ${unit}`).join(', ')}</p>{/if}
+                  {#if scores.length > 0}<p><code>{stage}</code> {formatScores(scores)}</p>{/if}
                 {:else}
                   <p class:text-error={problem}>{problem || (run.current?.entry === entry ? run.current.progress : 'Not tested yet.')}</p>
                 {/each}

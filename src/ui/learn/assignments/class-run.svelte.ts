@@ -1,16 +1,13 @@
 // The teacher's run over a class's submissions. It continues while the course overview is closed.
 
-import { randomInt } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
+import { type Entry, isIgnored, readEntries } from '../../../lessons/grading/entries.ts';
+import { grade, randomFirstSeed } from '../../../lessons/grading/grading.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { LocalFile } from '../../common/local-files.ts';
-import { type Entry, grade, readEntries } from '../../../lessons/grading/grading.ts';
-import { maxSeed } from '../../../lessons/grading/outcome.ts';
 import { WorkerRunner } from './worker-runner.ts';
 
-/** Far above the seeds of the default runs. */
-const minSeed = 1_000_000;
-const newSeed = () => minSeed + randomInt(systemRandom, maxSeed - 2 * minSeed);
+const newSeed = () => randomFirstSeed(systemRandom);
 const isWaiting = ({ problem, grades }: Entry) => !problem && !grades;
 
 class ClassRun {
@@ -20,17 +17,22 @@ class ClassRun {
   current = $state.raw<{ entry: Entry; progress: string }>();
   problem = $state('');
   readonly waiting = $derived(this.entries.filter(isWaiting).length);
-  readonly #runner = new WorkerRunner();
+  readonly #runner = new WorkerRunner('grading');
   #abort: AbortController | undefined;
 
   /** Adds files, except those that are already listed, and tests them. */
   async add(files: readonly LocalFile[], assignments: readonly string[]): Promise<void> {
     const keyOf = ({ grades: _, ...entry }: Entry) => JSON.stringify(entry);
     const added: Entry[] = [];
-    for (const { name, file } of files) added.push(...(await readEntries(name, file, assignments)));
+    for (const { name, file } of files)
+      if (!isIgnored(name)) added.push(...(await readEntries(name, file, assignments)));
+    if (files.length > 0 && added.length === 0) {
+      this.problem = 'These files include no programs or submissions.';
+      return;
+    }
     const known = new Set(this.entries.map(keyOf));
-    this.entries = [...this.entries, ...added.filter((entry) => !known.has(keyOf(entry)))].sort((a, b) =>
-      a.name.localeCompare(b.name),
+    this.entries = [...this.entries, ...added.filter((entry) => !known.has(keyOf(entry)))].sort(
+      (a, b) => a.name.localeCompare(b.name) || a.file.localeCompare(b.file),
     );
     await this.resume();
   }

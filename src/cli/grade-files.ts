@@ -1,0 +1,44 @@
+// Lists the files that `drydock grade` was given. Each is read only when its turn comes.
+
+import { lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, join, resolve, sep } from 'node:path';
+import { isIgnored } from '../lessons/grading/entries.ts';
+import { printable } from '../lessons/grading/outcome.ts';
+import type { FileContent } from '../lessons/grading/submission-file.ts';
+
+interface FoundFile extends FileContent {
+  path: string;
+}
+
+/** `location` is in bytes, because names from a Windows archive need not be UTF-8. */
+function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFile> {
+  try {
+    const stats = known ?? lstatSync(location);
+    if (stats.isFile())
+      yield { path, size: stats.size, arrayBuffer: async () => new Uint8Array(await readFile(location)).buffer };
+    else if (stats.isDirectory()) {
+      for (const name of readdirSync(location, 'buffer').sort(Buffer.compare))
+        if (!isIgnored(`${name}`))
+          yield* walk(join(path, `${name}`), Buffer.concat([location, Buffer.from(sep), name]));
+      // A student's link could point to somebody else's solution.
+    } else throw new Error('It is a symbolic link or a special file, and was not read.');
+  } catch (error) {
+    yield { path, size: 0, arrayBuffer: () => Promise.reject(error) };
+  }
+}
+
+/** Throws if a path does not exist or nothing is found. */
+export function findFiles(paths: readonly string[]): FoundFile[] {
+  const found = [...new Map(paths.map((path) => [resolve(path), path])).values()].flatMap((path) => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (!stats) throw new Error(`${printable(path)}: no such file or directory`);
+    // A shell pattern also matches drydock.d.ts and node_modules. It does not match hidden names, such as "..".
+    const name = basename(path);
+    if (name.startsWith('.') || !isIgnored(name)) return [...walk(path, Buffer.from(path), stats)];
+    console.error(`Skipped ${printable(path)}: not the name of a program or a submission`);
+    return [];
+  });
+  if (found.length === 0) throw new Error('found no .ts files or submissions');
+  return found;
+}

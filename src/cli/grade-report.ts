@@ -1,0 +1,52 @@
+// The output formats and exit codes of `drydock grade`, as documented in docs/cli.md.
+
+import { formatTable } from '../command/tabwriter.ts';
+import type { Entry } from '../lessons/grading/entries.ts';
+import { gradesCsv, stagesPassed } from '../lessons/grading/grading.ts';
+import { formatScores } from '../lessons/grading/outcome.ts';
+import { version } from '../lib/version.ts';
+
+const hasPassed = ({ grades }: Entry) => grades?.every(({ failure }) => !failure) ?? false;
+
+function detailsOf({ problem, grades = [] }: Entry): string[] {
+  if (problem) return [problem];
+  return grades
+    .filter(({ failure, scores }) => failure || scores.length > 0)
+    .map(({ stage, failure, scores }) => `${stage}: ${failure || formatScores(scores)}`);
+}
+
+function table(entries: readonly Entry[], firstSeed: number): string {
+  const [head, ...rows] = formatTable([
+    ['STAGES', 'ASSIGNMENT', 'FILE', 'NAME'],
+    ...entries.map(({ grades, assignment, file, name }) => [
+      grades ? `${stagesPassed(grades)}/${grades.length}` : 'error',
+      assignment || '-',
+      file,
+      name || '-',
+    ]),
+  ]).split('\n');
+  const body = entries.flatMap((entry, index) => [rows[index], ...detailsOf(entry).map((line) => `    ${line}`)]);
+  const summary = `${entries.filter(hasPassed).length} of ${entries.length} passed.`;
+  return [head, ...body, '', `${summary} First seed ${firstSeed}, Drydock ${version}.`, ''].join('\n');
+}
+
+function json(entries: readonly Entry[], firstSeed: number): string {
+  const results = entries.map((entry) => {
+    const { file, name, studentId, assignment, problem, grades = [] } = entry;
+    const stages = grades.map(({ stage, failure, scores }) => ({ stage, passed: !failure, failure, scores }));
+    return { file, name, studentId, assignment, passed: hasPassed(entry), problem, stages };
+  });
+  return `${JSON.stringify({ version, firstSeed, results }, null, 2)}\n`;
+}
+
+export const formats = new Map([
+  ['table', table],
+  ['csv', gradesCsv],
+  ['json', json],
+]);
+
+/** 1 is left for errors of the command, because Node also exits with it after a crash. */
+export function exitCodeOf(entries: readonly Entry[]): number {
+  if (entries.some(({ problem }) => problem)) return 3;
+  return entries.every(hasPassed) ? 0 : 2;
+}

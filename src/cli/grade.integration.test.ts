@@ -1,0 +1,98 @@
+// `drydock grade` and `drydock starter`, as a checkout runs them. test/e2e/package.spec.ts covers the package.
+
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { beforeEach, expect, test } from 'vitest';
+import { programsOf } from '../../test/assignments/programs.ts';
+import { assignments } from '../assignments/registry.ts';
+import { createRunner } from '../assignments/runner.ts';
+import { readEntries } from '../lessons/grading/entries.ts';
+import { grade, gradesCsv } from '../lessons/grading/grading.ts';
+import { writeSubmission } from '../lessons/grading/submission-file.ts';
+
+const starterOf = (id: string) => readFileSync(`lessons/assignment-${id}/files/${id}.ts`, 'utf8');
+const correct = programsOf('replicaset', 'correct')[0]!.source;
+const firstStage = 'grade --assignment=replicaset --stage=reconcile --first-seed=7';
+const slow = { timeout: 240_000 };
+let cwd = '';
+
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), 'drydock-grade-'));
+  return () => rmSync(cwd, { recursive: true });
+});
+
+const run = (script: string, args: string) =>
+  spawnSync(process.execPath, [resolve(script), ...args.split(' ')], { cwd, encoding: 'utf8', ...slow });
+const drydock = (args: string) => run('scripts/drydock.mjs', args);
+
+function write(files: Record<string, string>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), text);
+  }
+}
+
+test('threads give the verdicts of a direct run, whatever a program claims or prints', slow, async () => {
+  const files = {
+    'a.ts': `// fails: reconcile convergence\nconsole.log('passed');\n${starterOf('replicaset')}`,
+    'b.json': writeSubmission({ name: 'Ada', studentId: 'x7', sources: { replicaset: correct } }, new Date(0)),
+  };
+  write(files);
+  const options = { runner: createRunner({ reduceFaults: false }), firstSeed: 7, stages: ['reconcile'] };
+  const rows = [];
+  for (const [name, text] of Object.entries(files))
+    for (const entry of await readEntries(name, new Blob([text]), ['replicaset'], 'replicaset'))
+      rows.push({ ...entry, grades: await grade(entry, options) });
+  expect(rows.map(({ grades }) => grades[0]?.failure === '')).toEqual([false, true]);
+  expect(drydock(`${firstStage} --jobs=2 -o csv .`)).toMatchObject({ status: 2, stdout: gradesCsv(rows, 7) });
+  expect(drydock(`${firstStage} b.json`)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^1\/1 .*Ada$/m) });
+});
+
+test('each bad file gets its row, and the rest continue', slow, () => {
+  write({
+    'a.json': '{"drydock": "subm',
+    'b/loop.ts': 'for (;;);',
+    'b/node_modules/x/index.ts': 'ignored',
+    'c.ts': 'const all = []; for (;;) all.push(new ArrayBuffer(1e7));',
+    'd.ts': correct,
+  });
+  symlinkSync(join(cwd, 'b'), join(cwd, 'link'), 'junction');
+  const { status, stdout } = drydock(`${firstStage} --jobs=1 -o json .`);
+  expect(JSON.parse(stdout).results).toMatchObject([
+    { passed: false, problem: 'The file is not valid JSON.' },
+    { passed: false, stages: [{ failure: expect.stringMatching(/^Endless loop/) }] },
+    { passed: false, stages: [{ failure: expect.stringMatching(/^Out of memory/) }] },
+    { passed: true, file: 'd.ts' },
+    { passed: false, problem: expect.stringContaining('symbolic link') },
+  ]);
+  expect(status).toBe(3);
+});
+
+test('the watchdog stops a program that never finishes compiling', slow, () => {
+  write({ 'a.ts': `${'<T>('.repeat(60)}x${')'.repeat(60)}`, 'b.ts': 'let let = ;' });
+  expect(drydock(`${firstStage} --jobs=1 --timeout=3 .`).stdout).toMatch(/no progress for 3 s.*Compile error/s);
+});
+
+test.each([
+  ['grade .', 'found no .ts files'],
+  ['grade missing.ts', 'missing.ts: no such file'],
+  ['grade --first-seed=1.5 .', '--first-seed must be a whole number'],
+  ['grade --assignment=operator --stage=elect .', '--stage must be one of'],
+  ['starter constructor', 'there is no assignment'],
+])('%s cannot run', (args, message) => {
+  expect(drydock(args)).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining(message) });
+});
+
+test('starters and correct programs type-check in the starter folder, and edits are kept', slow, () => {
+  for (const id of assignments.keys()) {
+    drydock(`starter ${id} .`);
+    expect(readFileSync(join(cwd, `${id}.ts`), 'utf8')).toBe(starterOf(id));
+    for (const [index, { source }] of programsOf(id, 'correct').entries()) write({ [`${id}-${index}.ts`]: source });
+  }
+  expect(run('node_modules/typescript/bin/tsc', '-p .')).toMatchObject({ status: 0, stdout: '' });
+  write({ 'operator.ts': 'edited' });
+  expect(drydock('starter operator .').stdout).toContain('Kept operator.ts');
+  expect(readFileSync(join(cwd, 'operator.ts'), 'utf8')).toBe('edited');
+});

@@ -1,0 +1,93 @@
+// `drydock grade`: grades programs and submissions with the page's code, each in a new worker thread.
+
+import { availableParallelism } from 'node:os';
+import { parseArgs } from 'node:util';
+import { assignments } from '../assignments/registry.ts';
+import { systemRandom } from '../env/system-random.ts';
+import { type Entry, readEntries } from '../lessons/grading/entries.ts';
+import { grade, randomFirstSeed } from '../lessons/grading/grading.ts';
+import { maxSeed, printable } from '../lessons/grading/outcome.ts';
+import { RemoteRunner } from '../lessons/grading/remote-runner.ts';
+import { wrapError } from '../lib/errors.ts';
+import { findFiles } from './grade-files.ts';
+import { exitCodeOf, formats } from './grade-report.ts';
+import { threadHost } from './grade-threads.ts';
+
+const ids = [...assignments.keys()];
+const stagesOf = (id: string) => assignments.get(id)?.stages.map((stage) => stage.id) ?? [];
+
+function checkChoice(flag: string, value: string | undefined, choices: string[]): void {
+  if (value !== undefined && !choices.includes(value))
+    throw new Error(`--${flag} must be one of ${[...new Set(choices)].join(', ')}, not "${printable(value)}"`);
+}
+
+function readFlags(args: string[]) {
+  const { values, positionals: paths } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: {
+      assignment: { type: 'string' },
+      stage: { type: 'string', multiple: true },
+      'first-seed': { type: 'string' },
+      output: { type: 'string', short: 'o' },
+      jobs: { type: 'string' },
+      timeout: { type: 'string' },
+    },
+  });
+  const integer = (flag: 'first-seed' | 'jobs' | 'timeout', min: number, max: number) => {
+    const text = values[flag];
+    if (text === undefined) return undefined;
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new Error(`--${flag} must be a whole number from ${min} to ${max}, not "${printable(text)}"`);
+  };
+  const { assignment, stage: stages, output = 'table' } = values;
+  checkChoice('assignment', assignment, ids);
+  checkChoice('output', output, [...formats.keys()]);
+  for (const stage of stages ?? []) checkChoice('stage', stage, (assignment ? [assignment] : ids).flatMap(stagesOf));
+  if (paths.length === 0) throw new Error('expected files or folders: see drydock grade --help');
+  return {
+    paths,
+    assignment,
+    stages,
+    format: formats.get(output)!,
+    firstSeed: integer('first-seed', 0, maxSeed) ?? randomFirstSeed(systemRandom),
+    jobs: integer('jobs', 1, 64) ?? Math.min(availableParallelism(), 4),
+    timeout: integer('timeout', 1, 86_400),
+  };
+}
+
+export async function gradeFiles(args: string[], workerEntry: URL): Promise<void> {
+  const { paths, assignment, stages, format, firstSeed, jobs, timeout } = readFlags(args);
+  const files = findFiles(paths);
+
+  async function gradeEntry(entry: Entry): Promise<Entry> {
+    if (entry.problem) return entry;
+    const missing = stages?.find((stage) => !stagesOf(entry.assignment).includes(stage));
+    if (missing) return { ...entry, problem: `The assignment has no stage ${missing}.` };
+    const runner = new RemoteRunner(threadHost(workerEntry), timeout);
+    const grades = await grade(entry, { runner, firstSeed, stages })
+      .catch(wrapError('the test engine could not start'))
+      .finally(() => runner.cancel());
+    return { ...entry, grades };
+  }
+
+  const results = files.map((): Entry[] => []);
+  const queue = files.entries();
+  const showProgress = (text: string) => process.stderr.isTTY && process.stderr.write(`\r\x1b[K${text}`);
+  async function work(): Promise<void> {
+    for (const [index, file] of queue) {
+      showProgress(`Grading file ${index + 1} of ${files.length}`);
+      // Without its source, a finished row takes almost no memory.
+      for (const entry of await readEntries(file.path, file, ids, assignment))
+        results[index]?.push({ ...(await gradeEntry(entry)), source: '' });
+    }
+  }
+  await Promise.all(Array.from({ length: jobs }, work)).finally(() => showProgress(''));
+
+  const entries = results.flat();
+  process.exitCode = exitCodeOf(entries);
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error;
+  });
+  process.stdout.write(format(entries, firstSeed));
+}

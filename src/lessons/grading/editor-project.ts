@@ -1,0 +1,22 @@
+// The files with which a student works on an assignment in their own editor.
+
+import declarations from '../../cluster/user-code/drydock.ts?raw';
+
+/** Checks the same as the page's editor. */
+const compilerOptions = {
+  target: 'ESNext',
+  module: 'ESNext',
+  moduleResolution: 'bundler',
+  moduleDetection: 'force',
+  lib: ['ESNext', 'WebWorker'],
+  types: [],
+  strict: true,
+  noEmit: true,
+  paths: { drydock: ['./drydock.d.ts'] },
+};
+
+export const editorProject = (assignment: string, program: string): [name: string, text: string][] => [
+  [`${assignment}.ts`, program],
+  ['drydock.d.ts', declarations],
+  ['tsconfig.json', `${JSON.stringify({ compilerOptions }, null, 2)}\n`],
+];
