@@ -29,10 +29,11 @@ export class ExternalService {
 
   /** A call without faults. A request that has been sent arrives even if its sender crashes. */
   async read<T>(replica: Replica, effect: () => T): Promise<T> {
+    const traced = this.#world.recording?.bind(effect) ?? effect;
     await replica.paused;
     await this.#latency();
     try {
-      return effect();
+      return traced();
     } finally {
       await this.#latency();
       await replica.paused;
@@ -57,7 +58,7 @@ export class ExternalService {
     const late = occurs('late requests', lateChance, `gets a timeout for ${call}, which arrives later`);
     if (late) {
       const arrival = this.#world.sleep(2000 + 6000 * late.random.next());
-      arrival.then(effect).catch(() => {});
+      arrival.then(recording?.bind(effect) ?? effect).catch(() => {});
       return fail(timeout);
     }
     if (occurs('lost responses', 0.15, `loses the response to ${call}, which has been processed`))

@@ -66,6 +66,13 @@ export interface StageResult {
   scores?: { name: string; value: number; unit: string; target: number }[];
 }
 
+/** One call from the program to the `drydock` module. */
+export interface Call {
+  id: number;
+  /** Its line in the source, followed by those of the callers that were on the stack. */
+  lines: number[];
+}
+
 /** A recording of one seed with the given faults. */
 export interface Replay {
   /** Cluster ms at virtual time 0. */
@@ -78,6 +85,10 @@ export interface Replay {
   external: { seq: number; title: string; lines: string[] }[];
   /** What the program printed. */
   log: { seq: number; replica: string; text: string }[];
+  /** By span ID, the call behind a request, an external effect, a fault or the violation. */
+  calls: Record<string, Call>;
+  /** How many replicas of the program ran. Events and the log have their internal names: see replica-names.ts. */
+  replicas: number;
   violationSeq?: number;
   culprit?: Culprit;
 }

@@ -5,7 +5,8 @@ import { ProcessTrace } from '../env/process-trace.ts';
 import { seededRandom } from '../env/random.ts';
 import type { Trace } from '../env/trace.ts';
 import type { TraceEvent } from '../trace/event.ts';
-import type { Culprit, Replay } from './protocol.ts';
+import type { Call, Culprit, Replay } from './protocol.ts';
+import { isReplica } from './replica-names.ts';
 import type { Change } from './simulation/server.ts';
 
 const maxLogLines = 2000;
@@ -18,6 +19,10 @@ export class Recording {
   readonly #log: Replay['log'] = [];
   readonly #external: Replay['external'] = [];
   readonly #changes: Change[] = [];
+  readonly #calls: Replay['calls'] = {};
+  #callCount = 0;
+  #call: Call | undefined;
+  #request: { time: number; call: Call | undefined } | undefined;
   #events: TraceEvent[] = [];
   #start = 0;
   #violationSeq: number | undefined;
@@ -35,9 +40,49 @@ export class Recording {
 
   traceOf(component: string): Trace {
     return new ProcessTrace(component, this.#clock, this.#random, {
-      append: (record) => void this.#events.push({ ...record, seq: this.#events.length + 1 }),
+      append: (record) => {
+        this.#events.push({ ...record, seq: this.#events.length + 1 });
+        const isServed = component.startsWith('kube-apiserver') && record.parentSpanId;
+        const call = record.gate === 'process' ? this.#call : isServed && this.#servedCall();
+        if (call) this.#calls[record.spanId] = call;
+      },
       arrived() {},
     });
+  }
+
+  /** The program's call on whose behalf the current code runs. */
+  get call(): Call | undefined {
+    return this.#call ?? this.#servedCall();
+  }
+
+  newCall(lines: number[]): Call {
+    return { id: ++this.#callCount, lines };
+  }
+
+  /** Attributes what `work` records synchronously to a call. */
+  during<T>(call: Call | undefined, work: () => T): T {
+    const outer = this.#call;
+    this.#call = call;
+    try {
+      return work();
+    } finally {
+      this.#call = outer;
+    }
+  }
+
+  /** Attributes work that runs later to the current call. */
+  bind<T>(work: () => T): () => T {
+    const call = this.#call;
+    return () => this.during(call, work);
+  }
+
+  /** A request reaches the API server, which serves no other in this instant. */
+  serve(call: Call | undefined): void {
+    this.#request = { time: this.#clock.now(), call };
+  }
+
+  #servedCall(): Call | undefined {
+    return this.#request?.time === this.#clock.now() ? this.#request.call : undefined;
   }
 
   /** Records an event outside the API. A read is shown only among all messages. */
@@ -50,9 +95,9 @@ export class Recording {
     this.#external.push({ seq: this.#events.length, title, lines });
   }
 
-  violation(message: string, culprit?: Culprit): void {
+  violation(message: string, culprit?: Culprit, call?: Call): void {
     this.#culprit = culprit;
-    this.note('checker', `reports: ${message}`);
+    this.during(call, () => this.note('checker', `reports: ${message}`));
     this.#violationSeq = this.#events.length;
   }
 
@@ -83,6 +128,8 @@ export class Recording {
       changes,
       external,
       log,
+      calls: { ...this.#calls },
+      replicas: new Set(events.map(({ component }) => component).filter(isReplica)).size,
       ...(violationSeq && { violationSeq, culprit: this.#culprit }),
     };
   }

@@ -6,11 +6,13 @@ import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { LibraryExtension } from './assignment.ts';
 import { faultPolicyFrom } from './fault-policy.ts';
+import type { Call } from './protocol.ts';
+import { nameReplicas } from './replica-names.ts';
 import { ProgramError } from './sandbox/engine.ts';
 import { Sandbox } from './sandbox/sandbox.ts';
 import { forbid } from './simulation/permissions.ts';
 import { url } from './simulation/server.ts';
-import type { Incarnation, Wire } from './simulation/wire.ts';
+import type { FaultPolicy, Incarnation, Wire } from './simulation/wire.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** One incarnation. `die` crashes it, and it restarts within 5 s. */
@@ -19,6 +21,9 @@ export interface Replica extends Incarnation {
   /** While this is pending, its requests are not sent and it receives no responses. */
   paused?: Promise<void>;
 }
+
+/** An incarnation as the sender of one request. Only a recorded run knows the call. */
+export type Sender = Incarnation & { call?: Call };
 
 export interface Program {
   engine: QuickJSWASMModule;
@@ -42,12 +47,19 @@ export class Replicas {
   readonly #wire: Wire;
   readonly #budget: { left: number };
   readonly #running = new Map<string, { replica: Replica; stop(): void }>();
+  readonly #started = new Set<string>();
   #requests = 0;
 
   constructor(world: ScenarioRun, program: Program) {
     this.#world = world;
     this.#program = program;
-    this.#wire = world.wire('program', faultPolicyFrom(world.faults, world.clientFor('other')));
+    const policy = faultPolicyFrom(world.faults, world.clientFor('other'));
+    const { recording } = world;
+    const traced: FaultPolicy | undefined = recording && {
+      ...policy,
+      write: (sender: Sender, ...request) => recording.during(sender.call, () => policy.write(sender, ...request)),
+    };
+    this.#wire = world.wire('program', traced ?? policy);
     this.#budget = { left: computeBudget * (world.stage.budget ?? 1) };
   }
 
@@ -56,8 +68,15 @@ export class Replicas {
     return this.#running.get(name)?.replica;
   }
 
+  /** A text with the replicas' internal names, reworded for the student. */
+  display(text: string): string {
+    return nameReplicas(text, this.#started.size);
+  }
+
   start(name = 'replica-1'): void {
     const world = this.#world;
+    const { recording } = world;
+    this.#started.add(name);
     let running: Running | undefined;
     let cancelRestart: (() => void) | undefined;
     const stop = () => {
@@ -74,7 +93,7 @@ export class Replicas {
     };
     const env = world.env(name, (input, init) => this.#fetchUnlessPaused(replica, input, init));
     const replica: Replica = { name, env, alive: true, mute: false, die };
-    const print = (text: string) => void (replica.alive && world.recording?.print(name, text));
+    const print = (text: string) => void (replica.alive && recording?.print(name, text));
     const sandbox = new Sandbox({
       engine: this.#program.engine,
       env,
@@ -84,13 +103,26 @@ export class Replicas {
         this.lastError = message.slice(0, 500);
       },
       onFailure: (error) => world.fail(error),
+      traceCall: recording && ((lines, call) => recording.during(recording.newCall(lines), call)),
     });
+    const fetchForCall =
+      recording &&
+      (() => {
+        const { call } = recording;
+        return (input: string, init?: RequestInit) => this.#fetchUnlessPaused(replica, input, init, call);
+      });
     this.#running.set(name, { replica, stop });
-    world.recording?.note(name, 'runs');
+    recording?.note(name, 'runs');
     try {
       const registrations: Registration[] = [];
       sandbox.load(this.#program.code, { ...libraryFor(registrations), ...this.library?.(replica) });
-      running = startProgram(env, registrations, { server: url, token: 'program', leaderElect: false, print });
+      running = startProgram(env, registrations, {
+        server: url,
+        token: 'program',
+        leaderElect: false,
+        print,
+        fetchForCall,
+      });
     } catch (error) {
       world.fail(new ProgramError('exception', messageOf(error)));
     }
@@ -105,25 +137,29 @@ export class Replicas {
     for (const name of this.#running.keys()) this.stop(name);
   }
 
-  async #fetchUnlessPaused(replica: Replica, input: string, init?: RequestInit): Promise<Response> {
+  async #fetchUnlessPaused(replica: Replica, input: string, init?: RequestInit, call?: Call): Promise<Response> {
     await replica.paused;
     const delay = this.delayResponse?.(replica, init?.method ?? 'GET', input);
-    return this.#fetch(replica, input, init).finally(async () => {
+    const sender: Sender = call ? Object.create(replica, { call: { value: call } }) : replica;
+    return this.#fetch(sender, input, init).finally(async () => {
       await delay;
       await replica.paused;
       if (!replica.alive) await new Promise(() => {});
     });
   }
 
-  #fetch(replica: Replica, input: string, init?: RequestInit): Promise<Response> {
+  #fetch(sender: Sender, input: string, init?: RequestInit): Promise<Response> {
     const limit = requestBudget * (this.#world.stage.budget ?? 1);
     const method = init?.method ?? 'GET';
+    const request = () => `${method} ${new URL(input).pathname}`;
     if (++this.#requests <= limit) {
       const forbidden = forbid(method, input, this.writable);
-      return forbidden ? this.#world.sleep(1).then(() => forbidden) : this.#wire.fetch(replica, input, init);
+      if (!forbidden) return this.#wire.fetch(sender, input, init);
+      const { recording } = this.#world;
+      recording?.during(sender.call, () => recording.note(sender.name, `gets 403 Forbidden for ${request()}`));
+      return this.#world.sleep(1).then(() => forbidden);
     }
-    const last = `${method} ${new URL(input).pathname}`;
-    const message = `The program sent more than ${limit} requests, most recently ${last}. Look for a loop that does not wait, or a reconcile that always triggers another.`;
+    const message = `The program sent more than ${limit} requests, most recently ${request()}. Look for a loop that does not wait, or a reconcile that always triggers another.`;
     this.#world.fail(new ProgramError('endless loop', message));
     return new Promise(() => {});
   }

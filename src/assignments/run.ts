@@ -44,7 +44,11 @@ export async function runSeed(
       throw new Error(`the scenario of stage ${stage.id} did not end (seed ${seed})`);
     if (!world.failure && world.error) throw world.error;
     await simulation.run(0);
-    const faults = world.faults.injected.map(({ id, time, description }) => ({ id, time, description }));
+    const faults = world.faults.injected.map(({ id, time, description }) => ({
+      id,
+      time,
+      description: world.replicas.display(description),
+    }));
     return { failure: world.failure, faults, scores: world.scores, replay: recording?.result() };
   } finally {
     world.end();

@@ -9,9 +9,9 @@ import type { Random } from '../env/random.ts';
 import type { Simulation } from '../env/simulated/simulation.ts';
 import type { Stage } from './assignment.ts';
 import { Faults, randomFor } from './faults.ts';
-import type { Culprit, Failure, Property } from './protocol.ts';
+import type { Call, Culprit, Failure, Property } from './protocol.ts';
 import type { Recording } from './recording.ts';
-import { type Program, Replicas } from './replicas.ts';
+import { type Program, Replicas, type Sender } from './replicas.ts';
 import type { ProgramError } from './sandbox/engine.ts';
 import { type PodBehaviour, playNodes } from './simulation/nodes.ts';
 import { type Mirror, requestOf, type Server, type User, url, withTrace } from './simulation/server.ts';
@@ -121,11 +121,18 @@ export class ScenarioRun {
 
   /** Fails the run, unless the stage does not have the property. */
   violate(property: Property, message: string, culprit?: Culprit): void {
-    if (this.stage.properties.includes(property)) this.#failWith(property, message, culprit);
+    if (!this.stage.properties.includes(property)) return;
+    const call = property.kind === 'safety' ? this.recording?.call : undefined;
+    this.#failWith(property, this.replicas.display(message), culprit, call);
   }
 
   fail({ kind, line, message }: ProgramError): void {
-    this.#failWith({ kind, ...(line && { line }) }, message);
+    this.#failWith(
+      { kind, ...(line && { line }) },
+      message,
+      undefined,
+      line ? this.recording?.newCall([line]) : undefined,
+    );
   }
 
   /** A client without faults. */
@@ -136,8 +143,7 @@ export class ScenarioRun {
 
   /** A connection with latency, for the program's replicas or a built-in component. */
   wire(of: 'program' | 'component', faults?: FaultPolicy): Wire {
-    const handle = (request: Request, { name }: { name: string }) =>
-      this.#handle(request, of === 'program' ? name : undefined);
+    const handle = (request: Request, sender: Sender) => this.#handle(request, of === 'program' ? sender : undefined);
     return new Wire(this.simulation, randomFor(this.simulation.seed, of), handle, faults);
   }
 
@@ -151,12 +157,16 @@ export class ScenarioRun {
   async runPods(behaviour: PodBehaviour): Promise<void> {
     const { simulation, mirror } = this;
     const client = this.clientFor('kubelet');
+    const scheduler = this.clientFor('scheduler');
     const random = randomFor(simulation.seed, 'pods');
     await client.create(nodes, { metadata: { name: 'node-1' }, spec: {} });
     const wait = (max: number) => this.sleep(max * random.next());
     // A program can write a pod that the kubelet cannot run. The properties judge the consequences.
-    const violation = (text: string) => this.recording?.print('node-1', text);
-    playNodes({ simulation, mirror, client, random, wait, until: (holds) => this.until(holds), violation }, behaviour);
+    const violation = (text: string) => this.recording?.print('kubelet', text);
+    playNodes(
+      { simulation, mirror, client, scheduler, random, wait, until: (holds) => this.until(holds), violation },
+      behaviour,
+    );
   }
 
   end(): void {
@@ -164,17 +174,18 @@ export class ScenarioRun {
     this.#ended.abort();
   }
 
-  #failWith(reason: Failure['reason'], message: string, culprit?: Culprit): void {
+  #failWith(reason: Failure['reason'], message: string, culprit?: Culprit, call?: Call): void {
     if (this.failure) return;
     this.failure = { reason, message, time: this.elapsed() };
     // The API server records the commit that caused it later in this instant.
-    this.simulation.after(0, () => this.recording?.violation(message, culprit));
+    this.simulation.after(0, () => this.recording?.violation(message, culprit, call));
   }
 
-  async #handle(request: Request, replica?: string): Promise<Response> {
+  async #handle(request: Request, sender?: Sender): Promise<Response> {
     do await this.sleep(0.01 + this.#latency.next());
     while (this.#lastRequest.time === this.simulation.now());
-    this.#lastRequest = { time: this.simulation.now(), replica };
+    this.#lastRequest = { time: this.simulation.now(), replica: sender?.name };
+    this.recording?.serve(sender?.call);
     return this.#server.handle(request);
   }
 }

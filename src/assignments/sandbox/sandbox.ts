@@ -8,6 +8,7 @@ import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { discardEngine, memoryMiB, ProgramError } from './engine.ts';
 import { guestSource } from './guest.ts';
+import { linesIn, StackReader } from './stack-reader.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 
@@ -37,6 +38,8 @@ export interface SandboxOptions {
   onError(message: string): void;
   /** The program cannot continue. */
   onFailure(error: ProgramError): void;
+  /** Wraps each call from the program to the host. `lines` is the program's call stack. */
+  traceCall?: ((lines: number[], call: () => unknown) => unknown) | undefined;
 }
 
 const fileName = 'program.ts';
@@ -62,7 +65,7 @@ function canonical(key: string, value: unknown): unknown {
 }
 
 function failureOf({ name = 'Error', message = '', stack }: Thrown): ProgramError {
-  const line = Number(/program\.ts:(\d+)/.exec(String(stack))?.[1]) || undefined;
+  const [line] = linesIn(stack);
   if (/stack overflow|call stack size|too much recursion/.test(message))
     return new ProgramError('memory', 'The call stack overflowed. Look for recursion that does not end.', line);
   if (name === 'InternalError' && /out of memory|too long/.test(message))
@@ -79,6 +82,7 @@ export class Sandbox {
   readonly #options: SandboxOptions;
   readonly #context: QuickJSContext;
   readonly #receive: QuickJSHandle;
+  readonly #stack: StackReader | undefined;
   readonly #functions: Callable[] = [];
   readonly #promises = new Map<number, (result: Message) => void>();
   #promiseCount = 0;
@@ -95,7 +99,10 @@ export class Sandbox {
     this.#receive = context.unwrapResult(context.callFunction(connect, context.undefined, send));
     send.dispose();
     connect.dispose();
-    context.runtime.setInterruptHandler(() => --options.budget.left < 0 || this.#state !== 'running');
+    this.#stack = options.traceCall && new StackReader(context.runtime);
+    context.runtime.setInterruptHandler(
+      () => !this.#stack?.isReading && (--options.budget.left < 0 || this.#state !== 'running'),
+    );
   }
 
   /** Runs the top level of the compiled program, with `library` as the `drydock` module. Throws if it fails. */
@@ -127,6 +134,7 @@ export class Sandbox {
     // The engine cannot free a context from within a call into it.
     queueMicrotask(() => {
       try {
+        this.#stack?.dispose();
         this.#receive.dispose();
         this.#context.dispose();
       } catch {
@@ -233,7 +241,8 @@ export class Sandbox {
         this.#promises.delete(message.settles);
         return '[{},[]]';
       }
-      const value = this.#functions[Number(message.fn)]?.(...(message.args ?? []).map((each) => each.value));
+      const call = () => this.#functions[Number(message.fn)]?.(...(message.args ?? []).map((each) => each.value));
+      const value = this.#stack ? this.#options.traceCall?.(this.#stack.lines(), call) : call();
       return this.#encode(value instanceof Promise ? { promise: this.#forward(value) } : { value });
     } catch (error) {
       if (error instanceof ProgramError) {

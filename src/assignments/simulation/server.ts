@@ -21,6 +21,7 @@ const adminToken = 'admin';
 const users = {
   program: 'system:serviceaccount:default:your-program',
   kubelet: 'system:node:node-1',
+  scheduler: 'system:kube-scheduler',
   other: 'system:serviceaccount:default:another-controller',
 };
 export type User = keyof typeof users | typeof adminToken | typeof managerToken;

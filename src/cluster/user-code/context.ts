@@ -45,6 +45,15 @@ const selectorOf = (labels: Record<string, string>) =>
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
 
+/** A context that gets a new client at the start of each call, so that a request can be traced to its call. */
+export function contextPerCall(options: ContextOptions, clientForCall: () => RestClient): Context {
+  const methods = (Object.keys(contextFor(options)) as (keyof Context)[]).map((name) => [
+    name,
+    (...args: unknown[]) => Reflect.apply(contextFor({ ...options, client: clientForCall() })[name], undefined, args),
+  ]);
+  return Object.fromEntries(methods);
+}
+
 export function contextFor(options: ContextOptions): Context {
   const { client, clock, kinds, cache, recorder, name, about, work, print } = options;
   const { trace, signal } = work;

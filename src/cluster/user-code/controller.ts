@@ -19,13 +19,14 @@ import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { Cause } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { contextFor } from './context.ts';
+import { contextFor, contextPerCall } from './context.ts';
 import type { ControllerOptions, KubeObject } from './drydock.ts';
 import { findKind, Kinds } from './kinds.ts';
 
 export interface ControllerDependencies {
   env: Env;
   client: RestClient;
+  clientForCall?: (() => RestClient) | undefined;
   print: (text: string) => void;
 }
 
@@ -71,7 +72,7 @@ export async function runController(
   parts: ControllerDependencies,
   signal: AbortSignal,
 ): Promise<void> {
-  const { env, client, print } = parts;
+  const { env, client, clientForCall, print } = parts;
   const { name } = options;
   const kinds = new Kinds(client);
   const informers = new InformerFactory(env, client, {
@@ -125,7 +126,8 @@ export async function runController(
       const place = splitKey(key);
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };
-      const context = contextFor({ client, clock: env.clock, kinds, cache, recorder, name, about, work, print });
+      const scope = { client, clock: env.clock, kinds, cache, recorder, name, about, work, print };
+      const context = clientForCall ? contextPerCall(scope, clientForCall) : contextFor(scope);
       // The cache is shared, so user code gets a copy.
       const object = cached && (structuredClone(cached) as unknown as KubeObject);
       const result = await options.reconcile(object, context, {

@@ -30,6 +30,8 @@ export const libraryFor = (registrations: Registration[]) => ({
   nodes: onlyIn('scheduler', 'nodes.', ['names', 'examine', 'changed']),
 });
 
+type Fetch = (input: string, init?: RequestInit) => Promise<Response>;
+
 export interface ProgramOptions {
   server: string;
   token: string;
@@ -37,6 +39,8 @@ export interface ProgramOptions {
   leaderElect?: boolean;
   /** Receives its log lines. */
   print: (text: string) => void;
+  /** Called synchronously whenever the program calls a method of `api`. The result sends that call's requests. */
+  fetchForCall?: (() => Fetch) | undefined;
 }
 
 /** A DNS label: it names a Lease and stands in events. */
@@ -62,7 +66,7 @@ function check(registration: Registration): string {
 export function startProgram(
   env: Env,
   registrations: readonly Registration[],
-  { server, token, leaderElect = true, print }: ProgramOptions,
+  { server, token, leaderElect = true, print, fetchForCall }: ProgramOptions,
 ): Running {
   if (registrations.length === 0)
     throw new Error('the file starts nothing: call controller({...}) or scheduler({...}) in it');
@@ -71,14 +75,9 @@ export function startProgram(
   const { signal } = stopping;
   const running = registrations.map((registration, i) => {
     const name = names[i] as string;
-    const client = new RestClient({
-      fetch: (input, init) => env.network.fetch(input, init),
-      server,
-      token,
-      userAgent: name,
-      clock: env.clock,
-    });
-    const parts = { env, client, print };
+    const clientWith = (fetch: Fetch) => new RestClient({ fetch, server, token, userAgent: name, clock: env.clock });
+    const client = clientWith((input, init) => env.network.fetch(input, init));
+    const parts = { env, client, print, clientForCall: fetchForCall && (() => clientWith(fetchForCall())) };
     const run = (term: AbortSignal) =>
       ('controller' in registration
         ? runController(registration.controller, parts, term)
