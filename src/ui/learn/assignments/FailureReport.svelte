@@ -35,8 +35,7 @@
   }
 
   .message {
-    max-height: 14em;
-    overflow: auto;
+    overflow-wrap: anywhere;
     white-space: pre-wrap;
   }
 </style>

@@ -1,4 +1,4 @@
-<!-- Steps through a recorded run in the sequence diagram and the object graph, beside the program's log. -->
+<!-- Steps through a recorded run in the sequence diagram and the object graph, beside the program's code and log. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Failure, Replay } from '../../../assignments/protocol.ts';
@@ -9,16 +9,19 @@
   import { Selection } from '../../state/selection.svelte.ts';
   import Diagram from '../../views/sequence/Diagram.svelte';
   import { failureTitle, formatSeconds } from './outcome.ts';
+  import ReplayCode from './ReplayCode.svelte';
   import ReplayState from './ReplayState.svelte';
   import { Recording } from './recording.ts';
 
   interface Props {
     recording: Replay;
+    /** The program as it was tested. */
+    source: string;
     seed: number;
     failure: Failure | undefined;
     onclose: () => void;
   }
-  let { recording: replay, seed, failure, onclose }: Props = $props();
+  let { recording: replay, source, seed, failure, onclose }: Props = $props();
   // The recording's objects are not in the cluster, so the page's inspector must not look for them.
   const { layout } = provideFeatures({ ...useFeatures(), selection: new Selection() });
   // In a hidden pane, this dialog would block the page without being visible.
@@ -62,7 +65,7 @@
   <div class="replay vstack" tabindex="-1" {onkeydown} {@attach (element) => queueMicrotask(() => element.focus())}>
     <div class="heading">
       <h2>Replay of seed {seed}{#if failure}: <span class="text-error">{failureTitle(failure)}</span>{/if}</h2>
-      {#if failure}<p class="text-secondary">{failure.message}</p>{/if}
+      {#if failure}<p>{failure.message}</p>{/if}
     </div>
     <div class="controls wrap-row">
       <button type="button" class="btn" title="Left arrow" aria-disabled={position <= 0} onclick={() => goTo(position - 1)}><Icon name="back" size={14} />Back</button>
@@ -79,11 +82,12 @@
         <option value="all">All messages</option>
       </select>
     </div>
-    <div class="views fill-height">
+    <div class="views">
       <div class="messages vstack">
-        <Diagram sequence={recording.sequence} current={rows[position]} onselect={(row) => goTo(row && rows.indexOf(row))} />
+        <Diagram listIfNarrow sequence={recording.sequence} current={rows[position]} onselect={(row) => goTo(row && rows.indexOf(row))} />
       </div>
-      <ReplayState {recording} {position} log={replay.log} onselect={goTo} />
+      <ReplayCode {recording} {position} {source} />
+      <ReplayState {recording} {position} {replay} onselect={goTo} />
     </div>
   </div>
 </Dialog>
@@ -92,6 +96,8 @@
   .replay {
     position: absolute;
     inset: 0;
+    isolation: isolate;
+    overflow-y: auto;
     outline: none;
   }
 
@@ -100,9 +106,15 @@
     overflow-wrap: anywhere;
   }
 
-  .heading p {
-    max-height: 4.4em;
-    overflow: auto;
+  .replay :global(mark) {
+    background: var(--accent-soft);
+    box-shadow: inset 3px 0 var(--accent);
+    color: inherit;
+  }
+
+  .replay :global(.violation mark) {
+    background: var(--failed-soft);
+    box-shadow: inset 3px 0 var(--failed);
   }
 
   h2 {
@@ -135,25 +147,40 @@
 
   .views {
     display: grid;
-    grid-template: minmax(0, 5fr) minmax(0, 2fr) / minmax(0, 3fr) minmax(0, 2fr);
+    flex: 1 0 420px;
+    grid-auto-flow: column;
+    grid-template: minmax(0, 5fr) minmax(0, 3fr) / minmax(0, 3fr) minmax(0, 2fr);
+    min-height: 0;
+    isolation: isolate;
+  }
+
+  .views > :global(:nth-child(n + 3)) {
+    box-shadow: -1px 0 var(--line);
+    z-index: 0;
   }
 
   .messages {
-    grid-row: span 2;
     background: var(--surface);
-    border-right: 1px solid var(--line);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px), (max-height: 540px) {
+    .controls {
+      position: sticky;
+      top: 0;
+      z-index: 1;
+      padding: 4px 52px 4px 12px;
+      background: var(--raised);
+    }
+  }
+
+  @media (max-width: 600px) {
     .views {
-      grid-template: 300px 260px 200px / minmax(0, 1fr);
-      overflow-y: auto;
+      flex: none;
+      grid-template: 200px 250px 340px 240px / minmax(0, 1fr);
     }
 
-    .messages {
-      grid-row: auto;
-      border-right: 0;
-      border-bottom: 1px solid var(--line);
+    .views > :global(:nth-child(n + 3)) {
+      box-shadow: 0 -1px var(--line);
     }
   }
 </style>

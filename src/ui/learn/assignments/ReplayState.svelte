@@ -2,24 +2,28 @@
   The objects and the external state at one step of a replay, and below them the program's log or the selected object.
 -->
 <script lang="ts">
-  import { stringify } from 'yaml';
   import type { Replay } from '../../../assignments/protocol.ts';
+  import { objectKey } from '../../../manifests/object.ts';
+  import { reveal } from '../../common/reveal.ts';
+  import HighlightedYaml from '../../common/yaml/HighlightedYaml.svelte';
   import { useFeatures } from '../../state/features.ts';
   import Canvas from '../../views/objects/Canvas.svelte';
   import { buildGraph } from '../../views/objects/graph.ts';
-  import { highlightsOf } from '../../views/objects/highlights.ts';
+  import { highlightsOf, violationHighlights } from '../../views/objects/highlights.ts';
   import { summarize } from '../../views/objects/summary.ts';
   import { findNode } from '../../views/objects/types.ts';
   import { visibleObjects } from '../../views/objects/visibility.ts';
   import type { Recording } from './recording.ts';
+  import { actorName } from './recording-actors.ts';
+  import { yamlAround } from './recording-yaml.ts';
 
   interface Props {
     recording: Recording;
     position: number;
-    log: Replay['log'];
+    replay: Replay;
     onselect: (position: number) => void;
   }
-  let { recording, position, log, onselect }: Props = $props();
+  let { recording, position, replay, onselect }: Props = $props();
   const { selection } = useFeatures();
   const maxLines = 500;
   let width = $state(0);
@@ -27,44 +31,61 @@
   let output = $state<HTMLElement>();
 
   const objects = $derived(recording.objectsAt(position));
-  const graph = $derived(buildGraph(objects, visibleObjects(objects, (namespace) => !namespace.startsWith('kube-')).current));
+  const { log, replicas } = $derived(replay);
+  const isViolation = $derived(position === recording.violation);
+  const culprit = $derived(isViolation ? recording.culprit : undefined);
+  const graph = $derived(buildGraph(objects, visibleObjects(objects, (namespace) => !namespace.startsWith('kube-')).current.concat(culprit?.object ?? [])));
+  const highlights = $derived(
+    culprit
+      ? violationHighlights(graph, objectKey(culprit.object), culprit.deleted ? 'deleted' : culprit.field)
+      : highlightsOf(graph, recording.activityAt(position)),
+  );
   const external = $derived(recording.externalAt(position));
   const selected = $derived(selection.current?.type === 'object' ? selection.current : undefined);
   const object = $derived(selected && objects.get(selected.kind)?.find(({ metadata }) => selection.isSelected(selected.kind, metadata.namespace, metadata.name)));
+  // The field stays marked at other steps, to show how it got its value.
+  const field = $derived(object?.metadata.uid === recording.culprit?.object.metadata.uid ? recording.culprit?.field : undefined);
   const isLast = $derived(position === recording.sequence.rows.length - 1);
   const lines = $derived(log.filter(({ seq }) => isLast || seq <= recording.seqAt(position)).slice(-maxLines));
+
+  const center = (mark: HTMLElement) => queueMicrotask(() => reveal(mark, 'center'));
+
+  $effect(() => {
+    if (culprit) selection.select({ type: 'object', ...objectKey(culprit.object) });
+  });
 
   $effect(() => {
     if (lines.length > 0) output?.scrollTo(0, output.scrollHeight);
   });
 </script>
 
-<div class="vstack">
+<div class="state vstack" class:violation={isViolation}>
 <section class="graph vstack fill-height" aria-label="Object graph" bind:clientWidth={width} bind:clientHeight={height}>
   {#if graph.nodes.length === 0}
     <p class="text-muted">There are no objects at this step.</p>
   {:else if width > 0}
-    <Canvas {graph} summaries={summarize(graph)} highlights={highlightsOf(graph, recording.activityAt(position))} selected={selected && findNode(graph, selected)?.id} {width} {height} />
+    <Canvas {graph} summaries={summarize(graph)} {highlights} selected={selected && findNode(graph, selected)?.id} {width} {height} />
   {/if}
 </section>
 {#if external}
-  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
-  <section class="details external scroll" aria-label={external.title} tabindex="0">
+  <section class="details external vstack" aria-label={external.title}>
     <h3>{external.title}</h3>
-    <pre class="mono">{external.lines.join('\n') || 'Empty at this step.'}</pre>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
+    <pre class="mono scroll fill-height" tabindex="0">{#each external.lines as line}{#if line === external.marked}<mark {@attach center}>{line}</mark>{:else}{`${line}\n`}{/if}{:else}Empty at this step.{/each}</pre>
   </section>
 {/if}
 </div>
-<section class="details vstack" aria-label={selected ? 'Selected object' : 'Log'}>
+<section class="details vstack" class:violation={isViolation} aria-label={selected ? 'Selected object' : 'Log'}>
   <h3 class="hstack">
-    <span class="truncate fill-width">{selected ? `${selected.kind} ${selected.name}` : 'Log'}</span>
+    <span class="truncate fill-width">{selected ? `${object?.kind ?? selected.kind} ${selected.name}${culprit?.deleted && object === culprit.object ? ', before it was deleted' : ''}` : 'Log'}</span>
     {#if selected}<button type="button" class="link-btn" onclick={() => selection.select(undefined)}>Show the log</button>{/if}
   </h3>
   {#if object}
+    {@const [before, marked, after] = yamlAround(object, field)}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
-    <pre class="mono scroll fill-height" tabindex="0">{stringify({ ...object, metadata: { ...object.metadata, managedFields: undefined } })}</pre>
+    <pre class="mono scroll fill-height" tabindex="0"><HighlightedYaml text={before} />{#if marked}{#key object}<mark {@attach center}>{marked}</mark>{/key}{/if}<HighlightedYaml text={after} /></pre>
   {:else if selected}
     <p class="text-muted">It does not exist at this step.</p>
   {:else if lines.length === 0}
@@ -72,13 +93,17 @@
   {:else}
     <ol class="mono scroll fill-height" bind:this={output}>
       {#each lines as line (line)}
-        <li><button type="button" title="Go to this step" onclick={() => onselect(recording.positionOf(line.seq))}><span class="text-muted">{line.replica}</span> {line.text}</button></li>
+        <li><button type="button" title="Go to this step" onclick={() => onselect(recording.positionOf(line.seq))}><span class="text-muted">{actorName(line.replica, replicas)}:</span> {line.text}</button></li>
       {/each}
     </ol>
   {/if}
 </section>
 
 <style>
+  .state {
+    min-height: 0;
+  }
+
   .graph {
     --step: color-mix(in srgb, #9a5cf5 68%, var(--ink));
   }
@@ -90,7 +115,8 @@
 
   /* A fixed height keeps the graph still while stepping. */
   .external {
-    flex: 0 0 104px;
+    flex: 0 0 92px;
+    min-height: 0;
   }
 
   h3 {
@@ -107,6 +133,13 @@
     font-size: var(--t-s);
   }
 
+  mark {
+    display: block;
+    margin-inline: -12px;
+    padding-inline: 12px;
+  }
+
+  pre,
   li button {
     text-align: left;
     white-space: pre-wrap;

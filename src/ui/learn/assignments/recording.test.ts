@@ -3,17 +3,22 @@ import { expect, test } from 'vitest';
 import { createRunner } from '../../../assignments/runner.ts';
 import { describeRow } from '../../../explain/sequence/text.ts';
 import { Recording } from './recording.ts';
+import { yamlAround } from './recording-yaml.ts';
 
 test('a replay has a lifeline for each replica, and the objects of each step', async () => {
   const source = readFileSync('test/assignments/replicaset/correct/live-reads.ts', 'utf8');
   const replay = await createRunner().replay({ assignment: 'replicaset', stage: 'two-replicas', source }, 1);
   const recording = new Recording(replay, 'main');
   const { rows, participants } = recording.sequence;
-  expect(participants.map(({ id }) => id).filter((id) => /^replica/i.test(id))).toEqual(['replica-1', 'replica-2']);
+  const lanes = participants.filter(({ name }) => name === 'Your program');
+  expect(lanes.map(({ caption }) => caption)).toEqual(['replica 1', 'replica 2']);
+  const binders = rows.flatMap(({ messages }) => messages.filter(({ text }) => text.includes('/binding')));
+  expect(new Set(binders.map(({ from }) => from.id))).toEqual(new Set(['kube-scheduler']));
   const created = rows.findIndex(({ messages }) => messages[0]?.text.startsWith('POST Pod web-'));
   const pods = (position: number) => recording.objectsAt(position).get('Pod')?.length ?? 0;
   expect(pods(created)).toBe(pods(created - 1) + 1);
   expect(recording.activityAt(created)).toMatchObject({ writes: [{ verb: 'create', kind: 'Pod' }] });
+  expect(source.split('\n')[recording.linesAt(created)[0]! - 1]).toContain('api.create(');
   expect(recording.faults.length).toBeGreaterThan(0);
 });
 
@@ -26,7 +31,7 @@ const textOf = ({ sequence }: Recording) => sequence.rows.map(describeRow).join(
 
 function expectNamed(recording: Recording) {
   const names = recording.sequence.participants.map(({ name }) => name);
-  expect(names.filter((name) => ['', 'kubectl'].includes(name))).toEqual([]);
+  expect(names.filter((name) => /^(|kubectl|You|ServiceAccount|replica-\d)$/.test(name))).toEqual([]);
   expect(textOf(recording)).not.toContain('undefined');
 }
 
@@ -46,8 +51,8 @@ test("an operator's replay shows reads, idempotency keys and the cloud at each s
   const replay = await replayOf('operator', 'idempotency-key', 'orphans');
   const [main, all] = [new Recording(replay, 'main'), new Recording(replay, 'all')];
   expectNamed(all);
-  expect(textOf(all)).toContain('You (kubectl): kubectl removes the finalizers');
-  expect(textOf(all)).toMatch(/cloud lists for replica-1: db-\d+ \(size \d+\)/);
+  expect(textOf(all)).toContain('User (kubectl): kubectl removes the finalizers');
+  expect(textOf(all)).toMatch(/cloud lists for (your program|replica 1): db-\d+ \(size \d+\)/);
   expect(textOf(all)).toMatch(/200 OK \(1 item: (orders|users)\)/);
   expect(textOf(main)).not.toContain('cloud.list()');
   expect(textOf(main)).toMatch(/cloud\.create\(\{size: \d+, idempotencyKey: \w{8}…, tags: \{uid: \w{8}…\}\}\)/);
@@ -56,4 +61,43 @@ test("an operator's replay shows reads, idempotency keys and the cloud at each s
   expect(main.externalAt(created)?.lines).toEqual([expect.stringMatching(/^db-1: size/)]);
   expect(main.faults).not.toContain(created);
   expect([...main.objectsAt(created).keys()]).toEqual(['Database.example.com']);
+});
+
+const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', uid: '1' } };
+
+test.each([
+  ['db-1', 'db-1: size 1 (deleted)'],
+  ['db-10', 'db-10: size 2'],
+])('the violation shows a deleted object and the line of %s', (external, marked) => {
+  const note = (seq: number) => ({
+    seq,
+    gate: 'process' as const,
+    will: 'acts',
+    component: 'checker',
+    time: 0,
+    traceId: '',
+    spanId: `${seq}`,
+  });
+  const recording = new Recording(
+    {
+      ...{ start: 0, log: [], calls: {}, replicas: 1, events: [note(1), note(2)], violationSeq: 2 },
+      changes: [false, true].map((deleted) => ({ seq: 1, object: pod, deleted })),
+      external: ['db-1: size 1', 'db-10: size 2'].map((line) => ({ seq: 1, title: 'Cloud', lines: [line] })),
+      culprit: { object: pod, external },
+    },
+    'main',
+  );
+  expect([0, 1].map((position) => recording.objectsAt(position).get('Pod'))).toEqual([undefined, [pod]]);
+  expect([0, 1].map((position) => recording.externalAt(position)?.marked)).toEqual([undefined, marked]);
+  expect(recording.culprit?.deleted).toBe(true);
+  expect(recording.activityAt(1)).toBeUndefined();
+});
+
+test.each([
+  ['metadata.name', 'metadata:', '  name: web\n'],
+  ['metadata.labels.app', 'metadata:', '  # metadata.labels.app is not set\n'],
+  ['status.phase', '  uid: "1"', '# status.phase is not set\n'],
+])('the YAML marks %s', (field, previousLine, expected) => {
+  const [before, marked] = yamlAround(pod, field);
+  expect([before.split('\n').at(-2), marked]).toEqual([previousLine, expected]);
 });

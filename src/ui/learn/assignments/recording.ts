@@ -2,6 +2,7 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { Replay } from '../../../assignments/protocol.ts';
+import { isReplica } from '../../../assignments/replica-names.ts';
 import { asRecord } from '../../../explain/narrate/names.ts';
 import { isRead, isServerEvent } from '../../../explain/sequence/request.ts';
 import type { Row } from '../../../explain/sequence/rows.ts';
@@ -16,14 +17,22 @@ import type { KubeObject } from '../../state/kube.ts';
 import { type Activity, activityOf } from '../../views/objects/activity.ts';
 import { idOf, type Objects } from '../../views/objects/types.ts';
 import { writtenFields } from '../../views/objects/written-fields.ts';
+import { actorName, withActorNames } from './recording-actors.ts';
 
 /** Without the controller's name, each replica has its own lifeline, on which its faults appear too. */
 function byReplica(event: TraceEvent): TraceEvent {
   const { controller, ...detail } = asRecord(event.detail);
-  return controller && event.component.startsWith('replica') ? { ...event, detail } : event;
+  return controller && isReplica(event.component) ? { ...event, detail } : event;
 }
 
 const isNote = ({ gate, detail }: TraceEvent, kind: 'fault' | 'read') => gate === 'process' && kind in asRecord(detail);
+
+/** "db-10" does not mention "db-1". */
+const mentions = (line: string, text: string) =>
+  line
+    .split(text)
+    .slice(1)
+    .some((rest) => !/^\w\w/.test(text.slice(-1) + rest));
 
 /** Kinds that only set the scenario up. */
 const setupKinds = ['CustomResourceDefinition', 'APIService'];
@@ -34,6 +43,10 @@ export class Recording {
   readonly faults: number[];
   /** The position of the violation, or -1. */
   readonly violation: number;
+  /** The position of the request or external call that caused the violation, or -1. */
+  readonly offendingCall: number;
+  /** The violating object, as it was last stored. */
+  readonly culprit: { object: KubeObject; deleted: boolean; field: string | undefined } | undefined;
   readonly #replay: Replay;
   readonly #index: TraceIndex;
   readonly #log = new TraceLog();
@@ -41,8 +54,11 @@ export class Recording {
   readonly #seqs: number[];
 
   constructor(replay: Replay, detail: Detail) {
-    const { violationSeq } = replay;
-    const events = replay.events.map(byReplica);
+    const { violationSeq, culprit, calls, changes, replicas } = replay;
+    // A row would truncate the checker's message, which the dialog's heading shows whole.
+    const events = replay.events.map((event) =>
+      event.seq === violationSeq ? { ...event, will: 'failed the run' } : byReplica(event),
+    );
     const shown = events.filter((event) => detail === 'all' || !isNote(event, 'read'));
     this.#replay = replay;
     this.#index = new TraceIndex(shown, { leases: true });
@@ -53,12 +69,19 @@ export class Recording {
     );
     const required = [...shown.filter(({ gate }) => gate === 'process'), ...writes.map(({ first }) => first)];
     this.sequence = {
-      ...buildSequence(this.#index, wholeTrace, { detail, foldBefore: 0, required }),
+      ...withActorNames(buildSequence(this.#index, wholeTrace, { detail, foldBefore: 0, required }), replicas),
       title: 'the recorded run',
     };
     const { rows } = this.sequence;
     this.faults = rows.flatMap(({ event }, position) => (isNote(event, 'fault') ? position : []));
     this.violation = rows.findIndex(({ event }) => event.seq === violationSeq);
+    const call = calls[rows[this.violation]?.event.spanId ?? ''];
+    this.offendingCall = rows.findIndex(
+      ({ event }) =>
+        call && calls[event.spanId]?.id === call.id && !isNote(event, 'fault') && event.seq !== violationSeq,
+    );
+    const last = changes.findLast(({ object }) => object.metadata.uid === culprit?.object?.metadata.uid);
+    this.culprit = last && { object: last.object as KubeObject, deleted: last.deleted, field: culprit?.field };
     let latest = 0;
     this.#seqs = rows.map((row) => {
       latest = Math.max(latest, this.#outcomeOf(row).seq);
@@ -82,7 +105,12 @@ export class Recording {
     return position < 0 ? this.#seqs.length - 1 : position;
   }
 
-  /** What etcd held. */
+  /** The program's call stack behind a row, innermost line first. */
+  linesAt(position: number): number[] {
+    return this.#replay.calls[this.sequence.rows[position]?.event.spanId ?? '']?.lines ?? [];
+  }
+
+  /** What etcd held. The violation also shows its culprit if that has been deleted. */
   objectsAt(position: number): Objects {
     const stored = new Map<string, KubeObject>();
     for (const { seq, object, deleted } of this.#replay.changes) {
@@ -92,19 +120,25 @@ export class Recording {
       if (deleted) stored.delete(id);
       else stored.set(id, object as KubeObject);
     }
+    const culprit = position === this.violation && this.culprit?.object;
+    if (culprit) stored.set(idOf(objectKey(culprit)), culprit);
     return groupBy([...stored.values()], qualifiedKind);
   }
 
-  /** The state outside the cluster. */
-  externalAt(position: number): Replay['external'][number] | undefined {
-    return this.#replay.external.findLast(({ seq }) => seq <= this.seqAt(position));
+  /** The state outside the cluster. At the violation, `marked` is the culprit's line, even if that has been deleted. */
+  externalAt(position: number): { title: string; lines: string[]; marked?: string | undefined } | undefined {
+    const states = this.#replay.external.filter(({ seq }) => seq <= this.seqAt(position));
+    const state = states.at(-1);
+    const text = this.#replay.culprit?.external;
+    if (!state || !text || position !== this.violation) return state;
+    const marked = states.flatMap(({ lines }) => lines).findLast((line) => mentions(line, text));
+    if (!marked || state.lines.includes(marked)) return { ...state, marked };
+    const deleted = `${marked} (deleted)`;
+    return { ...state, lines: [...state.lines, deleted], marked: deleted };
   }
 
   activityAt(position: number): Activity | undefined {
-    const { rows } = this.sequence;
-    const isCommit = (row: Row, at: number) => at < position && this.#outcomeOf(row).gate === 'committed';
-    // The violation shows the last write before it.
-    const row = position === this.violation ? rows.findLast(isCommit) : rows[position];
+    const row = position === this.violation ? undefined : this.sequence.rows[position];
     const outcome = row && this.#outcomeOf(row);
     // A write that was not committed would be drawn as planned.
     if (!outcome || outcome.gate === 'write') return undefined;
@@ -118,6 +152,6 @@ export class Recording {
       const at = versions.findIndex(({ metadata }) => Number(metadata.resourceVersion) === write.revision);
       return at > 0 ? { ...write, ...writtenFields(write.kind, versions[at - 1], versions[at]) } : write;
     });
-    return activity && { ...activity, writes };
+    return activity && { ...activity, actor: actorName(activity.actor, this.#replay.replicas), writes };
   }
 }

@@ -26,7 +26,7 @@ export class AssignmentTests {
   outcomes = $state.raw<Readonly<Record<string, Outcome | undefined>>>({});
   /** Why the last action has no result. */
   problem = $state('');
-  replay = $state.raw<{ recording: Replay; seed: number; failure: Failure | undefined }>();
+  replay = $state.raw<{ recording: Replay; source: string; seed: number; failure: Failure | undefined }>();
   readonly #runner = new WorkerRunner();
   readonly #session: LessonSession;
   readonly #page: Pick<Features, 'files' | 'layout'>;
@@ -85,7 +85,12 @@ export class AssignmentTests {
     this.running = { stage: submission.stage, done: 0, total: 0 };
     await this.#attempt(async () => {
       const faults = failure?.faults.map(({ id }) => id);
-      this.replay = { recording: await this.#runner.replay(submission, seed, faults), seed, failure };
+      this.replay = {
+        recording: await this.#runner.replay(submission, seed, faults),
+        source: submission.source,
+        seed,
+        failure,
+      };
     });
     this.running = undefined;
   }

@@ -4,6 +4,7 @@
   import type { ObjectReference } from '../../../env/trace.ts';
   import { isYours } from '../../../trace/event.ts';
   import PanZoom from '../../common/graph/PanZoom.svelte';
+  import { reveal } from '../../common/reveal.ts';
   import { useFeatures } from '../../state/features.ts';
   import { describeWrites } from './activity.ts';
   import { arrowKeys } from './arrow-keys.ts';
@@ -39,12 +40,13 @@
   );
   const changed = $derived(lastWrite && findNode(graph, { ...lastWrite, kind: qualifiedKind(lastWrite) })?.id);
 
-  function reveal(id: string | undefined) {
-    if (id) canvas?.querySelector(`[data-node="${CSS.escape(id)}"]`)?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+  function revealNode(id: string | undefined) {
+    const element = id && canvas?.querySelector(`[data-node="${CSS.escape(id)}"]`);
+    if (element) reveal(element);
   }
-  $effect(() => reveal(changed));
-  $effect(() => reveal(selected));
-  $effect(() => reveal(acting));
+  $effect(() => revealNode(changed));
+  $effect(() => revealNode(selected));
+  $effect(() => revealNode(acting));
 
   /** An absent object leads to the one that refers to it, whose diagnosis explains the problem. */
   function select(node: GraphNode) {
@@ -73,7 +75,7 @@
     {#each graph.nodes as node (node.id)}
       {@const box = layout.boxes.get(node.id)!}
       {@const highlight = highlights.get(node.id)}
-      <div class="node" class:read={highlight?.read} class:written={highlight?.writes.length} class:far={box.x > layout.width / 2} data-node={node.id} style="left: {box.x}px; top: {box.y}px; width: {box.width}px; height: {box.height}px">
+      <div class="node" class:read={highlight?.read} class:written={highlight?.writes.length} class:violating={highlight?.violation} class:far={box.x > layout.width / 2} data-node={node.id} style="left: {box.x}px; top: {box.y}px; width: {box.width}px; height: {box.height}px">
         {#if node.type === 'group' || (node.kind === 'Pod' && node.type === 'object')}
           <GroupBox {node} {highlight} width={box.width} />
         {:else}
@@ -86,6 +88,7 @@
         {:else if hasNamespaces && !node.owner && !node.objects[0]?.metadata.ownerReferences}
           <span class="namespace">{node.namespace}</span>
         {/if}
+        {#if highlight?.violation}<span class="tag writes">✕ {highlight.violation}</span>{/if}
         {#if highlight?.writes.length}<span class="tag writes">✎ {describeWrites(highlight.writes).replace(/^spec\.template\.spec\./, '…')}</span>{/if}
       </div>
     {/each}
@@ -155,6 +158,11 @@
     outline: 2px dashed var(--step);
   }
 
+  .violating {
+    --step: var(--failed);
+  }
+
+  .violating,
   .written {
     outline: 3px solid var(--step);
   }

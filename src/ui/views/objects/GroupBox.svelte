@@ -56,7 +56,7 @@
       {#if member}
         {@const { name, status, tone, nodeName } = member}
         {@const label = [`${kindLabel(node.kind)} ${name}`, status, nodeName].filter(Boolean).join(', ')}
-        <button type="button" tabindex="-1" class="slot {tone}" class:named={highlight?.names.has(name) || isMatched(member)} data-member={name} title={label} aria-label={label} aria-current={isSelected(member)} onclick={() => select(member)}>
+        <button type="button" tabindex="-1" class="slot {tone}" class:named={highlight?.names.has(name) || isMatched(member)} class:violating={highlight?.violation && highlight.names.has(name)} data-member={name} title={label} aria-label={label} aria-current={isSelected(member)} onclick={() => select(member)}>
           <i aria-hidden="true">{glyphs[tone]}</i>
           {#if density !== 'tiles' && node.type === 'group'}<span class="id" class:short={shortName(name).length < 8}><Name name={shortName(name)} /></span>{/if}
           {#if density === 'rows'}
@@ -214,5 +214,11 @@
   .leaving {
     --tone: var(--ended);
     --soft: var(--ended-soft);
+  }
+
+  .violating {
+    --tone: var(--failed);
+    --soft: var(--failed-soft);
+    box-shadow: 0 0 0 2px var(--failed);
   }
 </style>

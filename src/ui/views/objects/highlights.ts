@@ -1,5 +1,6 @@
 // Locates a step's reads and writes in the graph.
 
+import type { ObjectKey } from '../../state/kube.ts';
 import type { Activity, Write } from './activity.ts';
 import { indexEdges } from './grouping.ts';
 import { findNode, type GraphNode, idOf, type ObjectGraph, reachable } from './types.ts';
@@ -11,6 +12,15 @@ export interface Highlight {
   writes: Write[];
   /** The members of a group that the step names. */
   names: Set<string | undefined>;
+  /** Set on the object that violates a property of an assignment. */
+  violation?: string;
+}
+
+/** Marks one object as wrong. `detail` is its field, or what happened to it. */
+export function violationHighlights(graph: ObjectGraph, key: ObjectKey, detail?: string): Map<string, Highlight> {
+  const node = findNode(graph, key);
+  const violation = [node?.type === 'group' && key.name, detail].filter(Boolean).join(': ') || 'violation';
+  return new Map(node && [[node.id, { read: false, writes: [], names: new Set([key.name]), violation }]]);
 }
 
 /** Adds an outline for each dependent, other than a pod, that is about to be created. */

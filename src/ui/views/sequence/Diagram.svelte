@@ -4,7 +4,7 @@
   import { qualifiedKind } from '../../../api/qualified-kind.ts';
   import type { Row } from '../../../explain/sequence/rows.ts';
   import type { Sequence } from '../../../explain/sequence/sequence.ts';
-  import { describeRow } from '../../../explain/sequence/text.ts';
+  import { describeRow, labelOf, remarksOf } from '../../../explain/sequence/text.ts';
   import { useFeatures } from '../../state/features.ts';
   import { Figure, headHeight, type Style } from './figure.ts';
   import { textMeasurer } from './measure-text.ts';
@@ -14,8 +14,10 @@
     sequence: Sequence;
     current: Row | undefined;
     onselect: (row: Row | undefined) => void;
+    /** Shows the rows as text if scrolling to a lifeline would move the labels out of view. */
+    listIfNarrow?: boolean;
   }
-  let { sequence, current, onselect }: Props = $props();
+  let { sequence, current, onselect, listIfNarrow = false }: Props = $props();
   const { selection, timeline } = useFeatures();
   const style: Style = { color: (name) => `var(--${name})`, measure: textMeasurer(getComputedStyle(document.body).fontFamily) };
   const overscan = 8;
@@ -26,15 +28,17 @@
   let scrollTop = $state(0);
   const rows = $derived(sequence.rows);
   const figure = $derived(new Figure(sequence, style, width - 1));
-  const rowHeight = $derived(figure.rowHeight);
-  const pageSize = $derived(Math.max(1, Math.floor((height - headHeight) / rowHeight)));
+  const isList = $derived(listIfNarrow && (width < 600 || figure.width > width + 150));
+  const rowHeight = $derived(isList ? 54 : figure.rowHeight);
+  const top = $derived(isList ? 0 : headHeight);
+  const pageSize = $derived(Math.max(1, Math.floor((height - top) / rowHeight)));
   const first = $derived(Math.max(0, Math.floor(scrollTop / rowHeight) - overscan));
   const visible = $derived(rows.slice(first, first + pageSize + 2 * overscan));
   const position = $derived(current ? rows.indexOf(current) : -1);
 
   $effect(() => {
     if (position < 0 || height === 0) return;
-    const lowest = (position + 1.5) * rowHeight + headHeight - height;
+    const lowest = (position + 1.5) * rowHeight + top - height;
     scroller.scrollTop = Math.min(position * rowHeight, Math.max(scroller.scrollTop, lowest));
     const x = untrack(() => (current ? figure.focusX(current) : 0));
     scroller.scrollLeft = x > scroller.clientWidth ? x - scroller.clientWidth / 2 : 0;
@@ -63,6 +67,7 @@
 
 <div
   class="sequence scroll fill-height"
+  class:list={isList}
   role="listbox"
   tabindex="0"
   aria-label="Sequence diagram: {sequence.title}"
@@ -73,7 +78,7 @@
   onscroll={() => (scrollTop = scroller.scrollTop)}
   {onkeydown}
 >
-  <div class="heads"><Shapes shapes={figure.heads()} width={figure.width} height={headHeight} /></div>
+  {#if !isList}<div class="heads"><Shapes shapes={figure.heads()} width={figure.width} height={headHeight} /></div>{/if}
   <div class="rows" style:height="{rows.length * rowHeight + 6}px" style:padding-top="{Math.min(first, rows.length) * rowHeight}px">
     {#each visible as row, i (row.id)}
       {@const background = row === current ? 'accent-soft' : 'surface'}
@@ -92,11 +97,19 @@
         ondblclick={() => inspect(row)}
       >
         <span class="visually-hidden">{describeRow(row)}</span>
-        <Shapes shapes={[...figure.lifelines(rowHeight), ...figure.row(row, background)]} width={figure.width} height={rowHeight} />
+        {#if isList}
+          {@const message = row.messages[0]!}
+          <div class="entry" style:height="{rowHeight}px" aria-hidden="true">
+            <p class="truncate"><b>{message.from.id}{message.type === 'note' ? '' : ` → ${row.messages.at(message.type === 'response' ? -1 : 0)?.to.id}`}</b> <span class="text-secondary">{remarksOf(row)}</span></p>
+            <p class="label" class:text-error={message.failed}>{row.messages.map(labelOf).join('; ')}</p>
+          </div>
+        {:else}
+          <Shapes shapes={[...figure.lifelines(rowHeight), ...figure.row(row, background)]} width={figure.width} height={rowHeight} />
+        {/if}
       </div>
     {/each}
   </div>
-  <Shapes shapes={figure.legend()} width={figure.width} height={rowHeight} />
+  {#if !isList}<Shapes shapes={figure.legend()} width={figure.width} height={rowHeight} />{/if}
 </div>
 
 <style>
@@ -120,6 +133,25 @@
     position: relative;
     width: max-content;
     cursor: pointer;
+  }
+
+  .list .rows {
+    width: auto;
+  }
+
+  .entry {
+    padding: 3px 12px 0;
+    border-bottom: 1px solid var(--line);
+    font-size: 12px;
+    line-height: 16px;
+  }
+
+  .label {
+    display: -webkit-box;
+    overflow: hidden;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
   }
 
   [aria-selected='true'] {

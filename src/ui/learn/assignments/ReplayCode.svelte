@@ -1,0 +1,88 @@
+<!-- The whole text of a replay's step, and the line of the tested program that caused it. -->
+<script lang="ts">
+  import { describeRow } from '../../../explain/sequence/text.ts';
+  import { reveal } from '../../common/reveal.ts';
+  import type { Recording } from './recording.ts';
+
+  interface Props {
+    recording: Recording;
+    position: number;
+    source: string;
+  }
+  let { recording, position, source }: Props = $props();
+  const lines = $derived(source.trimEnd().split(/\r?\n/));
+  const stack = $derived(recording.linesAt(position));
+  const isViolation = $derived(position === recording.violation);
+  const row = $derived(recording.sequence.rows[isViolation ? recording.offendingCall : position]);
+  let shown = $derived(stack[0]);
+</script>
+
+<section class="vstack" class:violation={isViolation} aria-label="Code">
+  {#if row}<p class="step">{#if isViolation}<b class="text-error">Caused by:</b>{/if} {row.event.gate === 'process' ? row.messages[0]?.text : describeRow(row)}</p>{/if}
+  {#if shown}
+    <p class="wrap-row">
+      {#each stack.slice(0, 5) as line, i (line)}
+        <button type="button" class="link-btn" aria-pressed={line === shown} onclick={() => (shown = line)}>{i === 0 ? `Line ${line} of your program` : `called from line ${line}`}</button>
+      {/each}
+    </p>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls by keyboard -->
+    <div class="source mono scroll fill-height" tabindex="0">
+      {#each lines as text, i (i)}
+        {#if i + 1 === shown}
+          {#key position}<mark data-line={i + 1} {@attach (mark) => queueMicrotask(() => reveal(mark, 'center'))}>{text}</mark>{/key}
+        {:else}
+          <div data-line={i + 1}>{text}</div>
+        {/if}
+      {/each}
+    </div>
+  {:else}
+    <p class="text-muted">{isViolation ? 'No single call caused this failure. Step back to see what your program did last.' : 'Select a request or a call of your program to see its line of code.'}</p>
+  {/if}
+</section>
+
+<style>
+  section {
+    gap: 2px;
+    padding-top: 6px;
+    overflow: hidden;
+    border-top: 1px solid var(--line);
+    background: var(--surface);
+    font-size: var(--t-s);
+    overflow-wrap: anywhere;
+  }
+
+  p {
+    gap: 0 12px;
+    padding: 0 12px;
+  }
+
+  .step {
+    flex: none;
+    max-height: 45%;
+    overflow: auto;
+  }
+
+  [aria-pressed='true'] {
+    color: var(--ink);
+    font-weight: 650;
+  }
+
+  .source {
+    font-size: inherit;
+    tab-size: 2;
+  }
+
+  [data-line] {
+    display: grid;
+    grid-template-columns: 5ch minmax(0, 1fr);
+    gap: 1.5ch;
+    white-space: pre-wrap;
+  }
+
+  [data-line]::before {
+    content: attr(data-line);
+    color: var(--ink-2);
+    text-align: right;
+  }
+</style>

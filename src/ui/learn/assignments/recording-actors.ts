@@ -1,0 +1,31 @@
+// Names the actors of a recorded run. Unlike in the live cluster, the student is the program's author, not the user.
+
+import { isReplica, nameReplicas } from '../../../assignments/replica-names.ts';
+import type { Participant } from '../../../explain/sequence/participants.ts';
+import type { Sequence } from '../../../explain/sequence/sequence.ts';
+
+/** Converts the name that the live views would give an actor. */
+export function actorName(name: string, replicas: number): string {
+  if (isReplica(name)) return replicas > 1 ? `Your program (${name.replace('-', ' ')})` : 'Your program';
+  if (name === 'scheduler') return 'kube-scheduler';
+  if (name.startsWith('ServiceAccount ')) return name.split(' ')[1]!.replaceAll('-', ' ');
+  return name.replace(/^you\b/i, 'User');
+}
+
+export function withActorNames(sequence: Sequence, replicas: number): Sequence {
+  const rename = (actor: Participant): Participant => {
+    const id = actorName(actor.id, replicas);
+    const [, name = id, caption = ''] = /^(.+) \((.+)\)$/.exec(id) ?? /^(.+) (controller)$/.exec(id) ?? [];
+    return id === actor.id ? actor : { ...actor, id, name, caption };
+  };
+  const rows = sequence.rows.map((row) => ({
+    ...row,
+    messages: row.messages.map((message) => ({
+      ...message,
+      from: rename(message.from),
+      to: rename(message.to),
+      text: row.event.gate === 'process' ? nameReplicas(message.text, replicas, 'short') : message.text,
+    })),
+  }));
+  return { ...sequence, participants: sequence.participants.map(rename), rows };
+}
