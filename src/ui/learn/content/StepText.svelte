@@ -41,13 +41,19 @@
       command?.replaceWith(span('command', ...wordsOf(command), button));
     }
   }
+
+  /** Marks the two-column tables that describe function calls, which are too long for a column. */
+  function markApiTables(node: HTMLElement) {
+    for (const code of node.querySelectorAll('td:first-child:nth-last-child(2) code'))
+      if (/\w\(/.test(code.textContent ?? '')) code.closest('table')?.classList.add('api');
+  }
 </script>
 
 <div class="text">
   {#each shown as block, i (i)}
     {#if 'html' in block}
       <!-- sanitised by src/lessons/render/markdown.ts -->
-      {#key block.html}<div use:layOutCommands>{@html block.html}</div>{/key}
+      {#key block.html}<div use:layOutCommands use:markApiTables>{@html block.html}</div>{/key}
     {:else}
       <Question question={block.question} {happened} revealed={session.revealed} onanswer={(choice) => session.answer(block.question.id, choice)} />
     {/if}
@@ -115,6 +121,26 @@
   /* Code can wrap anywhere, so long prose beside it would squeeze its column to a few characters. */
   .text :global(td:first-child:nth-last-child(2):has(code)) {
     width: 45%;
+  }
+
+  .text :global(.api tr) {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 2px 12px;
+    padding-block: 5px;
+    border-bottom: 1px solid var(--line);
+  }
+
+  /* In a narrow pane, each description goes below its call. */
+  .text :global(.api :is(th, td)) {
+    flex: 1 1 24em;
+    padding: 0;
+    border: 0;
+  }
+
+  .text :global(.api thead) {
+    position: absolute;
+    clip-path: inset(50%);
   }
 
   .text :global(td code) {
