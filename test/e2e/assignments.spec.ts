@@ -50,7 +50,10 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
   const buffer = await download('Save submission');
 
   await write('// later work');
-  const [reopening] = await Promise.all([page.waitForEvent('filechooser'), button('Open a submission').click()]);
+  const [reopening] = await Promise.all([
+    page.waitForEvent('filechooser'),
+    button('Open a submission or .ts file').click(),
+  ]);
   await reopening.setFiles({ name: 'ada.json', mimeType: 'application/json', buffer });
   await expect(page.locator('[data-pane=editor]')).toContainText('const b');
   await page
