@@ -1,13 +1,14 @@
-// The faults of the program's writes and watches.
+// The faults of the program's requests and watches.
 
 import type { RestClient } from '../client/index.ts';
-import type { Faults } from './faults.ts';
-import type { FaultPolicy } from './simulation/wire.ts';
+import type { FaultKind, Faults } from './faults.ts';
+import type { FaultPolicy, Incarnation } from './simulation/wire.ts';
 
-/** Only the first writes and watch events of a phase can fail, which bounds the backoff of a correct program. */
+/** Only the first writes and watch events of a phase fail at random, which bounds the backoff of a correct program. */
 const faultyWrites = 12;
 const faultyEvents = 4;
 const maxStallMs = 6000;
+const maxDelayMs = 2000;
 
 /** "pods/web-0" for "/api/v1/namespaces/default/pods/web-0". */
 const shortPath = (path: string) => path.replace(/^\/(api|apis\/[^/]+)\/[^/]+\/(namespaces\/[^/]+\/)?/, '');
@@ -24,33 +25,48 @@ export function faultPolicyFrom(faults: Faults, other: RestClient): FaultPolicy 
   return {
     write({ name }, method, path) {
       const number = faults.count('write');
-      if (number > faultyWrites) return undefined;
-      const point = `write ${number}`;
       const request = `${method} ${shortPath(path)}`;
-      const crash = faults.draw('crashes', point, 0.06);
+      const draw = (kind: FaultKind, chance: number) =>
+        faults.draw(kind, `write ${number}`, number > faultyWrites ? 0 : chance, `${name} ${request}`);
+      const crash = draw('crashes', 0.06);
       if (crash) {
-        const when = crash.random.next() < 0.7 ? 'after' : 'before';
+        const when = crash.directed || crash.random.next() < 0.7 ? 'after' : 'before';
         crash.report(name, `crashes just ${when} sending ${request}`);
         return `kill ${when}`;
       }
-      const lost = faults.draw('lost responses', point, 0.1);
+      const lost = draw('lost responses', 0.1);
       lost?.report(name, `loses the response to ${request}, which the API server has processed`);
       if (lost) return 'lose the answer to';
-      const failed = faults.draw('failed requests', point, 0.1);
+      const failed = draw('failed requests', 0.1);
       failed?.report(name, `gets a 500 error for ${request}, which has no effect`);
       if (failed) return 'refuse';
-      const conflict = method === 'PUT' ? faults.draw('conflicts', point, 0.2) : undefined;
+      const conflict = method === 'PUT' ? draw('conflicts', 0.2) : undefined;
       conflict?.report(name, `sends ${request} just after another client has changed the object`);
       return conflict && touch(path);
     },
     watch({ name }, path) {
       const watch = `${name} ${shortPath(path)}`;
       const number = faults.count(watch);
-      const stale = number <= faultyEvents ? faults.draw('stale caches', `${watch} ${number}`, 0.2) : undefined;
+      const chance = number > faultyEvents ? 0 : 0.2;
+      const stale = faults.draw('stale caches', `${watch} ${number}`, chance, `${name} WATCH ${shortPath(path)}`);
       if (!stale) return undefined;
-      const lag = 500 + (maxStallMs - 500) * stale.random.next();
+      const lag = stale.directed?.ms ?? 500 + (maxStallMs - 500) * stale.random.next();
       stale.report(name, `has a stale cache of ${shortPath(path)} for ${(lag / 1000).toFixed(1)} s`);
-      return { fault: 'stall', lag };
+      return { fault: stale.directed ? 'outage' : 'stall', lag };
     },
   };
+}
+
+/** By how many ms the response to a request is delayed, if it is. */
+export function responseDelay(faults: Faults, { name }: Incarnation, method: string, url: string): number | undefined {
+  const { pathname, searchParams } = new URL(url);
+  const target = shortPath(pathname);
+  const isDiscovery = target === pathname;
+  if (isDiscovery || searchParams.has('watch')) return undefined;
+  const request = `${method} ${target}`;
+  const slow = faults.draw('slow responses', `request ${faults.count('request')}`, 0.05, `${name} ${request}`);
+  if (!slow) return undefined;
+  const ms = slow.directed?.ms ?? maxDelayMs * slow.random.next();
+  slow.report(name, `waits ${(ms / 1000).toFixed(1)} s for the response to ${request}`);
+  return ms;
 }

@@ -17,7 +17,21 @@ export const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
+/** A fault that occurs in every run, if the stage has its kind. */
+export interface DirectedFault {
+  kind: FaultKind | 'slow responses';
+  /** Matches a request or a watch event, such as "replica-1 PUT pods/web-0" or "replica-1 WATCH pods". */
+  at?: RegExp;
+  /** The number of matches that pass first. */
+  skip?: number;
+  /** The number of matches that it affects. Defaults to 1. */
+  times?: number;
+  /** The duration of a stall or a slow response. */
+  ms?: number;
+}
+
 export interface DrawnFault {
+  directed: DirectedFault | undefined;
   /** For its parameters, such as a duration. */
   random: Random;
   /** Records it. `what` continues a sentence that starts with the component: "crashes after ...". */
@@ -42,17 +56,24 @@ export interface FaultOptions {
 
 export class Faults {
   readonly injected: (Fault & { kind: string })[] = [];
+  /** When the last directed fault with a duration ends, in ms since the run started. */
+  endsAt = 0;
   readonly #options: FaultOptions;
   readonly #counts = new Map<string, number>();
   #phase = 0;
   #active = false;
+  #script: readonly DirectedFault[] | undefined;
 
   constructor(options: FaultOptions) {
     this.#options = options;
   }
 
-  /** Switches faults on and restarts the numbering of points. Call it before each of the user's actions. */
-  nextPhase(): void {
+  /**
+   * Switches faults on and restarts the numbering of points. Call it before each of the user's actions. With a script,
+   * the phase has those faults and no random ones.
+   */
+  nextPhase(script?: readonly DirectedFault[]): void {
+    this.#script = script;
     this.#phase++;
     this.#active = true;
     this.#counts.clear();
@@ -70,17 +91,31 @@ export class Faults {
     return count;
   }
 
-  /** The fault of this kind at a point, if one occurs. `point` must be unique within the phase. */
-  draw(kind: FaultKind | (string & {}), point: string, chance: number): DrawnFault | undefined {
+  /**
+   * The fault of this kind at a point, if one occurs. `point` must be unique within the phase. A script matches
+   * `subject`.
+   */
+  draw(kind: FaultKind | (string & {}), point: string, chance: number, subject = point): DrawnFault | undefined {
     const { seed, kinds, only, elapsed, record } = this.#options;
     const id = `${this.#phase}/${point}/${kind}`;
-    if (!this.#active || !kinds.includes(kind) || (only && !only.includes(id))) return undefined;
+    if (!this.#active || !kinds.includes(kind)) return undefined;
+    const directed = this.#directedAt(kind, subject);
+    if ((this.#script && !directed) || (only && !only.includes(id))) return undefined;
     const random = randomFor(seed, id);
-    if (random.next() >= chance) return undefined;
+    if (random.next() >= chance && !directed) return undefined;
+    if (directed?.ms) this.endsAt = Math.max(this.endsAt, elapsed() + directed.ms);
     const report = (component: string, what: string) => {
       this.injected.push({ id, kind, time: elapsed(), description: `${component} ${what}` });
       record(component, what);
     };
-    return { random, report };
+    return { directed, random, report };
+  }
+
+  #directedAt(drawn: string, subject: string): DirectedFault | undefined {
+    return this.#script?.find(({ kind, at, skip = 0, times = 1 }, index) => {
+      if (kind !== drawn || at?.test(subject) === false) return false;
+      const match = this.count(`directed ${index}`);
+      return match > skip && match <= skip + times;
+    });
   }
 }

@@ -1,167 +1,159 @@
-// Assignment: a ReplicaSet controller. The user scales two ReplicaSets with overlapping selectors, and pods are deleted
-// or fail.
+// Assignment: a ReplicaSet controller. These are its test cases; workloads/replicaset-checker.ts has the properties.
 
-import type { ReplicaSet } from '../api/generated/types.ts';
-import { getControllerOf, ignoreNotFound, isControlledBy, pods, replicaSets } from '../client/index.ts';
-import { isPodActive, isPodReady } from '../controllers/shared/pods.ts';
+import { pods } from '../client/index.ts';
 import { pick, randomInt } from '../env/random.ts';
-import { deepEqual } from '../lib/deep-equal.ts';
-import { type Assignment, liveness, safety } from './assignment.ts';
-import { faultKinds } from './faults.ts';
-import { quiescence, Rounds } from './rounds.ts';
-import type { ScenarioRun } from './world.ts';
+import type { Assignment } from './assignment.ts';
+import type { DirectedFault } from './faults.ts';
+import { properties } from './workloads/replicaset-checker.ts';
+import { type ReplicaSetDriver as Driver, startReplicaSetDriver } from './workloads/replicaset-driver.ts';
+import { errorKinds, failing, longStallMs, secondReplica, stagesFrom } from './workloads/stages.ts';
 
-const ownership = safety(
-  'ownership',
-  "Every pod that the program creates stays controlled by one ReplicaSet and has its template's labels and image. The program changes no other pods, and no ReplicaSet's spec.",
-);
-const noSurplus = safety(
-  'no-surplus',
-  'Creating a pod never takes a ReplicaSet above its highest spec.replicas of the round. One extra pod is allowed for each lost response, and any number in a round with two replicas.',
-);
-const noShortage = safety(
-  'no-shortage',
-  'Deleting a pod never takes a ReplicaSet below its lowest spec.replicas of the round, less the pods that failed or that the user deleted. The same allowances apply.',
-);
-const convergence = liveness(
-  'convergence',
-  'Within 120 s after the faults end, each ReplicaSet controls exactly spec.replicas active pods, and its status.replicas and status.readyReplicas are correct.',
-);
+/** `api.apply` creates with PATCH. */
+const creation = /(POST|PATCH) pods/;
+const deletion = /DELETE pods/;
+const statusUpdate = /PUT replicasets/;
+const stalePods = (ms: number, skip = 0): DirectedFault => ({ kind: 'stale caches', at: /WATCH pods/, ms, skip });
 
-const merge = 'application/merge-patch+json';
-const namespace = 'default';
-const labelsOf = { web: { app: 'web' }, 'web-canary': { app: 'web', track: 'canary' } };
-const podSpec = (image: string) => ({ automountServiceAccountToken: false, containers: [{ name: 'web', image }] });
-
-const activePods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
-  mirror.all(pods).filter((pod) => isControlledBy(pod.metadata, set) && isPodActive(pod));
-
-/** What a controller may believe about a ReplicaSet during a round, however stale its cache is. */
-interface Bounds {
-  lowest: number;
-  highest: number;
-  /** Pods that failed or that the user deleted. */
-  lost: number;
+async function scaling({ addForeignPods, setUp, round, rounds, scale, setImage, wake }: Driver) {
+  await addForeignPods();
+  await setUp(2);
+  await round([], () => Promise.all([scale(6), scale(2, 'web-canary')]));
+  await round([], () => scale(4));
+  await round([], () => setImage('web:2'));
+  await round([], () => scale(0));
+  await round([], () => scale(1));
+  await rounds.idle(() => wake(0));
 }
 
-function checkSafety(world: ScenarioRun, rounds: Rounds, bounds: Map<string, Bounds>): void {
-  world.on(pods, ({ object: pod, old, gone, replica }) => {
-    if (!replica) return;
-    const { name, labels } = pod.metadata;
-    const set = world.mirror.all(replicaSets).find((each) => isControlledBy((old ?? pod).metadata, each));
-    if (!set) {
-      const owner = getControllerOf((old ?? pod).metadata);
-      const whose = owner ? `belongs to ${owner.kind} ${owner.name}` : 'has no controller in its ownerReferences';
-      return world.violate(
-        ownership,
-        `${replica} ${old ? 'changed or deleted' : 'created'} pod ${name}, which ${whose}.`,
-      );
-    }
-    if (!isControlledBy(pod.metadata, set))
-      return world.violate(ownership, `${replica} took pod ${name} from ReplicaSet ${set.metadata.name}.`);
-    const { template } = set.spec ?? {};
-    const hasLabels = Object.entries(template?.metadata?.labels ?? {}).every(([key, value]) => labels?.[key] === value);
-    if (!hasLabels || pod.spec.containers[0]?.image !== template?.spec?.containers[0]?.image)
-      return world.violate(ownership, `Pod ${name} lacks the labels or the image of ReplicaSet ${set.metadata.name}.`);
-    const bound = bounds.get(set.metadata.name);
-    if (!bound || rounds.count('a second replica') > 0) return;
-    const slack = rounds.count('lost responses');
-    const { length } = activePods(world, set);
-    const outcome = `ReplicaSet ${set.metadata.name} now has ${length} active ${length === 1 ? 'pod' : 'pods'}`;
-    if (!old && length > bound.highest + slack)
-      world.violate(noSurplus, `${replica} created pod ${name}. ${outcome}, but needs at most ${bound.highest}.`);
-    if (old && isPodActive(old) && (gone || !isPodActive(pod)) && length < bound.lowest - bound.lost - slack)
-      world.violate(noShortage, `${replica} deleted pod ${name}. ${outcome}, but needs at least ${bound.lowest}.`);
+/** Each round changes one thing, so that two miscounts cannot cancel out. */
+async function podStates({ setUp, round, others, active, scale, deletePod, keepNextPodPending }: Driver) {
+  await setUp(4);
+  const [first, second, third, fourth] = active();
+  await round([], () => others.report(first, 'Running', 'False'));
+  await round([], () => others.report(first, 'Unknown', 'Unknown'));
+  await round([], () => others.report(first, 'Running', 'True'));
+  await round([], () => others.report(second, 'Failed', 'False'));
+  await round([], () => others.report(third, 'Succeeded', 'False'));
+  await round([], () => others.addFinalizer(fourth).then(() => deletePod(fourth)));
+  keepNextPodPending();
+  await round([], () => scale(5));
+  await round([], () => scale(3));
+  for (const pod of active()) await others.addFinalizer(pod);
+  await round([], () => scale(1));
+  await round([], () => scale(0));
+}
+
+async function owners({ world, setUp, round, others, active, create, deleteSet, deletePod }: Driver) {
+  await setUp(2);
+  await round([], () => others.coOwn(pods, active()[1]));
+  await round([], () => deletePod(active()[0], 0));
+  await round([], () => deleteSet().then(() => create('web', 2)));
+  await round([], async () => {
+    await deleteSet();
+    await world.sleep(5000);
+    await create('web', 1, 'web:2');
   });
 }
 
-function problemOf(world: ScenarioRun): string | undefined {
-  for (const name of Object.keys(labelsOf)) {
-    const set = world.mirror.get(replicaSets, name);
-    if (!set) return `ReplicaSet ${name} no longer exists`;
-    const active = activePods(world, set);
-    if (active.length !== set.spec?.replicas)
-      return `ReplicaSet ${name} has spec.replicas ${set.spec?.replicas}, but the number of its active pods is ${active.length}`;
-    const { replicas = 0, readyReplicas = 0 } = set.status ?? {};
-    const ready = active.filter(isPodReady).length;
-    if (replicas !== active.length || readyReplicas !== ready)
-      return `the status of ReplicaSet ${name} has replicas ${replicas} and readyReplicas ${readyReplicas}, instead of ${active.length} and ${ready}`;
-  }
-  return undefined;
-}
-
-async function scenario(world: ScenarioRun): Promise<void> {
-  const { client, mirror, random, faults } = world;
-  const kubelet = world.clientFor('kubelet');
-  const rounds = new Rounds(world);
-  const bounds = new Map<string, Bounds>();
-  checkSafety(world, rounds, bounds);
-  world.on(replicaSets, ({ object: { metadata, spec }, old, gone, replica }) => {
-    if (replica && (gone || metadata.deletionTimestamp || !deepEqual(spec, old?.spec)))
-      world.violate(ownership, `${replica} changed the desired state of ReplicaSet ${metadata.name}.`);
-  });
-  await world.runPods({ succeeds: () => true });
-  const job = { apiVersion: 'batch/v1', kind: 'Job', name: 'migrate', uid: 'migrate', controller: true };
-  await world.clientFor('other').create(pods, {
-    metadata: { name: 'migrate-0', namespace, labels: labelsOf.web, ownerReferences: [job] },
-    spec: podSpec('migrate:1'),
-  });
-  world.replicas.writable = ['pods', 'replicasets', 'replicasets/status'];
-  world.replicas.start();
-
-  async function act(name: string, action: string, number: number): Promise<unknown> {
-    const set = mirror.get(replicaSets, name);
-    const bound = bounds.get(name);
-    if (!set || !bound) return;
-    if (action === 'scale') {
-      const replicas = number === set.spec?.replicas ? (number + 2) % 6 : number;
-      Object.assign(bound, { lowest: Math.min(bound.lowest, replicas), highest: Math.max(bound.highest, replicas) });
-      return client.patch(replicaSets, set.metadata, merge, { spec: { replicas } });
-    }
-    const active = activePods(world, set);
-    const victim = active[number % active.length]?.metadata;
-    if (!victim) return;
-    bound.lost++;
-    if (action === 'delete') return client.delete(pods, victim).catch(ignoreNotFound);
-    const status = { phase: 'Failed', reason: 'Evicted', conditions: [{ type: 'Ready', status: 'False' }] };
-    return kubelet.patch(pods, victim, merge, { status }, { subresource: 'status' }).catch(ignoreNotFound);
-  }
-
-  await rounds.begin();
-  for (const [name, labels] of Object.entries(labelsOf)) {
-    const replicas = name === 'web' ? 2 + randomInt(random, 3) : 1;
-    const template = { metadata: { name: '', labels }, spec: podSpec(`${name}:1`) };
-    bounds.set(name, { lowest: replicas, highest: replicas, lost: 0 });
-    const spec = { replicas, selector: { matchLabels: labels }, template };
-    await client.create(replicaSets, { metadata: { name, namespace }, spec });
-  }
-  await rounds.end(convergence, () => problemOf(world));
-
-  for (let round = 0; round < 2; round++) {
-    for (const { metadata, spec: { replicas = 0 } = {} } of mirror.all(replicaSets))
-      bounds.set(metadata.name, { lowest: replicas, highest: replicas, lost: 0 });
-    await rounds.begin();
-    for (let actions = 1 + randomInt(random, 2); actions > 0; actions--) {
-      faults.nextPhase();
-      const name = pick(random, ['web', 'web', 'web', 'web-canary']);
-      await act(name, pick(random, ['scale', 'scale', 'delete', 'fail']), randomInt(random, 6));
+/** Random actions in quick succession, under random faults. */
+async function randomActions({ world, setUp, round, others, active, scale, deletePod }: Driver) {
+  const { random } = world;
+  const victim = (number: number) => active()[number % active().length];
+  const actions: ((number: number) => Promise<unknown>)[] = [
+    (number) => scale(number),
+    (number) => scale(number, 'web-canary'),
+    (number) => deletePod(victim(number)),
+    (number) => others.report(victim(number), 'Failed', 'False'),
+  ];
+  await setUp(2 + randomInt(random, 2), 'random');
+  for (let count = 0; count < 2; count++)
+    await round('random', async () => {
+      await scale(randomInt(random, 5));
       await world.sleep(pick(random, [10, 500, 4000]));
-    }
-    await rounds.end(convergence, () => problemOf(world));
-  }
+      await pick(random, actions)(randomInt(random, 4));
+    });
 }
 
-const properties = [ownership, noSurplus, noShortage, convergence, quiescence];
-const stage = (id: string, title: string, kinds: number, seeds: number) => ({
-  ...{ id, title, properties, seeds, scenario },
-  faults: faultKinds.slice(0, kinds),
-});
+/** No event follows these failures, so only a retry makes progress. */
+async function failedRequests({ setUp, round, others, active, scale }: Driver) {
+  await setUp(1);
+  await round([failing(creation)], () => scale(2));
+  await round([failing(statusUpdate)], () => others.report(active()[0], 'Running', 'False'));
+  await round([{ kind: 'conflicts', times: 2 }], () => others.report(active()[0], 'Running', 'True'));
+  await round([{ kind: 'failed requests', at: creation, skip: 1 }], () => scale(4));
+  await round([failing(deletion)], () => scale(3));
+}
+
+async function interruptions({ setUp, round, active, scale, deletePod, wake }: Driver) {
+  await setUp(1);
+  await round([{ kind: 'crashes', at: creation }], () => scale(3));
+  await round([{ kind: 'crashes' }], () => deletePod(active()[0], 0));
+  await round([{ kind: 'crashes', at: deletion }], () => scale(1));
+  await round([{ kind: 'lost responses', at: creation, skip: 1 }], () => scale(4));
+  await round([{ kind: 'lost responses', at: deletion }], () => scale(2));
+  await round([{ kind: 'slow responses', at: creation, ms: 20_000 }], () => scale(4).then(() => wake(15_000)));
+}
+
+async function longStalls({ setUp, round, scale, wake }: Driver) {
+  const wakeDuringStall = () => wake(1000, 1000, 1000, 40_000, longStallMs - 50_000, 1000);
+  await setUp(2);
+  await round([stalePods(longStallMs)], () => scale(5).then(wakeDuringStall));
+  await round([stalePods(longStallMs)], () => scale(2).then(wakeDuringStall));
+}
+
+async function partialViews({ world, setUp, round, active, scale, deletePod, wake }: Driver) {
+  const stall = stalePods(30_000);
+  const scaleAndWake = (replicas: number) => scale(replicas).then(() => wake(2000, 20_000));
+  await setUp(1);
+  // The cache shows only the first of two new pods.
+  await round([stalePods(30_000, 1)], () => scaleAndWake(3));
+  // The ReplicaSet is stale, and its pods are not.
+  await round([{ ...stall, at: /WATCH replicasets/ }], () => scale(1).then(() => deletePod(active()[0])));
+  // A reconcile fails between two creations.
+  await round([stall, { kind: 'failed requests', at: creation, skip: 1 }], () => scaleAndWake(3));
+  // The spec changes again, and the other ReplicaSet is reconciled, while a creation is unobserved.
+  await round([stall], async () => {
+    await scale(4);
+    await world.sleep(2000);
+    await scale(0, 'web-canary');
+    await scaleAndWake(5);
+  });
+  // A pod is removed before its creation returns, so no reconcile finds it in the cache.
+  await round([{ kind: 'slow responses', at: creation, ms: 5000 }], async () => {
+    await scale(6);
+    await world.until(() => active().length === 6, 30_000);
+    await deletePod(active()[5], 0);
+  });
+}
+
+async function races({ world, setUp, round, others, web, scale }: Driver) {
+  // Both replicas decide from the same state.
+  const race = (replicas: number) =>
+    round([secondReplica], () => {
+      const slowLists: DirectedFault = { kind: 'slow responses', at: /GET pods/, times: 2, ms: 1000 };
+      world.faults.nextPhase([slowLists, { ...stalePods(3000), times: 2 }]);
+      return scale(replicas);
+    });
+  await setUp(7);
+  for (const replicas of [4, 2, 1, 3]) await race(replicas);
+  await round([], () => others.addCondition(web()).then(() => scale(2)));
+}
 
 export const replicaSet: Assignment = {
-  stages: [
-    stage('reconcile', 'Keep the number of pods', 0, 6),
-    stage('errors', 'Errors and crashes', 4, 12),
-    stage('stale-caches', 'Stale caches', 5, 12),
-    stage('two-replicas', 'Two active replicas', 6, 12),
-  ],
+  stages: stagesFrom(properties, startReplicaSetDriver, [
+    {
+      id: 'reconcile',
+      title: 'Keep the number of pods',
+      faults: [],
+      cases: [scaling, podStates, owners, randomActions],
+    },
+    {
+      id: 'errors',
+      title: 'Errors and crashes',
+      faults: [...errorKinds],
+      cases: [failedRequests, interruptions, randomActions],
+    },
+    { id: 'stale-caches', title: 'Stale caches', faults: ['stale caches'], cases: [longStalls, partialViews] },
+    { id: 'two-replicas', title: 'Two active replicas', faults: ['a second replica'], cases: [races] },
+  ]),
 };

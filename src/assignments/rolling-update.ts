@@ -1,198 +1,175 @@
-// Assignment: a Deployment controller that replaces pods within maxSurge and maxUnavailable. The built-in ReplicaSet
-// controller runs the ReplicaSets that it writes.
+// Assignment: a Deployment controller that replaces pods within maxSurge and maxUnavailable. These are its test cases;
+// workloads/rollout-checker.ts has the properties.
 
-import type { PodTemplateSpec, ReplicaSet } from '../api/generated/types.ts';
-import {
-  deployments,
-  getControllerOf,
-  InformerFactory,
-  isControlledBy,
-  newController,
-  newEventRecorder,
-  pods,
-  RestClient,
-  replicaSets,
-} from '../client/index.ts';
-import { defaultConfig } from '../controllers/config.ts';
-import { initReplicaSetController } from '../controllers/replicaset/replicaset-controller.ts';
-import { isPodReady } from '../controllers/shared/pods.ts';
+import type { ReplicaSet } from '../api/generated/types.ts';
+import { pods, replicaSets } from '../client/index.ts';
 import { pick } from '../env/random.ts';
-import { deepEqual } from '../lib/deep-equal.ts';
-import { type Assignment, liveness, safety } from './assignment.ts';
-import { faultKinds } from './faults.ts';
-import { quiescence, Rounds } from './rounds.ts';
-import { managerToken, url } from './simulation/server.ts';
-import type { ScenarioRun } from './world.ts';
+import type { Assignment } from './assignment.ts';
+import type { DirectedFault } from './faults.ts';
+import { disagreementMs, properties } from './workloads/rollout-checker.ts';
+import { broken, type RolloutDriver as Driver, type Strategy, startRolloutDriver } from './workloads/rollout-driver.ts';
+import { errorKinds, failing, longStallMs, secondReplica, stagesFrom } from './workloads/stages.ts';
 
-const revisions = safety(
-  'revisions',
-  'The program writes only ReplicaSets that the Deployment controls, each with one of its pod templates, and never two for the same template.',
-);
-const surge = safety(
-  'max-surge',
-  "No write raises the sum of the ReplicaSets' spec.replicas above replicas + maxSurge. With two replicas, the 10 s after a template change are exempt.",
-);
-const availability = safety(
-  'max-unavailable',
-  'No write lowers the number of available pods below replicas - maxUnavailable. The same exemption applies.',
-);
-const completion = liveness(
-  'completion',
-  'Within 120 s after the faults end, all pods have the latest template and are ready, and the other ReplicaSets are scaled to 0 or deleted.',
-);
+const [v1, v2, v3] = [{ image: 'api:1' }, { image: 'api:2' }, { image: 'api:3' }];
+/** Long enough for a rollout to get as far as it can. */
+const settleMs = 25_000;
+const anyWrite = /(POST|PUT|PATCH) replicasets/;
+const writeTo = (set: ReplicaSet | undefined) => new RegExp(`replicasets/${set?.metadata.name}$`);
 
-/** Longer than a stale cache lasts, during which two replicas may work towards different templates. */
-const disagreementMs = 10_000;
-const metadata = { name: 'api', namespace: 'default' };
-const labels = { app: 'api' };
-
-/** `most` and `least` are the bounds that follow: maxSurge rounds up, and maxUnavailable down. */
-const strategies = [
-  { replicas: 3, maxSurge: 1, maxUnavailable: 0, most: 4, least: 3 },
-  { replicas: 3, maxSurge: 0, maxUnavailable: 1, most: 3, least: 2 },
-  { replicas: 4, maxSurge: 2, maxUnavailable: 1, most: 6, least: 3 },
-  { replicas: 3, maxSurge: '25%', maxUnavailable: '25%', most: 4, least: 3 },
-  { replicas: 3, maxSurge: '10%', maxUnavailable: '50%', most: 4, least: 2 },
-];
-
-const version = (image: string, level = 'info') => [{ name: 'api', image, env: [{ name: 'LOG_LEVEL', value: level }] }];
-const [v1, v2, v3, broken] = [version('api:1'), version('api:2'), version('api:3'), version('api:broken')];
-const updates = [[v2], [version('api:1', 'debug')]];
-const interruptedUpdates = [[v2], [v2, v3], [v2, v1], [broken, v3], [broken, v1]];
-
-function versionOf(template: PodTemplateSpec | undefined): string {
-  const { image, env } = template?.spec?.containers[0] ?? {};
-  return `${image} with LOG_LEVEL=${env?.[0]?.value}`;
+async function slowPods({ setUp, round, update, hold, delayStatus, others, current }: Driver) {
+  await setUp([3, 1, 0]);
+  await others.coOwn(replicaSets, current());
+  delayStatus();
+  hold(v2, { free: 1, ms: 90_000 });
+  await round([], () => update(v2, 90_000));
 }
 
-const desired = (set: ReplicaSet | undefined) => set?.spec?.replicas ?? 0;
-const readyPods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
-  mirror
-    .all(pods)
-    .filter((pod) => isControlledBy(pod.metadata, set) && isPodReady(pod) && !pod.metadata.deletionTimestamp).length;
-
-function runReplicaSetController(world: ScenarioRun): void {
-  const wire = world.wire('component');
-  const life = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
-  const fetch = (input: string, init?: RequestInit) => wire.fetch(life, input, init);
-  const env = world.env(life.name, fetch);
-  const client = new RestClient({ fetch, server: url, token: managerToken, userAgent: 'kube-controller-manager' });
-  const informers = new InformerFactory(env, client);
-  const controller = initReplicaSetController({
-    ...{ env, client, informers, config: defaultConfig },
-    recorder: (component) => newEventRecorder(env, client, { component }),
-    controller: (name, options) => newController({ ...options, env, name }),
-    onError: () => () => {},
-  });
-  informers.start(world.ended);
-  void informers.waitForCacheSync(world.ended).then(() => controller.run(world.ended));
+/** Progress needs maxUnavailable, which is 1.5 before rounding. The old pods never finish terminating. */
+async function withoutSurge({ world, setUp, round, update, delayStatus, others }: Driver) {
+  await setUp([3, 0, '50%']);
+  for (const pod of world.mirror.all(pods)) await others.addFinalizer(pod);
+  delayStatus();
+  await round([], () => update({ level: 'debug' }));
 }
 
-function checkRevisions(world: ScenarioRun): void {
-  const versions = new Set<string>();
-  world.on(deployments, ({ object, old, gone, replica }) => {
-    if (!replica) versions.add(versionOf(object.spec?.template));
-    else if (gone || !deepEqual(object.spec, old?.spec))
-      world.violate(revisions, `${replica} changed the desired state of Deployment ${object.metadata.name}.`);
-  });
-  world.on(replicaSets, ({ object: set, old, gone, replica }) => {
-    if (!replica || gone) return;
-    const setVersion = versionOf(set.spec?.template);
-    const fail = (problem: string) =>
-      world.violate(revisions, `${replica} wrote ReplicaSet ${set.metadata.name} for ${setVersion}, ${problem}.`);
-    const duplicate = world.mirror
-      .all(replicaSets)
-      .find((each) => each !== set && versionOf(each.spec?.template) === setVersion);
-    if (getControllerOf(set.metadata)?.uid !== world.mirror.get(deployments, metadata.name)?.metadata.uid)
-      fail('without the Deployment as the controller in its ownerReferences');
-    if (!versions.has(setVersion)) fail('which the Deployment never specified');
-    if (old && versionOf(old.spec?.template) !== setVersion) fail('by changing its template, which replaces no pods');
-    if (duplicate) fail(`although ${duplicate.metadata.name} has the same template`);
+/** Progress needs maxSurge, which is 0.1 before rounding. No container changes. */
+async function smallChanges({ addForeignSet, setUp, round, rounds, update, others, current }: Driver) {
+  await addForeignSet();
+  await setUp([1, '10%', '99%']);
+  await round([], () => update({ checksum: '9b2e' }));
+  await round([], () => update({ checksum: '9b2e', team: 'checkout' }));
+  await rounds.idle(() => others.annotate(replicaSets, current()));
+}
+
+/** The percentages need no rounding. */
+async function autoscaled({ setUp, round, update, scale }: Driver) {
+  await setUp([0, '50%', '25%']);
+  await round([], () => scale(4));
+  await round([], () => update({ graceSeconds: 10 }));
+}
+
+/** maxSurge exceeds replicas. */
+async function owners({ world, round, create, deleteDeployment }: Driver) {
+  const strategy: Strategy = [1, 2, 0];
+  await round([], () => Promise.all([create(strategy), create(strategy, v1, 'api-canary')]));
+  await round([], async () => {
+    await deleteDeployment();
+    await world.sleep(5000);
+    await create(strategy, v2);
   });
 }
 
-function checkBounds(world: ScenarioRun, strategy: (typeof strategies)[number], isExempt: () => boolean): void {
-  const { replicas, maxSurge, maxUnavailable, most, least } = strategy;
-  world.on(replicaSets, ({ object: set, old, gone, replica }) => {
-    if (!replica || isExempt()) return;
-    const [from, to] = [desired(old), gone ? 0 : desired(set)];
-    const sets = world.mirror.all(replicaSets);
-    const scaled = `${replica} scaled ReplicaSet ${set.metadata.name} from ${from} to ${to}`;
-    const total = sets.reduce((sum, each) => sum + desired(each), 0);
-    if (to > from && total > most) {
-      const limit = `${replicas} replicas with maxSurge ${maxSurge} allow ${most}`;
-      world.violate(surge, `${scaled}. The ReplicaSets now request ${total} pods, but ${limit}.`);
-    }
-    // A ready pod beyond spec.replicas is about to be deleted.
-    const available = sets.reduce((sum, each) => sum + Math.min(desired(each), readyPods(world, each)), 0);
-    if (to < Math.min(from, readyPods(world, set)) && available < least) {
-      const limit = `${replicas} replicas with maxUnavailable ${maxUnavailable} require ${least}`;
-      world.violate(availability, `${scaled}. That leaves ${available} available, but ${limit}.`);
-    }
+/** Two old ReplicaSets have available pods, and one also has a Pending pod. */
+async function rollover({ setUp, round, update, hold, delayStatus }: Driver) {
+  await setUp([3, 1, 0]);
+  hold(v2, { free: 1 });
+  delayStatus();
+  await round([], () => update(v2, settleMs).then(() => update(v3)));
+}
+
+async function rollbacks({ setUp, round, update, hold }: Driver) {
+  await setUp([2, '0%', '50%']);
+  await round([], () => update(broken, 90_000).then(() => update(v2)));
+  hold(v3, { free: 1 });
+  await round([], () => update(v3, settleMs).then(() => update(v1)));
+}
+
+/** The rollback finds its ReplicaSet complete. The next rollout starts with too few available pods. */
+async function unhealthyPods({ world, setUp, round, update, others }: Driver) {
+  await setUp([3, 1, 0]);
+  const [first, second, third] = world.mirror.all(pods);
+  await round([], () => update(broken, settleMs).then(() => update(v1)));
+  await round([], async () => {
+    await others.report(first, 'Running', 'False');
+    await others.report(second, 'Unknown', 'Unknown');
+    await others.report(third, 'Failed', 'False');
+    await world.sleep(settleMs);
+    await update(v2);
   });
 }
 
-function problemOf(world: ScenarioRun, replicas: number): string | undefined {
-  const latest = versionOf(world.mirror.get(deployments, metadata.name)?.spec?.template);
-  const sets = world.mirror.all(replicaSets);
-  const current = sets.find(({ spec }) => versionOf(spec?.template) === latest);
-  if (!current) return `there is no ReplicaSet for ${latest}`;
-  const isDone = sets.every((set) => desired(set) === (set === current ? replicas : 0));
-  if (isDone && readyPods(world, current) === replicas) return undefined;
-  const states = sets.map(
-    (set) =>
-      `${set.metadata.name} (${set === current ? 'latest' : 'old'}) has spec.replicas ${desired(set)} and ${readyPods(world, set)} ready`,
-  );
-  return `the rollout to ${replicas} pods of ${latest} is incomplete: ${states.join('; ')}`;
+/** The template changes while the cache lacks the program's last write: first a create, then an update. */
+async function longStalls({ world, setUp, round, update, wake }: Driver) {
+  await setUp([1, 1, 0]);
+  for (const [from, to] of [
+    [v2, v3],
+    [v1, v2],
+  ] as const)
+    await round([{ kind: 'stale caches', at: /WATCH replicasets/, ms: longStallMs }], async () => {
+      await update(from, longStallMs - 20_000);
+      await wake();
+      await world.sleep(1000);
+      await update(to);
+    });
 }
 
-async function scenario(world: ScenarioRun, plans: (typeof v1)[][]): Promise<void> {
-  const { client, random, faults } = world;
-  // Consecutive seeds cover all combinations.
-  const { seed } = world.simulation;
-  const strategy = strategies[seed % strategies.length] as (typeof strategies)[number];
-  const plan = plans[(seed + Math.floor(seed / strategies.length)) % plans.length] ?? [];
-  const { replicas, maxSurge, maxUnavailable } = strategy;
-  const rounds = new Rounds(world);
-  let changedAt = 0;
-  const isExempt = () => rounds.count('a second replica') > 0 && world.elapsed() - changedAt < disagreementMs;
-  checkRevisions(world);
-  checkBounds(world, strategy, isExempt);
-  await world.runPods({ succeeds: ({ spec }) => spec.containers[0]?.image !== 'api:broken', startMs: 8000 });
-  runReplicaSetController(world);
-  world.replicas.writable = ['replicasets', 'deployments', 'deployments/status'];
-  world.replicas.start();
-
-  await rounds.begin();
-  const template = { metadata: { name: '', labels }, spec: { automountServiceAccountToken: false, containers: v1 } };
-  const rollingUpdate = { maxSurge, maxUnavailable };
-  const spec = { replicas, selector: { matchLabels: labels }, strategy: { rollingUpdate }, template };
-  await client.create(deployments, { metadata, spec });
-  await rounds.end(completion, () => problemOf(world, replicas));
-
-  await rounds.begin();
-  for (const containers of plan) {
-    faults.nextPhase();
-    changedAt = world.elapsed();
-    const patch = { spec: { template: { spec: { containers } } } };
-    await client.patch(deployments, metadata, 'application/merge-patch+json', patch);
-    await world.sleep(pick(random, [1000, 3000, 12_000]));
-  }
-  await rounds.end(completion, () => problemOf(world, replicas));
+/** A create, a scale-down and a scale-up fail. No event follows, so only a retry makes progress. */
+async function failedRequests({ setUp, round, update, current }: Driver) {
+  await setUp([1, 0, 1], [failing(anyWrite)]);
+  const script = [failing(writeTo(current()))];
+  await round(script, () => update(v2));
+  await round(script, () => update(v1));
 }
 
-const properties = [revisions, surge, availability, completion, quiescence];
-const stage = (id: string, title: string, kinds: number, seeds: number, plans = interruptedUpdates) => ({
-  ...{ id, title, properties, seeds },
-  faults: faultKinds.slice(0, kinds),
-  scenario: (world: ScenarioRun) => scenario(world, plans),
-});
+async function interruptions({ setUp, round, update }: Driver) {
+  await setUp([2, 1, 0], [{ kind: 'slow responses', at: anyWrite, ms: 20_000 }]);
+  const lost: DirectedFault = { kind: 'lost responses', at: anyWrite, times: 3 };
+  await round([lost, { kind: 'conflicts', at: anyWrite }], () => update(v2, settleMs));
+  await round([{ kind: 'crashes', at: anyWrite, times: 4 }], () => update(v1, settleMs));
+}
+
+/** Two changes at a random interval, under random faults. */
+async function randomUpdates({ world: { random }, setUp, round, update }: Driver) {
+  await setUp([3, pick(random, [1, 2]), pick(random, [0, 1])], 'random');
+  await round('random', async () => {
+    await update(pick(random, [v2, broken]), pick(random, [1000, 3000, 12_000]));
+    await update(pick(random, [v1, v3]));
+  });
+}
+
+/** Both replicas create the ReplicaSet, and after the exemption choose between two old ones, from the same state. */
+async function races({ world, setUp, round, update, hold }: Driver) {
+  await setUp([4, 1, 0]);
+  hold(v2, { free: 2 });
+  await round([secondReplica], async () => {
+    await update(v2, settleMs);
+    world.faults.nextPhase([{ kind: 'slow responses', at: /GET replicasets/, times: 2, ms: 1000 }]);
+    hold(v3, { ms: disagreementMs });
+    await update(v3, disagreementMs);
+  });
+}
+
+/** One replica acts on what it read several steps ago, which only a conditional write makes harmless. */
+async function slowReplica({ world, setUp, round, update, hold }: Driver) {
+  await setUp([3, 1, 0]);
+  hold(v2, { ms: disagreementMs + 1000 });
+  await round([secondReplica], async () => {
+    await update(v2, disagreementMs);
+    world.faults.nextPhase([{ kind: 'slow responses', at: /GET replicasets$/, ms: 20_000 }]);
+    await world.sleep(settleMs);
+  });
+}
 
 export const rollingUpdate: Assignment = {
-  stages: [
-    stage('rollout', 'Roll out within the bounds', 0, 5, updates),
-    stage('rollover', 'Interrupted and failing rollouts', 0, 10),
-    stage('faults', 'Errors, crashes and stale caches', 5, 15),
-    stage('two-replicas', 'Two active replicas', 6, 10),
-  ],
+  stages: stagesFrom(properties, startRolloutDriver, [
+    {
+      id: 'rollout',
+      title: 'Roll out within the bounds',
+      faults: [],
+      cases: [slowPods, withoutSurge, smallChanges, autoscaled, owners],
+    },
+    {
+      id: 'rollover',
+      title: 'Interrupted and failing rollouts',
+      faults: [],
+      cases: [rollover, rollbacks, unhealthyPods],
+    },
+    {
+      id: 'faults',
+      title: 'Errors, crashes and stale caches',
+      faults: [...errorKinds, 'stale caches'],
+      cases: [longStalls, failedRequests, interruptions, randomUpdates],
+    },
+    { id: 'two-replicas', title: 'Two active replicas', faults: ['a second replica'], cases: [races, slowReplica] },
+  ]),
 };

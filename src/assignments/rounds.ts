@@ -1,14 +1,18 @@
 // Structures a scenario as rounds: the user acts while faults occur, the faults end, and the cluster must come to rest.
 
+import type { KubernetesObject } from '../client/index.ts';
 import { liveness } from './assignment.ts';
+import type { DirectedFault } from './faults.ts';
 import type { Culprit, Property } from './protocol.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** Faults continue for this long after the user's last action. */
 const faultMs = 10_000;
 const deadlineMs = 120_000;
-/** Longer than a restart or a stale cache lasts. */
+/** Longer than a restart or a random stall lasts. */
 const quietMs = 20_000;
+const idleMs = 100_000;
+const [firstReplica, secondReplica] = ['replica-1', 'replica-2'];
 
 export const quiescence = liveness(
   'quiescence',
@@ -20,13 +24,13 @@ export type Problem = Culprit & { message: string };
 
 export class Rounds {
   readonly #world: ScenarioRun;
-  #lastWrite = { time: 0, what: '' };
+  #lastWrite: { time: number; object?: KubernetesObject } = { time: 0 };
   #firstFault = 0;
 
   constructor(world: ScenarioRun) {
     this.#world = world;
     world.on('all', ({ object, replica }) => {
-      if (replica) this.#lastWrite = { time: world.elapsed(), what: `${object.kind} ${object.metadata.name}` };
+      if (replica) this.#lastWrite = { time: world.elapsed(), object };
     });
   }
 
@@ -36,17 +40,17 @@ export class Rounds {
   }
 
   /** Starts a round, possibly with a crash or with a second replica that stays until the round ends. */
-  async begin(): Promise<void> {
+  async begin(script?: readonly DirectedFault[]): Promise<void> {
     const { faults, replicas } = this.#world;
     this.#firstFault = faults.injected.length;
     replicas.lastError = undefined;
-    faults.nextPhase();
+    faults.nextPhase(script);
     const crash = faults.draw('crashes', 'start', 0.2);
-    crash?.report('replica-1', 'crashes');
-    if (crash) replicas.get('replica-1')?.die();
+    crash?.report(firstReplica, 'crashes');
+    if (crash) replicas.get(firstReplica)?.die();
     const second = faults.draw('a second replica', 'start', 0.5);
-    second?.report('replica-2', 'becomes active beside replica-1');
-    if (second) replicas.start('replica-2');
+    second?.report(secondReplica, `becomes active beside ${firstReplica}`);
+    if (second) replicas.start(secondReplica);
     await this.#world.sleep(500);
   }
 
@@ -58,6 +62,7 @@ export class Rounds {
     const world = this.#world;
     await world.sleep(faultMs);
     world.faults.stop();
+    if (world.faults.endsAt > world.elapsed()) await world.sleep(world.faults.endsAt - world.elapsed());
     const quietSince = world.elapsed();
     const isQuiet = () => world.elapsed() - Math.max(quietSince, this.#lastWrite.time) >= quietMs;
     while (!isQuiet() || problem()) {
@@ -69,12 +74,29 @@ export class Rounds {
         const hint = lastError ? ` The program's last uncaught error: ${lastError}` : '';
         return world.violate(property, `After ${deadlineMs / 1000} s without faults, ${message}.${hint}`, culprit);
       }
-      if (waited > deadlineMs + quietMs) {
-        const message = `The desired state is reached, but the program still changes ${this.#lastWrite.what}.`;
-        return world.violate(quiescence, message);
-      }
+      if (waited > deadlineMs + quietMs) return this.#violateQuiescence();
       await world.sleep(5000);
     }
-    world.replicas.stop('replica-2');
+    world.replicas.stop(secondReplica);
+  }
+
+  /**
+   * Finds writes that `end` misses, because they follow a slow timer or each reconcile. `wake` causes a reconcile that
+   * has nothing to do. A late cleanup is tolerated.
+   */
+  async idle(wake: () => Promise<unknown>): Promise<void> {
+    for (let period = 0; period < 3; period++) {
+      const before = this.#lastWrite;
+      await wake();
+      await this.#world.sleep(idleMs);
+      if (this.#lastWrite === before) return;
+    }
+    this.#violateQuiescence();
+  }
+
+  #violateQuiescence(): void {
+    const { object } = this.#lastWrite;
+    const message = `The program still changes ${object?.kind} ${object?.metadata.name}, although the desired state is reached.`;
+    this.#world.violate(quiescence, message, { object, field: 'metadata.resourceVersion' });
   }
 }

@@ -35,6 +35,8 @@ export interface PodBehaviour {
   succeeds(pod: Pod): boolean;
   /** The longest time from binding to readiness, in ms. */
   startMs?: number;
+  /** Called for each new pod, which stays unscheduled until the returned promise has resolved. */
+  hold?(pod: Pod): Promise<unknown> | undefined;
 }
 
 const merge = 'application/merge-patch+json';
@@ -44,7 +46,7 @@ const requiredNode = ({ spec }: Pod) =>
   spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms[0]?.matchFields?.[0]
     ?.values?.[0];
 
-export function playNodes(stage: Cluster, { succeeds, startMs = 3000 }: PodBehaviour): void {
+export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: PodBehaviour): void {
   const { client, scheduler = client, mirror, random, wait, until, simulation } = stage;
   /** The disks of each pod that has or waits for some, by its uid. */
   const mounted = new Map<string, { node: string; disks: string[] }>();
@@ -84,7 +86,7 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000 }: PodBehav
   }
 
   async function run(pod: Pod): Promise<void> {
-    await wait(200);
+    await (hold?.(pod) ?? wait(200));
     await until(() => !isWanted(pod) || !disksOf(pod).includes(undefined));
     const node = requiredNode(pod) ?? pick(random, mirror.all(nodes)).metadata.name;
     if (!isWanted(pod) || !mirror.get(nodes, node)) return;

@@ -15,10 +15,11 @@ export type WriteFault = 'kill before' | 'kill after' | 'refuse' | 'lose the ans
 /** Decides the fault, if any, of each write and each watch event. */
 export interface FaultPolicy {
   write(incarnation: Incarnation, method: string, path: string): WriteFault | undefined | Promise<undefined>;
+  /** An outage is a stall that also holds up the watches with which the client reconnects. */
   watch(
     incarnation: Incarnation,
     path: string,
-  ): { fault: 'stall' | 'repeat' | 'break' | 'expire'; lag: number } | undefined;
+  ): { fault: 'stall' | 'outage' | 'repeat' | 'break' | 'expire'; lag: number } | undefined;
 }
 
 type Handler = (request: Request, incarnation: Incarnation) => Promise<Response>;
@@ -44,6 +45,7 @@ export class Wire {
   readonly #random: Random;
   readonly #handle: Handler;
   readonly #faults: FaultPolicy | undefined;
+  readonly #outages: { incarnation: Incarnation; path: string; until: number }[] = [];
 
   constructor(simulation: Simulation, random: Random, handle: Handler, faults?: FaultPolicy) {
     this.#simulation = simulation;
@@ -93,7 +95,7 @@ export class Wire {
   }
 
   #watch(incarnation: Incarnation, path: string, source: PushSource): ReadableStream<Uint8Array> {
-    let due = 0;
+    let due = this.#outages.findLast((each) => each.incarnation === incarnation && each.path === path)?.until ?? 0;
     let open = true;
     let read = true;
     const later = (lag: number, work: () => void) => {
@@ -111,6 +113,7 @@ export class Wire {
           if (!incarnation.alive) close();
           if (!open) return true;
           const { fault, lag = 2 } = this.#faults?.watch(incarnation, path) ?? {};
+          if (fault === 'outage') this.#outages.push({ incarnation, path, until: this.#simulation.now() + lag });
           if (fault === 'break' || fault === 'expire') close();
           if (fault === 'break') later(lag, () => reader.error(new TypeError('connection lost')));
           else later(lag, () => reader.enqueue(fault === 'expire' ? expired : piece));

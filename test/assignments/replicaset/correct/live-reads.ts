@@ -1,8 +1,9 @@
-// Keeps no state: every reconcile lists the pods from the API server.
+// Keeps no state: every reconcile lists the pods from the API server, which sorts them by name.
 
 import { controller, type KubeObject } from 'drydock';
 
-const isActive = (pod: KubeObject) => !pod.metadata.deletionTimestamp && pod.status.phase !== 'Failed';
+const isActive = (pod: KubeObject) =>
+  !pod.metadata.deletionTimestamp && pod.status.phase !== 'Failed' && pod.status.phase !== 'Succeeded';
 const isReady = (pod: KubeObject) =>
   pod.status.conditions?.some((each: KubeObject) => each.type === 'Ready' && each.status === 'True');
 
@@ -12,20 +13,15 @@ controller({
   owns: ['Pod'],
   async reconcile(set, api) {
     if (!set) return;
-    const all = await api.list('Pod', { namespace: set.metadata.namespace, labels: set.spec.selector.matchLabels });
-    const own = all.filter((pod) => pod.metadata.ownerReferences?.[0]?.uid === set.metadata.uid);
+    const { name, uid } = set.metadata;
+    const all = await api.list('Pod');
+    const own = all.filter((pod) => pod.metadata.ownerReferences?.some((owner: KubeObject) => owner.uid === uid));
     const pods = own.filter(isActive);
     const { metadata, spec } = set.spec.template;
-    for (let count = pods.length; count < set.spec.replicas; count++) {
-      const generateName = `${set.metadata.name}-`;
-      await api.create(
-        { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, generateName }, spec },
-        { owner: set },
-      );
-    }
+    const draft = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, generateName: `${name}-` }, spec };
+    for (let count = pods.length; count < set.spec.replicas; count++) await api.create(draft, { owner: set });
     for (const pod of pods.slice(set.spec.replicas)) await api.delete(pod);
-    const status = { replicas: pods.length, readyReplicas: pods.filter(isReady).length };
-    if (set.status.replicas !== status.replicas || (set.status.readyReplicas ?? 0) !== status.readyReplicas)
-      await api.updateStatus({ ...set, status });
+    const status = { ...set.status, replicas: pods.length, readyReplicas: pods.filter(isReady).length };
+    await api.updateStatus({ ...set, status });
   },
 });

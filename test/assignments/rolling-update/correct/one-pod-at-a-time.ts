@@ -11,6 +11,9 @@ function hash(template: unknown): string {
   return sum.toString(36);
 }
 
+const ownedBy = (owner: KubeObject) => (object: KubeObject) =>
+  object.metadata.ownerReferences?.some((each: KubeObject) => each.uid === owner.metadata.uid);
+
 const isServing = (pod: KubeObject) =>
   !pod.metadata.deletionTimestamp &&
   pod.status.conditions?.some((each: KubeObject) => each.type === 'Ready' && each.status === 'True');
@@ -18,16 +21,15 @@ const isServing = (pod: KubeObject) =>
 controller({
   name: 'rollout',
   watches: 'Deployment',
-  async reconcile(cached, api) {
-    const deployment = cached && (await api.get('Deployment', cached.metadata.name));
+  async reconcile(deployment, api) {
     if (!deployment) return;
     const again = { afterSeconds: 2 };
     const { replicas, template, selector, strategy } = deployment.spec;
     const name = `${deployment.metadata.name}-${hash(template)}`;
-    const sets = await api.list('ReplicaSet');
+    const sets = (await api.list('ReplicaSet')).filter(ownedBy(deployment));
     const current = sets.find((set) => set.metadata.name === name);
     if (!current) {
-      const spec = { replicas: sets.length === 0 ? replicas : 0, selector, template };
+      const spec = { replicas: 0, selector, template };
       await api.create({ apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name }, spec }, { owner: deployment });
       return again;
     }
@@ -39,13 +41,12 @@ controller({
     const old = sets.filter((set) => set !== current);
     if (old.length === 0) return;
     const pods = (await api.list('Pod')).filter(isServing);
-    const serving = ({ metadata, spec }: KubeObject) =>
-      Math.min(spec.replicas, pods.filter((pod) => pod.metadata.ownerReferences[0].uid === metadata.uid).length);
+    const serving = (set: KubeObject) => Math.min(set.spec.replicas, pods.filter(ownedBy(set)).length);
     const least = replicas - resolve(strategy.rollingUpdate.maxUnavailable, replicas, Math.floor);
     const spare = sets.reduce((sum, set) => sum + serving(set), 0) > least;
     const victim = old.find((set) => serving(set) < set.spec.replicas) ?? old.find((set) => spare && serving(set) > 0);
     if (victim) return step(victim, -1);
-    const empty = old.find((set) => set.spec.replicas === 0 && set.status.replicas === 0);
+    const empty = old.find((set) => set.spec.replicas === 0);
     if (empty) await api.delete(empty, { preconditions: { resourceVersion: empty.metadata.resourceVersion } });
     return again;
   },

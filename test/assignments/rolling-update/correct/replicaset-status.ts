@@ -1,4 +1,4 @@
-// Upstream's design, on live reads: scales the new ReplicaSet up, and then the old ones down, going by their status.
+// On live reads, scales the new ReplicaSet up, and then the old ones down, going by their status.
 
 import { controller, type KubeObject } from 'drydock';
 
@@ -19,27 +19,20 @@ controller({
   owns: ['ReplicaSet'],
   async reconcile(deployment, api) {
     if (!deployment) return;
-    const { replicas, template, strategy } = deployment.spec;
+    const { replicas, selector, template, strategy } = deployment.spec;
+    const { uid } = deployment.metadata;
     const most = replicas + resolve(strategy.rollingUpdate.maxSurge, replicas, Math.ceil);
     const least = replicas - resolve(strategy.rollingUpdate.maxUnavailable, replicas, Math.floor);
     const scale = (set: KubeObject, to: number) => api.update({ ...set, spec: { ...set.spec, replicas: to } });
-    const revision = hash(template);
-    const name = `${deployment.metadata.name}-${revision}`;
-    const sets = await api.list('ReplicaSet', { namespace: deployment.metadata.namespace });
-    const current = sets.find((set) => set.metadata.labels?.revision === revision);
-    const room = Math.max(0, most - sets.reduce((sum, set) => sum + set.spec.replicas, 0));
-    const target = Math.min(replicas, (current?.spec.replicas ?? 0) + room);
+    const name = `${deployment.metadata.name}-${hash(template)}`;
+    const all = await api.list('ReplicaSet');
+    const sets = all.filter((set) => set.metadata.ownerReferences?.some((owner: KubeObject) => owner.uid === uid));
+    const current = sets.find((set) => set.metadata.name === name);
+    const total = sets.reduce((sum, set) => sum + set.spec.replicas, 0);
+    const target = Math.min(replicas, (current?.spec.replicas ?? 0) + Math.max(0, most - total));
     if (!current) {
-      const labels = { ...template.metadata.labels, revision };
-      const spec = {
-        replicas: target,
-        selector: { matchLabels: labels },
-        template: { ...template, metadata: { labels } },
-      };
-      await api.create(
-        { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name, labels }, spec },
-        { owner: deployment },
-      );
+      const spec = { replicas: target, selector, template };
+      await api.create({ apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name }, spec }, { owner: deployment });
       return;
     }
     if (target > current.spec.replicas) await scale(current, target);

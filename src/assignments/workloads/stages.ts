@@ -1,0 +1,50 @@
+// Builds the stages of the ReplicaSet and rolling update assignments from test cases.
+//
+// Invariant: a stage has one seed for each case, so any run of consecutive seeds plays every case.
+
+import type { Stage } from '../assignment.ts';
+import { responseDelay } from '../fault-policy.ts';
+import type { DirectedFault } from '../faults.ts';
+import type { Property } from '../protocol.ts';
+import type { ScenarioRun } from '../world.ts';
+
+export type Case<Driver> = (driver: Driver) => Promise<void>;
+
+/** What a stage adds to the previous one. */
+interface Addition<Driver> {
+  id: string;
+  title: string;
+  faults: DirectedFault['kind'][];
+  cases: Case<Driver>[];
+}
+
+/** Longer than the liveness deadline, so a program that sleeps through it fails the other rounds. */
+export const longStallMs = 200_000;
+
+export const errorKinds = ['failed requests', 'lost responses', 'slow responses', 'conflicts', 'crashes'] as const;
+export const secondReplica: DirectedFault = { kind: 'a second replica' };
+/** Outlasts a short retry loop, and the reconciles that other events cause. */
+export const failing = (at: RegExp): DirectedFault => ({ kind: 'failed requests', at, times: 8 });
+
+export function stagesFrom<Driver>(
+  properties: Property[],
+  start: (world: ScenarioRun) => Promise<Driver>,
+  additions: Addition<Driver>[],
+): Stage[] {
+  return additions.map(({ id, title }, index) => {
+    const included = additions.slice(0, index + 1);
+    // The stage's own cases are the likeliest to fail, so the default run starts with them.
+    const cases = included.toReversed().flatMap((each) => each.cases);
+    async function scenario(world: ScenarioRun): Promise<void> {
+      world.replicas.delayResponse = (...request) => {
+        const ms = responseDelay(world.faults, ...request);
+        return ms === undefined ? undefined : world.sleep(ms);
+      };
+      const play = cases.at((world.simulation.seed - 1) % cases.length) as Case<Driver>;
+      await play(await start(world));
+    }
+    const faults = included.flatMap((each) => each.faults);
+    // The budget lets a program poll once a second.
+    return { id, title, properties, faults, seeds: cases.length, budget: index < 2 ? 2 : 3, scenario };
+  });
+}
