@@ -66,7 +66,7 @@ export default defineConfig({
     sequence: { sequencer: ModuleResetsLast },
     globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [
-      nodeProject('unit', ['{src,scripts,test/compatibility}/**/*.test.ts'], {
+      nodeProject('unit', ['{src,scripts,test/assignments,test/compatibility}/**/*.test.ts'], {
         exclude: ['**/*.{browser,integration}.test.ts'],
       }),
       nodeProject('integration', ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts']),
