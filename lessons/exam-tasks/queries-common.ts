@@ -1,12 +1,17 @@
 // Queries and assertions for marking criteria. Inside `criterion`, the first one that fails ends the check, and its
 // message states what was found. Objects are in the task's namespace.
 
+import { setDefaults } from '../../src/api/defaulting/index.ts';
 import type * as api from '../../src/api/generated/types.ts';
 import { collectionPath } from '../../src/api/paths.ts';
 import { compareQuantity } from '../../src/api/quantity.ts';
 import { resources } from '../../src/api/resources.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
+import { type Token, tokenize } from '../../src/command/shell-words.ts';
+import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
+import { attempt } from '../../src/lib/errors.ts';
+import { isObject } from '../../src/lib/is-object.ts';
 
 class Unmet extends Error {}
 
@@ -42,16 +47,36 @@ export const sameQuantity = (what: string, found: string | number | undefined, w
 export const sameImage = ({ name, image }: Pick<api.Container, 'name' | 'image'>, wanted: string | undefined): void =>
   same(`The image of the container ${name}`, image?.replace(/^(docker\.io\/)?(library\/)?/, ''), wanted);
 
-/** However the command is quoted, or split between `command` and `args`. Shell syntax needs a shell. */
-export function runs({ name, command = [], args = [] }: api.Container, wanted: string): void {
+/** The simple commands of a script, one token per line. Words are in JSON, which distinguishes them from operators. */
+function commandsOf(tokens: Token[]): string[] {
+  const lines = tokens.map((token) => ('word' in token ? JSON.stringify(token.word) : token.operator));
+  return `${lines.join('\n')}\n`
+    .split(/^(?:;|&&|"&")\n/m)
+    .map((command) => command.replace(/^("(exec|do|then|(\/bin\/)?busybox)"\n)*"((\/usr)?\/bin\/)?/, '"'))
+    .map((command) => (command.startsWith('"echo"\n') ? command.replace(/(?<!^"echo)"\n"/g, ' ') : command));
+}
+
+/**
+ * However the command is quoted, or split between `command` and `args`. Shell syntax needs a shell. Options and a
+ * redirection of stderr may follow it.
+ */
+export function runs(
+  { name, command = [], args = [] }: api.Container,
+  wanted: string,
+  what = `The container ${name}`,
+): void {
   const words = [...command, ...args];
-  const bare = (text: string) => text.replace(/["'\s]/g, '');
-  const script = words.findIndex((word) => /^-[a-z]*c$/.test(word)) + 1;
-  const needsShell = /[>|;$]/.test(wanted) || /\s/.test(words[0] ?? '');
-  const executed = script > 0 ? (words[script] ?? '') : needsShell ? '' : words.join(' ');
+  const flag = words.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
+  const isScript = flag > 0 && words.slice(0, flag).some((word) => /^(\S*\/)?(|a|ba)sh$/.test(word));
+  const script = words.slice(flag).find((word) => !word.startsWith('-')) ?? '';
+  const executed = commandsOf(
+    isScript ? (attempt(() => tokenize(script)) ?? []) : words.map((word) => ({ word, quoted: true })),
+  );
+  const isExecuted = (one: string) =>
+    executed.some((each) => each.startsWith(one) && /^(("[-+].*|2>&1|2>\n.*)\n)*$/.test(each.slice(one.length)));
   must(
-    bare(executed).includes(bare(wanted)),
-    `The container ${name} has the command ${JSON.stringify(words)}, which does not run: ${wanted}`,
+    commandsOf(tokenize(wanted)).every(isExecuted),
+    `${what} has the command ${JSON.stringify(words)}, which does not run: ${wanted}`,
   );
 }
 
@@ -68,7 +93,10 @@ interface Kinds {
   NetworkPolicy: api.NetworkPolicy;
   PersistentVolumeClaim: api.PersistentVolumeClaim;
   Pod: api.Pod;
+  PodDisruptionBudget: api.PodDisruptionBudget;
+  ReplicaSet: api.ReplicaSet;
   ResourceQuota: api.ResourceQuota;
+  Role: api.Role;
   Secret: api.Secret;
   Service: api.Service;
   ServiceAccount: api.ServiceAccount;
@@ -94,12 +122,17 @@ export async function read<K extends keyof Kinds>(look: Look, kind: K, name: str
   return object;
 }
 
-/** An object that was not recreated. The set-up lists the UIDs in the namespace's annotation `original-uids`. */
-export async function original<K extends keyof Kinds>(look: Look, kind: K, name: string | undefined) {
-  const object = await read(look, kind, name);
+/** The set-up lists the UIDs in the namespace's annotation `original-uids`. That of an earlier release may not have. */
+export async function notRecreated(look: Look, kind: string, { name, uid = '' }: api.ObjectMeta): Promise<void> {
   const namespace = await look.get<api.Namespace>(`/api/v1/namespaces/${look.values.ns}`);
   const uids = namespace?.metadata.annotations?.['original-uids']?.split(' ');
-  must(uids?.includes(object.metadata.uid ?? ''), `The ${kind} ${name} was deleted and created again.`);
+  must(uids?.includes(uid) ?? true, `The ${kind} ${name} was deleted and created again.`);
+}
+
+/** An object that was not recreated. */
+export async function original<K extends keyof Kinds>(look: Look, kind: K, name: string | undefined) {
+  const object = await read(look, kind, name);
+  await notRecreated(look, kind, object.metadata);
   return object;
 }
 
@@ -108,10 +141,34 @@ export async function unchanged(look: Look, kind: 'Deployment' | 'NetworkPolicy'
   must((await original(look, kind, name)).metadata.generation === 1, `The ${kind} ${name} was modified.`);
 }
 
-/** The pod spec of a Deployment, and its first container. */
+/** The objects of a kind in a manifest, with their defaults. */
+export function objectsIn<K extends keyof Kinds>(manifest: string, kind: K, source = 'the manifest'): Kinds[K][] {
+  const objects = (parseDocuments(manifest, source) as unknown[])
+    .flatMap((each) => (isObject(each) && each['items']) || each)
+    .filter((each) => isObject(each) && each['kind'] === kind) as Kinds[K][];
+  for (const object of objects) setDefaults(kind, object);
+  return objects;
+}
+
+/** The task's own files whose paths begin with `prefix`, with its values filled in. */
+export const taskFiles = ({ templateFiles, values }: Look, prefix: string) =>
+  [...(templateFiles ?? [])]
+    .filter(([path]) => path.startsWith(prefix))
+    .map(([path, text]) => ({ path, text: text.replace(/@\{(.+?)\}/g, (_, name: string) => values[name] ?? '') }));
+
+/** An object as the manifests in start/ define it. */
+export const given = <K extends keyof Kinds>(look: Look, kind: K, name: string | undefined) =>
+  taskFiles(look, 'start/')
+    .flatMap(({ path, text }) => (path.endsWith('.yaml') ? objectsIn(text, kind, path) : []))
+    .find(({ metadata }) => metadata.name === name);
+
+/** The pod spec of a Deployment, and the container that it was set up with, or else its first. */
 export async function templateOf(look: Look, deployment: string | undefined) {
   const pod = (await read(look, 'Deployment', deployment)).spec.template.spec!;
-  return { pod, container: pod.containers[0]! };
+  // A patch that misspells the container's name inserts another one before it.
+  const initial = pod.containers.length > 1 ? given(look, 'Deployment', deployment) : undefined;
+  const name = initial?.spec.template.spec?.containers[0]?.name;
+  return { pod, container: pod.containers.find((each) => each.name === name) ?? pod.containers[0]! };
 }
 
 /** Asserts that all replicas of a Deployment are updated and available, and returns its pods. */
@@ -137,15 +194,44 @@ export function mountAt(pod: api.PodSpec, { name, volumeMounts = [] }: api.Conta
   return { mount, volume };
 }
 
-/** The key of a ConfigMap or Secret that appears as a file, by `items`, `subPath` or a projected volume too. */
-export function fileAt(pod: api.PodSpec, container: api.Container, directory: string | undefined, file: string) {
+/** Asserts that `reader` sees at its path what `writer` writes at its own, and returns the volume. */
+export function sharedVolume(pod: api.PodSpec, writer: api.Container, from: string, reader: api.Container, to: string) {
+  const { mount, volume } = mountAt(pod, writer, from);
+  const place = ({ name, subPath, subPathExpr }: api.VolumeMount) =>
+    [name, subPath || subPathExpr].filter(Boolean).join(' with the subPath ');
+  same(`The volume of ${reader.name} at ${to}`, place(mountAt(pod, reader, to).mount), place(mount));
+  must(!mount.readOnly, `${writer.name} mounts the volume read-only.`);
+  return volume;
+}
+
+/** Asserts that all of a container's mounts of the volume at a path are read-only. */
+export function mountsReadOnly(pod: api.PodSpec, container: api.Container, path: string | undefined): void {
+  const { volume } = mountAt(pod, container, path);
+  for (const { name, mountPath, readOnly } of container.volumeMounts ?? [])
+    if (name === volume.name) same(`readOnly of the mount at ${mountPath}`, readOnly, true);
+}
+
+/**
+ * The key of a ConfigMap or Secret that appears as a file, by `items`, `subPath` or a projected volume too.
+ * `owner` names the object that has the key, in case several are projected whole.
+ */
+export function fileAt(
+  pod: api.PodSpec,
+  container: api.Container,
+  directory: string | undefined,
+  file: string,
+  owner?: string,
+) {
   const path = `${directory}/${file}`;
-  const isSingle = container.volumeMounts?.some(({ mountPath, subPath }) => mountPath === path && subPath);
-  const { mount, volume } = mountAt(pod, container, isSingle ? path : directory);
-  const inVolume = isSingle ? mount.subPath : [mount.subPath, file].filter(Boolean).join('/');
+  const paths = (container.volumeMounts ?? []).map(({ mountPath }) => mountPath.replace(/\/$/, ''));
+  const innermost = paths.sort().findLast((each) => `${path}/`.startsWith(`${each}/`)) ?? `${directory}`;
+  const { mount, volume } = mountAt(pod, container, innermost);
+  const inVolume = [mount.subPath, path.slice(innermost.length + 1)].filter(Boolean).join('/');
+  must(inVolume, `${path} is a directory, because its mount has no subPath.`);
   const { configMap, secret, projected } = volume;
   const sources = projected?.sources ?? [{ configMap, secret: secret && { ...secret, name: secret.secretName } }];
-  for (const each of sources) {
+  const owned = sources.filter((each) => (each.configMap ?? each.secret)?.name === owner);
+  for (const each of [...owned, ...sources]) {
     const { name, items } = each.configMap ?? each.secret ?? {};
     const item = items?.length ? items.find((one) => one.path === inVolume) : { key: inVolume, mode: undefined };
     if (!name || !item) continue;
@@ -178,6 +264,20 @@ export const literalOf = ({ env }: api.Container, variable: string): string | un
 /** A port's number, whether it is given by number or by name. */
 export const portNumber = ({ ports }: api.Container, port: string | number | undefined) =>
   typeof port === 'string' ? (ports?.find(({ name }) => name === port)?.containerPort ?? port) : port;
+
+/** Asserts that a probe sends a plain HTTP request to this path and port of its own pod. */
+export function probesHttp(
+  container: api.Container,
+  probe: 'livenessProbe' | 'readinessProbe',
+  path: string,
+  port: number,
+): void {
+  const request = container[probe]?.httpGet;
+  same(`${probe}.httpGet.path`, request?.path?.replace(/^\/?/, '/'), path);
+  same(`${probe}.httpGet.port`, portNumber(container, request?.port), port);
+  same(`${probe}.httpGet.scheme`, request?.scheme, 'HTTP');
+  must(!request?.host, `${probe} connects to ${request?.host} instead of the pod's IP address.`);
+}
 
 /** The trimmed text of a file in the task's directory. */
 export async function saved(look: Look, name: string): Promise<string> {

@@ -43,6 +43,8 @@ export interface Look {
   values: Readonly<Record<string, string>>;
   /** In an exam task, the text of a file in the terminal's home directory, or undefined if there is none. */
   file(name: string): Promise<string | undefined>;
+  /** In an exam task, the files of its folder before `values` are filled in, by path: `start/app.yaml`. */
+  templateFiles?: ReadonlyMap<string, string>;
 }
 
 export type Check = (context: Look) => Promise<Verdict>;

@@ -120,7 +120,8 @@ function inWords({ kind, name, namespace }: RbacV1Subject, bindingNamespace: str
   return kind === 'ServiceAccount' ? `ServiceAccount "${name}/${namespace || bindingNamespace}"` : `${kind} "${name}"`;
 }
 
-function subjectKey({ kind, name, namespace }: RbacV1Subject, bindingNamespace: string): string {
+/** "User NAME" or "Group NAME". A ServiceAccount has the key of its user name. */
+export function subjectKey({ kind, name, namespace }: RbacV1Subject, bindingNamespace: string): string {
   if (kind === 'ServiceAccount') return `User system:serviceaccount:${namespace || bindingNamespace}:${name}`;
   return `${kind} ${name}`;
 }

@@ -3,7 +3,7 @@
 import { isMap, visit } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { isObject } from '../../lib/is-object.ts';
-import type { Check } from '../check.ts';
+import type { Check, Look } from '../check.ts';
 import { outline } from '../format/format.ts';
 import { parseFrontMatter, repair } from '../format/front-matter.ts';
 import { LessonError } from '../format/lesson-error.ts';
@@ -105,6 +105,8 @@ export function readTemplate(
     linux: linux === 'true',
     vary: Object.fromEntries(variables),
     files,
-    checks,
+    checks: Object.fromEntries(
+      Object.entries(checks).map(([name, check]) => [name, (look: Look) => check({ ...look, templateFiles: files })]),
+    ),
   };
 }

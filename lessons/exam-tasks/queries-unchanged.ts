@@ -1,0 +1,55 @@
+// Assertions that something is still as it was set up. They compare with the task's own files, so they need no record
+// in the cluster, and a change that was undone costs nothing.
+
+import type { Container } from '../../src/api/generated/types.ts';
+import type { Look } from '../../src/lessons/check.ts';
+import { isObject } from '../../src/lib/is-object.ts';
+import { given, must, rolledOut, sameImage, taskFiles, templateOf } from './queries-common.ts';
+
+/** Members by path suffix, or undefined for a value that is compared whole. Named list items may be in any order. */
+function membersOf(value: unknown): Map<string, unknown> | undefined {
+  if (value === undefined || value === null) return new Map();
+  if (Array.isArray(value))
+    return value.every(isObject)
+      ? new Map(value.map((item, i) => [`[${item['mountPath'] ?? item['name'] ?? i}]`, item]))
+      : undefined;
+  return isObject(value) ? new Map(Object.entries(value).map(([key, each]) => [`.${key}`, each])) : undefined;
+}
+
+/** Asserts that two JSON values are equal, and names the first field that differs. Empty maps and lists equal none. */
+export function sameFields(problem: string, found: unknown, wanted: unknown, path = ''): void {
+  const [own, others] = [membersOf(found), membersOf(wanted)];
+  if (own && others) {
+    for (const key of new Set([...others.keys(), ...own.keys()]))
+      sameFields(problem, own.get(key), others.get(key), path + key);
+    return;
+  }
+  const [text = 'not set', expected = 'none'] = [found, wanted].map((each) => JSON.stringify(each));
+  must(text === expected, `${problem}: ${path.replace(/^\./, '')} is ${text}; expected ${expected}.`);
+}
+
+/** Asserts that the files which the task provides in a directory have their content. */
+export async function filesUnchanged(look: Look, directory: string): Promise<void> {
+  for (const { path: source, text } of taskFiles(look, `files/${directory}/`)) {
+    const path = source.replace('files', `${look.values.ns}`);
+    const found = await look.file(path);
+    must(found?.trim() === text.trim(), `~/${path} was ${found === undefined ? 'deleted' : 'changed'}.`);
+  }
+}
+
+/** The container of a Deployment in start/. */
+export const givenContainer = (look: Look, deployment: string | undefined): Container =>
+  given(look, 'Deployment', deployment)!.spec.template.spec!.containers[0]!;
+
+/** Asserts that two containers have the same image and command line. */
+export function sameProgram(found: Container, wanted: Container): void {
+  const line = ({ command = [], args = [] }: Container) => [...command, ...args].map((word) => word.trim());
+  sameImage(found, wanted.image);
+  sameFields(`The container ${found.name} was changed`, line(found), line(wanted), 'its command');
+}
+
+/** Asserts that a Deployment has rolled out the image and command that it was set up with, and returns its pods. */
+export async function stillRuns(look: Look, deployment: string | undefined, replicas?: number) {
+  sameProgram((await templateOf(look, deployment)).container, givenContainer(look, deployment));
+  return rolledOut(look, deployment, replicas);
+}
