@@ -1,10 +1,10 @@
-// Assertions about Services, Ingresses and NetworkPolicies. They judge the effect, so any equivalent manifest passes.
+// Assertions about Services and NetworkPolicies. They judge the effect, so any equivalent manifest passes.
 
 import type { Pod } from '../../src/api/generated/types.ts';
 import { createClusterReader } from '../../src/explain/cluster-reader.ts';
 import { blockedByPolicy } from '../../src/explain/diagnose/network/policy-check.ts';
 import { type Look, undecided } from '../../src/lessons/check.ts';
-import { all, must, read, same } from './queries-common.ts';
+import { all, must, read, rolledOut, same } from './queries-common.ts';
 
 type Port = string | number | undefined;
 
@@ -23,6 +23,30 @@ export async function selectsOnly(look: Look, service: string | undefined, pods:
   must(list(found) === wanted, `The ready endpoints of the Service ${service} are ${list(found)}; expected ${wanted}.`);
 }
 
+/** Asserts that a Service also selects the pods that will be created with these labels. */
+export async function selectsNewPods(look: Look, service: string | undefined, labels: Record<string, string> = {}) {
+  const selector = Object.entries((await read(look, 'Service', service)).spec.selector ?? {});
+  must(selector.length > 0, `The Service ${service} has no selector, so it would not select new pods.`);
+  for (const [key, value] of selector)
+    must(labels[key] === value, `The Service ${service} selects ${key}=${value}, which is not in the pod template.`);
+}
+
+/** Asserts that Deployments are rolled out, and that a Service selects only their pods, including future ones. */
+export async function selectsDeployments(look: Look, service: string | undefined, ...names: (string | undefined)[]) {
+  const pods: Pod[] = [];
+  for (const name of names) pods.push(...(await rolledOut(look, name)));
+  await selectsOnly(look, service, pods);
+  for (const name of names)
+    await selectsNewPods(look, service, (await read(look, 'Deployment', name)).spec.template.metadata?.labels);
+}
+
+/** Asserts that the namespace has no other Service, apart from the proxies of Gateways. */
+export async function isOnlyService(look: Look, name: string | undefined): Promise<void> {
+  const matchExpressions = [{ key: 'gateway.networking.k8s.io/gateway-name', operator: 'DoesNotExist' }];
+  for (const { metadata } of await all(look, 'Service', { matchExpressions }))
+    must(metadata.name === name, `The Service ${metadata.name} was created in ${metadata.namespace}.`);
+}
+
 /** Asserts that a TCP port of a Service leads to this port of its pods, and returns the Service's port. */
 export async function forwards(look: Look, service: string | undefined, port: Port, target: Port) {
   const { ports = [] } = (await read(look, 'Service', service)).spec;
@@ -36,31 +60,6 @@ export async function forwards(look: Look, service: string | undefined, port: Po
   return entry;
 }
 
-/** Where an Ingress sends a request, as "SERVICE:PORT", or "nowhere". */
-async function backendOf(look: Look, ingress: string | undefined, host: string, path: string): Promise<string> {
-  const { spec } = await read(look, 'Ingress', ingress);
-  const rulesFor = (name: string) => (spec?.rules ?? []).filter((rule) => (rule.host ?? '') === name);
-  const rules = [host, host.replace(/^[^.]+/, '*'), ''].map(rulesFor).find((each) => each.length > 0) ?? [];
-  const [best] = rules
-    .flatMap(({ http }) => http?.paths ?? [])
-    .filter(({ path: pattern = '/', pathType }) =>
-      pathType === 'Exact' ? path === pattern : `${path}/`.startsWith(pattern.replace(/\/*$/, '/')),
-    )
-    .sort((a, b) => (b.path ?? '').length - (a.path ?? '').length || (a.pathType === 'Exact' ? -1 : 1));
-  // As in ingress-nginx, the default backend of an Ingress with rules serves only their hosts.
-  const fallback = rules.length > 0 || !spec?.rules?.length ? spec?.defaultBackend : undefined;
-  const service = (best?.backend ?? fallback)?.service;
-  if (!service) return 'nowhere';
-  const ports = (await all(look, 'Service')).find(({ metadata }) => metadata.name === service.name)?.spec.ports;
-  const { number, name } = service.port ?? {};
-  return `${service.name}:${number ?? ports?.find((each) => each.name === name)?.port ?? name}`;
-}
-
-export async function routes(look: Look, ingress: string | undefined, host: string, path: string, backend: string) {
-  const found = await backendOf(look, ingress, host, path);
-  must(found === backend, `The Ingress ${ingress} routes ${host}${path} to ${found}; expected ${backend}.`);
-}
-
 /** A pod that need not exist, for asking what the NetworkPolicies would allow. */
 export const podLike = (name: string, namespace: string | undefined, labels: Record<string, string>): Pod => ({
   apiVersion: 'v1',
@@ -70,23 +69,23 @@ export const podLike = (name: string, namespace: string | undefined, labels: Rec
   status: { podIP: '10.244.250.1' },
 });
 
-async function blockOf({ cluster }: Look, from: Pod, to: Pod, port: Port, protocol: string) {
+async function blockOf({ cluster }: Look, from: Pod, to: Pod, port: Port) {
   const reader = createClusterReader({ fetch: (path, init) => cluster.fetch(path, init), now: 0 });
-  const block = await blockedByPolicy(reader, from, to, [{ port: Number(port), protocol }]);
+  const block = await blockedByPolicy(reader, from, to, [{ port: Number(port), protocol: 'TCP' }]);
   // The reader treats a list that it could not get as empty.
   const [unread] = reader.unread ?? [];
   if (unread) throw new Error(undecided(`the objects of kind ${unread} could not be listed`));
   return block;
 }
 
-export async function allowed(look: Look, from: Pod, to: Pod, port: Port, protocol = 'TCP'): Promise<void> {
-  const block = await blockOf(look, from, to, port, protocol);
+export async function allowed(look: Look, from: Pod, to: Pod, port: Port): Promise<void> {
+  const block = await blockOf(look, from, to, port);
   must(!block, block?.sentence ?? '');
 }
 
-export async function denied(look: Look, from: Pod, to: Pod, port: Port, protocol = 'TCP'): Promise<void> {
+export async function denied(look: Look, from: Pod, to: Pod, port: Port): Promise<void> {
   must(
-    await blockOf(look, from, to, port, protocol),
-    `Traffic from ${from.metadata.name} to ${to.metadata.name} on ${protocol} port ${port} is allowed.`,
+    await blockOf(look, from, to, port),
+    `Traffic from ${from.metadata.name} to ${to.metadata.name} on TCP port ${port} is allowed.`,
   );
 }

@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, original, rolledOut, sameImage, templateOf, unchanged } from '../queries-common.ts';
-import { forwards, selectsOnly } from '../queries-network.ts';
+import { forwards, selectsDeployments } from '../queries-network.ts';
 
 export const checks: Record<string, Check> = {
   green: criterion(async (look, { app, replicas }) => {
@@ -10,7 +10,8 @@ export const checks: Record<string, Check> = {
   switched: criterion(async (look, { app }) => {
     await original(look, 'Service', app);
     await unchanged(look, 'Deployment', `${app}-blue`);
-    await selectsOnly(look, app, await rolledOut(look, `${app}-green`));
+    await rolledOut(look, `${app}-blue`);
+    await selectsDeployments(look, app, `${app}-green`);
     await forwards(look, app, 80, 80);
   }),
 };

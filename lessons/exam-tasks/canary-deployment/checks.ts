@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, original, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
-import { forwards, selectsOnly } from '../queries-network.ts';
+import { forwards, selectsDeployments } from '../queries-network.ts';
 
 export const checks: Record<string, Check> = {
   canary: criterion(async (look, { app }) => {
@@ -13,10 +13,7 @@ export const checks: Record<string, Check> = {
     same('The revision of the stable Deployment', metadata.annotations?.['deployment.kubernetes.io/revision'], 1);
   }),
   service: criterion(async (look, { app }) => {
-    await selectsOnly(look, app, [
-      ...(await rolledOut(look, `${app}-canary`)),
-      ...(await rolledOut(look, `${app}-stable`)),
-    ]);
+    await selectsDeployments(look, app, `${app}-canary`, `${app}-stable`);
     await forwards(look, app, 80, 80);
   }),
 };

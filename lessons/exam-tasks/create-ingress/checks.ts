@@ -1,15 +1,17 @@
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, must, read, same, saved } from '../queries-common.ts';
-import { routes } from '../queries-network.ts';
+import { forwards } from '../queries-network.ts';
+import { ingressSends, ingressServesOnly } from '../queries-routes.ts';
 
 export const checks: Record<string, Check> = {
-  api: criterion(async (look, { ns, app, path, port }) => {
-    for (const each of [`${path}`, `${path}/items/1`])
-      await routes(look, app, `${app}.${ns}.example`, each, `api:${port}`);
+  api: criterion(async (look, { ns, app, path = '', port }) => {
+    await ingressSends(look, app, `${app}.${ns}.example`, path, { below: `api:${port}` });
+    await forwards(look, 'api', port, 80);
   }),
-  web: criterion(async (look, { ns, app }) => {
-    for (const path of ['/', '/about/team']) await routes(look, app, `${app}.${ns}.example`, path, 'web:80');
-    await routes(look, app, `other.${ns}.example`, '/', 'nowhere');
+  web: criterion(async (look, { ns, app, path = '' }) => {
+    await ingressSends(look, app, `${app}.${ns}.example`, path, { others: 'web:80' });
+    await ingressServesOnly(look, app, `${app}.${ns}.example`);
+    await forwards(look, 'web', 80, 80);
   }),
   tls: criterion(async (look, { ns, app }) => {
     const host = `${app}.${ns}.example`;

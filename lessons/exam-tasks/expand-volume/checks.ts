@@ -1,6 +1,5 @@
-import type { PersistentVolume } from '../../../src/api/generated/types.ts';
-import { volumeOf } from '../queries-cka.ts';
-import { criterion, must, original, same, sameQuantity } from '../queries-common.ts';
+import { criterion, must, original, read, same, sameQuantity } from '../queries-common.ts';
+import { volumeOf, volumes } from '../queries-storage.ts';
 
 export const checks = {
   expanded: criterion(async (look, { size, 'claim.used': used }) => {
@@ -10,10 +9,11 @@ export const checks = {
   retained: criterion(async (look, { 'claim.used': used }) =>
     same('The reclaim policy', (await volumeOf(look, `store-${used}`)).spec?.persistentVolumeReclaimPolicy, 'Retain'),
   ),
-  cleaned: criterion(async (look, { ns, 'claim.unused': unused }) => {
-    const left = (await look.list<PersistentVolume>('/api/v1/persistentvolumes')).find(
-      ({ spec }) => spec?.claimRef?.namespace === ns && spec?.claimRef?.name === `store-${unused}`,
+  cleaned: criterion(async (look, { ns, 'claim.used': used }) => {
+    const kept = (await read(look, 'PersistentVolumeClaim', `store-${used}`)).spec.volumeName;
+    const left = (await volumes(look)).find(
+      ({ metadata, spec }) => spec?.storageClassName === `${ns}-disks` && metadata.name !== kept,
     );
-    must(!left, `The volume ${left?.metadata.name} of store-${unused} still exists.`);
+    must(!left, `The unused volume ${left?.metadata.name} still exists.`);
   }),
 };

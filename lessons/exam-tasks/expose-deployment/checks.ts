@@ -1,17 +1,26 @@
-import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, rolledOut, same } from '../queries-common.ts';
-import { forwards, selectsOnly } from '../queries-network.ts';
+import type { Check, Look } from '../../../src/lessons/check.ts';
+import { criterion, must, read, rolledOut, same } from '../queries-common.ts';
+import { forwards, selectsDeployments } from '../queries-network.ts';
+import { keepsLabels } from '../queries-untouched.ts';
+
+async function selectsApp(look: Look, service: string | undefined) {
+  const { app = '' } = look.values;
+  await selectsDeployments(look, service, app);
+  keepsLabels(await read(look, 'Pod', `${app}-cache`), { app, tier: 'cache' });
+}
 
 export const checks: Record<string, Check> = {
   port: criterion(async (look, { app }) => {
     await rolledOut(look, app);
   }),
   external: criterion(async (look, { app, port, nodePort }) => {
-    await selectsOnly(look, app, await rolledOut(look, app));
+    await selectsApp(look, app);
     same('The node port', (await forwards(look, app, port, 80)).nodePort, nodePort);
+    const { externalTrafficPolicy } = (await read(look, 'Service', app)).spec;
+    must(externalTrafficPolicy !== 'Local', 'With externalTrafficPolicy: Local, nodes without a pod drop the traffic.');
   }),
   headless: criterion(async (look, { app }) => {
-    await selectsOnly(look, `${app}-pods`, await rolledOut(look, app));
+    await selectsApp(look, `${app}-pods`);
     await forwards(look, `${app}-pods`, 80, 80);
   }),
 };

@@ -1,20 +1,24 @@
-import type { Look } from '../../../src/lessons/check.ts';
 import { routesTo } from '../../gateway-queries.ts';
 import { criterion, must } from '../queries-common.ts';
+import { httpRouteSends, isBelow } from '../queries-routes.ts';
 
-async function reaches(look: Look, backend: string, path: string | undefined, headers: Record<string, string> = {}) {
-  const ns = look.values.ns;
-  const verdict = await routesTo(look, 'edge', `http://${ns}.example.com${path}`, backend, headers, ns);
-  must(verdict === true, String(verdict));
-}
+/** Evaluates the rules for all requests of one kind, then sends one of them through the proxy. */
+const reaches = (kind: 'path' | 'header' | 'default', service: string) =>
+  criterion(async (look, { ns, prefix, header: name = '' }) => {
+    const host = `${ns}.example.com`;
+    const header = { [name]: 'preview' };
+    const backend = (path: string, headers: Record<string, string>) => {
+      const found = isBelow(path, prefix) ? 'path' : headers[name] === 'preview' ? 'header' : 'default';
+      return found === kind ? `${ns}/${service}:8080` : undefined;
+    };
+    await httpRouteSends(look, 'edge', 'site', { host, prefix, header, backend });
+    const url = `http://${host}${kind === 'path' ? prefix : '/'}`;
+    const verdict = await routesTo(look, 'edge', url, service, kind === 'header' ? header : {}, ns);
+    must(verdict === true, String(verdict));
+  });
 
 export const checks = {
-  path: criterion(async (look, { prefix }) => {
-    for (const path of [prefix, `${prefix}/a/b`]) await reaches(look, 'site-preview', path);
-  }),
-  header: criterion((look, { header = '' }) => reaches(look, 'site-preview', '/cart', { [header]: 'preview' })),
-  default: criterion(async (look, { prefix, header = '' }) => {
-    for (const path of ['/', '/cart', `${prefix}x`]) await reaches(look, 'site-stable', path);
-    await reaches(look, 'site-stable', '/cart', { [header]: 'other' });
-  }),
+  path: reaches('path', 'site-preview'),
+  header: reaches('header', 'site-preview'),
+  default: reaches('default', 'site-stable'),
 };

@@ -1,32 +1,30 @@
-import { gatewayApiPath } from '../../gateway-queries.ts';
+import { group, type ReferenceGrant } from '../../../src/addons/gateway-api/api.ts';
+import { groupKind } from '../../../src/addons/gateway-api/model/references.ts';
 import { criterion, must, same } from '../queries-common.ts';
-
-interface Route {
-  spec: { rules: { backendRefs?: { name: string; namespace?: string; port?: number; weight: number }[] }[] };
-}
+import { isOnlyService } from '../queries-network.ts';
+import { describeShares, httpRouteSends } from '../queries-routes.ts';
 
 export const checks = {
   weights: criterion(async (look, { ns, app, 'share.new': share }) => {
-    const route = await look.get<Route>(gatewayApiPath(`httproutes/${app}`, ns));
-    must(route, `There is no HTTPRoute named ${app}.`);
-    const backends = route.spec.rules[0]?.backendRefs?.filter(({ weight }) => weight > 0) ?? [];
-    const total = backends.reduce((sum, { weight }) => sum + weight, 0);
-    const shares = backends.map(
-      ({ namespace = ns, name, port, weight }) =>
-        `${Math.round((100 * weight) / total)}% to ${namespace}/${name}:${port}`,
-    );
-    const wanted = `${share}% to ${ns}-next/${app}-v2:8080 and ${100 - Number(share)}% to ${ns}/${app}-v1:8080`;
-    same('The split', shares.sort().join(' and '), wanted);
+    const split = describeShares([
+      { cluster: `${ns}-next/${app}-v2:8080`, weight: Number(share) },
+      { cluster: `${ns}/${app}-v1:8080`, weight: 100 - Number(share) },
+    ]);
+    await httpRouteSends(look, 'edge', app, { host: `${ns}.example.com`, backend: () => split });
+  }),
+  resolved: criterion(async (look, { ns, app }) => {
+    await isOnlyService(look, `${app}-v1`);
+    await isOnlyService({ ...look, values: { ns: `${ns}-next` } }, `${app}-v2`);
   }),
   grant: criterion(async (look, { ns, app }) => {
-    const grants = await look.list<{ spec: Record<'from' | 'to', Record<string, string>[]> }>(
-      `/apis/gateway.networking.k8s.io/v1beta1/namespaces/${ns}-next/referencegrants`,
-    );
-    const targets = grants
-      .filter(({ spec }) => spec.from.some(({ kind, namespace }) => kind === 'HTTPRoute' && namespace === ns))
-      .flatMap(({ spec }) => spec.to.filter(({ kind }) => kind === 'Service'))
-      .map(({ name }) => name ?? 'every Service');
-    must(targets.length > 0, `No ReferenceGrant in ${ns}-next lets HTTPRoutes in ${ns} refer to a Service.`);
-    same("The grant's target", [...new Set(targets)].join(', '), `${app}-v2`);
+    const grants = await look.list<ReferenceGrant>(`/apis/${group}/v1beta1/namespaces/${ns}-next/referencegrants`);
+    must(grants.length > 0, `There is no ReferenceGrant in ${ns}-next.`);
+    for (const { metadata, spec } of grants) {
+      const grant = `the ReferenceGrant ${metadata.name}`;
+      for (const from of spec.from)
+        same(`A source of ${grant}`, `${groupKind(from)} in ${from.namespace}`, `HTTPRoute.${group} in ${ns}`);
+      for (const to of spec.to)
+        same(`A target of ${grant}`, to.name ? `${groupKind(to)} ${to.name}` : `every ${to.kind}`, `Service ${app}-v2`);
+    }
   }),
 };

@@ -1,7 +1,11 @@
 import type { Node } from '../../../src/api/generated/types.ts';
 import { nodeSelectorMatches } from '../../../src/client/component-helpers/node-affinity.ts';
-import { clusterObject, mountsClaim } from '../queries-cka.ts';
+import { clusterObject } from '../queries-cka.ts';
 import { criterion, must, same, sameQuantity } from '../queries-common.ts';
+import { mountsClaim } from '../queries-storage.ts';
+
+const labels: Record<string, string> = { 'kubernetes.io/hostname': 'new', 'kubernetes.io/os': 'linux' };
+const newNode = { metadata: { name: 'any new node', labels } } as Node;
 
 export const checks = {
   volume: criterion(async (look, { ns, size, node1 }) => {
@@ -9,7 +13,7 @@ export const checks = {
     same('local.path', spec?.local?.path.replace(/\/$/, ''), `/mnt/${ns}`);
     sameQuantity('The capacity', spec?.capacity?.storage, `${size}Gi`);
     const required = spec?.nodeAffinity?.required;
-    const nodes = (await look.list<Node>('/api/v1/nodes')).filter(
+    const nodes = [...(await look.list<Node>('/api/v1/nodes')), newNode].filter(
       (node) => !required || nodeSelectorMatches(required, node),
     );
     const names = nodes.map(({ metadata }) => metadata.name).join(', ');

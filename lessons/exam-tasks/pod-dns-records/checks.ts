@@ -1,12 +1,20 @@
+import type { Service, StatefulSet } from '../../../src/api/generated/types.ts';
 import { all, criterion, must, rolledOut, same, saved, templateOf } from '../queries-common.ts';
-import { selectsOnly } from '../queries-network.ts';
+import { forwards, selectsNewPods, selectsOnly } from '../queries-network.ts';
+import { fromSetUp } from '../queries-untouched.ts';
 
-const relative = (name: string) => name.replace(/\.$/, '');
+const relative = (name: string) => name.toLowerCase().replace(/\.$/, '');
 
 export const checks = {
-  service: criterion(async (look, { app = '', suffix }) =>
-    selectsOnly(look, `${app}-${suffix}`, await all(look, 'Pod', { matchLabels: { app } })),
-  ),
+  service: criterion(async (look, { ns, app = '', suffix }) => {
+    const set = await look.get<StatefulSet>(`/apis/apps/v1/namespaces/${ns}/statefulsets/${app}`);
+    must(set, `The StatefulSet ${app} was deleted.`);
+    fromSetUp('StatefulSet', set);
+    const service = `${app}-${suffix}`;
+    await selectsOnly(look, service, await all(look, 'Pod', { matchLabels: { app } }));
+    await selectsNewPods(look, service, { app });
+    await forwards(look, service, 80, 80);
+  }),
   name: criterion(async (look, { ns, app, ordinal, suffix }) =>
     same(
       'The name',
@@ -14,9 +22,19 @@ export const checks = {
       `${app}-${ordinal}.${app}-${suffix}.${ns}.svc.cluster.local`,
     ),
   ),
-  resolver: criterion(async (look, { domain = '' }) => {
-    const searches = (await templateOf(look, 'client')).pod.dnsConfig?.searches?.map(relative) ?? [];
+  resolver: criterion(async (look, { ns, ndots, domain = '' }) => {
+    const { dnsConfig = {}, dnsPolicy, hostNetwork } = (await templateOf(look, 'client')).pod;
+    const searches = dnsConfig.searches?.map(relative) ?? [];
     must(searches.includes(domain), `dnsConfig.searches is ${JSON.stringify(searches)}, without ${domain}.`);
+    const domains = [domain, `${ns}.svc.cluster.local`, 'svc.cluster.local', 'cluster.local'];
+    const dns = await look.get<Service>('/api/v1/namespaces/kube-system/services/kube-dns');
+    const extra = [
+      ...searches.filter((each) => !domains.includes(each)),
+      ...(dnsConfig.nameservers ?? []).filter((each) => each !== dns?.spec.clusterIP),
+      ...(dnsConfig.options ?? []).flatMap(({ name, value }) => (name === 'ndots' && value === ndots ? [] : [name])),
+    ];
+    must(extra.length === 0, `dnsConfig also adds ${extra.join(', ')}.`);
+    must(!hostNetwork || dnsPolicy !== 'ClusterFirst', "With hostNetwork, the pods get the node's DNS settings.");
     await rolledOut(look, 'client');
   }),
 };

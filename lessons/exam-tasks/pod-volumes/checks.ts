@@ -1,5 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, read, same, sameImage, sameQuantity } from '../queries-common.ts';
+import { criterion, read, same, sameImage, sameQuantity } from '../queries-common.ts';
+import { writableAt } from '../queries-storage.ts';
 
 export const checks: Record<string, Check> = {
   claim: criterion(async (look, { app, 'size.text': size }) => {
@@ -9,15 +10,11 @@ export const checks: Record<string, Check> = {
   data: criterion(async (look, { app }) => {
     const { spec } = await read(look, 'Pod', app);
     sameImage(spec.containers[0]!, 'nginx:1.27');
-    same(
-      'The claim at /data',
-      mountAt(spec, spec.containers[0]!, '/data').volume.persistentVolumeClaim?.claimName,
-      `${app}-data`,
-    );
+    same('The claim at /data', writableAt(spec, '/data').persistentVolumeClaim?.claimName, `${app}-data`);
   }),
   scratch: criterion(async (look, { app, cache }) => {
     const { spec } = await read(look, 'Pod', app);
-    const { emptyDir } = mountAt(spec, spec.containers[0]!, '/scratch').volume;
+    const { emptyDir } = writableAt(spec, '/scratch');
     same('emptyDir.medium', emptyDir?.medium, 'Memory');
     sameQuantity('emptyDir.sizeLimit', emptyDir?.sizeLimit, `${cache}Mi`);
   }),

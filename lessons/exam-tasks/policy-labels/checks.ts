@@ -1,16 +1,20 @@
-import type { Check, Look } from '../../../src/lessons/check.ts';
-import { all, criterion, read, rolledOut, same, unchanged } from '../queries-common.ts';
+import { type Check, isReady, type Look } from '../../../src/lessons/check.ts';
+import { all, criterion, must, read, rolledOut, same, unchanged } from '../queries-common.ts';
 import { allowed, denied, podLike } from '../queries-network.ts';
+import { fromSetUp, keepsLabels } from '../queries-untouched.ts';
 
 /** The Deployment's current pods and a future one, provided that the policies and the target are as they were. */
-async function pods(look: Look, name: string | undefined) {
+async function pods(look: Look, name = '') {
   const { ns, app } = look.values;
   const policies = ['default-deny', 'allow-1', 'allow-2', 'allow-3'];
   for (const policy of policies) await unchanged(look, 'NetworkPolicy', policy);
   same('The number of NetworkPolicies', (await all(look, 'NetworkPolicy')).length, policies.length);
   const target = await read(look, 'Pod', name);
-  same(`The label app of the Pod ${name}`, target.metadata.labels?.app, name);
-  const { labels = {} } = (await read(look, 'Deployment', app)).spec.template.metadata ?? {};
+  fromSetUp('Pod', target);
+  keepsLabels(target, { app: name });
+  must(isReady(target), `The Pod ${name} is not ready.`);
+  const { metadata: { labels = {} } = {}, spec } = (await read(look, 'Deployment', app)).spec.template;
+  must(!spec?.hostNetwork, `The pods of ${app} use hostNetwork, so the policies cannot select them by label.`);
   return { target, clients: [...(await rolledOut(look, app)), podLike(`a new pod of ${app}`, ns, labels)] };
 }
 

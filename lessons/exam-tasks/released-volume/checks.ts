@@ -1,6 +1,6 @@
 import type { Look } from '../../../src/lessons/check.ts';
-import { mountsClaim, volumeOf } from '../queries-cka.ts';
 import { criterion, same } from '../queries-common.ts';
+import { mountsClaim, volumeOf } from '../queries-storage.ts';
 
 const bound = async (look: Look, { ns, app, 'volume.data': letter }: Record<string, string>) => {
   const { spec } = await volumeOf(look, `${app}-data`);

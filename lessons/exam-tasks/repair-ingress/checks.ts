@@ -1,16 +1,23 @@
+import type { IngressClass } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, rolledOut, unchanged } from '../queries-common.ts';
-import { forwards, routes, selectsOnly } from '../queries-network.ts';
+import { criterion, must, unchanged } from '../queries-common.ts';
+import { forwards, isOnlyService, selectsDeployments } from '../queries-network.ts';
+import { ingressSends, ingressServesOnly } from '../queries-routes.ts';
 
 export const checks: Record<string, Check> = {
+  class: criterion(async (look) => {
+    for (const { metadata } of await look.list<IngressClass>('/apis/networking.k8s.io/v1/ingressclasses'))
+      must(metadata.name === 'nginx', `The IngressClass ${metadata.name} was created.`);
+  }),
   route: criterion(async (look, { ns, app }) => {
     const host = `${app}.${ns}.example`;
-    for (const path of ['/app', '/app/items/1']) await routes(look, app, host, path, `${app}:8080`);
-    await routes(look, app, host, '/admin', 'nowhere');
+    await ingressSends(look, app, host, '/app', { below: `${app}:8080`, others: 'nowhere' });
+    await ingressServesOnly(look, app, host);
   }),
   service: criterion(async (look, { app }) => {
     await forwards(look, app, 8080, 80);
     await unchanged(look, 'Deployment', app);
-    await selectsOnly(look, app, await rolledOut(look, app));
+    await selectsDeployments(look, app, app);
+    await isOnlyService(look, app);
   }),
 };

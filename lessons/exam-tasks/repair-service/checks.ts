@@ -1,15 +1,14 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, original, read, rolledOut, unchanged } from '../queries-common.ts';
-import { forwards, selectsOnly } from '../queries-network.ts';
+import { criterion, original, rolledOut, unchanged } from '../queries-common.ts';
+import { forwards, selectsDeployments } from '../queries-network.ts';
+import { keepsLabels } from '../queries-untouched.ts';
 
 const repaired = (variable: string) =>
-  criterion(async (look, { [variable]: name }) => {
-    const { selector = {} } = (await original(look, 'Service', name)).spec;
+  criterion(async (look, { [variable]: name = '' }) => {
+    await original(look, 'Service', name);
     await unchanged(look, 'Deployment', name);
-    await selectsOnly(look, name, await rolledOut(look, name));
-    const labels = (await read(look, 'Deployment', name)).spec.template.metadata?.labels;
-    for (const [key, value] of Object.entries(selector))
-      must(labels?.[key] === value, `The Service selects ${key}=${value}, which new pods would not have.`);
+    await selectsDeployments(look, name, name);
+    for (const pod of await rolledOut(look, name)) keepsLabels(pod, { app: name, tier: 'api' });
     await forwards(look, name, 8080, 80);
   });
 

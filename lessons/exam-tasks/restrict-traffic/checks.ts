@@ -1,44 +1,48 @@
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { selects } from '../../../src/explain/diagnose/network/isolation.ts';
+import type { Namespace, NetworkPolicy } from '../../../src/api/generated/types.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, read } from '../queries-common.ts';
-import { allowed, denied, podLike } from '../queries-network.ts';
+import { all, criterion, must, read } from '../queries-common.ts';
+import { allowed, podLike } from '../queries-network.ts';
+import { nameLabel, podOutside, policyDifference } from '../queries-policy.ts';
 
-const dns = podLike('a pod in kube-system', 'kube-system', { 'k8s-app': 'kube-dns' });
-const internet: Pod = { ...podLike('203.0.113.1', 'default', {}), status: { podIP: '203.0.113.1' } };
+const selector = (app = '') => ({ matchLabels: { app } });
+const pod = ({ values }: Look, app = '') => podLike(`app=${app}`, values.ns, { app });
 
-async function pods(look: Look) {
-  const { ns, app = '', client = '' } = look.values;
-  await read(look, 'NetworkPolicy', app);
-  const pod = (name: string) => podLike(`app=${name}`, ns, { app: name });
-  const foreign = ({ metadata }: Pod) => podLike(`${metadata.name} in default`, 'default', metadata.labels ?? {});
-  return { server: pod(app), client: pod(client), db: pod('db'), foreign };
+async function allowsExactly(look: Look, side: 'Ingress' | 'Egress', includes?: (peer: string) => boolean) {
+  const { app, client, port } = look.values;
+  const wanted: NetworkPolicy['spec'] = {
+    podSelector: selector(app),
+    ingress: [{ from: [{ podSelector: selector(client) }], ports: [{ port: 80 }] }],
+    egress: [
+      { to: [{ podSelector: selector('db') }], ports: [{ port: Number(port) }] },
+      {
+        to: [{ namespaceSelector: { matchLabels: { [nameLabel]: 'kube-system' } } }],
+        ports: [{ port: 53 }, { port: 53, protocol: 'UDP' }],
+      },
+    ],
+  };
+  const policy = await read(look, 'NetworkPolicy', app);
+  const policies = await all(look, 'NetworkPolicy');
+  const namespaces = await look.list<Namespace>('/api/v1/namespaces');
+  const difference = policyDifference({ policy, policies, namespaces, wanted, side, includes });
+  must(!difference, difference ?? '');
 }
 
+// `allowed` finds policies that block a connection at its other end.
 export const checks: Record<string, Check> = {
-  ingress: criterion(async (look) => {
-    const { server, client, db, foreign } = await pods(look);
-    await allowed(look, client, server, 80);
-    await denied(look, client, server, 8080);
-    await denied(look, client, server, 80, 'UDP');
-    for (const other of [db, foreign(client), dns]) await denied(look, other, server, 80);
+  ingress: criterion(async (look, { app, client }) => {
+    await allowsExactly(look, 'Ingress');
+    await allowed(look, pod(look, client), pod(look, app), 80);
   }),
-  egress: criterion(async (look, { port }) => {
-    const { server, client, db, foreign } = await pods(look);
-    await allowed(look, server, db, port);
-    for (const other of [22, 53]) await denied(look, server, db, other);
-    for (const other of [client, foreign(db), internet]) await denied(look, server, other, port);
+  egress: criterion(async (look, { app, port }) => {
+    await allowsExactly(look, 'Egress', (peer) => peer !== 'kube-system');
+    await allowed(look, pod(look, app), pod(look, 'db'), port);
   }),
-  dns: criterion(async (look, { port }) => {
-    const { server, client, foreign } = await pods(look);
-    for (const protocol of ['UDP', 'TCP']) await allowed(look, server, dns, 53, protocol);
-    for (const other of [port, 443]) await denied(look, server, dns, other);
-    for (const other of [foreign(client), internet]) await denied(look, server, other, 53, 'UDP');
-  }),
+  dns: criterion((look) => allowsExactly(look, 'Egress', (peer) => peer === 'kube-system')),
   scope: criterion(async (look, { app }) => {
-    const { server, client, db } = await pods(look);
-    const policy = await read(look, 'NetworkPolicy', app);
-    must(selects(policy, server), `The policy does not select pods with app=${app}.`);
-    for (const other of [client, db]) must(!selects(policy, other), `The policy also selects ${other.metadata.name}.`);
+    const { podSelector } = (await read(look, 'NetworkPolicy', app)).spec;
+    const missing = podOutside(selector(app), podSelector);
+    must(!missing, `The policy does not select ${missing}.`);
+    const extra = podOutside(podSelector, selector(app));
+    must(!extra, `The policy also selects ${extra}.`);
   }),
 };

@@ -1,10 +1,15 @@
-import { criterion, must, rolledOut, templateOf } from '../queries-common.ts';
-import { forwards, selectsOnly } from '../queries-network.ts';
+import { criterion, must, portNumber, rolledOut, templateOf } from '../queries-common.ts';
+import { forwards, selectsDeployments } from '../queries-network.ts';
 
 export const checks = {
   endpoints: criterion(async (look, { app }) => {
-    must((await templateOf(look, app)).container.readinessProbe, 'The container has no readiness probe.');
-    await selectsOnly(look, app, await rolledOut(look, app, 2));
+    const { container } = await templateOf(look, app);
+    must(container.readinessProbe, 'The container has no readiness probe.');
+    const { httpGet, tcpSocket, exec } = container.readinessProbe;
+    const target = exec?.command?.join(' ') ?? portNumber(container, (httpGet ?? tcpSocket)?.port);
+    must(/\b(8080|PORT)\b/.test(`${target}`), 'The readiness probe does not test port 8080.');
+    await rolledOut(look, app, 2);
+    await selectsDeployments(look, app, app);
   }),
   responds: criterion((look, { app }) => forwards(look, app, 80, 8080)),
 };

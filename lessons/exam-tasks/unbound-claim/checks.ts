@@ -1,5 +1,6 @@
-import { mountsClaim, volumeOf } from '../queries-cka.ts';
-import { criterion, same, sameQuantity } from '../queries-common.ts';
+import { criterion, must, same, sameQuantity } from '../queries-common.ts';
+import { mountsClaim, volumeOf } from '../queries-storage.ts';
+import { fromSetUp } from '../queries-untouched.ts';
 
 export const checks = {
   bound: criterion(async (look, { ns, app }) => {
@@ -8,6 +9,15 @@ export const checks = {
     sameQuantity("The volume's capacity", spec?.capacity?.storage, '1Gi');
     same("The volume's access mode", spec?.accessModes?.join(', '), 'ReadWriteOnce');
     same("The volume's class", spec?.storageClassName, `${ns}-manual`);
+    same("The volume's reclaim policy", spec?.persistentVolumeReclaimPolicy, 'Retain');
+    fromSetUp('PersistentVolume', { metadata });
+    const added = {
+      labels: metadata.labels,
+      nodeAffinity: spec?.nodeAffinity,
+      mountOptions: spec?.mountOptions,
+      claimRef: !metadata.annotations?.['pv.kubernetes.io/bound-by-controller'],
+    };
+    for (const [field, isSet] of Object.entries(added)) must(!isSet, `The volume's field ${field} was changed.`);
   }),
   running: criterion((look, { app }) => mountsClaim(look, app, `${app}-data`, '/data')),
 };
