@@ -1,13 +1,12 @@
 // npm run exams:check: verifies the exam tasks, or whole papers. See docs/course-maintenance.md.
 
 import { memoryFiles } from '../src/files/memory-files.ts';
-import { curricula, type ExamName, examNames } from '../src/lessons/exams/curricula.ts';
-import { createPaper, drawTasks } from '../src/lessons/exams/paper.ts';
+import { type ExamName, examNames } from '../src/lessons/exams/curricula.ts';
+import { clusterFor, createPaper, drawTasks, forHollowNodes } from '../src/lessons/exams/paper.ts';
 import type { ExamHost } from '../src/lessons/exams/set-up.ts';
 import type { TaskTemplate } from '../src/lessons/exams/template.ts';
 import { simulateExam } from '../src/lessons/exams/testing/simulated.ts';
 import { createHost, scriptsOf, verifyFiles, verifyPaper, verifyScript } from '../src/lessons/exams/testing/verify.ts';
-import { lessonClusters } from '../src/lessons/runner/own-cluster.ts';
 import { messageOf } from '../src/lib/errors.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from './lib/lesson-folders.ts';
 import { Tally } from './lib/tally.ts';
@@ -16,15 +15,21 @@ import { wholeOption } from './lib/whole-option.ts';
 const options = process.argv.slice(2);
 const linux = options.includes('--linux');
 const quick = options.includes('--quick');
+const skipFaults = options.includes('--skip-faults');
 const onlyExam = options.find((each) => each.startsWith('--exam='))?.slice('--exam='.length);
 const paperExams = examNames.filter((exam) => (onlyExam ?? exam) === exam);
 const tally = new Tally();
 
-async function onCluster(exam: ExamName, seed: number, work: (host: ExamHost) => Promise<void>): Promise<void> {
-  if (!linux) return simulateExam(exam, seed, work);
+async function onCluster(
+  exam: ExamName,
+  seed: number,
+  work: (host: ExamHost) => Promise<void>,
+  templates: readonly TaskTemplate[] = [],
+): Promise<void> {
+  if (!linux) return simulateExam(exam, seed, work, templates);
   const { startLinuxCluster } = await import('../test/addons/support/linux.ts');
   const { realTime } = await import('../test/addons/support/time.ts');
-  const cluster = await startLinuxCluster(lessonClusters[curricula[exam].cluster]());
+  const cluster = await startLinuxCluster(clusterFor(exam, templates));
   await work(createHost(cluster, realTime.clock)).finally(() => cluster.stop());
 }
 
@@ -64,24 +69,27 @@ async function checkTask(template: TaskTemplate, seeds: readonly number[]): Prom
 
 async function checkPaper(bank: readonly TaskTemplate[], exam: ExamName, seed: number): Promise<void> {
   const drawn = drawTasks(bank, exam, `${seed}`);
-  const templates = drawn.filter((template) => linux || !template.linux);
+  const templates = linux ? drawn : forHollowNodes(drawn, bank);
   for (const template of drawn)
     if (!templates.includes(template)) tally.skip(template.id, 'not applicable: needs --linux');
   const label = `${exam} paper ${seed}, ${templates.length} tasks`;
-  const verify = (host: ExamHost) => verifyPaper(createPaper(templates, exam, `${seed}`), `${seed}`, host);
-  await timed(label, () => report(label, () => onCluster(exam, seed, verify)));
+  const verify = (host: ExamHost) => verifyPaper(createPaper(templates, exam, `${seed}`), `${seed}`, host, skipFaults);
+  await timed(label, () => report(label, () => onCluster(exam, seed, verify, templates)));
 }
 
 async function main(): Promise<void> {
-  const unknown = options.find((each) => /^--(?!(seeds?|papers|exam)=|(linux|quick)$)/.test(each));
+  const unknown = options.find((each) => /^--(?!(seeds?|papers|exam)=|(linux|quick|skip-faults)$)/.test(each));
   if (unknown)
-    throw new Error(`unknown option ${unknown}: use --seeds=N, --seed=N, --papers=N, --exam=NAME, --quick or --linux`);
+    throw new Error(
+      `unknown option ${unknown}: use --seeds=N, --seed=N, --papers=N, --exam=NAME, --skip-faults, --quick or --linux`,
+    );
   const prefixes = options.filter((each) => !each.startsWith('--'));
   const missing = prefixes.find((prefix) => !taskFolders().some((id) => id.startsWith(prefix)));
   if (missing) throw new Error(`no task's ID begins with ${missing}`);
   const papers = wholeOption(options, 'papers', 0);
   if (paperExams.length === 0) throw new Error(`--exam must be ${examNames.join(' or ')}`);
   if (onlyExam && papers === 0) throw new Error('--exam needs --papers');
+  if (skipFaults && papers === 0) throw new Error('--skip-faults needs --papers');
   const first = wholeOption(options, 'seed', 1, 0);
   const seeds = Array.from({ length: papers || wholeOption(options, 'seeds', 1) }, (_, i) => first + i);
 

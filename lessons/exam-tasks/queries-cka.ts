@@ -1,9 +1,10 @@
 // Assertions about nodes, the control plane, permissions and volumes, for use inside `criterion`.
 
 import type * as api from '../../src/api/generated/types.ts';
-import { requiredNodeAffinityMatches } from '../../src/client/component-helpers/node-affinity.ts';
+import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
 import { components } from '../../src/cluster/config/config.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
+import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { running } from '../queries.ts';
 import { mountAt, must, read, rolledOut, same, templateOf } from './queries-common.ts';
@@ -32,6 +33,32 @@ export async function snapshotAt(look: Look, path: string): Promise<string> {
   return text;
 }
 
+/** The directory on the control-plane node that etcd's manifest mounts as its data directory. */
+export async function etcdDataDirectory(look: Look): Promise<string> {
+  const { spec } = parseYamlValue(
+    await nodeFile(look, 'controlplane', '/etc/kubernetes/manifests/etcd.yaml'),
+  ) as api.Pod;
+  const { command = [], args = [], volumeMounts = [] } = spec.containers[0]!;
+  const flag = [...[...command, ...args].join(' ').matchAll(/--data-dir[= ](\S+)/g)].at(-1)?.[1] ?? '';
+  const clean = (path: string) => path.replace(/\/+(?=\/|$)/g, '');
+  const mount = volumeMounts
+    .toSorted((a, b) => b.mountPath.length - a.mountPath.length)
+    .find(({ mountPath }) => `${flag}/`.startsWith(`${clean(mountPath)}/`));
+  const hostPath = spec.volumes?.find(({ name }) => name === mount?.name)?.hostPath;
+  must(mount && hostPath, `etcd's --data-dir=${flag} is not on a hostPath volume.`);
+  return clean(`${hostPath.path}/${mount.subPath ?? ''}/${flag.slice(mount.mountPath.length)}`);
+}
+
+/** A file in /etc/kubernetes as it was before each "Restore control plane", oldest first. '' if it was missing. */
+export async function beforeRestores(look: Look, name: string): Promise<string[]> {
+  const { files } = connectNode(look.cluster, 'controlplane');
+  const backups = (await files.list('/etc/kubernetes/backup')).filter(({ path }) => /\/[\d-]{10}T\d{6}Z$/.test(path));
+  return Promise.all(backups.map(async ({ path }) => new TextDecoder().decode(await files.read(`${path}/${name}`))));
+}
+
+export const unitsOf = async (look: Look, node = ''): Promise<UnitStatus[]> =>
+  (await connectNode(look.cluster, node).fetch('/units')).json();
+
 export function componentsRun(look: Look): void {
   const stopped = components.filter((component) => running(look, component).length === 0);
   must(stopped.length === 0, `Not running: ${stopped.join(', ')}.`);
@@ -42,6 +69,16 @@ export async function nodeIsReady(look: Look, name: string | undefined): Promise
   must(isReady(await clusterObject(look, 'Node', name)), `The node ${name} is not Ready.`);
   const lease = await look.get(`/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`);
   must(lease, `The kubelet of ${name} sends no heartbeats.`);
+  for (const unit of await unitsOf(look, name))
+    must(unit.sub === 'running', `The unit ${unit.name} is not running on ${name}.`);
+}
+
+/** Whether no node can match without the label. Affinity terms are alternatives, so each must require it. */
+function requiresLabel({ nodeSelector, affinity }: api.PodSpec, key: string, value: string): boolean {
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const requires = (each: api.NodeSelectorRequirement) =>
+    each.key === key && each.operator === 'In' && each.values?.every((one) => one === value);
+  return nodeSelector?.[key] === value || !!terms?.every(({ matchExpressions }) => matchExpressions?.some(requires));
 }
 
 /** Asserts that a Deployment requires the node label `example.com/NAMESPACE=value`, and is available on `node`. */
@@ -49,14 +86,13 @@ export async function scheduledOnlyOn(look: Look, name: string | undefined, repl
   const { pod: spec } = await templateOf(look, name);
   must(!spec.nodeName, 'The pod template sets nodeName, which bypasses the scheduler.');
   const key = `example.com/${look.values.ns}`;
-  const { metadata } = await clusterObject(look, 'Node', node);
-  const { [key]: found, ...others } = metadata.labels ?? {};
-  for (const labels of [others, { ...others, [key]: `not-${value}` }])
-    must(
-      !requiredNodeAffinityMatches({ spec }, { metadata: { ...metadata, labels } } as api.Node),
-      `The pods of ${name} can be scheduled on a node without the label ${key}=${value}.`,
-    );
-  same(`The label ${key} of ${node}`, found, value);
+  must(
+    requiresLabel(spec, key, value),
+    `The pods of ${name} can be scheduled on a node without the label ${key}=${value}.`,
+  );
+  same(`The label ${key} of ${node}`, (await clusterObject(look, 'Node', node)).metadata.labels?.[key], value);
+  for (const { metadata } of await look.list<api.Node>('/api/v1/nodes'))
+    must(metadata.name === node || metadata.labels?.[key] === undefined, `${metadata.name} also has the label ${key}.`);
   for (const pod of await rolledOut(look, name, replicas))
     same(`The node of ${pod.metadata.name}`, pod.spec.nodeName, node);
 }

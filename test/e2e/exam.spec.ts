@@ -118,3 +118,33 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await expect(other.getByText(/%, passed/)).toHaveText(['100%, passed', '75%, passed']);
   await other.close();
 });
+
+test('giving up the fault of a CKA paper repairs the cluster and keeps its marks', { tag: '@release' }, async ({
+  page,
+}) => {
+  test.setTimeout(900_000);
+  const slowly = { timeout: 300_000 };
+  // In this paper, the API server is down.
+  await page.goto('/#exam/cka/4');
+  await andLoad(page, button(page, 'Start in a new cluster').click());
+  const notice = page.getByRole('region', { name: 'Fault', exact: true });
+  await expect(notice).toContainText('affects the whole cluster', slowly);
+  expect(await seriousProblems(page)).toEqual([]);
+  await page.reload();
+  const file = await page.locator('[data-name$="component.txt"]').textContent();
+  await page.evaluate((path) => window.drydock.shell(`echo kube-apiserver > ${path}`), file);
+
+  page.on('dialog', (dialog) => void dialog.accept());
+  await button(page, 'Give up and repair').click();
+  await expect(notice).toContainText('its fault is repaired', slowly);
+  await page.reload();
+  await expect(notice).toContainText('its fault is repaired');
+  await ok(page, 'get node node03');
+  await page.evaluate((path) => window.drydock.shell(`rm ${path}`), file);
+
+  await button(page, 'End exam').click();
+  await expect(page.getByText('Task 1 was marked first')).toBeVisible(slowly);
+  await page.getByText('1. Repair the control plane').click();
+  await expect(page.getByText('Not running: kube-apiserver')).toBeVisible();
+  await expect(page.getByText('component.txt is missing')).toBeHidden();
+});

@@ -1,27 +1,56 @@
+import { parseCorefile, zoneOf } from '../../../src/addons/coredns/corefile.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { all, criterion, must, read, rolledOut, same, saved } from '../queries-common.ts';
 import { selectsOnly } from '../queries-network.ts';
 
+const domain = 'cluster.local';
+
 const inKubeSystem = (look: Look): Look => ({ ...look, values: { ns: 'kube-system' } });
+
+/** The nameserver that kubelets give to pods by default. */
+const nameserver = ({ cluster }: Look) => cluster.config.networking.serviceSubnet.replace(/\d+\/\d+$/, '10');
+
+async function clientIsUnchanged(look: Look): Promise<void> {
+  const { dnsPolicy, dnsConfig, hostAliases, nodeName } = (await read(look, 'Pod', 'client')).spec;
+  must(dnsPolicy === 'ClusterFirst' && !dnsConfig && !hostAliases, 'The pod client has DNS settings of its own.');
+  const configz = await look.get<{ kubeletconfig: { clusterDNS?: string[]; clusterDomain?: string } }>(
+    `/api/v1/nodes/${nodeName}/proxy/configz`,
+  );
+  same(`clusterDomain of the kubelet on ${nodeName}`, configz?.kubeletconfig.clusterDomain, domain);
+  same(`clusterDNS of the kubelet on ${nodeName}`, configz?.kubeletconfig.clusterDNS?.join(', '), nameserver(look));
+}
 
 export const checks = {
   service: criterion(async (look) => {
     const system = inKubeSystem(look);
     await selectsOnly(system, 'kube-dns', await rolledOut(system, 'coredns'));
+    const { clusterIP, ports = [] } = (await read(system, 'Service', 'kube-dns')).spec;
+    same('The cluster IP of kube-dns', clusterIP, nameserver(look));
     const slices = await all(system, 'EndpointSlice', { matchLabels: { 'kubernetes.io/service-name': 'kube-dns' } });
-    const udp = slices.flatMap(({ ports }) => ports ?? []).find(({ protocol }) => protocol === 'UDP');
-    same('The UDP target port of kube-dns', udp?.port, 53);
+    for (const protocol of ['UDP', 'TCP']) {
+      const port = ports.find((each) => each.protocol === protocol && each.port === 53);
+      must(port, `The Service kube-dns has no port 53/${protocol}.`);
+      const target = slices.flatMap((each) => each.ports ?? []).find(({ name = '' }) => name === (port.name ?? ''));
+      same(`The ${protocol} target port of kube-dns`, target?.port, 53);
+    }
   }),
   zone: criterion(async (look) => {
-    const corefile = (await read(inKubeSystem(look), 'ConfigMap', 'coredns')).data?.Corefile ?? '';
-    const zones = [...corefile.matchAll(/^\s*kubernetes\b([^{#\n]*)/gm)].map(([, names]) => names?.trim()).join(' ');
-    must(/(^|\s)cluster\.local\.?(\s|$)/.test(zones), `The kubernetes plugin serves "${zones}", not cluster.local.`);
+    const blocks = parseCorefile((await read(inKubeSystem(look), 'ConfigMap', 'coredns')).data?.Corefile ?? '');
+    // The most specific server block gets the query.
+    const [block] = [domain, 'local', ''].flatMap((zone) => blocks.filter(({ zones }) => zones.includes(zone)));
+    const plugin = block?.plugins.find(({ name }) => name === 'kubernetes');
+    must(block && plugin, `No server block with the kubernetes plugin gets the queries for ${domain}.`);
+    const zones = plugin.args.length > 0 ? plugin.args.map(zoneOf) : block.zones;
+    must(zones.includes(domain), `The kubernetes plugin serves "${zones.join(' ')}", not ${domain}.`);
   }),
-  lookup: criterion(async (look, { app }) => {
+  lookup: criterion(async (look, { ns, app }) => {
+    await clientIsUnchanged(look);
     const { clusterIP = '' } = (await read(look, 'Service', app)).spec;
+    const name = `${app}.${ns}.svc.${domain}`;
+    const answers = [...(await saved(look, 'lookup.txt')).matchAll(/Name:\s*(\S+?)\.?\s+Address[ \d]*:\s*(\S+)/g)];
     must(
-      (await saved(look, 'lookup.txt')).includes(clusterIP),
-      `lookup.txt does not contain the address ${clusterIP}.`,
+      answers.some((answer) => answer[1] === name && answer[2] === clusterIP),
+      `lookup.txt has no answer from nslookup with the name ${name} and the address ${clusterIP}.`,
     );
   }),
 };

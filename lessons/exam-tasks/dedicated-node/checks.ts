@@ -1,8 +1,16 @@
+import type { Node } from '../../../src/api/generated/types.ts';
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
 import { scheduledOnlyOn } from '../queries-cka.ts';
 import { criterion, must, templateOf } from '../queries-common.ts';
 
 export const checks = {
+  node: criterion(async (look, { ns, node2 }) => {
+    for (const { metadata, spec } of await look.list<Node>('/api/v1/nodes'))
+      for (const { key, effect } of spec?.taints?.filter((each) => each.key === `example.com/${ns}`) ?? []) {
+        must(metadata.name === node2, `${metadata.name} also has the taint ${key}.`);
+        must(effect !== 'NoExecute', `The taint ${key}:NoExecute evicts running pods.`);
+      }
+  }),
   toleration: criterion(async (look, { ns, app, pool }) => {
     const { tolerations = [] } = (await templateOf(look, app)).pod;
     const key = `example.com/${ns}`;

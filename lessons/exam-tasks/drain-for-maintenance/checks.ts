@@ -1,7 +1,19 @@
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { criterion, must, rolledOut } from '../queries-common.ts';
+import type { Pod, PodDisruptionBudget } from '../../../src/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
+import { criterion, must, read, rolledOut } from '../queries-common.ts';
 
 export const checks = {
+  budget: criterion(async (look, { ns, app }) => {
+    const labels = (await read(look, 'Deployment', app)).spec.template.metadata?.labels;
+    const names = (await look.list<PodDisruptionBudget>(`/apis/policy/v1/namespaces/${ns}/poddisruptionbudgets`))
+      .filter(({ spec }) => spec?.selector && selectorMatches(labelSelectorAsSelector(spec.selector), labels))
+      .map(({ metadata }) => metadata.name);
+    must(
+      names.some((name) => name === app),
+      `The budget does not select the pods of ${app}.`,
+    );
+    must(names.length === 1, `The budgets ${names.join(' and ')} select the same pods, so every eviction is refused.`);
+  }),
   drained: criterion(async (look, { app, node2 }) => {
     const left = (await look.list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName=${node2}`))
       .filter(({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node'))

@@ -1,12 +1,15 @@
-import { componentsRun, snapshotAt } from '../queries-cka.ts';
-import { criterion, must, original, rolledOut } from '../queries-common.ts';
+import { componentsRun, etcdDataDirectory, snapshotAt } from '../queries-cka.ts';
+import { criterion, must, original, rolledOut, same } from '../queries-common.ts';
 
 export const checks = {
   saved: criterion(async (look, { ns }) => {
     const snapshot = await snapshotAt(look, `/opt/${ns}/before-restore.db`);
     must(snapshot.includes(`/${ns}/after-backup`), 'before-restore.db lacks the changes made after the two backups.');
   }),
-  restored: criterion((look, { app }) => original(look, 'Deployment', app)),
+  restored: criterion(async (look, { ns, app }) => {
+    same("etcd's data directory on the node", await etcdDataDirectory(look), `/var/lib/etcd-${ns}`);
+    await original(look, 'Deployment', app);
+  }),
   running: criterion(async (look, { app }) => {
     componentsRun(look);
     await original(look, 'Deployment', app);

@@ -1,23 +1,32 @@
 import { parseCertificate } from '../../../src/cluster/kubeadm/files/certificates.ts';
-import { nodeFile, snapshotAt } from '../queries-cka.ts';
+import { beforeRestores, etcdDataDirectory, nodeFile, snapshotAt } from '../queries-cka.ts';
 import { criterion, must, same, saved } from '../queries-common.ts';
 
 export const checks = {
   snapshot: criterion(async (look, { ns, file }) => {
     const snapshot = await snapshotAt(look, `/opt/${ns}/${file}`);
     must(snapshot.includes(`/registry/namespaces/${ns}`), `The snapshot does not contain the namespace ${ns}.`);
+    same("etcd's data directory on the node", await etcdDataDirectory(look), '/var/lib/etcd');
   }),
   revision: criterion(async (look, { ns, file }) => {
     const revision = /"currentRevision":(\d+)/.exec(await snapshotAt(look, `/opt/${ns}/${file}`))?.[1];
-    same('The revision in revision.txt', await saved(look, 'revision.txt'), revision);
+    same(
+      'The revision in revision.txt',
+      (await saved(look, 'revision.txt')).replace(/^"?revision"?[\s:=]*/i, ''),
+      revision,
+    );
   }),
   certificate: criterion(async (look, values) => {
     const path = `/etc/kubernetes/pki/${values['certificate.path']}`;
-    const expiry = parseCertificate(await nodeFile(look, 'controlplane', path))
-      ?.notAfter.toISOString()
-      .slice(0, 10);
+    // Restoring the control plane reissues the certificate, perhaps after the candidate read it.
+    const versions = [
+      await nodeFile(look, 'controlplane', path),
+      ...(await beforeRestores(look, `pki/${values['certificate.path']}`)),
+    ];
+    const expiries = versions.map((pem) => parseCertificate(pem)?.notAfter.toISOString().slice(0, 10));
     const text = await saved(look, 'certificate.txt');
-    same('The path in certificate.txt', text.match(/\/[\w./-]+/g)?.join(', '), path);
-    same('The date in certificate.txt', text.match(/\d{4}-\d\d-\d\d/g)?.join(', '), expiry);
+    same('The path in certificate.txt', text.match(/\/[\w./-]*\w/g)?.join(', '), path);
+    const date = text.match(/\d{4}-\d\d-\d\d/g)?.join(', ');
+    same('The date in certificate.txt', date, expiries.find((each) => each === date) ?? expiries[0]);
   }),
 };

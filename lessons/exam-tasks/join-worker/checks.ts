@@ -1,17 +1,30 @@
 import type { Secret } from '../../../src/api/generated/types.ts';
-import { nodeIsReady } from '../queries-cka.ts';
+import { clusterObject, nodeIsReady } from '../queries-cka.ts';
 import { criterion, must } from '../queries-common.ts';
+
+function isWellFormed({ metadata, data }: Secret): boolean {
+  const [id, secret] = ['token-id', 'token-secret'].map((key) => atob(data?.[key] ?? ''));
+  return metadata.name === `bootstrap-token-${id}` && /^[a-z0-9]{6}\.[a-z0-9]{16}$/.test(`${id}.${secret}`);
+}
 
 export const checks = {
   token: criterion(async (look, { ns, hours }) => {
-    const lifetimes = (await look.list<Secret>('/api/v1/namespaces/kube-system/secrets'))
-      .filter(({ type, data }) => type === 'bootstrap.kubernetes.io/token' && atob(data?.description ?? '') === ns)
+    const tokens = (await look.list<Secret>('/api/v1/namespaces/kube-system/secrets')).filter(
+      ({ type, data }) => type === 'bootstrap.kubernetes.io/token' && atob(data?.description ?? '') === ns,
+    );
+    must(tokens.length > 0, `No bootstrap token has the description ${ns}.`);
+    const lifetimes = tokens
+      .filter(isWellFormed)
       .map(
         ({ metadata, data }) => Date.parse(atob(data?.expiration ?? '')) - Date.parse(metadata.creationTimestamp ?? ''),
       )
       .map((milliseconds) => (milliseconds ? `${Math.round(milliseconds / 360_000) / 10} hours` : 'unlimited'));
-    must(lifetimes.length > 0, `No bootstrap token has the description ${ns}.`);
+    must(lifetimes.length > 0, 'The Secret is not a valid token: check its name, token-id and token-secret.');
     must(lifetimes.includes(`${hours} hours`), `The token's lifetime is ${lifetimes[0]}; expected ${hours} hours.`);
   }),
-  joined: criterion((look, { node2 }) => nodeIsReady(look, node2)),
+  joined: criterion(async (look, { node2 }) => {
+    await nodeIsReady(look, node2);
+    const { labels = {} } = (await clusterObject(look, 'Node', node2)).metadata;
+    must(!('node-role.kubernetes.io/control-plane' in labels), `${node2} is labelled as a control-plane node.`);
+  }),
 };

@@ -1,15 +1,18 @@
-import { connectNode } from '../../../src/cluster/node-client.ts';
-import type { UnitStatus } from '../../../src/cluster/systemd/manager.ts';
-import { nodeIsReady } from '../queries-cka.ts';
+import { clusterObject, nodeIsReady, unitsOf } from '../queries-cka.ts';
 import { criterion, must } from '../queries-common.ts';
 
-const ready = criterion((look, { node2 }) => nodeIsReady(look, node2));
-
 export const checks = {
-  ready,
-  enabled: criterion(async ({ cluster }, { node2 = '' }) => {
-    const units: UnitStatus[] = await (await connectNode(cluster, node2).fetch('/units')).json();
-    for (const { name, enabled } of units) must(enabled, `The unit ${name} is disabled on ${node2}.`);
+  ready: criterion((look, { node2 }) => nodeIsReady(look, node2)),
+  enabled: criterion(async (look, { node2 }) => {
+    for (const { name, enabled, load } of await unitsOf(look, node2)) {
+      must(enabled, `The unit ${name} is disabled on ${node2}.`);
+      must(load === 'loaded', `The unit ${name} cannot start on ${node2}: its load state is ${load}.`);
+    }
   }),
-  schedulable: ready,
+  schedulable: criterion(async (look, { node2 }) => {
+    await nodeIsReady(look, node2);
+    const { spec } = await clusterObject(look, 'Node', node2);
+    const taint = spec?.taints?.find(({ effect }) => effect !== 'PreferNoSchedule');
+    must(!taint, `The taint ${taint?.key}:${taint?.effect} keeps new pods off ${node2}.`);
+  }),
 };

@@ -4,9 +4,12 @@ import { readImported } from '../format/imported.ts';
 import { readStudent, writeProgress } from '../progress/progress-file.ts';
 import { readProgress } from '../render/view.ts';
 import { curricula, examNames } from './curricula.ts';
-import { createPaper, drawTasks, selectTasks } from './paper.ts';
+import { faultOf } from './faults.ts';
+import { clusterFor, createPaper, drawTasks, forHollowNodes, selectTasks } from './paper.ts';
 import { formatPaperId, parsePaperId } from './paper-id.ts';
 import { readResult, roundedWeights, scoreOf } from './result.ts';
+import { tasksOfSitting } from './task-sets.ts';
+import earlier from './testing/sitting-format-1.json' with { type: 'json' };
 import { verifyFiles } from './testing/verify.ts';
 
 const bank = await Promise.all(taskFolders().map(loadTaskFolder));
@@ -25,7 +28,7 @@ describe.each(examNames)('a %s paper', (exam) => {
         expect(Math.abs(tasks.filter(({ domains }) => domains[exam] === domain).length - 0.16 * weight)).toBeLessThan(
           1,
         );
-      const reserved = tasks.flatMap(({ reserves }) => reserves);
+      const reserved = tasks.flatMap((task) => (faultOf(task) ? [] : task.reserves));
       expect([...new Set(reserved)].filter((name) => name !== 'cluster')).toEqual(reserved);
     }
   });
@@ -44,6 +47,28 @@ describe.each(examNames)('a %s paper', (exam) => {
       expect(drawTasks(others.toReversed(), exam, seed)).toEqual(tasks);
     }
   });
+});
+
+test('every CKA paper starts with a cluster fault and has a node fault, also on hollow nodes', () => {
+  const papers = Array.from({ length: 1000 }, (_, seed) => drawTasks(bank, 'cka', `${seed}`));
+  const faultsIn = (tasks: typeof bank) =>
+    `${faultOf(tasks[0]!)} ${tasks.slice(1).flatMap((task) => faultOf(task) ?? [])}`;
+  expect(new Set(papers.map(faultsIn))).toEqual(new Set(['control-plane node', 'dns node']));
+  expect(new Set(papers.map((tasks) => faultsIn(forHollowNodes(tasks, bank))))).toEqual(
+    new Set(['control-plane node']),
+  );
+  const drawn = new Set(papers.flat());
+  expect(bank.filter((task) => task.domains.cka && !drawn.has(task)).map(({ id }) => id)).toEqual(['etcd-restore']);
+}, 60_000);
+
+test('the node fault gets a worker that no other task reserves', () => {
+  const templates = bank.filter(({ id }) => ['join-worker', 'node-not-ready'].includes(id));
+  expect(createPaper(templates, 'cka', 'a').map(({ values }) => values['node2'])).toEqual(['node02', 'node03']);
+  expect([templates, templates.slice(1)].map((each) => clusterFor('cka', each).nodes.length)).toEqual([4, 3]);
+});
+
+test('an unfinished CKA paper in format 1 keeps its tasks, variations, nodes and weights', () => {
+  expect(createPaper(tasksOfSitting(bank, [], earlier.sitting), 'cka', earlier.seed)).toMatchObject(earlier.paper);
 });
 
 describe('an imported task', () => {

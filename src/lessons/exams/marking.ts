@@ -31,11 +31,12 @@ const isStarting = (pod: Pod, now: number): boolean =>
     return !ready && now - started < startupTime + slowStartDelay([pod], started, now);
   });
 
-/** Whether a pod is terminating, or was created only just now and has not started. Older pending pods are stuck. */
+/** Whether a pod is terminating, or was created or scheduled just now and has not started. Older pending pods are stuck. */
 const isInTransition = ({ metadata, status }: Pod, now: number): boolean =>
   metadata.deletionTimestamp
     ? now - Date.parse(metadata.deletionTimestamp) < startupTime
-    : status?.phase === 'Pending' && now - Date.parse(metadata.creationTimestamp ?? '') < startupTime;
+    : status?.phase === 'Pending' &&
+      now - Date.parse(status.startTime ?? metadata.creationTimestamp ?? '') < startupTime;
 
 function withTimeout<T>(timer: Clock, work: Promise<T>, otherwise: T): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -66,12 +67,14 @@ export async function markTask(
 /**
  * Marks the tasks once their marks and the pods' readiness have not changed for `quiet` ms and no pod is starting or
  * terminating, or after five times as long, not counting slow starts. Resumes a paused cluster.
+ * For the first `grace` ms, in which the cluster recovers from a repair, it accepts only full marks.
  * Throws if the API server is down, rather than failing every check.
  */
 export async function markPaper(
   tasks: readonly ExamTask[],
   host: Pick<ExamHost, 'cluster' | 'home' | 'timer'>,
   quiet: number,
+  grace = 0,
 ): Promise<Mark[][]> {
   const { cluster, timer } = host;
   const listPods = () => lookAt(cluster).list<Pod>('/api/v1/pods');
@@ -81,7 +84,8 @@ export async function markPaper(
       listPods().catch(() => undefined),
       undefined,
     );
-  const deadline = timer.now() + 5 * quiet;
+  const recovered = timer.now() + grace;
+  const deadline = recovered + 5 * quiet;
   const began = cluster.clock.now();
   let extension = 0;
   let last = { state: '', since: timer.now() };
@@ -102,6 +106,7 @@ export async function markPaper(
     const passed = marks.flat().map((mark) => mark.passed);
     const state = `${pods.map(isReady)} ${passed}`;
     const isBusy =
+      timer.now() < recovered ||
       marks.flat().some(({ found }) => isUndecided(found)) ||
       pods.some((pod) => isStarting(pod, now) || isInTransition(pod, now)) ||
       cluster.processes().some((process) => process.state === 'starting');

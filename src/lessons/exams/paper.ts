@@ -1,8 +1,11 @@
 // Draws a paper from a bank of tasks. Tasks are ranked by a hash of the seed and their ID, so a new task changes only
 // the papers in which it ranks high.
 
+import { type ClusterConfig, kubeadmConfig } from '../../cluster/config/config.ts';
 import { randomInt } from '../../env/random.ts';
+import { lessonClusters } from '../runner/own-cluster.ts';
 import { curricula, type ExamName } from './curricula.ts';
+import { faultOf, isClusterFault, isNodeFault } from './faults.ts';
 import { importedTasks, isPractice, type PaperId } from './paper-id.ts';
 import { chooseValues, createTask, type ExamTask, randomFor } from './task.ts';
 import type { TaskTemplate } from './template.ts';
@@ -34,24 +37,40 @@ const ranked = (templates: readonly TaskTemplate[], ...topic: string[]) =>
     .sort((a, b) => a.rank - b.rank)
     .map(({ template }) => template);
 
-/** The tasks that can be part of a paper. One that reserves the cluster can only be practised alone. */
-const eligibleTasks = (bank: readonly TaskTemplate[], exam: ExamName): TaskTemplate[] =>
-  bank.filter(({ domains, reserves }) => domains[exam] && !reserves.includes('cluster'));
-
-/** Gives each place to the domain that is furthest below its weight and has a task left (the Sainte-Laguë method). */
+/**
+ * Draws the exam's faults, then gives each place to the domain that is furthest below its weight and has a task left
+ * (the Sainte-Laguë method). Any other task that reserves the cluster can only be practised alone.
+ */
 export function drawTasks(bank: readonly TaskTemplate[], exam: ExamName, seed: string): TaskTemplate[] {
-  const drawn: TaskTemplate[] = [];
+  const candidates = ranked(bank, seed, exam).filter(({ domains }) => domains[exam]);
+  const drawn = [isClusterFault, isNodeFault].flatMap((isWanted) => candidates.find(isWanted) ?? []);
   const priority = ({ domains }: TaskTemplate) =>
     (curricula[exam].domains[domains[exam] ?? '']?.weight ?? 0) /
     (2 * drawn.filter((each) => each.domains[exam] === domains[exam]).length + 1);
-  let left = ranked(eligibleTasks(bank, exam), seed, exam);
+  let left = candidates.filter((each) => !faultOf(each) && !each.reserves.includes('cluster'));
   while (drawn.length < paperSize && left.length > 0) {
     const next = left.reduce((best, each) => (priority(each) > priority(best) ? each : best));
     drawn.push(next);
     left = left.filter((each) => each !== next && !each.reserves.some((name) => next.reserves.includes(name)));
   }
-  return ranked(drawn, seed, 'order');
+  // The candidate must see the fault that affects all tasks first.
+  return ranked(drawn, seed, 'order').sort((a, b) => Number(isClusterFault(b)) - Number(isClusterFault(a)));
 }
+
+/** Leaves out the tasks that need Linux nodes. In a paper, such a fault is replaced by one that does not. */
+export function forHollowNodes(drawn: readonly TaskTemplate[], bank: readonly TaskTemplate[]): TaskTemplate[] {
+  const substitute = drawn.length > 1 && bank.find((each) => isClusterFault(each) && !each.linux);
+  return drawn.flatMap((each) => (each.linux ? (isClusterFault(each) && substitute) || [] : each));
+}
+
+/** The node fault gets a third worker if another task needs the second. */
+export const extraWorkerFor = (templates: readonly TaskTemplate[]): string | undefined =>
+  templates.some(isNodeFault) && templates.some((each) => !isNodeFault(each) && each.reserves.includes('node2'))
+    ? 'node03'
+    : undefined;
+
+export const clusterFor = (exam: ExamName, templates: readonly TaskTemplate[]): ClusterConfig =>
+  extraWorkerFor(templates) ? kubeadmConfig({ workers: 3 }) : lessonClusters[curricula[exam].cluster]();
 
 /** Varies and weights the tasks. A domain's weight is divided among its tasks by their minutes. */
 export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {
@@ -65,8 +84,9 @@ export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, 
     const minutes = templates.reduce((sum, each) => sum + (domainOf(each) === domain ? minutesOf(each) : 0), 0);
     const namespace = namespaceFor(template.id, seed, taken);
     taken.push(namespace);
+    const node2 = isNodeFault(template) && extraWorkerFor(templates);
     return {
-      ...createTask(template, exam, namespace, chooseValues(template, seed)),
+      ...createTask(template, exam, namespace, { ...chooseValues(template, seed), ...(node2 && { node2 }) }),
       domain,
       weight: (100 * weightOf(domain) * minutesOf(template)) / (total * minutes),
     };

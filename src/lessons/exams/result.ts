@@ -59,7 +59,7 @@ export function roundedWeights(tasks: readonly Pick<TaskResult, 'weight'>[]): nu
 const hasFields = (value: unknown, type: 'string' | 'number', names: string[]): boolean =>
   isObject(value) && names.every((name) => typeof value[name] === type);
 
-const isMark = (mark: unknown) =>
+export const isMark = (mark: unknown): boolean =>
   hasFields(mark, 'string', ['title', 'found']) && hasFields(mark, 'number', ['points']);
 
 const isTask = (task: TaskResult) =>

@@ -11,6 +11,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { lookAt } from '../check.ts';
 import { enableLessonAddons, startLesson, waitForNodes } from '../runner/lifecycle.ts';
 import type { Commands, Player } from '../runner/play.ts';
+import { isClusterFault, isNodeFault } from './faults.ts';
 import type { ExamTask } from './task.ts';
 
 export interface ExamHost extends Pick<Player, 'rest' | 'pass'> {
@@ -67,8 +68,12 @@ export async function setUpPaper(
     onProgress(++done);
   };
 
-  const first = tasks.find(({ template }) => template.reserves.includes('node2'));
-  const queue = tasks.filter((task) => task !== first);
+  // The node fault leaves its node drained and cordoned. A cluster fault would stop the other set-ups.
+  const before = tasks.find(({ template }) => isNodeFault(template));
+  const after = tasks.find(({ template }) => isClusterFault(template));
+  const first = tasks.find((task) => task !== before && task.template.reserves.includes('node2'));
+  const queue = tasks.filter((task) => ![before, first, after].includes(task));
+  if (before) await setUp(before);
   if (first) await setUp(first);
   // The other tasks' pods must stay off that node, which may still look healthy.
   const node = queue.length > 0 ? first?.values['node2'] : undefined;
@@ -79,7 +84,8 @@ export async function setUpPaper(
     for (let task = queue.shift(); task; task = queue.shift()) await setUp(task);
   };
   await Promise.all(Array.from({ length: concurrency }, work));
-  if (!cordons) return;
-  await host.pass(3);
-  await kubectl(host, 'uncordon', node);
+  // until their pods are scheduled
+  if (cordons || (after && tasks.length > 1)) await host.pass(3);
+  if (cordons) await kubectl(host, 'uncordon', node);
+  if (after) await setUp(after);
 }

@@ -5,7 +5,7 @@ import type { ImportedLesson } from '../../cluster/storage/learner/imported-reco
 import { findTask, originOf, type TaskOrigin } from '../../cluster/storage/learner/sitting.ts';
 import { readImported } from '../format/imported.ts';
 import type { ExamName } from './curricula.ts';
-import { selectTasks } from './paper.ts';
+import { forHollowNodes, selectTasks } from './paper.ts';
 import { importedTasks, isPractice, type PaperId } from './paper-id.ts';
 import type { TaskTemplate } from './template.ts';
 
@@ -34,12 +34,16 @@ function candidatesFor(imports: List, paper: PaperId): List {
   throw new Error('None of your imports has exactly the tasks of this paper. Import the tasks under Lessons first.');
 }
 
-/** A paper's tasks, and the origins of the imported ones by ID. Throws if there are none. */
+/** A paper's tasks on Linux and hollow nodes, and the origins of the imported ones by ID. Throws if there are none. */
 export function drawPaper(bundled: readonly TaskTemplate[], imports: List, paper: PaperId) {
   const records = candidatesFor(imports, paper);
   const tasks = selectTasks([...bundled, ...readImported(records).examTasks], paper);
   const drawn = records.filter(({ id }) => tasks.some((task) => task.id === id));
-  return { tasks, origins: Object.fromEntries(drawn.map((each) => [each.id, originOf(each)])) };
+  return {
+    tasks,
+    hollowTasks: forHollowNodes(tasks, bundled),
+    origins: Object.fromEntries(drawn.map((each) => [each.id, originOf(each)])),
+  };
 }
 
 /** Each task gets the ID that it was drawn with, which seeds its variation. Throws if one is missing. */

@@ -59,7 +59,7 @@ function substituteBody(source: string, values: Values): string {
 /** Throws a LessonError. */
 export function createTask(template: TaskTemplate, exam: ExamName, namespace: string, chosen: Values): ExamTask {
   const [node1, node2] = curricula[exam].workers;
-  const raw = { ...chosen, ns: namespace, node1, node2 };
+  const raw = { ns: namespace, node1, node2, ...chosen };
   const files = new Map<string, string>();
   for (const [path, text] of template.files)
     if (path === 'lesson.md') files.set(path, substituteBody(text, raw));

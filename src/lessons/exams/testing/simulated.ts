@@ -3,10 +3,20 @@
 import { lessonClusters } from '../../runner/own-cluster.ts';
 import { onSimulatedCluster, smallConfig } from '../../testing/simulated.ts';
 import type { ExamName } from '../curricula.ts';
+import { clusterFor, extraWorkerFor } from '../paper.ts';
 import type { ExamHost } from '../set-up.ts';
+import type { TaskTemplate } from '../template.ts';
 import { createHost } from './verify.ts';
 
 const configs = { ckad: smallConfig, cka: lessonClusters.kubeadm() };
 
-export const simulateExam = (exam: ExamName, seed: number, work: (host: ExamHost) => Promise<void>): Promise<void> =>
-  onSimulatedCluster(seed, (cluster) => work(createHost(cluster, cluster.simulation)), configs[exam]);
+/** A whole paper passes its `templates`, which may need a larger cluster. */
+export function simulateExam(
+  exam: ExamName,
+  seed: number,
+  work: (host: ExamHost) => Promise<void>,
+  templates: readonly TaskTemplate[] = [],
+): Promise<void> {
+  const config = extraWorkerFor(templates) ? clusterFor(exam, templates) : configs[exam];
+  return onSimulatedCluster(seed, (cluster) => work(createHost(cluster, cluster.simulation)), config);
+}

@@ -13,7 +13,9 @@ import { parseActions } from '../../format/actions.ts';
 import { LessonError } from '../../format/lesson-error.ts';
 import { warningsOf } from '../../format/warnings.ts';
 import { play } from '../../runner/play.ts';
+import { faultOf, isClusterFault } from '../faults.ts';
 import { type Mark, markTask } from '../marking.ts';
+import { giveUp, markWithRepairs, type Repair } from '../repair.ts';
 import { type ExamHost, setUpPaper } from '../set-up.ts';
 import { type ExamTask, randomFor, variationsOf } from '../task.ts';
 import type { TaskTemplate } from '../template.ts';
@@ -73,7 +75,7 @@ const failures = (marks: readonly Mark[]) =>
   marks.flatMap(({ id, passed, found }) => (passed ? [] : [`${id}: ${found}`])).join(' | ');
 
 /** Runs a script in the home directory, with the manifests of its folder and of solution/. */
-async function runScript(task: ExamTask, script: string, host: ExamHost) {
+export async function runScript(task: ExamTask, script: string, host: ExamHost) {
   for (const folder of ['start/', 'solution/', script.replace(/[^/]+$/, '')])
     for (const [path, text] of task.files)
       if (path.startsWith(folder)) await host.home.write(path.slice(folder.length), text);
@@ -143,12 +145,25 @@ export async function verifyScript(task: ExamTask, script: string, host: ExamHos
   if (lost) throw new LessonError(script, 1, `full marks are lost ${settleTime} s later: ${lost}`);
 }
 
-/** Solves the tasks in a seeded order, by either method. None may change another's score. */
-export async function verifyPaper(tasks: readonly ExamTask[], seed: string, host: ExamHost): Promise<void> {
+/**
+ * Solves the tasks in a seeded order, by either method, starting with a cluster fault. None may change another's score.
+ * With `skipFaults`, gives up the cluster fault and ignores the node fault, which must cost only their own marks.
+ */
+export async function verifyPaper(
+  tasks: readonly ExamTask[],
+  seed: string,
+  host: ExamHost,
+  skipFaults = false,
+): Promise<void> {
   await setUpPaper(tasks, host);
   await assertUntouched(tasks, host, [0, 30]);
   const random = randomFor(seed, 'solve');
-  const order = shuffled(random, tasks);
+  const blocking = tasks.filter(({ template }) => isClusterFault(template));
+  const order = [...new Set([...blocking, ...shuffled(random, tasks)])].filter(
+    ({ template }) => !skipFaults || !faultOf(template),
+  );
+  const repairs = new Map<string, Repair>();
+  if (skipFaults) for (const task of blocking) await giveUp(task, host, repairs);
   for (const [index, task] of order.entries()) {
     const { id } = task.template;
     const [script = ''] = shuffled(
@@ -167,5 +182,10 @@ export async function verifyPaper(tasks: readonly ExamTask[], seed: string, host
     } catch (error) {
       throw new Error(`solving ${id}: ${messageOf(error)}`);
     }
+  }
+  const result = await markWithRepairs(tasks, host, 8000, repairs);
+  for (const [index, task] of tasks.entries()) {
+    const mark = result[index]?.find(({ passed }) => passed !== order.includes(task));
+    if (mark) throw new Error(`marking ${task.template.id}: ${failures([mark]) || `${mark.id} passes, and must not`}`);
   }
 }

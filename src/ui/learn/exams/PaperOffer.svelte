@@ -1,6 +1,7 @@
 <!-- Describes a paper or a practice task, and starts it in a new sandbox. -->
 <script lang="ts">
   import { curricula, passMark } from '../../../lessons/exams/curricula.ts';
+  import { isClusterFault } from '../../../lessons/exams/faults.ts';
   import { minutesFor } from '../../../lessons/exams/paper.ts';
   import { formatPaperId, isPractice, type PaperId, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { drawPaper } from '../../../lessons/exams/task-sets.ts';
@@ -25,7 +26,7 @@
   async function enter(existing?: string) {
     isBusy = true;
     try {
-      const sandbox = existing ?? (await createExamSandbox(paper, (await drawing).tasks[0]?.title));
+      const sandbox = existing ?? (await createExamSandbox(paper, (await drawing).tasks));
       setHash('');
       await leaveFor({ files }, sandbox, `#${id}`);
     } catch (cause) {
@@ -38,9 +39,9 @@
 <ExamFrame title={paperTitle(paper)} onclose={() => session.close()}>
   {#await drawing}
     <p>Loading…</p>
-  {:then { tasks, origins }}
+  {:then { tasks, hollowTasks, origins }}
     {@const source = Object.values(origins)[0]?.source}
-    {@const needLinux = tasks.filter(({ linux }) => linux).length}
+    {@const needLinux = tasks.length - hollowTasks.length}
     {#if isPractice(paper)}
       <h3>{tasks[0]?.title}</h3>
       <p>{tasks[0]?.summary}</p>
@@ -54,6 +55,7 @@
       <ul>
         {#if source}<li>A new paper takes its tasks from {source}.</li>{/if}
         <li>The pass mark is {passMark}%. Only the final state counts, and a partly solved task earns part of its weight.</li>
+        {#if tasks.some(isClusterFault)}<li>The cluster starts broken, and task 1 is to fix it. If you give that task up, the cluster is repaired for the others.</li>{/if}
         <li>The timer starts after the set-up. It keeps running if you pause the cluster or close the tab.</li>
         <li>Hints, <code>why</code>, diagnoses and the editor's help are off. You may use <code>kubectl explain</code>, <code>--help</code> and <a class="text-link" href="https://kubernetes.io/docs/" target="_blank" rel="noopener noreferrer">the Kubernetes documentation</a>.</li>
         <li>The paper gets a sandbox of its own, with {curricula[paper.exam].cluster === 'kubeadm' ? 'a kubeadm-style cluster' : 'two nodes'}. Your other sandboxes are kept.</li>

@@ -1,5 +1,6 @@
 <!-- This sandbox's paper: the progress of its set-up, its tasks and timer, and then its result. -->
 <script lang="ts">
+  import { faultOf } from '../../../lessons/exams/faults.ts';
   import { isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { countUnchecked, roundedWeights } from '../../../lessons/exams/result.ts';
   import { counted } from '../../common/counted.ts';
@@ -8,6 +9,7 @@
   import { useFeatures } from '../../state/features.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import ExamFrame from './ExamFrame.svelte';
+  import FaultNotice from './FaultNotice.svelte';
   import Results from './Results.svelte';
   import type { Sitting } from './sitting.svelte.ts';
   import TaskText from './TaskText.svelte';
@@ -89,6 +91,7 @@
       </div>
     {/if}
     <TaskText {session} markdown={task.text} runnable />
+    {#if !practice && faultOf(task.template)}<FaultNotice {task} repairs={sitting.repairs} />{/if}
     {#snippet footer()}
       {#if practice}
         {@render markButton()}
@@ -114,6 +117,7 @@
         </p>
       {:else}
         <p role="status">Waiting for the cluster to settle, then marking your work…</p>
+        {#if sitting.tasks.some(({ template }) => faultOf(template))}<p class="text-secondary">Repairing a fault that is left can take a few minutes.</p>{/if}
       {/if}
     </Dialog>
   {/key}

@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import type { TaskTemplate } from '../../../lessons/exams/template.ts';
 
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -31,7 +32,9 @@ test.each([
     stubBrowser();
     const { findSandbox } = await import('../../../cluster/storage/list.ts');
     const { createExamSandbox } = await import('./papers.ts');
-    const id = await createExamSandbox({ exam: 'ckad', seed: 'a', selection }, 'Add health probes');
+    const id = await createExamSandbox({ exam: 'ckad', seed: 'a', selection }, [
+      { title: 'Add health probes' } as TaskTemplate,
+    ]);
     expect(findSandbox(id)?.title).toBe(title);
   },
   20_000,

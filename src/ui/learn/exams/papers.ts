@@ -10,11 +10,11 @@ import {
 } from '../../../cluster/storage/list.ts';
 import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
-import { curricula, type ExamName } from '../../../lessons/exams/curricula.ts';
+import type { ExamName } from '../../../lessons/exams/curricula.ts';
+import { clusterFor } from '../../../lessons/exams/paper.ts';
 import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../../lessons/exams/paper-id.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
 import { type Imports, readImported } from '../../../lessons/format/imported.ts';
-import { lessonClusters } from '../../../lessons/runner/own-cluster.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { sittingKey } from '../../state/exam-mode.svelte.ts';
 
@@ -29,9 +29,10 @@ export const newPaper = (exam: ExamName, selection = ''): string =>
   formatPaperId({ exam, seed: randomNameSuffix(systemRandom), selection });
 
 /** It is disposable: a whole paper's until its set-up ends, and a practice task's until the learner keeps it. */
-export async function createExamSandbox(paper: PaperId, taskTitle = ''): Promise<string> {
+export async function createExamSandbox(paper: PaperId, tasks: readonly TaskTemplate[] = []): Promise<string> {
   const { createSandbox } = await import('../../../cluster/storage/index.ts');
-  const config = lessonClusters[curricula[paper.exam].cluster]();
+  const config = clusterFor(paper.exam, tasks);
+  const taskTitle = tasks[0]?.title;
   const owner = formatPaperId(paper);
   const title = isPractice(paper) && taskTitle ? `${paperTitle(paper)}: ${taskTitle}` : paperTitle(paper);
   return (await createSandbox({ title, config, owner, slot: lessonSlot, disposable: true })).id;

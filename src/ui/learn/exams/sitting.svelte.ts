@@ -16,8 +16,9 @@ import {
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
 import { markPaper } from '../../../lessons/exams/marking.ts';
-import { createPaper, minutesFor, type PaperTask } from '../../../lessons/exams/paper.ts';
+import { createPaper, extraWorkerFor, minutesFor, type PaperTask } from '../../../lessons/exams/paper.ts';
 import { isPractice, type PaperId } from '../../../lessons/exams/paper-id.ts';
+import { markWithRepairs } from '../../../lessons/exams/repair.ts';
 import { countUnchecked, type ExamResult, withRemarked } from '../../../lessons/exams/result.ts';
 import { setUpPaper } from '../../../lessons/exams/set-up.ts';
 import { solutionOf } from '../../../lessons/exams/solution.ts';
@@ -33,10 +34,11 @@ import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { createExamHost } from './exam-host.ts';
 import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadBank } from './papers.ts';
+import { Repairs } from './repairs.svelte.ts';
 import { resultsOfSitting } from './results.ts';
 
 const initial = {
-  format: 1,
+  format: 2,
   /** Task IDs. Stored when the set-up begins to create objects. */
   tasks: [] as string[],
   /** Of the imported tasks, by ID. */
@@ -51,6 +53,8 @@ const initial = {
   isMarked: false,
   current: 0,
   flagged: [] as number[],
+  /** Of the fault tasks, by ID. */
+  repairs: undefined as Record<string, unknown> | undefined,
 };
 
 const readState = (): typeof initial => ({ ...initial, ...readStored(sittingKey, {}) });
@@ -65,6 +69,7 @@ type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'files
 
 export class Sitting {
   readonly paper: PaperId;
+  readonly repairs: Repairs;
   state = $state.raw(readState());
   tasks = $state.raw<readonly PaperTask[]>([]);
   result = $state.raw<ExamResult | undefined>();
@@ -88,6 +93,10 @@ export class Sitting {
     this.paper = paper;
     this.#page = page;
     this.#session = session;
+    this.repairs = new Repairs(page, {
+      read: () => this.state.repairs,
+      write: (repairs) => this.#update({ format: initial.format, repairs }),
+    });
     this.#reload();
     onOtherTab((key) => key === sittingKey && this.#reload());
     repeat(500, () => this.#tick());
@@ -160,10 +169,14 @@ export class Sitting {
       if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
       const host = createExamHost(this.#page, cluster);
       const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load(), waitForNodes(host)]);
-      const { tasks: drawn, origins } = drawPaper(bank, imports, this.paper);
-      const templates = drawn.filter(({ linux }) => !linux || !hasOnlyHollowNodes(cluster));
+      const { tasks: drawn, hollowTasks, origins } = drawPaper(bank, imports, this.paper);
+      const templates = hasOnlyHollowNodes(cluster) ? hollowTasks : drawn;
       if (templates.length === 0) throw new Error('It needs Linux nodes, and this cluster has only hollow nodes.');
       this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
+      // An earlier release may have created the sandbox.
+      const worker = extraWorkerFor(templates);
+      if (worker && !cluster.processes().some(({ name }) => name === worker))
+        throw new Error(`This cluster has no node ${worker}.`);
       await setUpPaper(this.tasks, host, (done) => {
         const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
         if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');
@@ -186,7 +199,8 @@ export class Sitting {
   /** Moves to a new sandbox, because repeating a half-finished set-up would run some of its commands twice. */
   async startOver(): Promise<never> {
     await this.#page.files.flush();
-    const sandbox = await createExamSandbox(this.paper, this.tasks[0]?.template.title);
+    const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load()]);
+    const sandbox = await createExamSandbox(this.paper, attempt(() => drawPaper(bank, imports, this.paper))?.tasks);
     await disposeOf(currentSandbox.id);
     if (!findSandbox(currentSandbox.id))
       attempt(() => writeEntry({ ...requireSandbox(sandbox), title: currentSandbox.title }));
@@ -217,14 +231,16 @@ export class Sitting {
     if (!practice) this.#update({ ended: this.state.ended || Math.min(pageNow(), this.#deadline) });
     this.#session.openExam(ownPaper);
     try {
-      await Promise.all([this.#loadTasks(), this.#page.files.flush()]);
+      await Promise.all([this.#loadTasks(), this.#page.files.flush(), this.repairs.finished]);
       const now = dilatedClock.now();
       const isBooting = now - (this.#resumed ?? now) < bootTime && !hasOnlyHollowNodes(cluster);
       const quiet = settleTime[isBooting ? 'afterReload' : practice ? 'practice' : 'paper'];
       const earlier = practice ? undefined : this.result?.tasks;
-      const marks = (await markPaper(this.tasks, createExamHost(this.#page, cluster), quiet)).map((later, index) =>
-        withRemarked(earlier?.[index]?.marks ?? later, later),
-      );
+      const host = createExamHost(this.#page, cluster);
+      const marking = practice
+        ? markPaper(this.tasks, host, quiet)
+        : markWithRepairs(this.tasks, host, quiet, this.repairs);
+      const marks = (await marking).map((later, index) => withRemarked(earlier?.[index]?.marks ?? later, later));
       const result: ExamResult = {
         format: 1,
         paper: ownPaper,
@@ -263,8 +279,10 @@ export class Sitting {
     if (!cluster) return;
     const { faults } = cluster;
     for (const { a, b } of [...faults.cuts]) faults.heal(a, b);
-    if (cluster.config.kubeadm) void this.#page.faults.restoreControlPlane();
-    else
+    if (cluster.config.kubeadm) {
+      // Marking may restore it too, and two restores must not overlap.
+      this.repairs.finished = this.#page.faults.restoreControlPlane();
+    } else
       for (const { name, role, state } of cluster.processes())
         if (role !== 'node' && state !== 'running') faults.start(name);
     this.#page.faults.read();
@@ -279,6 +297,7 @@ export class Sitting {
     return [
       omitted > 0 && `The nodes were hollow, so the paper left out ${counted(omitted, 'task')} for Linux nodes.`,
       minutes > 0 && `The timer was stopped for ${counted(minutes, 'minute')} of that time, while the nodes restarted.`,
+      ...this.repairs.notes(this.tasks),
       stopped.length > 0 && `Not running during marking, which may have cost points: ${stopped.join(', ')}.`,
     ].filter((note) => note !== false);
   }
