@@ -5,7 +5,7 @@ import { type Random, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { formatCsv } from '../progress/progress-file.ts';
 import type { Entry, StageGrade } from './entries.ts';
-import { failureTitle, lineOf, maxSeed, printable, roundScore } from './outcome.ts';
+import { failureTitle, lineOf, maxSeed, printable, roundScore, type Score } from './outcome.ts';
 
 const maxMessageLength = 300;
 /** Far above the seeds of the default runs. */
