@@ -2,6 +2,7 @@
 
 import type { Instance } from '../cluster/user-code/drydock.ts';
 import { ExternalService, rejection } from './external.ts';
+import type { Interceptor } from './interceptor.ts';
 import type { Replica } from './replicas.ts';
 import type { ScenarioRun } from './world.ts';
 
@@ -17,25 +18,25 @@ const brief = (value: unknown) =>
     .replace(/"([:,]?)|,/g, (match, mark = match) => mark && `${mark} `)
     .slice(0, 200);
 
-/** Resizes are rare, and a late one matters only if it arrives after a newer one. */
-const lateResizeChance = 0.5;
+type CreateOptions = Partial<Instance> & { idempotencyKey?: string };
 
 export class Cloud {
   readonly instances = new Map<string, Instance>();
+  /** When the program called `create` for each of its instances. Those of other teams are absent. */
+  readonly requested = new Map<string, number>();
+  onChange: ((replica: string, verb: 'resized' | 'deleted', id: string) => void) | undefined;
   readonly #world: ScenarioRun;
   readonly #service: ExternalService;
   /** Slow, so that objects can appear while it runs. */
   readonly #listing: ExternalService;
-  readonly #onDelete: (id: string, replica: string) => void;
   /** Instance IDs by idempotency key. A key outlives its instance. */
   readonly #keys = new Map<string, string>();
   #created = 0;
 
-  constructor(world: ScenarioRun, onDelete: (id: string, replica: string) => void) {
+  constructor(world: ScenarioRun, calls: Interceptor) {
     this.#world = world;
-    this.#service = new ExternalService(world, 'cloud', 400);
-    this.#listing = new ExternalService(world, 'cloud list', 2000);
-    this.#onDelete = onDelete;
+    this.#service = new ExternalService(world, calls, 'cloud', 400);
+    this.#listing = new ExternalService(world, calls, 'cloud list', 2000);
     this.#recordState();
   }
 
@@ -45,33 +46,40 @@ export class Cloud {
     return {
       list: () => {
         recording?.note(replica.name, 'calls cloud.list()', 'read');
-        return this.#listing.read(replica, () => {
+        return this.#listing.read(replica, 'cloud.list()', () => {
           const instances = [...this.instances.values()];
           const listed = instances.map(({ id, size }) => `${id} (size ${size})`).join(', ');
           recording?.note('cloud', `lists for ${replica.name}: ${listed || 'no instances'}`, 'read');
           return structuredClone(instances);
         });
       },
-      create: (options?: Partial<Instance> & { idempotencyKey?: string }) => {
+      create: (options?: CreateOptions) => {
         // The tags come last, because the diagram cuts a long label.
         const { size, idempotencyKey, tags } = options ?? {};
-        const call = `cloud.create(${brief({ size, idempotencyKey, tags })})`;
-        return service.write(replica, call, () => structuredClone(this.#create(options ?? {})));
+        const repeated = idempotencyKey && this.#keys.has(idempotencyKey);
+        const call = `cloud.create(${brief({ size, idempotencyKey, tags })})${repeated ? ' again' : ''}`;
+        const now = this.#world.elapsed();
+        return service.write(replica, call, () => structuredClone(this.#create(options ?? {}, now)));
       },
       resize: (id: string, size: unknown) => {
         const resize = () => {
           this.#get(id).size = sizeOf(size);
           this.#changed(`resizes ${id} to ${size}`);
+          this.onChange?.(replica.name, 'resized', id);
         };
-        return service.write(replica, `cloud.resize(${id}, ${size})`, resize, lateResizeChance);
+        return service.write(replica, `cloud.resize(${id}, ${size})`, resize);
       },
       delete: (id: string) =>
         service.write(replica, `cloud.delete(${id})`, () => {
           this.instances.delete(this.#get(id).id);
           this.#changed(`deletes ${id}`);
-          this.#onDelete(id, replica.name);
+          this.onChange?.(replica.name, 'deleted', id);
         }),
     };
+  }
+
+  createForOtherTeam(size: number, tags: Instance['tags']): void {
+    this.#create({ size, tags });
   }
 
   #changed(what: string): void {
@@ -92,13 +100,14 @@ export class Cloud {
     return instance;
   }
 
-  #create({ size, tags = {}, idempotencyKey: key }: Partial<Instance> & { idempotencyKey?: string }): Instance {
+  #create({ size, tags = {}, idempotencyKey: key }: CreateOptions, requested?: number): Instance {
     const known = key && this.#keys.get(key);
     if (known && !this.instances.has(known))
       throw rejection('Gone', `the idempotency key "${key}" belongs to ${known}, which has been deleted`);
     if (known) return this.#get(known);
     const instance = { size: sizeOf(size), tags, id: `db-${++this.#created}` };
     this.instances.set(instance.id, instance);
+    if (requested !== undefined) this.requested.set(instance.id, requested);
     if (key) this.#keys.set(key, instance.id);
     this.#changed(`creates ${instance.id}`);
     return instance;

@@ -1,6 +1,7 @@
 // Calls from the program to a service outside the cluster, with latency and faults.
 
 import { randomFor } from './faults.ts';
+import { type Interceptor, timeout } from './interceptor.ts';
 import type { Replica } from './replicas.ts';
 import type { ScenarioRun } from './world.ts';
 
@@ -9,15 +10,19 @@ const faultyCalls = 10;
 
 /** An error that the service returned: the call had no effect. */
 export const rejection = (reason: string, message: string): Error => Object.assign(new Error(message), { reason });
+export const unavailable = (call: string): Error =>
+  rejection('Unavailable', `${call} failed: the service is unavailable`);
 
 export class ExternalService {
   readonly #world: ScenarioRun;
+  readonly #calls: Interceptor;
   readonly #name: string;
   readonly #latency: () => Promise<void>;
 
-  constructor(world: ScenarioRun, name: string, maxLatencyMs: number) {
+  constructor(world: ScenarioRun, calls: Interceptor, name: string, maxLatencyMs: number) {
     const random = randomFor(world.simulation.seed, name);
     this.#world = world;
+    this.#calls = calls;
     this.#name = name;
     this.#latency = () => world.sleep(1 + maxLatencyMs * random.next());
   }
@@ -27,13 +32,13 @@ export class ExternalService {
     this.#world.recording?.note(this.#name, what);
   }
 
-  /** A call without faults. A request that has been sent arrives even if its sender crashes. */
-  async read<T>(replica: Replica, effect: () => T): Promise<T> {
+  /** A call without random faults. A request that has been sent arrives even if its sender crashes. */
+  async read<T>(replica: Replica, call: string, effect: () => T): Promise<T> {
     const traced = this.#world.recording?.bind(effect) ?? effect;
     await replica.paused;
     await this.#latency();
     try {
-      return traced();
+      return await (this.#calls.intercept(replica, call, traced) ?? traced());
     } finally {
       await this.#latency();
       await replica.paused;
@@ -42,7 +47,7 @@ export class ExternalService {
   }
 
   /** A call that can fail, lose its response, arrive late or coincide with a crash. `call` names it in reports. */
-  async write<T>(replica: Replica, call: string, effect: () => T, lateChance = 0.15): Promise<T> {
+  async write<T>(replica: Replica, call: string, effect: () => T): Promise<T> {
     const { faults, recording } = this.#world;
     const number = faults.count(this.#name);
     const occurs = (kind: string, chance: number, what: string) => {
@@ -50,21 +55,20 @@ export class ExternalService {
       fault?.report(replica.name, what);
       return fault;
     };
-    const fail = (error: Error) => this.read<never>(replica, () => raise(error));
-    const timeout = new Error(`${call} timed out`);
+    const fail = (error: Error) => this.read<never>(replica, call, () => raise(error));
     recording?.note(replica.name, `calls ${call}`);
     if (occurs('failed requests', 0.1, `gets an error for ${call}, which has no effect`))
-      return fail(rejection('Unavailable', `${call} failed: the service is unavailable`));
-    const late = occurs('late requests', lateChance, `gets a timeout for ${call}, which arrives later`);
+      return fail(unavailable(call));
+    const late = occurs('late requests', 0.15, `gets a timeout for ${call}, which arrives later`);
     if (late) {
       const arrival = this.#world.sleep(2000 + 6000 * late.random.next());
       arrival.then(recording?.bind(effect) ?? effect).catch(() => {});
-      return fail(timeout);
+      return fail(timeout(call));
     }
     if (occurs('lost responses', 0.15, `loses the response to ${call}, which has been processed`))
-      return this.read(replica, effect).then(() => raise(timeout));
+      return this.read(replica, call, effect).then(() => raise(timeout(call)));
     const crashes = occurs('crashes', 0.08, `crashes just after sending ${call}`);
-    const response = this.read(replica, effect);
+    const response = this.read(replica, call, effect);
     // The program is still on the stack.
     if (crashes) this.#world.simulation.after(0, replica.die);
     return response;

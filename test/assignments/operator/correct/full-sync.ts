@@ -3,22 +3,27 @@
 
 import { type Context, cloud, controller, type Instance, type KubeObject } from 'drydock';
 
+const finalizer = 'example.com/instance';
+
 async function sync(database: KubeObject, own: Instance[], api: Context) {
   const { metadata, spec, status } = database;
+  const { finalizers = [] } = metadata;
   if (metadata.deletionTimestamp) {
-    // `own` may be older than the status.
-    const ids = new Set([...own.map(({ id }) => id), status?.instanceId].filter(Boolean));
-    for (const id of ids)
-      await cloud.delete(id).catch((error) => {
+    // `own` may be older than the status. Any other instance becomes an orphan.
+    if (status?.instanceId)
+      await cloud.delete(status.instanceId).catch((error) => {
         if (error.reason !== 'NotFound') throw error;
       });
-    return api.update({ ...database, metadata: { ...metadata, finalizers: [] } });
+    return api.update({
+      ...database,
+      metadata: { ...metadata, finalizers: finalizers.filter((each) => each !== finalizer) },
+    });
   }
-  if (!metadata.finalizers?.length)
-    return api.update({ ...database, metadata: { ...metadata, finalizers: ['example.com/instance'] } });
+  if (!finalizers.includes(finalizer))
+    return api.update({ ...database, metadata: { ...metadata, finalizers: [...finalizers, finalizer] } });
   if (!status?.instanceId) {
     const { id } = own[0] ?? (await cloud.create({ size: spec.size, tags: { owner: metadata.uid ?? '' } }));
-    return api.updateStatus({ ...database, status: { instanceId: id } });
+    return api.updateStatus({ ...database, status: { ...status, instanceId: id } });
   }
   for (const { id, size } of own)
     if (id !== status.instanceId) await cloud.delete(id);
@@ -37,7 +42,8 @@ controller({
       await sync(database, own, api).catch(api.log);
     }
     const uids = databases.map(({ metadata }) => metadata.uid);
-    for (const { id, tags } of instances) if (!uids.includes(tags.owner)) await cloud.delete(id).catch(api.log);
+    for (const { id, tags } of instances)
+      if (tags.owner && !uids.includes(tags.owner)) await cloud.delete(id).catch(api.log);
     return { afterSeconds: 3 };
   },
 });

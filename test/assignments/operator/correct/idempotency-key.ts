@@ -22,7 +22,8 @@ controller({
     }
     const { size } = database.spec;
     const instance = await cloud.create({ size, tags: { uid }, idempotencyKey: uid });
-    if (!database.status?.instanceId) await api.updateStatus({ ...database, status: { instanceId: instance.id } });
+    if (!database.status?.instanceId)
+      await api.updateStatus({ ...database, status: { ...database.status, instanceId: instance.id } });
     if (instance.size !== size) await cloud.resize(instance.id, size);
     return { afterSeconds: 30 };
   },
@@ -37,7 +38,7 @@ controller({
     const instances = await cloud.list();
     const databases = await api.list('Database');
     for (const { id, tags } of instances)
-      if (!databases.some(({ metadata }) => metadata.uid === tags.uid)) await cloud.delete(id);
+      if (tags.uid && !databases.some(({ metadata }) => metadata.uid === tags.uid)) await cloud.delete(id);
     return { afterSeconds: 10 };
   },
 });

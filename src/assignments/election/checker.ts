@@ -1,0 +1,184 @@
+// The properties of the leader election assignment, and the store that checks fencing tokens. A term is the time from
+// one change of the Lease's holder to the next.
+
+import type { Lease } from '../../api/generated/types.ts';
+import { leases } from '../../client/index.ts';
+import { liveness, safety } from '../assignment.ts';
+import { ExternalService, rejection } from '../external.ts';
+import type { Interceptor } from '../interceptor.ts';
+import type { Culprit } from '../protocol.ts';
+import type { Replica } from '../replicas.ts';
+import type { ScenarioRun, Write } from '../world.ts';
+
+export const expiry = safety(
+  'expiry',
+  'A replica takes the Lease from another holder only if that has not renewed it for 10 s, and names only itself as the holder.',
+);
+export const leadership = safety(
+  'leadership',
+  'A replica calls store.write only within 10 s after it acquired or renewed the Lease, and not after releasing it.',
+);
+export const ownership = safety(
+  'ownership',
+  'The program does not delete the Lease, or change its leaseDurationSeconds or the labels and annotations of others.',
+);
+export const fencing = safety(
+  'fencing',
+  'The store never accepts a write from an earlier term after one from a later term.',
+);
+export const progress = liveness(
+  'progress',
+  'A replica tries to acquire the Lease within 9 s of the start. From 30 s after the faults end, the Lease keeps its holder, and the store accepts a write at least every 5 s.',
+);
+
+export const leaseMs = 10_000;
+/** A label and an annotation that belong to another client. */
+export const foreignKey = 'backup.example.org/schedule';
+const recoveryMs = 30_000;
+const maxGapMs = 5000;
+/** Covers the latency of calls without faults, so that it decides no verdict. */
+const toleranceMs = 100;
+const never = Number.NEGATIVE_INFINITY;
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+
+export class Election {
+  holder: string | undefined;
+  term = 0;
+  /** Runs once, after the store has accepted the first write of a new term. */
+  onSuccessor: (() => void) | undefined;
+  /** The latest write that the store accepted. */
+  #accepted = { term: 0, token: never, writer: '', time: never };
+  #lastRejection: string | undefined;
+  readonly #world: ScenarioRun;
+  readonly #store: ExternalService;
+  /** Each holder's latest term, and when it last renewed it. */
+  readonly #held = new Map<string | undefined, { term: number; renewed: number }>();
+
+  constructor(world: ScenarioRun, calls: Interceptor) {
+    this.#world = world;
+    this.#store = new ExternalService(world, calls, 'store', 20);
+    world.recording?.external('Store', []);
+    world.on(leases, (write) => {
+      if (write.object.metadata.name !== 'writer') return;
+      if (write.replica) this.#check(write);
+      this.#track(write);
+    });
+  }
+
+  /** The ms since a holder last wrote the Lease. */
+  age(holder = this.holder): number {
+    return this.#world.elapsed() - (this.#held.get(holder)?.renewed ?? never);
+  }
+
+  culprit(field = 'spec.holderIdentity'): Culprit {
+    return { object: this.#world.mirror.get(leases, 'writer'), field };
+  }
+
+  async write(replica: Replica, token: unknown): Promise<void> {
+    const world = this.#world;
+    const { name } = replica;
+    if (typeof token !== 'number') {
+      this.#lastRejection = `the token must be a number, not ${JSON.stringify(token)}`;
+      throw rejection('Invalid', this.#lastRejection);
+    }
+    const term = this.#held.get(name)?.term ?? 0;
+    if (this.age(name) > leaseMs) {
+      const when = term ? `${seconds(this.age(name))} after its last renewal` : 'without holding the Lease';
+      const message = `${name} called store.write ${when}. The holder is ${this.holder ?? 'not set'}.`;
+      world.violate(leadership, message, this.holder === name ? this.culprit('spec.renewTime') : this.culprit());
+    }
+    return this.#store.write(replica, `store.write(${token})`, () => this.#receive(name, term, token));
+  }
+
+  /** Ends the faults, and waits until one leader has been writing for `stableMs`. */
+  async settle(stableMs = 12_000): Promise<void> {
+    const world = this.#world;
+    world.faults.stop();
+    const deadline = Math.max(world.elapsed(), world.faults.endsAt) + recoveryMs;
+    for (let since = deadline - recoveryMs; world.elapsed() - since < stableMs; ) {
+      const { term, holder } = this;
+      const due = this.#accepted.time + maxGapMs + toleranceMs - world.elapsed();
+      const isRecovering = world.elapsed() < deadline;
+      await world.sleep(due > 0 ? Math.min(due + 1, 1000) : 1000);
+      const gap = world.elapsed() - this.#accepted.time;
+      if (this.term === term && gap <= maxGapMs + toleranceMs) continue;
+      since = Math.max(since, world.elapsed());
+      if (isRecovering) continue;
+      if (this.term === term) return this.#reportSilence(gap);
+      const message = `The Lease passed from ${holder ?? 'no holder'} to ${this.holder ?? 'no holder'}, over 30 s after the last fault.`;
+      return world.violate(progress, message, this.culprit());
+    }
+  }
+
+  #check({ object, old, gone, replica }: Write<Lease>): void {
+    const world = this.#world;
+    if (gone) world.violate(ownership, `${replica} deleted the Lease.`, { object });
+    const holder = object.spec?.holderIdentity || undefined;
+    if (holder !== this.holder) {
+      if (holder && holder !== replica)
+        world.violate(expiry, `${replica} set holderIdentity to "${holder}".`, this.culprit());
+      if (this.holder !== replica && this.age() < leaseMs - toleranceMs) {
+        const message = `${replica} took the Lease ${seconds(this.age())} after its holder, ${this.holder}, had written it.`;
+        world.violate(expiry, message, this.culprit());
+      }
+    }
+    const duration = object.spec?.leaseDurationSeconds;
+    if (duration !== leaseMs / 1000) {
+      const message = `${replica} changed leaseDurationSeconds from 10 to ${duration ?? 'nothing'}.`;
+      world.violate(ownership, message, this.culprit('spec.leaseDurationSeconds'));
+    }
+    for (const map of ['labels', 'annotations'] as const)
+      if (object.metadata[map]?.[foreignKey] !== old?.metadata[map]?.[foreignKey])
+        world.violate(
+          ownership,
+          `${replica} overwrote ${foreignKey} in the Lease's ${map}.`,
+          this.culprit(`metadata.${map}`),
+        );
+  }
+
+  #track({ object: { spec }, old, replica }: Write<Lease>): void {
+    const holder = spec?.holderIdentity || undefined;
+    if (holder !== this.holder) {
+      if (this.holder === replica) this.#held.delete(replica);
+      this.holder = holder;
+      if (holder) this.term++;
+    }
+    const isRenewal = replica ? holder === replica : spec?.renewTime !== old?.spec?.renewTime;
+    if (holder && isRenewal) this.#held.set(holder, { term: this.term, renewed: this.#world.elapsed() });
+  }
+
+  #receive(writer: string, term: number, token: number): void {
+    const world = this.#world;
+    const last = this.#accepted;
+    if (token < last.token) {
+      this.#lastRejection = `token ${token} of ${writer} is lower than ${last.token}`;
+      this.#store.note(`rejects a write: ${this.#lastRejection}`);
+      throw rejection('Fenced', this.#lastRejection);
+    }
+    this.#store.note(`accepts a write of ${writer} with token ${token}`);
+    world.recording?.external('Store', [`Highest token: ${token}`, `Last write: ${writer}, in term ${term}`]);
+    if (term < last.term) {
+      const message = `The store accepted token ${token} from term ${term} after token ${last.token} from term ${last.term}: a late write of ${writer} followed one of ${last.writer}.`;
+      world.violate(fencing, message, { external: 'Last write' });
+    }
+    this.#accepted = { term, token, writer, time: world.elapsed() };
+    this.#lastRejection = undefined;
+    if (term > last.term) {
+      this.onSuccessor?.();
+      this.onSuccessor = undefined;
+    }
+  }
+
+  #reportSilence(gap: number): void {
+    const { holder } = this;
+    const { replicas } = this.#world;
+    const facts = [
+      this.#lastRejection && `The store rejected the last write: ${this.#lastRejection}.`,
+      `No write has been accepted${Number.isFinite(gap) ? ` for ${seconds(gap)}` : ''}.`,
+      holder ? `The holder is ${holder}${replicas.get(holder) ? '' : ', which is down'}.` : 'The Lease has no holder.',
+      replicas.lastError && `The program's last uncaught error: ${replicas.lastError}`,
+    ];
+    const culprit = this.#lastRejection ? { external: 'Highest token' } : this.culprit();
+    this.#world.violate(progress, facts.filter(Boolean).join(' '), culprit);
+  }
+}

@@ -1,0 +1,33 @@
+// An incident is a scripted sequence of faults that exposes a class of mistakes. It counts as one fault in a report.
+
+import type { DirectedFault } from './faults.ts';
+import type { ScenarioRun } from './world.ts';
+
+export interface Incident {
+  /** It occurs in the stages that have this kind of fault. */
+  kind: string;
+  /** Continues a sentence that starts with a replica. */
+  what: string;
+}
+
+/** This seed's share of the stage's incidents. Any `stage.seeds` consecutive seeds cover them all. */
+export function incidentsFor<T extends Incident>({ stage, simulation }: ScenarioRun, all: readonly T[]): T[] {
+  // Those that the stage adds come first, so that a default run fails early.
+  const possible = stage.faults.toReversed().flatMap((kind) => all.filter((each) => each.kind === kind));
+  const period = Math.min(stage.seeds, possible.length);
+  return possible.filter((_, index) => (simulation.seed - 1 - index) % period === 0);
+}
+
+/** Starts a phase without random faults. Returns false if the incident is switched off. */
+export function beginIncident(
+  { faults }: ScenarioRun,
+  { kind, what }: Incident,
+  replica: string,
+  script: readonly DirectedFault[] = [],
+): boolean {
+  faults.nextPhase();
+  const fault = faults.draw(kind, 'incident', 1);
+  fault?.report(replica, what);
+  faults.nextPhase(fault ? script : []);
+  return Boolean(fault);
+}
