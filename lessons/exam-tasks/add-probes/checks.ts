@@ -1,30 +1,26 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, portNumber, rolledOut, same, templateOf } from '../queries-common.ts';
+import { criterion, must, portNumber, probesHttp, runs, same, templateOf } from '../queries-common.ts';
+import { stillRuns } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   readiness: criterion(async (look, { app, period }) => {
     const { container } = await templateOf(look, app);
-    const { httpGet, periodSeconds } = container.readinessProbe ?? {};
-    same('readinessProbe.httpGet.path', httpGet?.path, '/index.html');
-    same('readinessProbe.httpGet.port', portNumber(container, httpGet?.port), 80);
-    same('readinessProbe.periodSeconds', periodSeconds, period);
+    probesHttp(container, 'readinessProbe', '/index.html', 80);
+    same('readinessProbe.periodSeconds', container.readinessProbe?.periodSeconds, period);
   }),
   liveness: criterion(async (look, { app, failures }) => {
     const { container } = await templateOf(look, app);
     const { tcpSocket, periodSeconds, failureThreshold } = container.livenessProbe ?? {};
     same('livenessProbe.tcpSocket.port', portNumber(container, tcpSocket?.port), 80);
+    must(!tcpSocket?.host, `livenessProbe connects to ${tcpSocket?.host} instead of the pod's IP address.`);
     same('livenessProbe.periodSeconds', periodSeconds, 20);
     same('livenessProbe.failureThreshold', failureThreshold, failures);
   }),
   startup: criterion(async (look, { app, attempts }) => {
     const { exec, periodSeconds, failureThreshold } = (await templateOf(look, app)).container.startupProbe ?? {};
-    same(
-      'startupProbe.exec.command',
-      exec?.command?.join(' ').replace(/^\S*sh -c |^\/bin\//, ''),
-      'cat /etc/nginx/nginx.conf',
-    );
+    runs({ name: 'app', command: exec?.command }, 'cat /etc/nginx/nginx.conf', 'The startup probe');
     same('startupProbe.periodSeconds', periodSeconds, 5);
     same('startupProbe.failureThreshold', failureThreshold, attempts);
-    await rolledOut(look, app);
+    await stillRuns(look, app);
   }),
 };

@@ -1,17 +1,27 @@
-import { parse } from 'yaml';
+import { decodeJwt } from 'jose';
 import type { TokenReview } from '../../../src/api/generated/types.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
+import { parseDocuments } from '../../../src/kubectl/resource/documents.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { nodeFile, review, serviceAccount } from '../queries-cka.ts';
+import { nodeFile, review } from '../queries-cka.ts';
 import { criterion, must, same } from '../queries-common.ts';
+import { accountUser, allow, grantsAtLeast, readBindings } from '../queries-rbac.ts';
 
 type Fields = Record<string, string | undefined>;
+type Entry = 'cluster' | 'context' | 'user';
+type Kubeconfig = { 'current-context'?: string } & Partial<
+  Record<`${Entry}s`, ({ name: string } & Record<Entry, Fields>)[]>
+>;
+
+/** Paths are relative to the kubeconfig. */
+const referenced = (look: Look, path: string) =>
+  nodeFile(look, 'controlplane', new URL(path, `file:///opt/${look.values.ns}/`).pathname);
 
 /** The current context, and the cluster and user that it names. */
 async function current(look: Look, path = `/opt/${look.values.ns}/kubeconfig`) {
-  const config = parse(await nodeFile(look, 'controlplane', path));
-  const entry = (kind: string, name: string | undefined): Fields => {
-    const found = config?.[`${kind}s`]?.find((each: Fields) => each.name === name)?.[kind];
+  const config = parseDocuments(await nodeFile(look, 'controlplane', path), path)[0] as Kubeconfig | undefined;
+  const entry = (kind: Entry, name: string | undefined): Fields => {
+    const found = config?.[`${kind}s`]?.find((each) => each.name === name)?.[kind];
     must(found, `The file has no ${kind} named "${name ?? ''}".`);
     return found;
   };
@@ -20,7 +30,7 @@ async function current(look: Look, path = `/opt/${look.values.ns}/kubeconfig`) {
 }
 
 export const checks = {
-  connection: criterion(async (look, { ns }) => {
+  connection: criterion(async (look) => {
     const { server = '', ...tls } = (await current(look)).cluster();
     const usual = (await current(look, '/etc/kubernetes/admin.conf')).cluster().server;
     const hosts = ['controlplane', connectNode(look.cluster, 'controlplane').ip, '127.0.0.1', 'localhost'];
@@ -28,19 +38,28 @@ export const checks = {
     must(servers.includes(server.replace(/\/$/, '')), `The server is ${server}; expected ${usual}.`);
     must(!tls['insecure-skip-tls-verify'], 'The file turns off certificate verification.');
     const { 'certificate-authority': file, 'certificate-authority-data': data = '' } = tls;
-    const path = file && new URL(file, `file:///opt/${ns}/`).pathname;
-    const trusted = path ? await nodeFile(look, 'controlplane', path) : atob(data);
+    must(!file || !data, 'The cluster has both certificate-authority and certificate-authority-data.');
+    const trusted = file ? await referenced(look, file) : atob(data);
     const authority = await nodeFile(look, 'controlplane', '/etc/kubernetes/pki/ca.crt');
-    must(trusted.includes(authority.trim()), `The file trusts ${path ?? 'a CA'}, which is not the cluster's CA.`);
+    must(trusted.includes(authority.trim()), `The file trusts ${file ?? 'a CA'}, which is not the cluster's CA.`);
   }),
   identity: criterion(async (look, { ns, account }) => {
-    const { token, ...others } = (await current(look)).user();
+    const { token: inline, tokenFile, as: impersonated, ...others } = (await current(look)).user();
+    const token = inline || (tokenFile && (await referenced(look, tokenFile)).trim());
+    must(!impersonated, `The user impersonates ${impersonated}.`);
     must(
       token && !others['client-certificate'] && !others['client-certificate-data'],
       'The user does not authenticate with a token.',
     );
     const { status } = await review<TokenReview>(look, 'authentication.k8s.io/v1', 'TokenReview', { token });
-    same("The token's user", status?.user?.username, serviceAccount(ns, account).user);
+    must(status?.authenticated, 'The API server rejects the token: it is invalid or has expired.');
+    const user = accountUser(ns, account);
+    same("The token's user", status.user?.username, user.name);
+    // A token from a Secret does not expire.
+    const { iat = 0, exp = Number.POSITIVE_INFINITY } = decodeJwt(token);
+    const minutes = Math.floor((exp - iat) / 60);
+    must(minutes >= 180, `The token was issued for ${minutes} minutes; expected at least three hours.`);
+    grantsAtLeast(await readBindings(look), user, { namespace: ns, rules: allow(['list'], 'pods') });
   }),
   namespace: criterion(async (look, { ns }) =>
     same("The context's namespace", (await current(look)).context.namespace, ns),

@@ -11,17 +11,21 @@ async function built({ cluster, values }: Look) {
 
 export const checks: Record<string, Check> = {
   version: criterion(async (look, { version }) => {
-    const variables = (await built(look)).document.config?.Env;
+    const { Env: variables, Cmd: command } = (await built(look)).document.config ?? {};
+    must(
+      command?.join(' ').includes('cat /banner.txt'),
+      'The image does not have the command of the given Dockerfile.',
+    );
     same('APP_VERSION', variables?.findLast((each) => each.startsWith('APP_VERSION='))?.split('=')[1], version);
   }),
   user: criterion(async (look, { user }) => {
     same("The image's user", (await built(look)).document.config?.User?.split(':')[0], user);
+    must(/^\s*USER\s/im.test(await saved(look, 'image/Dockerfile')), 'The Dockerfile has no USER instruction.');
   }),
   archive: criterion(async (look, { app }) => {
     const digest = (await built(look)).id.replace('sha256:', '');
-    must(
-      (await saved(look, `${app}.tar`)).includes(digest),
-      `${app}.tar is not an archive of the image with the ID ${digest.slice(0, 12)}.`,
-    );
+    const archive = await saved(look, `${app}.tar`);
+    must(archive.startsWith('ustar', 257), `${app}.tar is not an uncompressed tar archive.`);
+    must(archive.includes(digest), `${app}.tar is not an archive of the image with the ID ${digest.slice(0, 12)}.`);
   }),
 };

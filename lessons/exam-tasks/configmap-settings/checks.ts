@@ -1,5 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, fileAt, read, rolledOut, same, sourceOf, templateOf } from '../queries-common.ts';
+import { stillRuns } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   content: criterion(async (look, { app }) => {
@@ -14,13 +15,13 @@ export const checks: Record<string, Check> = {
         await sourceOf(look, container, name),
         `the key ${name} of the ConfigMap ${app}-env`,
       );
-    await rolledOut(look, app);
+    await stillRuns(look, app);
   }),
   mounted: criterion(async (look, { app, directory }) => {
     const { pod, container } = await templateOf(look, app);
     same(
       'The source of app.ini',
-      fileAt(pod, container, directory, 'app.ini').source,
+      fileAt(pod, container, directory, 'app.ini', `${app}-files`).source,
       `the key app.ini of the ConfigMap ${app}-files`,
     );
     await rolledOut(look, app);

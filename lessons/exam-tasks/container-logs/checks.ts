@@ -15,6 +15,10 @@ async function hasLines(look: Look, file: string, text: string) {
       `${file} lacks the line "${line}".`,
     );
   same(`The number of lines in ${file}`, found.length, wanted.length);
+  must(
+    wanted.every((line, i) => found[i]?.endsWith(line)),
+    `The lines of ${file} are not in the order of the log.`,
+  );
 }
 
 export const checks: Record<string, Check> = {

@@ -1,17 +1,22 @@
-import { criterion, fileAt, must, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
+import type { Container } from '../../../src/api/generated/types.ts';
+import { criterion, fileAt, must, saved, templateOf } from '../queries-common.ts';
+import { givenContainer, sameFields, stillRuns } from '../queries-unchanged.ts';
 
 export const checks = {
+  log: criterion(async (look) => {
+    const errors = new Set((await saved(look, 'crash.log')).match(/FATAL E\d+/g));
+    must(errors.size === 1, "crash.log has an error that the container did not log. Save its log, not the pod's spec.");
+  }),
   running: criterion(async (look, { app }) => {
     const { pod, container } = await templateOf(look, app);
-    sameImage(container, 'busybox:1.36');
-    const script = container.command?.[2] ?? '';
-    must(
-      /E21.*exit 1.*E34.*exit 1.*exec httpd/s.test(script),
-      `The command was changed to ${container.command?.join(' ')}.`,
-    );
-    same("The readiness probe's port", container.readinessProbe?.tcpSocket?.port, 8080);
-    const { source } = fileAt(pod, container, '/etc/app', 'app.conf');
+    const probes = ({ readinessProbe, livenessProbe, startupProbe }: Container) => ({
+      readinessProbe,
+      livenessProbe,
+      startupProbe,
+    });
+    sameFields('The probe was changed', probes(container), probes(givenContainer(look, app)));
+    const { source } = fileAt(pod, container, '/etc/app', 'app.conf', app);
     must(source.endsWith(`ConfigMap ${app}`), `/etc/app/app.conf comes from ${source}.`);
-    await rolledOut(look, app);
+    await stillRuns(look, app);
   }),
 };

@@ -1,16 +1,18 @@
+import type { Container, Namespace } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
 import {
   criterion,
   must,
   original,
+  read,
   rolledOut,
   same,
-  sameImage,
   saved,
   sourceOf,
   templateOf,
   unchanged,
 } from '../queries-common.ts';
+import { givenContainer, sameProgram } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   named: criterion(async (look, { 'names.broken': broken }) => {
@@ -23,13 +25,23 @@ export const checks: Record<string, Check> = {
       `warnings.txt has no warning about a pod of ${broken}.`,
     );
     must(!/\bNormal\b/.test(text), 'warnings.txt also has Events of the type Normal.');
+    for (const { metadata } of await look.list<Namespace>('/api/v1/namespaces'))
+      must(
+        metadata.name === look.values.ns ||
+          !new RegExp(`(^|namespace"?: +"?)${metadata.name}("|\\s|$)`, 'im').test(text),
+        `warnings.txt also has Events of the namespace ${metadata.name}.`,
+      );
   }),
   fixed: criterion(async (look, { 'names.broken': broken, ...values }) => {
     await rolledOut(look, broken);
     await original(look, 'Deployment', broken);
     const { container } = await templateOf(look, broken);
-    sameImage(container, 'busybox:1.36');
+    const healthy = givenContainer(look, values['names.second']);
+    sameProgram(container, healthy);
     same('The source of QUEUE', await sourceOf(look, container, 'QUEUE'), 'the key queue of the ConfigMap settings');
+    const variables = ({ env = [] }: Container) => env.map(({ name }) => name).join(', ');
+    same('The list of variables', variables(container), variables(healthy));
+    same('The key queue of the ConfigMap settings', (await read(look, 'ConfigMap', 'settings')).data?.queue, 'media');
     for (const other of ['second', 'third']) await unchanged(look, 'Deployment', values[`names.${other}`]);
   }),
 };

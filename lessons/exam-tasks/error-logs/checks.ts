@@ -1,4 +1,6 @@
-import { criterion, must, same, saved } from '../queries-common.ts';
+import type { Pod } from '../../../src/api/generated/types.ts';
+import { criterion, given, must, original, same, saved } from '../queries-common.ts';
+import { sameFields } from '../queries-unchanged.ts';
 
 export const checks = {
   errors: criterion(async (look, { every }) => {
@@ -9,7 +11,14 @@ export const checks = {
       must(line.endsWith(wanted), `Line ${index + 1} of errors.log is "${line}"; expected "${wanted}".`);
     }
   }),
-  failure: criterion(async (look, { 'status.code': code, 'helper.failing': name }) =>
-    same('failure.txt', (await saved(look, 'failure.txt')).replace(/\s+/g, ' '), `${name} ${code}`),
-  ),
+  failure: criterion(async (look, { app, 'status.code': code, 'helper.failing': name }) => {
+    same('failure.txt', (await saved(look, 'failure.txt')).replace(/\s+/g, ' '), `${name} ${code}`);
+    const programs = ({ spec }: Pod) => spec.containers.map(({ name, image, command }) => ({ name, image, command }));
+    sameFields(
+      'The pod was changed',
+      programs(await original(look, 'Pod', app)),
+      programs(given(look, 'Pod', app)!),
+      'containers',
+    );
+  }),
 };

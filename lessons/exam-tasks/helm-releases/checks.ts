@@ -1,11 +1,11 @@
 import { gunzipSync } from 'fflate';
+import type { Release } from '../../../src/helm/release/release.ts';
+import { at } from '../../../src/kubectl/object.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { bytesOfBase64 } from '../../../src/lib/encoding/base64.ts';
-import { all, criterion, must, original, rolledOut, same } from '../queries-common.ts';
-
-interface Release {
-  config?: { image?: { tag?: string | number }; plan?: string; region?: string; replicaCount?: number };
-}
+import { deepEqual } from '../../../src/lib/deep-equal.ts';
+import { bytesOfBase64, textOfBase64 } from '../../../src/lib/encoding/base64.ts';
+import { all, criterion, must, objectsIn, original, read, rolledOut, same, taskFiles } from '../queries-common.ts';
+import { filesUnchanged, sameFields } from '../queries-unchanged.ts';
 
 /** The deployed revision of a release, from Helm's Secret. */
 async function deployed(look: Look, name = ''): Promise<Release> {
@@ -14,19 +14,38 @@ async function deployed(look: Look, name = ''): Promise<Release> {
   return JSON.parse(new TextDecoder().decode(gunzipSync(bytesOfBase64(atob(secret.data.release)))));
 }
 
+/** The values in files/site/values.yaml, by path. */
+const defaults = { replicaCount: 1, 'image.repository': 'nginx', 'image.tag': '1.26', plan: 'free', region: 'local' };
+
+/** Asserts that a release has the given chart with only these values changed, and that its Deployment matches it. */
+async function released(look: Look, name: string | undefined, overrides: Partial<typeof defaults>) {
+  const { chart, config, manifest } = await deployed(look, name);
+  for (const [path, wanted] of Object.entries({ ...defaults, ...overrides })) {
+    const [own, inherited] = [config, chart.values].map((values) => at(values, ...path.split('.'))?.toString());
+    same(`In the release ${name}, the value ${path}`, path in overrides ? own : (own ?? inherited), wanted);
+  }
+  const templates = chart.templates.map(({ data }) => textOfBase64(data).trim());
+  const initial = taskFiles(look, 'files/site/templates/').map(({ text }) => text.trim());
+  must(deepEqual(templates, initial), `The release ${name} uses a chart with other templates.`);
+  const [live, rendered] = [await read(look, 'Deployment', name), ...objectsIn(manifest, 'Deployment')].map(
+    ({ spec }) => ({ replicas: spec.replicas, ...spec.template.spec }),
+  );
+  sameFields(`The Deployment ${name} differs from its release`, live, rendered);
+}
+
 export const checks: Record<string, Check> = {
+  uninstalled: criterion(async (look, { 'plans.paid': paid }) => {
+    await original(look, 'Deployment', paid);
+    await released(look, paid, { plan: 'business', replicaCount: 0 });
+  }),
   upgraded: criterion(async (look, { app, region }) => {
-    const { config } = await deployed(look, app);
-    same('The value image.tag', config?.image?.tag, '1.27');
-    same('The value region', config?.region, region);
-    same('The value plan', config?.plan, 'business');
+    await filesUnchanged(look, 'site');
+    await released(look, app, { 'image.tag': '1.27', region, plan: 'business' });
     await original(look, 'Deployment', app);
-    await rolledOut(look, app, 1);
+    await rolledOut(look, app);
   }),
   installed: criterion(async (look, { app }) => {
-    const { config } = await deployed(look, `${app}-preview`);
-    same('The value plan', config?.plan, 'preview');
-    same('The value replicaCount', config?.replicaCount, 2);
-    await rolledOut(look, `${app}-preview`, 2);
+    await released(look, `${app}-preview`, { plan: 'preview', replicaCount: 2 });
+    await rolledOut(look, `${app}-preview`);
   }),
 };

@@ -1,5 +1,6 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, must, rolledOut, runs, same, sameImage, templateOf } from '../queries-common.ts';
+import { criterion, mountsReadOnly, must, runs, sameImage, sharedVolume, templateOf } from '../queries-common.ts';
+import { stillRuns } from '../queries-unchanged.ts';
 
 const html = '/usr/share/nginx/html';
 
@@ -14,17 +15,17 @@ export const checks: Record<string, Check> = {
   init: criterion(async (look, { word, directory }) => {
     const { init } = await containers(look);
     sameImage(init, 'busybox:1.36');
+    must(init.restartPolicy !== 'Always', 'generate is a sidecar, so it is restarted whenever it exits.');
     runs(init, `echo ${word} > ${directory}/index.html`);
   }),
-  volume: criterion(async (look, { directory }) => {
+  volume: criterion(async (look, { directory = '' }) => {
     const { pod, container, init } = await containers(look);
-    const { volume } = mountAt(pod, init, directory);
-    same(`The volume at ${html}`, mountAt(pod, container, html).volume.name, volume.name);
+    const volume = sharedVolume(pod, init, directory, container, html);
     must(volume.emptyDir || volume.ephemeral, `The volume ${volume.name} is not an emptyDir.`);
   }),
   served: criterion(async (look, { app }) => {
     const { pod, container } = await containers(look);
-    same(`readOnly of the mount at ${html}`, mountAt(pod, container, html).mount.readOnly, true);
-    await rolledOut(look, app);
+    mountsReadOnly(pod, container, html);
+    await stillRuns(look, app);
   }),
 };

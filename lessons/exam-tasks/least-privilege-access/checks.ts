@@ -1,21 +1,42 @@
-import { grantsExactly, serviceAccount } from '../queries-cka.ts';
-import { criterion, rolledOut } from '../queries-common.ts';
+import { criterion, read, rolledOut } from '../queries-common.ts';
+import {
+  accountUser,
+  allow,
+  clusterNamesBeginWith,
+  grantsAtLeast,
+  grantsAtMost,
+  grantsToNoOther,
+  haveTokens,
+  readBindings,
+} from '../queries-rbac.ts';
 
-const grants = (values: Record<string, string>, scope: string, verbs: (string | undefined)[]) =>
-  verbs.map((verb) => `${verb} ${[values[`${scope}.resource`], values[`${scope}.group`]].filter(Boolean).join('.')}`);
-const local = (values: Record<string, string>) => grants(values, 'local', ['get', values['local.verb']]);
-const global = (values: Record<string, string>) => grants(values, 'global', ['list', 'watch']);
+type Values = Record<string, string>;
+
+const local = (values: Values) =>
+  allow(['get', `${values['local.verb']}`], values['local.resource'], values['local.group']);
+const global = (values: Values) => allow(['list', 'watch'], values['global.resource'], values['global.group']);
 
 export const checks = {
-  identity: criterion((look, { app }) => rolledOut(look, app)),
-  namespaced: criterion(async (look, values) => {
-    const account = serviceAccount(values.ns, values.app);
-    await grantsExactly(look, account, values.ns, local(values), global(values));
-    await grantsExactly(look, account, 'default', [], global(values));
+  identity: criterion(async (look, { app }) => {
+    await read(look, 'ServiceAccount', app);
+    await haveTokens(look, await rolledOut(look, app));
   }),
-  'cluster-wide': criterion(async (look, values) => {
-    // A review of one namespace also lists the cluster-scoped rules of its RoleBindings, which grant nothing.
-    for (const namespace of ['default', 'kube-node-lease'])
-      await grantsExactly(look, serviceAccount(values.ns, values.app), namespace, global(values), local(values));
+  namespaced: criterion(async (look, { ns = '', app, ...values }) => {
+    const [bindings, account] = [await readBindings(look), accountUser(ns, app)];
+    const required = { namespace: ns, rules: local(values) };
+    grantsAtMost(bindings, account, required, { rules: global(values) });
+    grantsAtLeast(bindings, account, required);
+    const own = bindings.filter(({ namespace }) => namespace);
+    grantsToNoOther(own, ns, account);
+    clusterNamesBeginWith(own, account, ns);
+  }),
+  'cluster-wide': criterion(async (look, { ns = '', app, ...values }) => {
+    const bindings = (await readBindings(look)).filter(({ namespace }) => !namespace);
+    const [account, required] = [accountUser(ns, app), { rules: global(values) }];
+    // Granting the local rules everywhere costs the other criterion.
+    grantsAtMost(bindings, account, required, { rules: local(values) });
+    grantsAtLeast(bindings, account, required);
+    grantsToNoOther(bindings, ns, account);
+    clusterNamesBeginWith(bindings, account, ns);
   }),
 };

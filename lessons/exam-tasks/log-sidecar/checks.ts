@@ -1,5 +1,6 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, must, rolledOut, runs, same, sameImage, templateOf } from '../queries-common.ts';
+import { criterion, must, rolledOut, runs, same, sameImage, sharedVolume, templateOf } from '../queries-common.ts';
+import { givenContainer, sameProgram } from '../queries-unchanged.ts';
 
 async function containers(look: Look) {
   const { app, sidecar: name } = look.values;
@@ -26,12 +27,10 @@ export const checks: Record<string, Check> = {
     same(`The restartPolicy of ${sidecar.name}`, sidecar.restartPolicy, 'Always');
     await rolledOut(look, app);
   }),
-  volume: criterion(async (look, { file }) => {
+  volume: criterion(async (look, { app }) => {
     const { pod, main, sidecar } = await containers(look);
-    const { volume } = mountAt(pod, main, '/var/log/app');
-    same("The sidecar's volume", mountAt(pod, sidecar, '/var/log/app').volume.name, volume.name);
+    const volume = sharedVolume(pod, main, '/var/log/app', sidecar, '/var/log/app');
     must(volume.emptyDir, `The volume ${volume.name} is not an emptyDir.`);
-    must(!mountAt(pod, main, '/var/log/app').mount.readOnly, 'app mounts the volume read-only.');
-    runs(main, `date >> /var/log/app/${file}`);
+    sameProgram(main, givenContainer(look, app));
   }),
 };

@@ -2,7 +2,7 @@ import type { Node } from '../../../src/api/generated/types.ts';
 import { requiredNodeAffinityMatches } from '../../../src/client/component-helpers/node-affinity.ts';
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, must, read, runs, same, sameImage } from '../queries-common.ts';
+import { criterion, mountAt, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
 
 const template = async (look: Look) => (await read(look, 'DaemonSet', look.values.app)).spec!.template.spec!;
 
@@ -20,16 +20,27 @@ export const checks = {
       `The pods do not tolerate ${taint.key}:NoSchedule.`,
     );
     must(!spec.nodeName, `The pod template sets nodeName to ${spec.nodeName}.`);
-    for (const node of await look.list<Node>('/api/v1/nodes'))
-      must(
-        requiredNodeAffinityMatches({ spec }, node),
-        `The node selector or affinity excludes ${node.metadata.name}.`,
-      );
+    const nodes = await look.list<Node>('/api/v1/nodes');
+    const platform = Object.entries(nodes[0]?.metadata.labels ?? {}).filter(([key]) =>
+      /kubernetes\.io\/(os|arch)$/.test(key),
+    );
+    const labels = { ...Object.fromEntries(platform), 'kubernetes.io/hostname': 'new' };
+    const added = { metadata: { name: 'nodes that are added later', labels } as Node['metadata'] } as Node;
+    for (const node of [...nodes, added]) {
+      const { name } = node.metadata;
+      must(requiredNodeAffinityMatches({ spec }, node), `The node selector or affinity excludes ${name}.`);
+      const isTainted = node.spec?.taints?.some(({ key, effect }) => key === taint.key && effect === taint.effect);
+      must(name !== 'controlplane' || isTainted, `The taint was removed from ${name}.`);
+    }
   }),
   logs: criterion(async (look, { path }) => {
     const pod = await template(look);
     const { mount, volume } = mountAt(pod, pod.containers[0]!, path);
-    same('The hostPath', volume.hostPath?.path.replace(/\/$/, ''), '/var/log');
-    same("The mount's readOnly", mount.readOnly, true);
+    same(
+      'The hostPath',
+      volume.hostPath && `${volume.hostPath.path}/${mount.subPath ?? ''}`.replace(/\/+(?=\/|$)/g, ''),
+      '/var/log',
+    );
+    mountsReadOnly(pod, pod.containers[0]!, path);
   }),
 };

@@ -1,23 +1,48 @@
-import { parseAllDocuments } from 'yaml';
-import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, rolledOut, same, sameImage, saved, templateOf } from '../queries-common.ts';
+import type { CronJob, Deployment, PodDisruptionBudget } from '../../../src/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
+import type { Check, Look } from '../../../src/lessons/check.ts';
+import { criterion, must, objectsIn, read, rolledOut, same, saved, taskFiles } from '../queries-common.ts';
+import { sameFields } from '../queries-unchanged.ts';
+
+const versions = { Deployment: 'apps/v1', CronJob: 'batch/v1', PodDisruptionBudget: 'policy/v1' };
+type Kind = keyof typeof versions;
+type Converted = Deployment | CronJob | PodDisruptionBudget;
+
+/** The defaults of a Deployment's other fields depend on its version, and either is accepted. */
+const behaviour = ({ metadata: { name }, spec }: Converted) => ({
+  name,
+  spec: spec && 'template' in spec ? { replicas: spec.replicas, template: { spec: spec.template.spec } } : spec,
+});
+
+/** Compares the object in the file, or else the one in the cluster, with the old manifest. */
+async function keepsBehaviour(look: Look, kind: Kind, inFile?: Converted): Promise<void> {
+  const old = objectsIn(taskFiles(look, 'files/app.yaml')[0]!.text, kind)[0]!;
+  const found = inFile ?? (await read(look, kind, old.metadata.name));
+  sameFields(`The ${kind} in ${inFile ? 'app.yaml' : 'the cluster'} was changed`, behaviour(found), behaviour(old));
+}
 
 export const checks: Record<string, Check> = {
   file: criterion(async (look) => {
-    const objects = parseAllDocuments(await saved(look, 'app.yaml')).flatMap(
-      (document) => document.toJS()?.items ?? document.toJS() ?? [],
+    const text = await saved(look, 'app.yaml');
+    for (const kind of Object.keys(versions) as Kind[]) {
+      const objects = objectsIn(text, kind, 'app.yaml');
+      same(`The number of ${kind}s in app.yaml`, objects.length, 1);
+      same(`The apiVersion of the ${kind} in app.yaml`, objects[0]?.apiVersion, versions[kind]);
+      await keepsBehaviour(look, kind, objects[0]);
+    }
+    const { selector, template } = objectsIn(text, 'Deployment')[0]!.spec;
+    must(
+      (selector?.matchLabels || selector?.matchExpressions) &&
+        selectorMatches(labelSelectorAsSelector(selector), template.metadata?.labels),
+      'The Deployment in app.yaml has no selector that matches its pods.',
     );
-    const find = (kind: string) => objects.find((each) => each.kind === kind);
-    for (const [kind, version] of Object.entries({
-      Deployment: 'apps/v1',
-      CronJob: 'batch/v1',
-      PodDisruptionBudget: 'policy/v1',
-    }))
-      same(`The apiVersion of the ${kind} in app.yaml`, find(kind)?.apiVersion, version);
-    must(find('Deployment').spec?.selector, 'The Deployment in app.yaml has no selector.');
   }),
   deployment: criterion(async (look, { app }) => {
-    sameImage((await templateOf(look, app)).container, 'nginx:1.27');
-    await rolledOut(look, app, 2);
+    await keepsBehaviour(look, 'Deployment');
+    await rolledOut(look, app);
+  }),
+  others: criterion(async (look) => {
+    await keepsBehaviour(look, 'CronJob');
+    await keepsBehaviour(look, 'PodDisruptionBudget');
   }),
 };

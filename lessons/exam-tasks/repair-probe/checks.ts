@@ -1,15 +1,12 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, portNumber, rolledOut, same, saved, templateOf } from '../queries-common.ts';
+import { deepEqual } from '../../../src/lib/deep-equal.ts';
+import { criterion, fileAt, given, must, probesHttp, read, same, saved, templateOf } from '../queries-common.ts';
+import { stillRuns } from '../queries-unchanged.ts';
 
 async function probesFixed(look: Look, app: string | undefined): Promise<void> {
   const { container } = await templateOf(look, app);
-  for (const [probe, path] of [
-    ['livenessProbe', '/healthz'],
-    ['readinessProbe', '/readyz'],
-  ] as const) {
-    same(`${probe}.httpGet.path`, container[probe]?.httpGet?.path, path);
-    same(`${probe}.httpGet.port`, portNumber(container, container[probe]?.httpGet?.port), 8080);
-  }
+  probesHttp(container, 'livenessProbe', '/healthz', 8080);
+  probesHttp(container, 'readinessProbe', '/readyz', 8080);
 }
 
 export const checks: Record<string, Check> = {
@@ -19,6 +16,11 @@ export const checks: Record<string, Check> = {
   fixed: criterion((look, { app }) => probesFixed(look, app)),
   'rolled-out': criterion(async (look, { app }) => {
     await probesFixed(look, app);
-    await rolledOut(look, app);
+    const { data } = await read(look, 'ConfigMap', app);
+    must(deepEqual(data, given(look, 'ConfigMap', app)?.data), `The ConfigMap ${app} was changed.`);
+    const { pod, container } = await templateOf(look, app);
+    const { source } = fileAt(pod, container, '/etc/nginx/conf.d', 'default.conf');
+    same('The source of default.conf', source, `the key default.conf of the ConfigMap ${app}`);
+    await stillRuns(look, app);
   }),
 };

@@ -1,5 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, literalOf, original, rolledOut, same, sameImage, saved, templateOf } from '../queries-common.ts';
+import { criterion, given, literalOf, original, rolledOut, same, saved, templateOf } from '../queries-common.ts';
+import { sameFields } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   image: criterion(async (look, { broken }) => {
@@ -7,10 +8,13 @@ export const checks: Record<string, Check> = {
   }),
   revision: criterion(async (look, { app, ...values }) => {
     await original(look, 'Deployment', app);
-    const { container } = await templateOf(look, app);
-    same('RELEASE', literalOf(container, 'RELEASE'), values['target.release']);
-    same('WORKERS', literalOf(container, 'WORKERS'), values['target.workers']);
-    sameImage(container, values['target.image']);
+    const first = given(look, 'Deployment', app)!.spec.template.spec!;
+    const env = [
+      { name: 'RELEASE', value: values['target.release'] },
+      { name: 'WORKERS', value: values['target.workers'] },
+    ];
+    const wanted = { ...first, containers: [{ ...first.containers[0], image: values['target.image'], env }] };
+    sameFields('The pod template is not that of the revision', (await templateOf(look, app)).pod, wanted);
   }),
   ready: criterion(async (look, { app, 'target.release': release }) => {
     same('RELEASE', literalOf((await templateOf(look, app)).container, 'RELEASE'), release);

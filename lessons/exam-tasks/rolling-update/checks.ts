@@ -1,5 +1,5 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, original, read, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
+import { all, criterion, must, original, read, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
 
 export const checks: Record<string, Check> = {
   strategy: criterion(async (look, { app, surge }) => {
@@ -14,5 +14,22 @@ export const checks: Record<string, Check> = {
     await original(look, 'Deployment', app);
     sameImage((await templateOf(look, app)).container, 'nginx:1.27');
     await rolledOut(look, app, 2);
+  }),
+  // The history shows the annotations of the ReplicaSets.
+  cause: criterion(async (look, { app }) => {
+    const { metadata, spec } = await read(look, 'Deployment', app);
+    const revision = 'deployment.kubernetes.io/revision';
+    const latest = (await all(look, 'ReplicaSet', spec.selector)).find(
+      (each) => each.metadata.annotations?.[revision] === metadata.annotations?.[revision],
+    );
+    must(
+      latest?.spec?.template?.spec?.containers.some(({ image }) => image?.endsWith('nginx:1.27')),
+      'The latest revision does not have the image nginx:1.27.',
+    );
+    same(
+      'The change cause of the latest revision',
+      latest?.metadata.annotations?.['kubernetes.io/change-cause'],
+      'upgrade to 1.27',
+    );
   }),
 };

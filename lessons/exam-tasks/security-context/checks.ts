@@ -1,5 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, must, rolledOut, same, templateOf } from '../queries-common.ts';
+import { criterion, mountAt, must, same, templateOf } from '../queries-common.ts';
+import { stillRuns } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   identity: criterion(async (look, { app, user, group }) => {
@@ -7,7 +8,7 @@ export const checks: Record<string, Check> = {
     const { runAsUser, runAsGroup } = { ...pod.securityContext, ...container.securityContext };
     same('The effective runAsUser', runAsUser, user);
     same('The effective runAsGroup', runAsGroup, group);
-    await rolledOut(look, app);
+    await stillRuns(look, app);
   }),
   privileges: criterion(async (look, { app }) => {
     const { securityContext } = (await templateOf(look, app)).container;

@@ -1,9 +1,13 @@
+import type { CertificateSigningRequest } from '../../../src/api/generated/types.ts';
 import { parseCertificate } from '../../../src/cluster/kubeadm/files/certificates.ts';
+import { proofOf } from '../../../src/controllers/certificates/client-proof.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { grantsExactly, nodeFile } from '../queries-cka.ts';
+import { nodeFile } from '../queries-cka.ts';
 import { criterion, must, same, saved } from '../queries-common.ts';
+import { allow, grantsAtLeast, grantsAtMost, grantsToNoOther, readBindings } from '../queries-rbac.ts';
 
-// The request is deleted an hour after it is signed, so only the files are marked.
+const hour = 3_600_000;
+
 async function certificate(look: Look) {
   const name = `${look.values.user}.crt`;
   const parsed = parseCertificate(await saved(look, name));
@@ -19,15 +23,30 @@ export const checks = {
     const authority = parseCertificate(await nodeFile(look, 'controlplane', '/etc/kubernetes/pki/ca.crt'));
     const isSigned = await issued.verify({ publicKey: authority?.publicKey, signatureOnly: true });
     must(isSigned, `The certificate is signed by ${issued.issuer}, not by the cluster's CA.`);
-    must((await saved(look, `${user}.key`)).includes('PRIVATE KEY-----'), `${user}.key is not a private key.`);
+    const proof = await proofOf(issued.toString('pem'), await saved(look, `${user}.key`)).catch(() => undefined);
+    must(proof, `${user}.key is not the private key of the certificate.`);
+    const name = `${ns}-${user}`;
+    const request = await look.get<CertificateSigningRequest>(
+      `/apis/certificates.k8s.io/v1/certificatesigningrequests/${name}`,
+    );
+    // Kubernetes deletes a request an hour after its approval.
+    if (!request && look.cluster.clock.now() - issued.notBefore.getTime() > hour) return;
+    must(request, `There is no CertificateSigningRequest named ${name}.`);
+    must(
+      parseCertificate(atob(request.status?.certificate ?? ''))?.equal(issued),
+      `${user}.crt was not issued for the request ${name}.`,
+    );
   }),
   lifetime: criterion(async (look, { days }) => {
     const { notBefore, notAfter } = await certificate(look);
-    same('The validity in days', Math.round((notAfter.getTime() - notBefore.getTime()) / 86_400_000), days);
+    same('The validity in hours', Math.round((notAfter.getTime() - notBefore.getTime()) / hour), Number(days) * 24);
   }),
-  access: criterion(async (look, { ns, resource }) => {
-    const member = { user: 'a-group-member', group: `${ns}-developers` };
-    await grantsExactly(look, member, ns, [`get ${resource}`, `list ${resource}`]);
-    await grantsExactly(look, member, 'default', []);
+  access: criterion(async (look, { ns = '', user = '', resource }) => {
+    const [bindings, group] = [await readBindings(look), `${ns}-developers`];
+    const colleague = { name: user, groups: [group] };
+    const required = { namespace: ns, rules: allow(['get', 'list'], resource) };
+    grantsAtMost(bindings, colleague, required);
+    grantsAtLeast(bindings, { name: `Another member of ${group}`, groups: [group] }, required);
+    grantsToNoOther(bindings, ns, colleague, group);
   }),
 };
