@@ -51,7 +51,8 @@ const stores: Store[] = [
   { owner: 'browser', ...named('indexedDB', [asideDisk]) },
 
   { owner: 'sandbox', backup: 'private', ...named('localStorage', ['drydock-clusters'], 2) },
-  { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig exam-sitting unsaved') },
+  { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig unsaved') },
+  { owner: 'sandbox', backup: 'file', ...settings('exam-sitting', 2) },
   { owner: 'sandbox', backup: 'file', ...settings('lesson-state', 3) },
   // Files that are not yet in the file system.
   { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },
