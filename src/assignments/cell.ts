@@ -5,7 +5,7 @@
 
 import type { Pod } from '../api/generated/types.ts';
 import { pods } from '../client/index.ts';
-import { pick, shuffled } from '../env/random.ts';
+import { pick } from '../env/random.ts';
 import { rejection } from './external.ts';
 import type { ScenarioRun } from './world.ts';
 
@@ -18,14 +18,33 @@ interface Resources {
 export interface Machine extends Resources {
   name: string;
   labels: Record<string, string>;
-  /** GPU nodes are tainted. */
-  gpu: boolean;
+  /** The keys of its taints. */
+  taints: string[];
   cordoned: boolean;
 }
 
+export interface PodOptions extends Resources {
+  nodeSelector?: Record<string, string>;
+  /** The keys of its tolerations. */
+  tolerates?: string[];
+  scheduler?: string;
+  namespace?: string;
+  finalizers?: string[];
+}
+
+export const schedulerName = 'packer';
+
 const resources = ['cpu', 'memory'] as const;
 const units = { cpu: 'm', memory: 'Mi' };
-const taint = { key: 'gpu', effect: 'NoSchedule' };
+const taintOf = (key: string) => ({ key, effect: key === 'maintenance' ? 'NoExecute' : 'NoSchedule' });
+const isFinished = ({ status }: Pod) => status?.phase === 'Succeeded' || status?.phase === 'Failed';
+
+const summaryOf = ({ labels, taints, cordoned }: Machine) =>
+  [
+    ...Object.entries(labels).map((label) => label.join('=')),
+    ...taints.map((key) => `taint ${key}`),
+    cordoned ? 'cordoned' : 'schedulable',
+  ].join(', ');
 
 export class Cell {
   readonly machines: ReadonlyMap<string, Machine>;
@@ -33,19 +52,15 @@ export class Cell {
   readonly #requests = new Map<string, Resources>();
   readonly #changes: string[] = [];
 
-  constructor(world: ScenarioRun, size: number, gpus: number) {
+  constructor(world: ScenarioRun, size: number) {
     const { random } = world;
-    const hasGpu = shuffled(
-      random,
-      Array.from({ length: size }, (_, i) => i < gpus),
-    );
     this.#world = world;
     this.machines = new Map(
-      hasGpu.map((gpu, i) => {
+      Array.from({ length: size }, (_, i) => {
         const name = `node-${i + 1}`;
-        const labels = { disk: pick(random, ['ssd', 'hdd']), ...(gpu && { gpu: 'true' }) };
+        const labels = { disk: pick(random, ['ssd', 'hdd']) };
         const [cpu, memory] = [pick(random, [3000, 4000]), pick(random, [6144, 8192])];
-        return [name, { name, labels, gpu, cordoned: false, cpu, memory }];
+        return [name, { name, labels, taints: [], cordoned: false, cpu, memory }];
       }),
     );
     world.on(pods, ({ object }) => object.spec.nodeName && this.#recordState());
@@ -57,13 +72,13 @@ export class Cell {
     if (!recording) return;
     const usage = this.usage();
     const lines = [...this.machines.values()]
-      .filter(({ name, cordoned }) => cordoned || usage.has(name))
+      .filter(({ name }) => this.#changes.includes(name) || usage.has(name))
       .map((machine) => {
         const used = usage.get(machine.name);
         const shares = resources.map((each) => `${each} ${used?.[each] ?? 0}/${machine[each]}${units[each]}`);
-        return `${machine.name}: ${shares.join(', ')}${machine.cordoned ? ', cordoned' : ''}`;
+        return `${machine.name}: ${shares.join(', ')}, ${summaryOf(machine)}`;
       });
-    recording.external('Nodes with pods or a cordon', lines);
+    recording.external('Nodes with pods or changes', lines);
   }
 
   /** The `nodes` export of drydock.ts, for one incarnation. */
@@ -76,7 +91,7 @@ export class Cell {
         return [...this.machines.keys()];
       },
       changed: () => {
-        const names = this.#changes.slice(seen);
+        const names = [...new Set(this.#changes.slice(seen))];
         seen = this.#changes.length;
         recording?.note(replica, `calls nodes.changed(): ${names.join(', ') || 'none'}`, 'read');
         return names;
@@ -85,62 +100,66 @@ export class Cell {
         const machine = this.machines.get(name);
         if (!machine) throw rejection('NotFound', `there is no node ${JSON.stringify(name)}`);
         onExamine();
-        const { labels, gpu, cordoned, cpu, memory } = machine;
-        recording?.note(
-          replica,
-          `calls nodes.examine(${name}): ${cpu}m, ${memory}Mi, disk=${labels['disk']}${gpu ? ', gpu' : ''}${cordoned ? ', cordoned' : ''}`,
-          'read',
-        );
+        const { labels, taints, cordoned, cpu, memory } = machine;
+        recording?.note(replica, `calls nodes.examine(${name}): ${cpu}m, ${memory}Mi, ${summaryOf(machine)}`, 'read');
         return {
           apiVersion: 'v1',
           kind: 'Node',
           metadata: { name, labels },
-          spec: { unschedulable: cordoned, taints: gpu ? [taint] : [] },
+          spec: { unschedulable: cordoned, taints: taints.map(taintOf) },
           status: { allocatable: { cpu: `${cpu / 1000}`, memory: `${memory / 1024}Gi` } },
         };
       },
     };
   }
 
-  setCordoned(machine: Machine, cordoned: boolean): void {
-    machine.cordoned = cordoned;
+  update(machine: Machine, change: Partial<Machine>): Machine {
+    Object.assign(machine, change);
     this.#changes.push(machine.name);
-    this.#world.recording?.note('kubectl', `${cordoned ? 'cordons' : 'uncordons'} ${machine.name}`);
+    this.#world.recording?.note('kubectl', `updates ${machine.name}: ${summaryOf(machine)}`);
     this.#recordState();
+    return machine;
   }
 
-  async createPod(
-    name: string,
-    { cpu, memory }: Resources,
-    nodeSelector: Record<string, string>,
-    schedulerName: string,
-  ) {
+  async createPod(name: string, options: PodOptions): Promise<void> {
+    const { cpu, memory, nodeSelector = {}, tolerates = [], namespace = 'default', finalizers } = options;
     this.#requests.set(name, { cpu, memory });
     const requests = { cpu: `${cpu}m`, memory: `${memory}Mi` };
     const spec = {
-      schedulerName,
+      schedulerName: options.scheduler ?? schedulerName,
       nodeSelector,
       automountServiceAccountToken: false,
-      tolerations: nodeSelector['gpu'] ? [{ ...taint, operator: 'Exists' }] : [],
+      tolerations: tolerates.map((key) => ({ ...taintOf(key), operator: 'Exists' })),
       containers: [{ name: 'app', image: 'app:1', resources: { requests } }],
     };
-    await this.#world.client.create(pods, { metadata: { name, namespace: 'default' }, spec });
+    await this.#world.client.create(pods, { metadata: { name, namespace, finalizers }, spec });
   }
 
   /** The constraint that keeps a pod off a node, if any. */
-  conflict({ spec: { nodeSelector = {} } }: Pod, { labels, gpu, cordoned }: Machine): string | undefined {
+  conflict(
+    { spec: { nodeSelector = {}, tolerations = [] } }: Pod,
+    { labels, taints, cordoned }: Machine,
+  ): string | undefined {
     const missing = Object.entries(nodeSelector).find(([key, value]) => labels[key] !== value);
     if (missing) return `lacks the label ${missing.join('=')} of its nodeSelector`;
-    if (gpu && !nodeSelector['gpu']) return 'has the taint gpu:NoSchedule, which the pod does not tolerate';
+    const untolerated = taints.find((taint) => !tolerations.some(({ key }) => key === taint));
+    if (untolerated) return `has the untolerated taint ${untolerated}`;
     return cordoned ? 'is cordoned' : undefined;
   }
 
-  /** The requests of the bound pods, by node. */
+  /** The requests of the bound pods that have not finished, by node. */
   usage(): Map<string, Resources> {
     const usage = new Map<string, Resources>();
     for (const pod of this.#world.mirror.all(pods))
-      if (pod.spec.nodeName) usage.set(pod.spec.nodeName, this.plus(pod, usage.get(pod.spec.nodeName)));
+      if (pod.spec.nodeName && !isFinished(pod))
+        usage.set(pod.spec.nodeName, this.plus(pod, usage.get(pod.spec.nodeName)));
     return usage;
+  }
+
+  /** The node in use with the least CPU requested. */
+  emptiest(): Machine | undefined {
+    const [first] = [...this.usage()].sort(([, a], [, b]) => a.cpu - b.cpu);
+    return first && this.machines.get(first[0]);
   }
 
   plus({ metadata }: Pod, used: Resources = { cpu: 0, memory: 0 }): Resources {

@@ -58,6 +58,24 @@ test('a failure is reduced to the faults that cause it, and replays identically'
   expect(await runner.replay(submission, failure.seed, ids)).toEqual(replay);
 });
 
+test('without fault reduction, the verdict is the same and lists all faults', async () => {
+  const { source } = programsOf('scheduler', 'wrong').find(({ name }) => name.includes('trusts-the-cache'))!;
+  const submission = { assignment: 'scheduler', stage: 'errors', source };
+  // This seed has a stall and a lost response.
+  const reduced = (await runner.test(submission, [11])).failure!;
+  const { failure } = await createRunner({ reduceFaults: false }).test(submission, [11]);
+  expect(failure?.reason).toEqual(reduced.reason);
+  expect(failure?.faults).toHaveLength(reduced.originalFaults);
+  expect(reduced.faults.length).toBeLessThan(reduced.originalFaults);
+});
+
+test('a score is the mean over the seeds that measure it', async () => {
+  const submission = { assignment: 'scheduler', stage: 'pack', source: programsOf('scheduler', 'correct')[0]!.source };
+  const { scores } = await runner.test(submission, [2]);
+  expect(scores).toHaveLength(1);
+  expect(await runner.test(submission, [2, 3])).toEqual({ seedsPassed: 2, scores });
+});
+
 describe('the sandbox', () => {
   test.each([
     ['const = 1;', 'compile', 3],

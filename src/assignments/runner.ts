@@ -66,9 +66,12 @@ async function test(
     passed.push(outcome);
     onSeed?.(passed.length, seeds.length);
   }
-  const mean = (name: string) => passed.reduce((sum, { scores }) => sum + (scores.get(name) ?? 0) / passed.length, 0);
-  const scores = stage.scores?.map((score) => ({ ...score, value: mean(score.name) }));
-  return { seedsPassed: passed.length, ...(scores && { scores }) };
+  // A seed that plays a directed case may have no score.
+  const scores = (stage.scores ?? []).flatMap((score) => {
+    const values = passed.flatMap((outcome) => outcome.scores.get(score.name) ?? []);
+    return values.length > 0 ? { ...score, value: values.reduce((sum, value) => sum + value) / values.length } : [];
+  });
+  return { seedsPassed: passed.length, ...(scores.length > 0 && { scores }) };
 }
 
 async function replay(submission: Submission, seed: number, only?: string[]): Promise<Replay> {

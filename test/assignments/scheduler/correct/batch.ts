@@ -55,9 +55,10 @@ controller({
   watches: 'Namespace',
   async reconcile(_, api, { name }) {
     if (name !== 'default') return;
-    const all = await api.list('Pod');
+    const all = (await api.list('Pod')).filter(({ status }) => !['Succeeded', 'Failed'].includes(status.phase));
     const pending = all.filter(({ spec }) => !spec.nodeName && spec.schedulerName === 'packer');
     for (const pod of pending.sort((a, b) => requestsOf(b).cpu - requestsOf(a).cpu)) {
+      if (pod.metadata.deletionTimestamp) continue;
       const node = firstFit(pod, all)?.metadata.name;
       if (!node) continue;
       // Counted even after an error, until the next list shows the outcome.

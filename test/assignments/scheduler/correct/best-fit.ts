@@ -34,6 +34,7 @@ function choose(pod: KubeObject, all: KubeObject[]): string | undefined {
   for (const name of nodes.changed()) known.delete(name);
   const placed = new Map<string, KubeObject[]>();
   for (const each of all) {
+    if (each.status.phase === 'Succeeded' || each.status.phase === 'Failed') continue;
     const name = each.spec.nodeName ?? assumed.get(each.metadata.uid);
     if (name) placed.set(name, [...(placed.get(name) ?? []), each]);
   }
@@ -56,6 +57,7 @@ controller({
   watches: 'Pod',
   async reconcile(pod, api) {
     if (!pod || pod.spec.nodeName || pod.spec.schedulerName !== 'packer') return;
+    if (pod.metadata.deletionTimestamp) return void assumed.delete(pod.metadata.uid);
     const node = assumed.get(pod.metadata.uid) ?? choose(pod, api.cached('Pod'));
     if (!node) return { afterSeconds: 10 };
     assumed.set(pod.metadata.uid, node);
