@@ -1,0 +1,195 @@
+// Parses course.yaml, as described in docs/courses.md. references.ts then checks its IDs against the lessons and tasks.
+
+import { isMap } from 'yaml';
+import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import { parseImageReference } from '../../cri/image-reference.ts';
+import { type ExamName, examNames } from '../exams/curricula.ts';
+import type { LessonError } from '../format/lesson-error.ts';
+import { currentId } from '../progress/former-ids.ts';
+import { lessonClusters } from '../runner/own-cluster.ts';
+import { isOwnId, ownId } from './own-id.ts';
+import { type Field, YamlReader } from './yaml-reader.ts';
+
+export const courseFormat = 1;
+
+interface PathEntry {
+  /** Normalized, and relative to the course's folder: "tasks/scale". Only an image's can be ".". */
+  path: string;
+  line: number;
+}
+
+interface NameEntry<Name = string> {
+  name: Name;
+  line: number;
+}
+
+/** A lesson or an exam task. Only the course's own have a `path`. */
+export interface CourseEntry extends Partial<PathEntry> {
+  id: string;
+  line: number;
+}
+
+type ClusterName = keyof typeof lessonClusters;
+
+export interface Course {
+  id: string;
+  title: string;
+  description: string;
+  /** Includes the section that `assignments` stands for. */
+  sections: { title: string; line: number; lessons: CourseEntry[] }[];
+  exams: NameEntry<ExamName>[];
+  /** Undefined for all bundled tasks. */
+  examTasks: CourseEntry[] | undefined;
+  files: PathEntry | undefined;
+  charts: PathEntry[];
+  cluster: ClusterName | undefined;
+  images: (PathEntry & NameEntry)[];
+  /** A name includes any version: "humanize==4.9.0". */
+  packages: Record<'python' | 'npm', NameEntry[]>;
+}
+
+const keys = [
+  'format',
+  'id',
+  'title',
+  'description',
+  'sections',
+  'assignments',
+  'exams',
+  'examTasks',
+  'files',
+  'charts',
+  'cluster',
+  'images',
+  'packages',
+] as const;
+
+const assignmentsTitle = 'Programming assignments';
+
+function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): PathEntry | undefined {
+  const written = yaml.required(field);
+  if (!written) return undefined;
+  if (/[\x00-\x1f]/.test(written))
+    return yaml.fail(field, `${JSON.stringify(written)} contains a control character: write paths with "/"`);
+  // The added segment distinguishes the folder itself from a path that leaves it.
+  const inside = !/^(~?[/\\]|[a-z]+:)/i.test(written) && resolvePath('', `${written}/x`);
+  if (!inside) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
+  const path = inside.slice(0, -2) || '.';
+  if (path === '.' && !allowRoot) return yaml.fail(field, `${written} is the whole course: name a folder inside it`);
+  return { path, line: field.line };
+}
+
+function readEntry(yaml: YamlReader, field: Field, idOf: (name: string) => string): CourseEntry | undefined {
+  const name = yaml.required(field);
+  if (!name) return undefined;
+  if (isOwnId(name)) return yaml.fail(field, `name the folder of ${name} instead of its ID: write ./FOLDER`);
+  if (!/^\.|[/\\]/.test(name)) return { id: idOf(name), line: field.line };
+  const folder = readPath(yaml, field);
+  return folder && { ...folder, id: ownId(folder.path) };
+}
+
+const describeEntry = (kind: string) => (entry: CourseEntry) =>
+  `${kind} "${entry.id}"${entry.path ? " (the ID comes from the folder's name)" : ''}`;
+
+function readSections(yaml: YamlReader, field: Field, assignmentsField: Field): Course['sections'] {
+  const example = '{title: Week 1, lessons: [first-deployment]}';
+  const sections = yaml.list(field, `[${example}]`, (section) => {
+    if (!isMap(section.node)) return yaml.fail(section, `a section must be a map, such as ${example}`);
+    const { title, lessons } = yaml.fields(section, ['title', 'lessons'], example);
+    return {
+      title: yaml.required(title) ?? '',
+      line: section.line,
+      lessons: yaml.list(lessons, '[first-deployment, ./my-lesson]', (item) => readEntry(yaml, item, currentId)),
+    };
+  });
+  yaml.unique(
+    sections.filter(({ title }) => title),
+    ({ title }) => `section "${title}"`,
+  );
+  const assignments = yaml.list(assignmentsField, '[replicaset]', (item) =>
+    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-')),
+  );
+  const existing = sections.find(({ title }) => title === assignmentsTitle);
+  if (existing) existing.lessons.push(...assignments);
+  else if (assignments.length > 0)
+    sections.push({ title: assignmentsTitle, line: assignmentsField.line, lessons: assignments });
+  const entries = sections.flatMap(({ lessons }) => lessons);
+  const unique = new Set(yaml.unique(entries, describeEntry('lesson')));
+  return sections.map((section) => ({ ...section, lessons: section.lessons.filter((each) => unique.has(each)) }));
+}
+
+function readImages(yaml: YamlReader, field: Field): Course['images'] {
+  return yaml.pairs(field, '{acme/web:1.0: ./images/web}').flatMap((image) => {
+    const { name } = image;
+    const reference = parseImageReference(name);
+    const source =
+      'error' in reference
+        ? yaml.fail(image, `invalid image name "${name}": ${reference.error}`)
+        : readPath(yaml, { ...image, name: `the path of ${name}` }, { allowRoot: true });
+    return source ? { ...source, name } : [];
+  });
+}
+
+function readNames<Name extends string>(
+  yaml: YamlReader,
+  field: Field,
+  example: string,
+  read: (item: Field) => Name | undefined,
+): NameEntry<Name>[] {
+  const entries = yaml.list(field, example, (item) => {
+    const name = read(item);
+    return name === undefined ? undefined : { name, line: item.line };
+  });
+  return yaml.unique(entries, ({ name }) => `"${name}" in ${field.name}`);
+}
+
+function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Field>): Course {
+  const id = yaml.string(fields.id) ?? 'course';
+  if (!/^[a-z0-9-]{1,63}$/.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
+  const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) => readEntry(yaml, item, String));
+  const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
+  const { python, npm } = yaml.fields(fields.packages, ['python', 'npm'], '{python: [humanize==4.9.0]}');
+  const clusters = Object.keys(lessonClusters) as ClusterName[];
+  return {
+    id,
+    title: yaml.required(fields.title) ?? '',
+    description: yaml.string(fields.description) ?? '',
+    sections: readSections(yaml, fields.sections, fields.assignments),
+    exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
+    examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task')) : undefined,
+    files: fields.files.node ? readPath(yaml, fields.files) : undefined,
+    charts: yaml.unique(charts, ({ path }) => `chart ./${path}`),
+    cluster: fields.cluster.node ? yaml.choice(fields.cluster, 'cluster', clusters) : undefined,
+    images: readImages(yaml, fields.images),
+    packages: {
+      python: readNames(yaml, python, '[humanize==4.9.0]', (item) => yaml.required(item)),
+      npm: readNames(yaml, npm, '[dayjs@1.11.10]', (item) => yaml.required(item)),
+    },
+  };
+}
+
+/**
+ * Errors are in the order of their lines. Despite them, `course` has the valid entries, so that those can be checked
+ * too. It is missing if the text is not a YAML map, or has a newer format.
+ */
+export function parseCourse(text: string): { course?: Course; errors: LessonError[] } {
+  const yaml = new YamlReader(text);
+  const { errors, root } = yaml;
+  if (errors.length > 0) return { errors };
+  const fields = yaml.fields(root, keys, '"title: Cloud Computing"');
+  if (root.node && !isMap(root.node)) return { errors };
+  const format = yaml.string(fields.format) ?? String(courseFormat);
+  if (!/^[1-9]\d*$/.test(format)) yaml.fail(fields.format, `format must be ${courseFormat}`);
+  else if (Number(format) > courseFormat) {
+    yaml.fail(
+      fields.format,
+      `format ${format} needs a newer release of Drydock: this one reads format ${courseFormat}`,
+    );
+    // Its unknown keys are not mistakes.
+    return { errors: errors.slice(-1) };
+  }
+  return { course: readCourse(yaml, fields), errors: errors.sort((a, b) => a.line - b.line) };
+}
+
+/** The lessons of all sections, in order. */
+export const lessonsOf = ({ sections }: Course): CourseEntry[] => sections.flatMap(({ lessons }) => lessons);

@@ -1,0 +1,24 @@
+// The IDs of a course's own lessons and exam tasks: "course.FOLDER". They depend only on the folder's name, so URLs and
+// progress survive moving it. Bundled IDs have no dot, and imported ones start with "~".
+
+import { currentId } from '../progress/former-ids.ts';
+
+const prefix = 'course.';
+
+export const isOwnId = (id: string): boolean => id.startsWith(prefix);
+
+/** Ignores case and accents, which file systems store differently, and encodes other non-ASCII letters. */
+export const ownId = (path: string): string =>
+  prefix +
+  (path.split(/[/\\]/).findLast(Boolean) ?? '')
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/[\u0300-\u036f]/g, '')
+    .replace(/(?!\w)[\p{L}\p{M}\p{N}]/gu, (letter) => letter.codePointAt(0)!.toString(36))
+    .replace(/[^\w.-]+/g, '-');
+
+/** Resolves a name in `after` or `revisit` of `from`. In a course's own lesson or task, its other folders come first. */
+export function resolveLessonName(name: string, from: string, courseIds: { has(id: string): boolean }): string {
+  const own = ownId(name.replace(/^~/, ''));
+  return isOwnId(from) && own !== from && courseIds.has(own) ? own : currentId(name);
+}

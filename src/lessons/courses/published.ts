@@ -1,0 +1,45 @@
+// A course as the page loads it: the JSON file that `drydock export --course` writes.
+
+import type { Texts } from '../../cluster/storage/learner/imported-record.ts';
+import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import type { ExamName } from '../exams/curricula.ts';
+import { type Course, courseFormat } from './format.ts';
+
+export interface PublishedCourse extends Pick<Course, 'title' | 'description' | 'cluster'> {
+  format: typeof courseFormat;
+  /** Lessons by ID. */
+  sections: { title: string; lessons: string[] }[];
+  exams: ExamName[];
+  /** IDs, or undefined for all bundled tasks. */
+  examTasks: string[] | undefined;
+  /** By the ID of its entry, the files of each of the course's own folders: "lesson.md", "start/web.yaml". */
+  ownLessons: Record<string, Texts>;
+  ownTasks: Record<string, Texts>;
+  /** The starter files in base64, by path in the home directory. */
+  files: Record<string, string>;
+  /** The site has course/charts/index.yaml. */
+  hasCharts: boolean;
+}
+
+interface Contents extends Partial<Pick<PublishedCourse, 'ownLessons' | 'ownTasks'>> {
+  files?: ReadonlyMap<string, Uint8Array>;
+}
+
+export function publishCourse(
+  course: Course,
+  { ownLessons = {}, ownTasks = {}, files }: Contents = {},
+): PublishedCourse {
+  return {
+    format: courseFormat,
+    title: course.title,
+    description: course.description,
+    cluster: course.cluster,
+    sections: course.sections.map(({ title, lessons }) => ({ title, lessons: lessons.map(({ id }) => id) })),
+    exams: course.exams.map(({ name }) => name),
+    examTasks: course.examTasks?.map(({ id }) => id),
+    ownLessons,
+    ownTasks,
+    files: Object.fromEntries([...(files ?? [])].map(([path, bytes]) => [path, base64OfBytes(bytes)])),
+    hasCharts: course.charts.length > 0,
+  };
+}

@@ -1,0 +1,121 @@
+// Reads typed values from course.yaml with their lines, and collects the errors.
+
+import { Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
+import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { closestMatch } from '../../explain/explanation.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { LessonError } from '../format/lesson-error.ts';
+
+/** `node` is undefined if the value is missing or null. `name` refers to it in messages. */
+export interface Field {
+  name: string;
+  node: unknown;
+  line: number;
+}
+
+export const courseError = (line: number, problem: string) => new LessonError('course.yaml', line, problem);
+
+/** Suggests a similar name, or else gives the advice. */
+export function unknownName(
+  kind: string,
+  name: string,
+  known: readonly string[],
+  advice = `choose from ${known.join(', ')}`,
+): string {
+  const containing = name.length > 2 ? known.find((each) => each.includes(name.toLowerCase())) : undefined;
+  const similar = closestMatch(name, known) ?? containing;
+  return `unknown ${kind} "${name}": ${similar ? `did you mean "${similar}"?` : advice}`;
+}
+
+/** YAML rejects "title: Week 1: Pods", although it has only one meaning. */
+const quoteProse = (source: string) =>
+  source.replace(
+    /^([ -]*(?:title|description): +)([^\s"'[{|>&!#](?:(?! #).)*: .*?)( +#.*)?$/gm,
+    (_, key: string, value: string) => key + JSON.stringify(value.trim()),
+  );
+
+export class YamlReader {
+  readonly errors: LessonError[] = [];
+  readonly root: Field;
+  readonly #document: Document;
+  readonly #lines = new LineCounter();
+
+  constructor(text: string) {
+    const parse = (source: string) => ({ source, documents: parseAllDocuments(source, { uniqueKeys: false }) });
+    const plain = parse(plainLines(text).replaceAll('\u00a0', ' '));
+    const { source, documents } = plain.documents[0]?.errors.length ? parse(quoteProse(plain.source)) : plain;
+    for (const { index } of `\n${source}`.matchAll(/\n/g)) this.#lines.addNewLine(index);
+    const [document = new Document(), ...others] = documents;
+    this.#document = document;
+    this.root = this.#field('the course', document.contents);
+    const [error] = document.errors;
+    const advice = error?.code === 'BAD_DQ_ESCAPE' ? '. Write paths with "/"' : '';
+    if (error) this.fail(this.#lines.linePos(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}${advice}`);
+    const extra = others.map(({ contents }) => this.#field('', contents)).find(({ node }) => node);
+    if (extra) this.fail(extra, 'expected one YAML document: remove the "---" above this line');
+  }
+
+  #field(name: string, value: unknown, position = value): Field {
+    const node = isAlias(value) ? value.resolve(this.#document) : value;
+    const { line } = this.#lines.linePos((isNode(position) && position.range?.[0]) || 0);
+    return { name, line, node: isScalar(node) && node.value === null ? undefined : (node ?? undefined) };
+  }
+
+  fail({ line }: { line: number }, problem: string): undefined {
+    this.errors.push(courseError(line, problem));
+  }
+
+  /** A scalar as it is written, so that 1.10 keeps its digits. */
+  string(field: Field): string | undefined {
+    const { name, node } = field;
+    if (isScalar(node)) return (node.source ?? String(node.value)).trim();
+    return node ? this.fail(field, `${name} must be a string, not a ${isSeq(node) ? 'list' : 'map'}`) : undefined;
+  }
+
+  required(field: Field): string | undefined {
+    const value = field.node ? this.string(field) : '';
+    return value === '' ? this.fail(field, `${field.name} is missing`) : value;
+  }
+
+  choice<T extends string>(field: Field, kind: string, known: readonly T[]): T | undefined {
+    const value = this.required(field);
+    if (value === undefined) return undefined;
+    return known.find((each) => each === value) ?? this.fail(field, unknownName(kind, value, known));
+  }
+
+  /** Leaves out the items for which `read` returns undefined. */
+  list<T>(field: Field, example: string, read: (item: Field) => T | undefined): T[] {
+    const { name, node } = field;
+    if (isSeq(node)) return node.items.flatMap((item) => read(this.#field(`an item of ${name}`, item)) ?? []);
+    if (node) this.fail(field, `${name} must be a list, such as ${example}`);
+    return [];
+  }
+
+  /** The values of a map, named by their keys. */
+  pairs(field: Field, example: string): Field[] {
+    const { name, node } = field;
+    if (node && !isMap(node)) this.fail(field, `${name} must be a map, such as ${example}`);
+    const fields = isMap(node) ? node.items.map(({ key, value }) => this.#field(String(key), value, key)) : [];
+    return this.unique(fields, (each) => `key "${each.name}"`);
+  }
+
+  /** A map with fixed keys. */
+  fields<K extends string>(field: Field, keys: readonly K[], example: string): Record<K, Field> {
+    const fields = new Map<string, Field>(keys.map((name) => [name, { name, node: undefined, line: field.line }]));
+    for (const pair of this.pairs(field, example))
+      if (fields.has(pair.name)) fields.set(pair.name, pair);
+      else this.fail(pair, unknownName('key', pair.name, keys));
+    return Object.fromEntries(fields) as Record<K, Field>;
+  }
+
+  /** Reports and drops each item that has the description of an earlier one. */
+  unique<T extends { line: number }>(items: readonly T[], describe: (item: T) => string): T[] {
+    const seen = new Map<string, T>();
+    for (const item of items) {
+      const first = seen.get(describe(item));
+      if (first) this.fail(item, `duplicate ${describe(item)}: it is already on line ${first.line}`);
+      else seen.set(describe(item), item);
+    }
+    return [...seen.values()];
+  }
+}
