@@ -5,6 +5,7 @@ import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { chromiumArgs, chromiumPath } from './scripts/lib/browsers.ts';
 import { chunks } from './scripts/lib/chunks.ts';
+import { lessonIndex } from './scripts/lib/lesson-index.ts';
 import { manual, manualPackages } from './scripts/lib/manual.ts';
 import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
@@ -37,7 +38,16 @@ const nodeProject = (
 
 export default defineConfig({
   base: './',
-  plugins: [svelte(), chunks('page'), licences.write, previewFrame(), manual(), offline(), uncachedGlobs],
+  plugins: [
+    svelte(),
+    chunks('page'),
+    licences.write,
+    previewFrame(),
+    manual(),
+    lessonIndex(),
+    offline(),
+    uncachedGlobs,
+  ],
   resolve: {
     alias: [
       // monaco-editor >= 0.56 maps './*.js' to './esm/vs/*.js';

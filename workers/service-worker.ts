@@ -15,8 +15,11 @@ const cacheName = prefix + release.name;
 /** The cache key that marks a completely downloaded release. */
 const completeMarker = 'whole';
 /** Content-hashed paths. */
-const immutable = /^assets\/|^node\/.+\?/;
+const immutable = /^assets\/|^node\/.+\?|^course\/(charts\/)?[\da-f]{16}\./;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
+
+/** Static hosts let the HTTP cache keep a file for minutes or days after it has been replaced. */
+const fetchCurrent = (request: Request | string) => fetch(request, { cache: 'no-cache' });
 
 /** Includes disabled add-ons: after a deployment, the server no longer has the chunks that an open tab needs. */
 async function install(): Promise<void> {
@@ -25,10 +28,16 @@ async function install(): Promise<void> {
   // Sequential, because a cluster is running meanwhile. Files cached by an interrupted install are skipped.
   for (const [index, file] of files.entries()) {
     if (await cache.match(file)) continue;
-    const response = (immutable.test(file) && (await caches.match(file))) || (await fetch(file));
+    const response = immutable.test(file)
+      ? ((await caches.match(file)) ?? (await fetch(file)))
+      : await fetchCurrent(file);
     if (!response.ok) throw new Error(`${file}: ${response.status}`);
     await cache.put(file, response);
     if (index % 10 === 0) reportDownload({ page: index / files.length });
+  }
+  for (const file of release.onDemand) {
+    const used = await caches.match(file, { ignoreVary: true });
+    if (used) await cache.put(file, used);
   }
   await cache.put(completeMarker, new Response());
   reportDownload({ page: 1 });
@@ -42,11 +51,13 @@ async function abortInstall(error: unknown): Promise<never> {
   throw error;
 }
 
-/** Each tab holds a lock named after its entry script (src/page.ts). */
+/** Each tab holds a lock named after its entry script (src/page.ts). The versions of a course share that script. */
 async function isInUse(cache: Cache): Promise<boolean> {
   const { held = [] } = await worker.navigator.locks.query();
+  const { scope } = worker.registration;
   for (const { name } of held)
-    if (name?.startsWith(worker.registration.scope) && (await cache.match(name))) return true;
+    if (name?.startsWith(scope) && !release.files.includes(name.slice(scope.length)) && (await cache.match(name)))
+      return true;
   return false;
 }
 
@@ -83,16 +94,18 @@ function respond(request: Request): Promise<Response> | undefined {
   if (request.mode === 'navigate') {
     if (path === 'docs') return fetch(request).catch(() => Response.redirect(new URL('docs/', site)));
     if (path !== '' && path !== 'index.html') return undefined;
-    return fetch(request).catch(
+    return fetchCurrent(request).catch(
       () => new Response(release.page, { headers: { 'content-type': 'text/html; charset=utf-8' } }),
     );
   }
-  const cached = () => caches.match(request.url, { ignoreVary: true }).catch(() => undefined);
+  const cached = (options?: MultiCacheQueryOptions) =>
+    caches.match(request.url, { ignoreVary: true, ...options }).catch(() => undefined);
   if (release.onDemand.includes(path)) return cached().then((response) => response ?? fetchAndCache(request));
   if (immutable.test(path + search)) return cached().then((response) => response ?? fetch(request));
   if (!mayChange.has(path)) return undefined;
-  return fetch(request).catch(async (error) => {
-    const response = await cached();
+  return fetchCurrent(request).catch(async (error) => {
+    // Without a name, the oldest cache is searched first.
+    const response = (await cached({ cacheName })) ?? (await cached());
     if (response) return response;
     throw error;
   });

@@ -28,6 +28,12 @@ export function offline() {
           .update(JSON.stringify([page, files]))
           .digest('hex')
           .slice(0, 16);
+        const release = {
+          name,
+          page,
+          files: files.filter((file) => !isOnDemand(file)),
+          onDemand: files.filter(isOnDemand),
+        };
         const { outputFiles } = await build({
           absWorkingDir: root,
           entryPoints: [join('workers', 'service-worker.ts')],
@@ -36,14 +42,8 @@ export function offline() {
           minify: true,
           format: 'iife',
           target: 'es2022',
-          define: {
-            release: JSON.stringify({
-              name,
-              page,
-              files: files.filter((file) => !isOnDemand(file)),
-              onDemand: files.filter(isOnDemand),
-            }),
-          },
+          // src/cli/course/page-files.ts replaces this line.
+          banner: { js: `const release = ${JSON.stringify(release)};` },
         });
         this.emitFile({ type: 'asset', fileName: 'service-worker.js', source: outputFiles[0]?.text ?? '' });
       },

@@ -30,7 +30,8 @@ async function start(name: string, files: string[], at = origin) {
     },
     keys: async () => [...stores.keys()],
     delete: async (name: string) => stores.delete(name),
-    match: async (file: string) => [...stores.values()].find((store) => store.has(urlOf(file)))?.get(urlOf(file)),
+    match: async (file: string, { cacheName }: MultiCacheQueryOptions = {}) =>
+      [...stores].find(([name, store]) => name === (cacheName ?? name) && store.has(urlOf(file)))?.[1].get(urlOf(file)),
   };
   vi.stubGlobal('caches', storage);
   vi.stubGlobal('fetch', (request: string | { url: string }) =>
@@ -131,6 +132,21 @@ test('an older release is kept until its last tab closes', async () => {
   held = [];
   await release('five', ['assets/five.js']);
   expect(cacheNames()).toEqual(['four', 'five']);
+});
+
+test('the versions of a course do not pile up, and the newest is served offline', async () => {
+  held = [{ name: `${origin}assets/page.js` }];
+  const publish = (name: string) => {
+    network = async () => new Response(name);
+    return release(name, ['assets/page.js', 'course/charts/index.yaml']);
+  };
+  await (await publish('one')).ask('assets/engine.js');
+  await publish('two');
+  const { ask } = await publish('three');
+  expect(cacheNames()).toEqual(['two', 'three']);
+  network = () => Promise.reject(new TypeError('offline'));
+  expect(await (await ask('course/charts/index.yaml')).text()).toBe('three');
+  expect(await (await ask('assets/engine.js')).text()).toBe('one');
 });
 
 test('activation keeps the cache of a release that is still installing', async () => {

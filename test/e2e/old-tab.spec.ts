@@ -32,7 +32,7 @@ test.beforeEach(async ({ page }) => {
       if (!response.ok || !/(\/|\.js)$/.test(url)) return response;
       let text = await response.text();
       text = text.replace(/-[\w-]{8}\.js/g, (hash) => (hashes.has(hash) ? hash.replace('.js', suffix) : hash));
-      if (url.endsWith('service-worker.js')) text = text.replace(/name:"\w{16}"/, `name:"release-${release}"`);
+      if (url.endsWith('service-worker.js')) text = text.replace(/"name":"\w{16}"/, `"name":"release-${release}"`);
       return new Response(text, { headers: { 'content-type': response.headers.get('content-type') ?? '' } });
     },
   }).ready();

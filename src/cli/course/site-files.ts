@@ -1,5 +1,6 @@
 // The files that a course adds to the built site, or replaces in it.
 
+import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -21,3 +22,17 @@ export function readSiteFile(site: string, files: SiteFiles, path: string): Uint
   const file = join(site, path);
   return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file) : undefined;
 }
+
+/** The limit of Cloudflare Pages, which is the lowest among the common static hosts. */
+export const maxFileBytes = 25 * 2 ** 20;
+
+export function checkSize(name: string, source: SiteFile): void {
+  const size = sizeOf(source);
+  if (size <= maxFileBytes) return;
+  const mebibytes = Math.ceil((10 * size) / 2 ** 20) / 10;
+  throw new Error(`${name} has ${mebibytes} MiB, and some static hosts accept at most 25 MiB per file`);
+}
+
+/** For the names of files that never change. workers/service-worker.ts recognizes them by the hash's length. */
+export const contentHash = (content: Uint8Array | string): string =>
+  createHash('sha256').update(content).digest('hex').slice(0, 16);
