@@ -1,4 +1,4 @@
-// Assertions about nodes, the control plane, permissions and volumes, for use inside `criterion`.
+// Assertions about nodes, the control plane and volumes, for use inside `criterion`.
 
 import type * as api from '../../src/api/generated/types.ts';
 import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
@@ -120,47 +120,4 @@ export async function review<T>(look: Look, apiVersion: string, kind: string, sp
   });
   if (!response.ok) throw new Error(`the API server returned ${response.status} for a ${kind}`);
   return response.json();
-}
-
-interface Subject {
-  user: string;
-  group?: string;
-}
-
-export const serviceAccount = (namespace = '', name = ''): Subject => ({
-  user: `system:serviceaccount:${namespace}:${name}`,
-});
-
-/** What a subject may do in a namespace, as "get deployments.apps" or "get pods/NAME". */
-async function permissions(look: Look, { user, group }: Subject, namespace: string | undefined): Promise<string[]> {
-  const { status } = await review<api.SelfSubjectRulesReview>(
-    look,
-    'authorization.k8s.io/v1',
-    'SelfSubjectRulesReview',
-    { namespace },
-    { 'impersonate-user': user, ...(group && { 'impersonate-group': group }) },
-  );
-  return (status?.resourceRules ?? []).flatMap(({ verbs, apiGroups = [], resources = [], resourceNames = [] }) => {
-    const types = resources.flatMap((resource) => apiGroups.map((each) => (each ? `${resource}.${each}` : resource)));
-    const targets = resourceNames.length > 0 ? types.map((type) => `${type}/${resourceNames.join(',')}`) : types;
-    return verbs.flatMap((verb) => targets.map((target) => `${verb} ${target}`));
-  });
-}
-
-/** Asserts that a subject has the `required` permissions, and beyond everyone's only the `tolerated` ones. */
-export async function grantsExactly(
-  look: Look,
-  subject: Subject,
-  namespace: string | undefined,
-  required: string[],
-  tolerated: string[] = [],
-): Promise<void> {
-  const granted = await permissions(look, subject, namespace);
-  const expected = [...required, ...tolerated, ...(await permissions(look, serviceAccount('none', 'none'), 'none'))];
-  const who = subject.group ? `The group ${subject.group}` : subject.user;
-  const where = namespace === look.values.ns ? `in ${namespace}` : `outside ${look.values.ns}`;
-  const excess = granted.filter((each) => !expected.includes(each));
-  must(excess.length === 0, `${who} can also ${excess.slice(0, 3).join(', ')} ${where}.`);
-  const missing = required.filter((each) => !granted.includes(each));
-  must(missing.length === 0, `${who} cannot ${missing.join(', ')} ${where}.`);
 }
