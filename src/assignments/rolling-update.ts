@@ -129,13 +129,13 @@ async function randomUpdates({ world: { random }, setUp, round, update }: Driver
 
 /** Both replicas create the ReplicaSet, and after the exemption choose between two old ones, from the same state. */
 async function races({ world, setUp, round, update, hold }: Driver) {
-  await setUp([4, 1, 0]);
-  hold(v2, { free: 2 });
+  await setUp([8, 1, 0]);
+  hold(v2, { free: 4 });
   await round([secondReplica], async () => {
-    await update(v2, settleMs);
+    await update(v2, 2 * settleMs);
     world.faults.nextPhase([{ kind: 'slow responses', at: /GET replicasets/, times: 2, ms: 1000 }]);
     hold(v3, { ms: disagreementMs });
-    await update(v3, disagreementMs);
+    await update(v3, 4 * settleMs);
   });
 }
 

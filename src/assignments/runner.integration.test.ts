@@ -36,7 +36,7 @@ test.each([
 });
 
 test('a failure is reduced to the faults that cause it, and replays identically', async () => {
-  const submission = submit(reference('wrong', 'trusts-the-cache'), 'two-replicas');
+  const submission = submit(reference('wrong', 'expects-too-late'), 'stale-caches');
   const { failure } = await runner.test(submission);
   if (!failure) throw new Error('the program passed');
   expect(reasonOf(failure)).toBe('no-surplus');

@@ -41,14 +41,15 @@ export class ReplicaSetChecker {
   #states: ReplicaSet[] = [];
   /** The pods that finished or that the user deleted in this round. */
   #lost: Pod[] = [];
-  #scaledUp = false;
+  /** A ReplicaSet was scaled up or a pod was created in this round. */
+  #grew = false;
 
   constructor(world: ScenarioRun, rounds: Rounds) {
     this.#world = world;
     this.#rounds = rounds;
     world.on(replicaSets, ({ object, old, gone, replica }) => {
       this.#states.push(object);
-      this.#scaledUp ||= desired(object) > desired(old);
+      this.#grew ||= desired(object) > desired(old);
       const { name, deletionTimestamp } = object.metadata;
       if (replica && (gone || deletionTimestamp || !deepEqual(object.spec, old?.spec)))
         world.violate(ownership, `${replica} changed the desired state of ReplicaSet ${name}.`, {
@@ -57,6 +58,7 @@ export class ReplicaSetChecker {
         });
     });
     world.on(pods, (write) => {
+      this.#grew ||= !write.old;
       if (write.replica) this.#checkPod(write);
       else if (deactivates(write)) this.#lost.push(write.object);
     });
@@ -65,7 +67,7 @@ export class ReplicaSetChecker {
   beginRound(): void {
     this.#states = this.#world.mirror.all(replicaSets);
     this.#lost = [];
-    this.#scaledUp = false;
+    this.#grew = false;
   }
 
   problem(): Problem | undefined {
@@ -122,7 +124,7 @@ export class ReplicaSetChecker {
     const culprit = { object: set, field: 'spec.replicas' };
     if (!old && isAlone && length > highest + slack)
       this.#world.violate(noSurplus, message(`at most ${highest}`, 'created'), culprit);
-    const onlyScalesDown = !this.#scaledUp && this.#lost.length === 0;
+    const onlyScalesDown = !this.#grew && this.#lost.length === 0;
     if (deactivates(write) && (isAlone || onlyScalesDown) && length < lowest - lost - slack)
       this.#world.violate(noShortage, message(`at least ${lowest}`, 'deleted'), culprit);
   }

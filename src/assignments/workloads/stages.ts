@@ -4,7 +4,7 @@
 
 import type { Stage } from '../assignment.ts';
 import { responseDelay } from '../fault-policy.ts';
-import type { DirectedFault } from '../faults.ts';
+import { type DirectedFault, faultKinds } from '../faults.ts';
 import type { Property } from '../protocol.ts';
 import type { ScenarioRun } from '../world.ts';
 
@@ -21,7 +21,7 @@ interface Addition<Driver> {
 /** Longer than the liveness deadline, so a program that sleeps through it fails the other rounds. */
 export const longStallMs = 200_000;
 
-export const errorKinds = ['failed requests', 'lost responses', 'slow responses', 'conflicts', 'crashes'] as const;
+export const errorKinds = [...faultKinds.slice(0, 4), 'slow responses'] as const;
 export const secondReplica: DirectedFault = { kind: 'a second replica' };
 /** Outlasts a short retry loop, and the reconciles that other events cause. */
 export const failing = (at: RegExp): DirectedFault => ({ kind: 'failed requests', at, times: 8 });
@@ -35,15 +35,17 @@ export function stagesFrom<Driver>(
     const included = additions.slice(0, index + 1);
     // The stage's own cases are the likeliest to fail, so the default run starts with them.
     const cases = included.toReversed().flatMap((each) => each.cases);
+    const faults = included.flatMap((each) => each.faults);
+    // Until caches are stale on purpose, a write's watch event precedes its response, so that no race decides a grade.
+    const usualDelayMs = faults.includes('stale caches') ? undefined : 5;
     async function scenario(world: ScenarioRun): Promise<void> {
       world.replicas.delayResponse = (...request) => {
-        const ms = responseDelay(world.faults, ...request);
+        const ms = responseDelay(world.faults, ...request) ?? usualDelayMs;
         return ms === undefined ? undefined : world.sleep(ms);
       };
       const play = cases.at((world.simulation.seed - 1) % cases.length) as Case<Driver>;
       await play(await start(world));
     }
-    const faults = included.flatMap((each) => each.faults);
     // The budget lets a program poll once a second.
     return { id, title, properties, faults, seeds: cases.length, budget: index < 2 ? 2 : 3, scenario };
   });
