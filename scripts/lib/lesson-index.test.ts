@@ -5,7 +5,9 @@ import { buildLessonIndex } from './lesson-index.ts';
 
 test('agrees with the lesson parser', () => {
   expect(buildLessonIndex()).toEqual({
-    lessons: Object.fromEntries(lessonIds().map((id) => [id, lessonText(id).after])),
-    examTasks: Object.fromEntries(bank.map(({ id, domains }) => [id, Object.keys(domains)])),
+    lessons: lessonIds()
+      .toSorted()
+      .map((id) => ({ id, after: lessonText(id).after })),
+    examTasks: bank.map(({ id, domains }) => ({ id, domains })).sort((a, b) => (a.id < b.id ? -1 : 1)),
   });
 });

@@ -7,20 +7,24 @@ import type { Plugin } from 'vite';
 import type { LessonIndex } from '../../src/cli/course/lesson-index.ts';
 import { root } from './run.mjs';
 
-/** For each lesson in a folder, the matches of `item` in one field of its front matter. */
-function readField(folder: string, field: string, item: RegExp): Record<string, string[]> {
-  const entries = readdirSync(join(root, folder)).flatMap((id) => {
-    const file = join(root, folder, id, 'lesson.md');
-    if (!existsSync(file)) return [];
-    const value = new RegExp(`^${field}:(.*(\\r?\\n .*)*)`, 'm').exec(readFileSync(file, 'utf8'))?.[1];
-    return [[id, value?.match(item) ?? []]];
-  });
-  return Object.fromEntries(entries);
+/** For each lesson in a folder, the text of one field of its front matter. */
+function readField(folder: string, field: string) {
+  return readdirSync(join(root, folder))
+    .sort()
+    .flatMap((id) => {
+      const file = join(root, folder, id, 'lesson.md');
+      if (!existsSync(file)) return [];
+      const value = new RegExp(`^${field}:(.*(\\r?\\n .*)*)`, 'm').exec(readFileSync(file, 'utf8'))?.[1];
+      return { id, value: value ?? '' };
+    });
 }
 
 export const buildLessonIndex = (): LessonIndex => ({
-  lessons: readField('lessons', 'after', /\w[\w-]*/g),
-  examTasks: readField('lessons/exam-tasks', 'domains', /\w+(?=:)/g),
+  lessons: readField('lessons', 'after').map(({ id, value }) => ({ id, after: value.match(/\w[\w-]*/g) ?? [] })),
+  examTasks: readField('lessons/exam-tasks', 'domains').map(({ id, value }) => ({
+    id,
+    domains: Object.fromEntries([...value.matchAll(/(\w+): (\w+)/g)].map((match) => match.slice(1))),
+  })),
 });
 
 export const lessonIndex = (): Plugin => ({

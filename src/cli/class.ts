@@ -14,7 +14,7 @@ import { addressesOf, banner } from './banner.ts';
 import { builtSite } from './built-site.ts';
 import { listenError } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
-import { readPageFlags, showPage } from './page.ts';
+import { courseOverlay, readPageFlags, showPage } from './page.ts';
 
 async function erase(state: string): Promise<void> {
   const boards = boardsDirectory(state);
@@ -37,6 +37,7 @@ export async function serveClass(args: string[]): Promise<void> {
   if (flags.kubeconfig !== undefined) throw new Error('drydock class does not support --kubeconfig');
   if (flags.docker) throw new Error('drydock class does not support --docker');
   const { host, port, directory = builtSite(), outside } = flags;
+  const overlay = await courseOverlay(directory, flags);
   const clock = new ScaledClock();
   const certificate = isLoopback(host) ? undefined : await pageCertificate(host, realNow());
   const stored = openClass(state, { isNew: args.includes('--new'), warn: (text) => console.warn(`Warning: ${text}`) });
@@ -46,6 +47,7 @@ export async function serveClass(args: string[]): Promise<void> {
   let links: string[] = [];
   const site = await openSite({
     directory,
+    overlay,
     host,
     port,
     certificate,

@@ -1,19 +1,89 @@
-// `drydock export`: copies the built page into a new or empty directory, for static hosting.
+// `drydock export`: writes the built page, with or without a course, into a directory for static hosting.
 
-import { cpSync, existsSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { realNow } from '../env/scaled-clock.ts';
+import { lessonsOf } from '../lessons/courses/format.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
+import { isInside, listFiles, resolveInside } from './course/folder.ts';
+import { type CourseSiteOptions, courseSite, readValidCourse, type ValidCourse } from './course/site.ts';
+import type { SiteFiles } from './course/site-files.ts';
+import { updateWarnings } from './course/update-warnings.ts';
+import { checkTarget, realPathOf, retentionDays, writeSite } from './course/write-site.ts';
+import { expandHome } from './flags.ts';
 
-export function exportSite(args: string[]): void {
-  const { positionals } = parseArgs({ args, allowPositionals: true });
-  const [name, ...more] = positionals;
-  if (!name || more.length > 0) throw new Error('expected one directory: drydock export DIR');
-  const target = resolve(name);
+function checkOverlap(target: string, site: string, read: ValidCourse | undefined): void {
+  const refuse = (problem: string) => new Error(`${target} ${problem}: choose another directory for the site`);
+  if (isInside(target, site) || isInside(site, target)) throw refuse("overlaps Drydock's own files");
+  if (!read) return;
+  const { folder, course } = read;
+  if (isInside(target, folder)) throw refuse(`${target === folder ? 'is' : 'contains'} the course folder`);
+  for (const entry of [
+    ...lessonsOf(course),
+    ...(course.examTasks ?? []),
+    course.files,
+    ...course.charts,
+    ...course.images,
+  ]) {
+    const source = entry?.path && resolveInside(folder, entry.path);
+    if (source && (isInside(source, target) || isInside(target, source)))
+      throw refuse(`overlaps ${source}, which the course uses`);
+  }
+}
+
+/** Turns signals that would end the process into an abort, so that `work` can clean up. */
+async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const abort = () => controller.abort(new Error('interrupted: the site was not changed'));
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  for (const name of signals) process.on(name, abort);
+  try {
+    return await work(controller.signal);
+  } finally {
+    for (const name of signals) process.off(name, abort);
+  }
+}
+
+interface ExportOptions extends CourseSiteOptions {
+  course?: string | undefined;
+  prune: boolean;
+}
+
+export async function exportTo(directory: string, options: ExportOptions): Promise<void> {
+  const { site, course, prune, print } = options;
+  const target = realPathOf(resolve(directory));
+  const read = course === undefined ? undefined : readValidCourse(course, options);
+  checkOverlap(target, realPathOf(site), read);
+  checkTarget(target);
+  const files: SiteFiles = new Map([['.nojekyll', new Uint8Array()]]);
+  for (const [path, file] of listFiles(site, '.', () => false)) files.set(path, { file });
+  if (read) for (const [path, source] of await courseSite(read, options)) files.set(path, source);
+  const warnings = updateWarnings(target, read);
+  const kept = await interruptible((signal) => writeSite(target, files, { now: realNow(), prune, signal }));
+
+  print(`The ${read ? 'course' : 'page'} is in ${resolve(directory)}: any static host can serve it.`);
+  if (kept > 0)
+    print(
+      `Kept ${kept} ${kept === 1 ? 'file' : 'files'} of the last ${retentionDays} days' exports for open tabs. To withdraw content, add --prune.`,
+    );
+  if (read) print("Anyone who can open the site can read its solutions, exam tasks and teacher's notes.");
+  print('If you publish it, you must also offer the source of its GPL programs: see NOTICE in that directory.');
+  for (const warning of warnings) print(`Warning: ${warning}`);
+}
+
+export async function exportSite(args: string[]): Promise<void> {
+  const { values, positionals } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: {
+      course: { type: 'string' },
+      offline: { type: 'boolean', default: false },
+      prune: { type: 'boolean', default: false },
+    },
+  });
+  const [directory, ...more] = positionals;
+  if (!directory || more.length > 0) throw new Error('expected one directory: drydock export SITE [--course=DIR]');
   const site = builtSite();
-  if (existsSync(target) && readdirSync(target).length > 0)
-    throw new Error(`${target} is not empty: choose a new directory, or empty it first`);
-  cpSync(site, target, { recursive: true });
-  console.log(`The page is in ${target}: any static host can serve it.`);
+  await exportTo(directory, { ...values, course: expandHome(values.course), site, print: console.log });
   warnIfNoNodeImage(site);
 }

@@ -1,5 +1,6 @@
 // Flags that several subcommands share: --port, --host and --docker.
 
+import { homedir } from 'node:os';
 import { agentAddress, isAgent } from '../bridge/docker/agent/agents.ts';
 
 export function parsePort(text: string): number {
@@ -36,3 +37,6 @@ export function dockerSockets(addresses: string[], agents = false): string[] {
   if (twice) throw new Error(`--docker names ${twice} twice`);
   return sockets;
 }
+
+/** Shells do not expand the "~" in `--flag=~/path`. */
+export const expandHome = (path: string | undefined) => path?.replace(/^~(?=[/\\]|$)/, () => homedir());

@@ -4,6 +4,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --port=P                 port to listen on (default 4173; 0 picks a free port)
          --host=A                 address to listen on (default 127.0.0.1; 0.0.0.0 serves other machines over HTTPS)
          --open                   open the page in a browser
+         --course=DIR             serve your own course; a reload shows your edits
          --allow=HOST             allow images and manifests from this local or private host (repeatable)
          --registry-mirror=URL    mirror to try first for Docker Hub; REGISTRY=URL for another registry,
                                   pypi=INDEX_URL for pip, npm=URL for npm (repeatable)
@@ -28,7 +29,12 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
        drydock starter ASSIGNMENT [DIR]
                                   write an assignment's starter code and type declarations, for your own editor
 
-       drydock export DIR         copy the page into a new directory for static hosting
+       drydock init DIR           write a small course to start from
+       drydock export SITE        write the page into a directory for static hosting, or update a previous export
+         --course=DIR             publish this course instead of the bundled one
+         --offline                build the course's images without the internet
+         --prune                  delete the files of earlier exports now, instead of keeping them for open tabs
+
        drydock serve [flags]      run a cluster without a browser, for kubectl and other clients
        drydock etcd [flags]       run only etcd
 

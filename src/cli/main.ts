@@ -9,6 +9,7 @@ type Command = (args: string[], entry: URL) => Promise<void> | void;
 
 const commands = new Map<string, () => Promise<Command>>([
   ['page', async () => (await import('./page.ts')).servePage],
+  ['init', async () => (await import('./init.ts')).initCourse],
   ['export', async () => (await import('./export.ts')).exportSite],
   ['class', async () => (await import('./class.ts')).serveClass],
   ['grade', async () => (await import('./grade.ts')).gradeFiles],

@@ -16,7 +16,7 @@ import { timeoutSignal } from '../env/clock.ts';
 import { realNow, ScaledClock } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
-import { dockerSockets, listenError, parsePort } from './flags.ts';
+import { dockerSockets, expandHome, listenError, parsePort } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
 
 /** Parses the flags of `drydock`. Throws if they are invalid. */
@@ -28,6 +28,7 @@ export function readPageFlags(args: string[]) {
       host: { type: 'string', default: '127.0.0.1' },
       open: { type: 'boolean', default: false },
       directory: { type: 'string' },
+      course: { type: 'string' },
       allow: { type: 'string', multiple: true, default: [] },
       'registry-mirror': { type: 'string', multiple: true, default: [] },
       offline: { type: 'boolean', default: false },
@@ -49,6 +50,8 @@ export function readPageFlags(args: string[]) {
     throw new Error(`--${values.write ? 'write' : 'context'} requires --kubeconfig=FILE`);
   if (values.kubeconfig !== undefined && !isLoopback(values.host))
     throw new Error('--kubeconfig requires a loopback --host');
+  if (values.course !== undefined && values.kubeconfig !== undefined)
+    throw new Error('--course cannot be used with --kubeconfig');
   if (values.docker && values.kubeconfig !== undefined) throw new Error('--docker cannot be used with --kubeconfig');
   if (values['etcd-servers'] !== undefined && values.kubeconfig !== undefined)
     throw new Error('--etcd-servers cannot be used with --kubeconfig');
@@ -59,7 +62,18 @@ export function readPageFlags(args: string[]) {
     throw new Error(`--registry-mirror must be https://HOST or REGISTRY=https://HOST, not "${text}"`);
   });
   const outside = { allow: values.allow, offline: values.offline, mirrors, env: process.env };
-  return { ...values, port, outside, docker, etcd: etcdServers(values) };
+  return { ...values, course: expandHome(values.course), port, outside, docker, etcd: etcdServers(values) };
+}
+
+type PageFlags = ReturnType<typeof readPageFlags>;
+
+/** The files of the course that `--course` names. Rejects if it has errors. */
+export async function courseOverlay(site: string, { course, offline }: PageFlags): Promise<SiteOptions['overlay']> {
+  if (course === undefined) return undefined;
+  const { liveCourse } = await import('./course/live-site.ts');
+  const overlay = await liveCourse(course, { site, offline, print: console.log });
+  console.log(`Serving the course in ${course}. Reload the page to see your edits.`);
+  return overlay;
 }
 
 type PageOptions = SiteOptions & Pick<BridgedSiteOptions, 'remote' | 'docker' | 'etcd'>;
@@ -112,7 +126,7 @@ export async function servePage(args: string[]): Promise<void> {
 }
 
 /** `others` is the number of further ports to try if the requested one is taken. */
-export async function servePageFrom(directory: string, flags: ReturnType<typeof readPageFlags>, others = 0) {
+export async function servePageFrom(directory: string, flags: PageFlags, others = 0) {
   const { port, host, open: show, outside, docker, etcd } = flags;
   const remote =
     flags.kubeconfig === undefined
@@ -120,7 +134,8 @@ export async function servePageFrom(directory: string, flags: ReturnType<typeof 
       : { access: readAccess(flags.kubeconfig, flags.context), write: flags.write };
   // A login can take longer than the first request may.
   await remote?.access.plugin?.credentials();
-  const { url, invitation } = await openPage({ directory, host, port, others, outside, remote, docker, etcd });
+  const overlay = await courseOverlay(directory, flags);
+  const { url, invitation } = await openPage({ directory, overlay, host, port, others, outside, remote, docker, etcd });
   if (show) await showPage(remote ? invitation : url);
 }
 

@@ -15,11 +15,13 @@ import { createHttpsServer } from '../gateway/https-server.ts';
 import type { OutboundRouteOptions } from '../outbound/route.ts';
 import { isAllowedHost, isCrossSite, isLoopback, isThisMachine } from './hosts.ts';
 import { serveHttpOrHttps } from './http-or-https.ts';
+import { type Overlay, overlayResponse } from './overlay.ts';
 import { routes as ours, type Route } from './routes.ts';
 
 export interface SiteOptions {
   /** The built site. */
   directory: string;
+  overlay?: Overlay | undefined;
   /** The address or name to listen at. Default: loopback. */
   host?: string;
   /** For browsers on other machines. */
@@ -55,6 +57,7 @@ const plain = (status: number, text: string): Response =>
  */
 export async function openSite({
   directory,
+  overlay,
   host = '127.0.0.1',
   certificate,
   port,
@@ -82,11 +85,13 @@ export async function openSite({
     // The manual's relative URLs need the slash, and its pages are hash routes.
     const location = pathname.replace(/^\/docs$/, '/docs/').replace(/^\/docs\/([\w-]+)\/?$/, '/docs/#/$1');
     if (location !== pathname) return new Response(null, { status: 307, headers: { location } });
-    const response = await files(request, () =>
-      request.method === 'GET' || request.method === 'HEAD'
-        ? plain(404, 'not found')
-        : plain(405, 'only GET and HEAD are allowed'),
-    );
+    const response =
+      (overlay && (await overlayResponse(overlay, request))) ??
+      (await files(request, () =>
+        request.method === 'GET' || request.method === 'HEAD'
+          ? plain(404, 'not found')
+          : plain(405, 'only GET and HEAD are allowed'),
+      ));
     const cached = response.ok && immutableAsset.test(pathname);
     response.headers.set('cache-control', cached ? 'max-age=31536000, immutable' : 'no-cache');
     response.headers.set('x-content-type-options', 'nosniff');

@@ -4,10 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface LessonIndex {
-  /** The prerequisites of each lesson. */
-  lessons: Record<string, string[]>;
-  /** The exams of each task. */
-  examTasks: Record<string, string[]>;
+  lessons: { id: string; after: string[] }[];
+  examTasks: { id: string; domains: Record<string, string> }[];
 }
 
 export function readLessonIndex(site: string): LessonIndex {

@@ -53,7 +53,7 @@ export function diagramFiles(texts: Texts): string[] {
 }
 
 /** Errors that affect a lesson in the page, which does not use ways/ and wrong/. */
-function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
+export function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
   const errors: LessonError[] = [];
   for (const { id, conditions, line } of lesson.steps.flatMap(({ tasks }) => tasks))
     if (conditions.length === 0 && !lesson.assignment)

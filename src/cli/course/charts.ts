@@ -1,0 +1,66 @@
+// Packages a course's charts as a Helm repository. The result depends only on their contents.
+
+import { readFileSync, statSync } from 'node:fs';
+import { pack } from '../../helm/chart/archive.ts';
+import { type Chart, loadArchive, loadPath } from '../../helm/chart/load.ts';
+import { chartId } from '../../helm/chart/metadata.ts';
+import { requireDependencies } from '../../helm/commands/inputs.ts';
+import type { HelmIo } from '../../helm/context.ts';
+import { digestOf, type IndexEntry } from '../../helm/repository.ts';
+import { matchingVersions } from '../../helm/semver.ts';
+import { asJson } from '../../kubectl/object.ts';
+import type { Course } from '../../lessons/courses/format.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { wrapError } from '../../lib/errors.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import { isUnpublished, listFiles, resolveInside } from './folder.ts';
+import type { CourseFolder } from './read.ts';
+import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
+
+/** As much of a terminal as loading a chart needs. `files` are in the directory ".". */
+function helmIo(files = new Map<string, string>()): HelmIo {
+  const read = async (path: string) => {
+    const file = files.get(path.slice('./'.length));
+    return file && readFileSync(file);
+  };
+  const io: Partial<HelmIo> = {
+    files: { read } as HelmIo['files'],
+    filesUnder: async () => [...files.keys()],
+    pause: () => undefined,
+  };
+  return io as HelmIo;
+}
+
+const standardName = (name: string) =>
+  name
+    .replace(/^chart\.yaml$/i, 'Chart.yaml')
+    .replace(/^(values\.yaml$|(templates|charts|crds)\/)/i, (each) => each.toLowerCase());
+
+async function loadChart(folder: string, path: string): Promise<Chart> {
+  const source = resolveInside(folder, path);
+  if (statSync(source).isFile()) return loadArchive(helmIo(), readFileSync(source));
+  const files = listFiles(folder, path, (name) => name !== '.helmignore' && isUnpublished(name));
+  if (files.size === 0) throw new Error('the folder is empty');
+  return loadPath(helmIo(new Map([...files].map(([name, file]) => [standardName(name), file]))), '.');
+}
+
+export async function courseCharts({ folder, file }: CourseFolder, charts: Course['charts']): Promise<SiteFiles> {
+  const site: SiteFiles = new Map();
+  const index = new Map<string, IndexEntry>();
+  async function add(path: string): Promise<void> {
+    const { metadata, files } = requireDependencies(await loadChart(folder, path));
+    if (index.has(chartId(metadata))) throw new Error(`the course already has the chart ${chartId(metadata)}`);
+    const published = [...files].filter(([name]) => !name.split('/').some(isUnpublished));
+    const archive = await pack(metadata.name, new Map(published), 0);
+    checkSize('its archive', archive);
+    // Helm's limits apply only when a student unpacks it.
+    await loadArchive(helmIo(), archive);
+    const name = `${contentHash(archive)}.tgz`;
+    site.set(`course/charts/${name}`, archive);
+    index.set(chartId(metadata), { ...metadata, urls: [name], digest: digestOf(archive) });
+  }
+  for (const { path, line } of charts) await add(path).catch(wrapError(`${file}:${line}: ${path}`));
+  if (index.size === 0) return site;
+  const entries = Object.fromEntries(groupBy(matchingVersions([...index.values()], '>=0.0.0-0'), ({ name }) => name));
+  return site.set('course/charts/index.yaml', Buffer.from(toYaml(asJson({ apiVersion: 'v1', entries }))));
+}

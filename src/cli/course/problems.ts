@@ -1,0 +1,61 @@
+// Collects the errors and warnings of a course, as "file:line: problem".
+
+import { join } from 'node:path';
+import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { isClutter, isUnpublished, readText } from './folder.ts';
+
+/** Files and their names must not send escape sequences to the terminal. */
+export const printable = (text: string): string => text.replace(/(?!\n)\p{Cc}/gu, '\ufffd');
+
+export class Problems {
+  readonly errors: string[];
+  readonly warnings: string[];
+  readonly #directory: string;
+
+  /** `directory` is the prefix of file names, as the user wrote it. */
+  constructor(directory: string, parent?: Problems) {
+    this.#directory = directory;
+    this.errors = parent?.errors ?? [];
+    this.warnings = parent?.warnings ?? [];
+  }
+
+  /** Adds to the same lists, for files in a subfolder. */
+  under(path: string): Problems {
+    return new Problems(join(this.#directory, path), this);
+  }
+
+  add(kind: 'errors' | 'warnings', ...found: LessonError[]): void {
+    for (const { file, line, problem } of found)
+      this[kind].push(printable(`${join(this.#directory, file)}:${line}: ${problem}`));
+  }
+
+  warn(file: string, problem: string): void {
+    this.add('warnings', new LessonError(file, 1, problem));
+  }
+
+  /** Records what `read` throws. `file` and `line` are for an error that has no position of its own. */
+  attempt<T>(file: string, line: number, read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      this.add('errors', error instanceof LessonError ? error : new LessonError(file, line, messageOf(error)));
+      return undefined;
+    }
+  }
+
+  /** Whether a file is left out. Warns if the author may have meant to publish it. */
+  skips(name: string): boolean {
+    if (!isUnpublished(name)) return false;
+    if (!isClutter(name)) this.warn(name, 'not published, because its name starts with a dot');
+    return true;
+  }
+
+  /** Undefined for a binary file. Warns if the encoding is a guess. */
+  readText(name: string, file: string): string | undefined {
+    const { text, encoding, binary } = readText(file);
+    if (binary) return undefined;
+    if (encoding === 'windows-1252') this.warn(name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
+    return text;
+  }
+}

@@ -1,0 +1,110 @@
+// Reads a course folder: course.yaml, and the lessons, exam tasks and starter files that it names.
+
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../lessons/courses/format.ts';
+import { checkReferences } from '../../lessons/courses/references.ts';
+import { decodeText } from '../../lib/encoding/text.ts';
+import { builtSite } from '../built-site.ts';
+import { findInside, listFiles, resolveInside } from './folder.ts';
+import { readLessonIndex } from './lesson-index.ts';
+import { type OwnLesson, type OwnTask, readOwnFolder } from './own-lesson.ts';
+import { Problems } from './problems.ts';
+import { checkSize } from './site-files.ts';
+
+export interface CourseFolder {
+  /** The real path. */
+  folder: string;
+  /** The path of course.yaml, for messages. */
+  file: string;
+  /** Undefined if course.yaml cannot be parsed. */
+  course: Course | undefined;
+  /** Those of the course's own lessons and tasks that can be parsed. */
+  lessons: OwnLesson[];
+  examTasks: OwnTask[];
+  starterFiles: Map<string, Uint8Array>;
+  /** As "DIRECTORY/file:line: problem". A course with errors is neither served nor exported. */
+  errors: string[];
+  warnings: string[];
+}
+
+const courseFile = 'course.yaml';
+
+function findCourseFile(directory: string): string {
+  if (directory === '') throw new Error('--course needs the folder that contains course.yaml');
+  if (!existsSync(directory)) throw new Error(`${directory} does not exist: create a course with drydock init DIR`);
+  if (!statSync(directory).isDirectory())
+    throw new Error(`${directory} is a file: name the folder that contains course.yaml`);
+  const file = findInside(directory, courseFile);
+  if (file) return file;
+  const similar = findInside(directory, 'course.yml') ?? findInside(directory, 'course.yaml.txt');
+  const advice = similar ? `rename ${basename(similar)}` : 'create a course with drydock init DIR';
+  throw new Error(`${directory} has no course.yaml: ${advice}`);
+}
+
+/** Unicode text becomes UTF-8 with "\n", which shells and compilers need. A PDF can be text, but has byte offsets. */
+function readStarterFile(name: string, file: string): Uint8Array {
+  checkSize(name, { file });
+  const bytes = readFileSync(file);
+  const { text, encoding, binary } = decodeText(bytes);
+  return binary || encoding === 'windows-1252' || text.startsWith('%PDF') ? bytes : Buffer.from(text);
+}
+
+function readContents(result: CourseFolder, course: Course, problems: Problems): void {
+  const { folder, lessons, examTasks, starterFiles } = result;
+  const readEach = <Entry extends Omit<CourseEntry, 'id'>>(
+    entries: Entry[],
+    read: (path: string, entry: Entry) => void,
+  ) => {
+    for (const entry of entries) problems.attempt(courseFile, entry.line, () => entry.path && read(entry.path, entry));
+  };
+  readEach(lessonsOf(course), (path, { id }) => {
+    const own = readOwnFolder(folder, { id, path }, problems);
+    if (own && 'template' in own) throw new Error(`${path} is an exam task: list it under "examTasks"`);
+    if (own) lessons.push(own);
+  });
+  readEach(course.examTasks ?? [], (path, { id }) => {
+    const own = readOwnFolder(folder, { id, path }, problems);
+    if (own && 'lesson' in own) throw new Error(`${path} is not an exam task: add "domains" to its front matter`);
+    if (own) examTasks.push(own);
+  });
+  readEach(course.files ? [course.files] : [], (path) => {
+    for (const [name, file] of listFiles(folder, path, (each) => problems.under(path).skips(each)))
+      starterFiles.set(name, readStarterFile(`${path}/${name}`, file));
+  });
+  readEach([...course.charts, ...course.images], (path) => resolveInside(folder, path));
+}
+
+/** `site` is the built page. Throws if the directory has no course.yaml. */
+export function readCourse(directory: string, site = builtSite()): CourseFolder {
+  const source = findCourseFile(directory);
+  const problems = new Problems(directory);
+  const course = problems.attempt(courseFile, 1, () => {
+    const text = problems.readText(courseFile, source);
+    if (text === undefined) throw new Error('not a text file: save it as plain text');
+    const parsed = parseCourse(text);
+    problems.add('errors', ...parsed.errors);
+    return parsed.course;
+  });
+  const result: CourseFolder = {
+    folder: realpathSync.native(directory),
+    file: join(directory, courseFile),
+    course,
+    lessons: [],
+    examTasks: [],
+    starterFiles: new Map(),
+    errors: problems.errors,
+    warnings: problems.warnings,
+  };
+  if (!course) return result;
+  readContents(result, course, problems);
+
+  const bundled = readLessonIndex(site);
+  const { errors, warnings } = checkReferences(course, {
+    lessons: [...bundled.lessons, ...result.lessons.map(({ lesson }) => lesson)],
+    examTasks: [...bundled.examTasks, ...result.examTasks.map(({ template }) => template)],
+  });
+  problems.add('errors', ...errors);
+  problems.add('warnings', ...warnings);
+  return result;
+}

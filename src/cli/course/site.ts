@@ -1,0 +1,53 @@
+// Turns a course folder into the files of a site, for serving and exporting alike.
+
+import type { Course } from '../../lessons/courses/format.ts';
+import { publishCourse } from '../../lessons/courses/published.ts';
+import { courseCharts } from './charts.ts';
+import type { OwnLesson, OwnTask } from './own-lesson.ts';
+import { pageFiles } from './page-files.ts';
+import { type CourseFolder, readCourse } from './read.ts';
+import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
+
+export interface CourseSiteOptions {
+  /** The built page. */
+  site: string;
+  /** Builds images without the internet. */
+  offline: boolean;
+  print: (line: string) => void;
+}
+
+export type ValidCourse = CourseFolder & { course: Course };
+
+/** Prints the warnings, and throws if there are errors. */
+export function readValidCourse(directory: string, { site, print }: CourseSiteOptions): ValidCourse {
+  const read = readCourse(directory, site);
+  const { course, errors, warnings } = read;
+  for (const warning of warnings) print(`Warning: ${warning}`);
+  if (course && errors.length === 0) return { ...read, course };
+  throw new Error(
+    `the course has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}:\n${errors.join('\n')}`,
+  );
+}
+
+const publishedTexts = (folders: readonly (OwnLesson | OwnTask)[]) =>
+  Object.fromEntries(
+    folders.map(({ id, files }) => [
+      id,
+      Object.fromEntries([...files].filter(([name]) => !/^(ways|wrong)\//.test(name))),
+    ]),
+  );
+
+/** Rejects if a chart or an image cannot be built. */
+export async function courseSite(read: ValidCourse, options: CourseSiteOptions): Promise<SiteFiles> {
+  const { course } = read;
+  const published = publishCourse(course, {
+    ownLessons: publishedTexts(read.lessons),
+    ownTasks: publishedTexts(read.examTasks),
+    files: read.starterFiles,
+  });
+  const json = Buffer.from(JSON.stringify(published));
+  const path = `course/${contentHash(json)}.json`;
+  checkSize(`${path}, which holds the lessons and the starter files in base64,`, json);
+  const files = (await courseCharts(read, course.charts)).set(path, json);
+  return new Map([...files, ...pageFiles(options.site, course, path, files)]);
+}

@@ -1,0 +1,39 @@
+// `drydock init`: writes a small course to start from. It never overwrites a file.
+
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { withErrorContext } from '../lib/errors.ts';
+import { shellQuote } from '../lib/shell-quote.ts';
+import { exampleCourse } from './course/example.ts';
+
+/** Starts with a letter, so that YAML reads it as a string. */
+function idFor(directory: string): string {
+  const name = basename(resolve(directory)).normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '');
+  return /[a-z].{0,61}[a-z\d]/.exec(name.replace(/[^a-z\d]+/g, '-'))?.[0] ?? 'course';
+}
+
+export function initCourse(args: string[]): void {
+  const [directory, ...more] = parseArgs({ args, allowPositionals: true }).positionals;
+  if (!directory || more.length > 0) throw new Error('expected one directory: drydock init DIR');
+  const files = Object.entries(exampleCourse(idFor(directory)));
+  withErrorContext(`cannot create the directory ${directory}`, () => mkdirSync(directory, { recursive: true }));
+  const taken = readdirSync(directory).find((name) =>
+    files.some(([path]) => path.split('/')[0] === name.toLowerCase()),
+  );
+  if (taken)
+    throw new Error(`${join(directory, taken)} already exists, so nothing was written: choose another directory`);
+  for (const [path, text] of files) {
+    const file = join(directory, path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text, { flag: 'wx' });
+    console.log(`Created ${file}`);
+  }
+  const quoted = process.platform === 'win32' ? `"${directory}"` : shellQuote(directory);
+  console.log(`
+Preview it, and reload after each edit:  drydock --course=${quoted} --open
+Test its lessons:                        drydock check ${quoted}
+Write a site for a static host:          drydock export ${basename(directory) === 'site' ? 'public' : 'site'} --course=${quoted}
+
+While the preview runs, the manual is at http://127.0.0.1:4173/docs/#/courses`);
+}
