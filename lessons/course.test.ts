@@ -3,18 +3,19 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { maxRowLength } from '../src/bridge/classroom/board.ts';
-import { arrange, matches, syllabus } from '../src/lessons/course.ts';
+import { matches } from '../src/lessons/course.ts';
+import { bundledCourse } from '../src/lessons/courses/bundled.ts';
 import { lessonCatalog, loadLesson } from '../src/lessons/index.ts';
 import { lessonText } from '../src/lessons/library.ts';
 import { writeProgress } from '../src/lessons/progress/progress-file.ts';
 import { readProgress } from '../src/lessons/render/view.ts';
 
-const course = lessonCatalog.list();
-const ids = Object.values(syllabus).flat();
+const course = await lessonCatalog.list();
+const ids = bundledCourse.sections.flatMap(({ lessons }) => lessons);
 
-test('the overview follows the syllabus', () => {
-  const parts = arrange(course.filter(({ id }) => ids.includes(id)));
-  expect(parts.map(({ name, lessons }) => [name, lessons.map(({ id }) => id)])).toEqual(Object.entries(syllabus));
+test('the overview follows course.yaml, whose sections are the parts that the lessons name', () => {
+  const listed = course.filter(({ id }) => ids.includes(id));
+  expect(listed.map(({ id, part }) => [id, part])).toEqual(ids.map((id) => [id, lessonText(id).part]));
 });
 
 test.each(ids)('%s builds on earlier lessons, ends with a recap, and is in the curriculum map', async (id) => {

@@ -19,7 +19,6 @@ const allowed = {
   'kubectl/help/create-examples.ts': 'an example',
   'kubectl/kustomize/field-specs.ts': "upstream's kustomize knows these fields",
   'kubelet/node/cni.ts': 'the CNI plugin that nodes have',
-  'lessons/course.ts': "a lesson's ID",
   'shell/registry.ts': 'an example',
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
   'ui/manual/redirects.ts': "the names of the manual's pages",

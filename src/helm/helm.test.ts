@@ -14,6 +14,19 @@ const metadata = 'apiVersion: v2\nname: app\nversion: 1.0.0\n';
 const chart = (template: string, files = {}) =>
   openTerminal({ 'Chart.yaml': metadata, 'templates/a.yaml': template, ...files });
 
+test("a course's repository needs neither repo add nor the internet", async () => {
+  const server = chart('kind: ConfigMap');
+  await server.ok('helm package . && helm repo index .');
+  const url = 'https://school.example/cloud/course/charts';
+  const fetch = async (file: string) => new Response((await server.files.io.read(file.slice(url.length + 1)))?.slice());
+  const { ok, run } = openTerminal({}, { courseCharts: { url, fetch } });
+  expect(await ok('helm repo update && helm search repo')).toContain('course/app');
+  expect(await ok('helm template course/app')).toContain('kind: ConfigMap');
+  expect(await ok(`helm repo add mine ${url} && grep name: ~/.config/helm/repositories.yaml`)).not.toContain('course');
+  expect((await run('helm repo remove course')).stderr).toContain('cannot be removed');
+  expect((await run(`helm pull ${url}/../app.tgz`)).stderr).toContain('only the cluster can be reached');
+});
+
 test.each(['', '--json'])('a repository and its dependents, with repo index %s', async (format) => {
   const server = openTerminal();
   const publish = (version: string) =>

@@ -18,6 +18,8 @@ import { readMapping, readYaml } from './yaml.ts';
 interface Repository {
   name: string;
   url: string;
+  /** It comes with the course, and is not in repositories.yaml. */
+  isBuiltIn?: boolean;
 }
 
 export type IndexEntry = Metadata & { urls?: string[]; digest?: string; created?: string };
@@ -27,12 +29,17 @@ type Index = Map<string, { version: string; read(): IndexEntry }[]>;
 
 export const digestOf = (bytes: Uint8Array): string => hexOf(sha256(bytes));
 
+/** A lesson's scripts have no `web`, and must not reach the rest of the site through the course's repository. */
+const fetcherFor = ({ courseCharts, web }: HelmIo, url: string) =>
+  courseCharts && url.replace(/\/\w(?:[\w.+-]|%2B)*$/, '') === courseCharts.url ? courseCharts.fetch : web;
+
 export async function download(io: HelmIo, url: string): Promise<Uint8Array> {
   if (url.startsWith('oci://'))
     throw new Error('an OCI registry has no index or files. Use oci://REGISTRY/PATH/NAME as the chart');
   if (!/^https?:\/\//.test(url)) throw new Error(`could not find protocol handler for: ${url}`);
-  if (!io.web) throw new Error(`failed to fetch ${url} : only the cluster can be reached from here`);
-  const response = await io.web(url, { signal: io.signal, cache: 'no-cache' });
+  const get = fetcherFor(io, url);
+  if (!get) throw new Error(`failed to fetch ${url} : only the cluster can be reached from here`);
+  const response = await get(url, { signal: io.signal, cache: 'no-cache' });
   if (!response.ok) throw new Error(`failed to fetch ${url} : ${response.status} ${response.statusText}`.trim());
   return bodyOf(response, (size) => {
     if (size > maxChartBytes) throw new Error(`${url} is larger than the maximum size ${maxChartBytes}`);
@@ -41,11 +48,17 @@ export async function download(io: HelmIo, url: string): Promise<Uint8Array> {
 
 export async function readRepositories(io: HelmIo): Promise<Repository[]> {
   const { text } = decodeText((await readFile(io, io.repositoryConfig)) ?? new Uint8Array());
-  return readMapping<{ repositories?: Repository[] }>(text, io.repositoryConfig).repositories ?? [];
+  const added = readMapping<{ repositories?: Repository[] }>(text, io.repositoryConfig).repositories ?? [];
+  if (!io.courseCharts || added.some(({ name }) => name === 'course')) return added;
+  return [{ name: 'course', url: io.courseCharts.url, isBuiltIn: true }, ...added];
 }
 
 export const writeRepositories = (io: HelmIo, repositories: Repository[]) =>
-  writeFile(io, io.repositoryConfig, toYaml(asJson({ repositories })));
+  writeFile(
+    io,
+    io.repositoryConfig,
+    toYaml(asJson({ repositories: repositories.filter(({ isBuiltIn }) => !isBuiltIn) })),
+  );
 
 export async function repositoryUrl(io: HelmIo, name: string): Promise<string> {
   const found = (await readRepositories(io)).find((each) => each.name === name);

@@ -109,6 +109,8 @@ export interface KubectlIo {
   showView?(id: string, detail?: string): void;
   /** Sends a request to the internet. Rejects with an explanation if that is not possible. */
   web?(url: string, init?: RequestInit): Promise<Response>;
+  /** The Helm repository "course", which is reachable without `web`. Its HTTP(S) URL has no trailing slash. */
+  courseCharts?: { url: string; fetch(url: string, init?: RequestInit): Promise<Response> } | undefined;
   /**
    * In a scenario: runs the installers among a command's manifests, and returns the other objects. It may add errors.
    */

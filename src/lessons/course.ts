@@ -1,81 +1,10 @@
-// The structure of the course: parts, teaching order, learning paths and search.
+// The teaching order of lessons, their learning paths and search.
 
 import type { PathName, Step } from './format/format.ts';
 import type { LessonSummary } from './render/view.ts';
 
-/** The bundled lessons in teaching order. Other parts and lessons follow, sorted by ID. */
-export const syllabus: Record<string, string[]> = {
-  Fundamentals: ['cluster-architecture', 'first-deployment', 'labels-and-selectors', 'reconciliation'],
-  'Pods and containers': ['multi-container-pods', 'container-internals', 'building-images'],
-  Workloads: ['rolling-updates', 'jobs-and-cronjobs', 'daemonsets'],
-  Networking: [
-    'pod-networking',
-    'services-and-dns',
-    'service-types',
-    'own-application',
-    'ingress-and-network-policies',
-    'service-packet-path',
-    'overlay-networks',
-  ],
-  'Configuration and storage': ['configmaps-and-secrets', 'persistent-volumes', 'statefulsets', 'helm'],
-  'Scheduling and reliability': [
-    'scheduling',
-    'requests-and-limits',
-    'affinity-and-preemption',
-    'probes',
-    'node-failure',
-    'failure-domains',
-    'node-troubleshooting',
-    'autoscaling',
-  ],
-  'Security and multi-tenancy': ['namespaces-and-quotas', 'rbac', 'pod-security'],
-  'Distributed systems': [
-    'etcd-and-raft',
-    'optimistic-concurrency',
-    'watches',
-    'leader-election',
-    'read-consistency',
-    'race-conditions',
-    'etcd-keys-and-locks',
-    'etcd-backup',
-    'custom-resources',
-  ],
-  'Programming assignments': [
-    'assignment-replicaset',
-    'assignment-rolling-update',
-    'assignment-leader-election',
-    'assignment-operator',
-    'assignment-scheduler',
-  ],
-  'Cloud-native add-ons': [
-    'add-ons',
-    'gateway-api',
-    'scale-to-zero',
-    'canary-releases',
-    'service-mesh',
-    'mesh-resilience',
-    'mesh-security',
-    'distributed-tracing',
-    'metrics-and-alerts',
-  ],
-  Troubleshooting: [
-    'connection-refused',
-    'pods-stay-pending',
-    'container-does-not-start',
-    'missing-replicas',
-    'pvc-stays-pending',
-    'pending-without-events',
-    'pod-creation-fails',
-    'deletion-hangs',
-    'drain-hangs',
-    'requests-time-out',
-    'on-call',
-  ],
-  Project: ['project'],
-};
-
-export function inTeachingOrder(ids: readonly string[]): string[] {
-  const listed = Object.values(syllabus).flat();
+/** The IDs that a course has `listed`, then the others alphabetically. */
+export function inTeachingOrder(ids: readonly string[], listed: readonly string[] = []): string[] {
   return [...listed.filter((id) => ids.includes(id)), ...ids.filter((id) => !listed.includes(id)).sort()];
 }
 
@@ -92,42 +21,6 @@ export function withPrerequisites(lessons: readonly LessonSummary[]): LessonSumm
     for (const { id } of dependents) for (const other of lessons) if (other.after.includes(id)) dependents.add(other);
     return { ...lesson, paths: [...new Set([...dependents].flatMap((each) => each.paths))] };
   });
-}
-
-export interface Part {
-  name: string;
-  lessons: LessonSummary[];
-}
-
-/** Lessons by part; within a part a lesson follows its prerequisites. */
-export function arrange(lessons: readonly LessonSummary[]): Part[] {
-  const ordered: LessonSummary[] = [];
-  const visit = (lesson: LessonSummary, on: readonly string[]) => {
-    // a cycle of prerequisites is broken where it was entered
-    if (ordered.includes(lesson) || on.includes(lesson.id)) return;
-    for (const id of lesson.after) {
-      const before = lessons.find((each) => each.id === id);
-      if (before && before.part === lesson.part) visit(before, [...on, lesson.id]);
-    }
-    ordered.push(lesson);
-  };
-  for (const lesson of lessons) visit(lesson, []);
-  const known = Object.keys(syllabus);
-  for (const { part } of ordered) if (!known.includes(part)) known.push(part);
-  return known
-    .map((name) => ({ name, lessons: ordered.filter(({ part }) => part === name) }))
-    .filter((part) => part.lessons.length > 0);
-}
-
-/** The lesson to take next: the first unfinished one whose prerequisites are finished. */
-export function nextLesson(
-  lessons: readonly LessonSummary[],
-  isDone: (lesson: LessonSummary) => boolean,
-): LessonSummary | undefined {
-  const open = arrange(lessons)
-    .flatMap((part) => part.lessons)
-    .filter((lesson) => !isDone(lesson));
-  return open.find(({ after }) => !open.some(({ id }) => after.includes(id))) ?? open[0];
 }
 
 /** The bold terms under a "Key terms" heading. */

@@ -1,6 +1,13 @@
-// The lesson catalog: lists bundled and imported lessons, and opens one.
+// The lesson catalog: lists the course's lessons and imported ones, and opens one.
 
+import { defaultClusterConfig } from '../cluster/config/config.ts';
+import { groupBy } from '../lib/group-by.ts';
 import { keyTerms, withPrerequisites } from './course.ts';
+import { bundledCourse } from './courses/bundled.ts';
+import { readOwnLesson } from './courses/contents.ts';
+import { loadCourse } from './courses/load.ts';
+import { isOwnId } from './courses/own-id.ts';
+import type { PublishedCourse } from './courses/published.ts';
 import type { LessonText } from './format/format.ts';
 import { type Imports, readImported, recordsOf } from './format/imported.ts';
 import { lessonIds, lessonText, loadLesson } from './library.ts';
@@ -52,14 +59,44 @@ function loadOpened(id: string, imports: Imports) {
   return { lesson, checks: checksOf(lesson) };
 }
 
-const loadAny = async (id: string, imports: Imports) => (id.startsWith('~') ? loadOpened(id, imports) : loadLesson(id));
+async function loadAny(id: string, imports: Imports) {
+  if (id.startsWith('~')) return loadOpened(id, imports);
+  const course = await loadCourse();
+  if (isOwnId(id)) {
+    const lesson = readOwnLesson(course, id);
+    return { lesson, checks: checksOf(lesson) };
+  }
+  const { lesson, checks } = await loadLesson(id);
+  // Bundled lessons rely on the nodes and components of the default cluster.
+  if ((course.cluster ?? 'default') !== 'default' && !lesson.assignment) lesson.cluster ??= defaultClusterConfig;
+  return { lesson, checks };
+}
+
+function summariesOf(course: PublishedCourse): LessonSummary[] {
+  const read = (id: string) => summary(id, isOwnId(id) ? readOwnLesson(course, id) : lessonText(id));
+  const bundled = lessonIds();
+  const exists = (id: string) => isOwnId(id) || bundled.includes(id);
+  const listed = course.sections.flatMap(({ title, lessons }) =>
+    lessons.filter(exists).map((id) => ({ ...read(id), part: title })),
+  );
+  // A folder that was added to lessons/ and not to its course.yaml joins the part that it names.
+  const unlisted = course === bundledCourse ? bundled.slice(listed.length).map(read) : [];
+  return withPrerequisites([...groupBy([...listed, ...unlisted], ({ part }) => part).values()].flat());
+}
+
+let summaries: LessonSummary[] | undefined;
 
 const renderer = { block: renderMarkdown, inline: renderInline };
 /** Storage key of the lesson that last used the cluster. */
 const lastKey = 'lesson-last';
 
 export const lessonCatalog = {
-  list: (): LessonSummary[] => withPrerequisites(lessonIds().map((id) => summary(id, lessonText(id)))),
+  /** The course's lessons in teaching order. The `part` of each is the title of its section. */
+  async list(): Promise<readonly LessonSummary[]> {
+    const course = await loadCourse();
+    summaries ??= summariesOf(course);
+    return summaries;
+  },
 
   /** Imported lessons and their errors, as "folder/file:line: problem". */
   read: (imports: Imports): { lessons: LessonSummary[]; errors: string[]; examTasks: number } => {

@@ -2,6 +2,7 @@
 
 import type { ChecksModule } from './check.ts';
 import { inTeachingOrder } from './course.ts';
+import { bundledCourse } from './courses/bundled.ts';
 import { readFolder } from './format/folder.ts';
 import { type Lesson, parseLesson } from './format/format.ts';
 import { currentId } from './progress/former-ids.ts';
@@ -21,7 +22,10 @@ const folderOf = (path: string) => path.split('/').slice(-2)[0] ?? '';
 
 /** The IDs of all lessons, in teaching order. */
 export function lessonIds(): string[] {
-  return inTeachingOrder(Object.keys(texts).map(folderOf));
+  return inTeachingOrder(
+    Object.keys(texts).map(folderOf),
+    bundledCourse.sections.flatMap(({ lessons }) => lessons),
+  );
 }
 
 function sourceOf(id: string): string {

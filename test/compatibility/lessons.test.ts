@@ -12,7 +12,7 @@ import released from './released-lessons.json';
 import renamed from './released-lessons-2.json';
 import stepNames from './released-steps.json';
 
-const course = lessonCatalog.list();
+const course = await lessonCatalog.list();
 const plain = { block: (text: string) => text, inline: (text: string) => text };
 const tasksOf = (step: string) => step.split(' ').filter((word) => word && !word.includes(':'));
 const questionsOf = (step: string) =>

@@ -77,6 +77,8 @@ const remove: HelmCommand = {
       const repositories = await readRepositories(io);
       const others = repositories.filter((each) => each.name !== name);
       if (others.length === repositories.length) throw new Error(`no repo named "${name}" found`);
+      if (repositories.some((each) => each.name === name && each.isBuiltIn))
+        throw new Error(`"${name}" is provided by this site and cannot be removed`);
       await writeRepositories(io, others);
       io.stdout(`"${name}" has been removed from your repositories\n`);
     }

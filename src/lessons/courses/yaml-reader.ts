@@ -108,13 +108,13 @@ export class YamlReader {
     return Object.fromEntries(fields) as Record<K, Field>;
   }
 
-  /** Reports and drops each item that has the description of an earlier one. */
-  unique<T extends { line: number }>(items: readonly T[], describe: (item: T) => string): T[] {
+  /** Reports and drops each item that has the label of an earlier one. */
+  unique<T extends { line: number }>(items: readonly T[], labelOf: (item: T) => string): T[] {
     const seen = new Map<string, T>();
     for (const item of items) {
-      const first = seen.get(describe(item));
-      if (first) this.fail(item, `duplicate ${describe(item)}: it is already on line ${first.line}`);
-      else seen.set(describe(item), item);
+      const first = seen.get(labelOf(item));
+      if (first) this.fail(item, `duplicate ${labelOf(item)}: it is already on line ${first.line}`);
+      else seen.set(labelOf(item), item);
     }
     return [...seen.values()];
   }

@@ -18,7 +18,7 @@ const pageLink =
   /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|ts)(#[\w.[\]"/%-]*)?)$/i;
 
 /** A step of another lesson, which the page opens when its URL changes. */
-const lessonLink = /^#lesson\/[\w-]+(\/[\w-]+)?$/;
+const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
 
 /** marked percent-encodes the brackets of a field path and the spaces of a timeline search. */
 function decodeLink(href: string): string {

@@ -1,6 +1,7 @@
 <!-- The page: top bar, banners, panes and global keyboard shortcuts. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { siteCourse } from '../../cluster/storage/course.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import { preserveFocus } from '../common/preserve-focus.ts';
@@ -75,7 +76,7 @@
   {#if !etcdIsDamaged}<StuckBanner />{/if}
   {#if serviceLoad.current}{#await import('../inspector/LoadBanner.svelte') then { default: LoadBanner }}{#if serviceLoad.current}<LoadBanner load={serviceLoad.current} />{/if}{/await}{/if}
   {#if !layout.window}<IncomingLinks {session} />{/if}
-  <PaneGrid {session} showGuide={layout.whole && !layout.lessonOpen && !etcdIsDamaged} />
+  <PaneGrid {session} showGuide={!siteCourse && layout.whole && !layout.lessonOpen && !etcdIsDamaged} />
   {#if tabEscape.from}
     <p class="page-hint outlined" role="status"><kbd>Tab</kbd> leaves the {tabEscape.from}</p>
   {:else if nodeRestart.isConfirmed}

@@ -5,6 +5,7 @@
 
 import { mount } from 'svelte';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { siteCourse } from '../../cluster/storage/course.ts';
 import { messageOf } from '../../lib/errors.ts';
 import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
 import { guardReload, watchLoadFailures } from '../common/load-failures.ts';
@@ -60,6 +61,7 @@ function offerToSkipFiles(target: Element): Promise<unknown> {
 /** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
 export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
   const target = document.getElementById('app') ?? document.body;
+  const { hash } = location;
   watchLoadFailures();
   if (new URLSearchParams(location.search).has('board')) {
     new Layout().applyTheme();
@@ -95,6 +97,7 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
   async function startCluster(): Promise<void> {
     const adopt = async (cluster: Cluster) => (await mounted).adopt(cluster);
     try {
+      if (siteCourse) await (await import('./course-site.ts')).applyCourse(await mounted, hash);
       await adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace: adopt }));
     } catch (error) {
       (await mounted).connection.failure = messageOf(error);

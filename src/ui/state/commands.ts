@@ -21,6 +21,7 @@ type Dependencies = Pick<
 
 export class Commands {
   readonly loadKubectl: () => Promise<KubectlModule>;
+  courseCharts: KubectlIo['courseCharts'];
   readonly #kubeconfig: KubeconfigStore;
   #console: Promise<ShellModule> | undefined;
   /** What port-forward and proxy hold open, for curl in every terminal. */
@@ -73,6 +74,7 @@ export class Commands {
       // No controller reacts in a paused cluster or in the past.
       recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,
       web: currentSandbox.loginNode ? downloadOnly : fetchExternal,
+      courseCharts: this.courseCharts,
       realCluster: Boolean(layout.window),
       preview: async ({ namespace, pod, port, quietly }) => {
         layout.previewTarget = { kind: 'pods', namespace, name: pod, port: String(port) };

@@ -43,7 +43,7 @@ void startPage({
   kubectl: async () => kubectlModule,
   start: async () => cluster,
   lessons: {
-    list: async () => lessonCatalog.list(),
+    list: lessonCatalog.list,
     read: async (imports) => lessonCatalog.read(imports),
     open: lessonCatalog.open,
   },

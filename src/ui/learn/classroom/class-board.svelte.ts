@@ -68,9 +68,10 @@ export class ClassBoard {
   #authHeaders = () => ({ authorization: `Bearer ${this.#secret}` });
 
   async #follow(signal: AbortSignal): Promise<void> {
-    this.lessons = [...(await this.#catalog.list()), ...(await new LessonImports(this.#catalog).list()).lessons];
     while (!signal.aborted) {
       try {
+        if (this.lessons.length === 0)
+          this.lessons = [...(await this.#catalog.list()), ...(await new LessonImports(this.#catalog).list()).lessons];
         const response = await fetch('./class', { headers: this.#authHeaders(), signal });
         if (response.status === 403 || !response.body) {
           this.errorMessage = accessDenied;

@@ -1,18 +1,26 @@
 <!-- The overview section that starts papers and practice tasks, and lists results. -->
 <script lang="ts">
   import { removeResult } from '../../../cluster/storage/learner/exam-results.ts';
+  import type { PublishedCourse } from '../../../lessons/courses/published.ts';
   import { curricula, type ExamName, examNames, passMark } from '../../../lessons/exams/curricula.ts';
   import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../../lessons/exams/result.ts';
   import { taskSets } from '../../../lessons/exams/task-sets.ts';
   import { messageOf } from '../../../lib/errors.ts';
+  import { groupBy } from '../../../lib/group-by.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { loadBank, newPaper, unfinishedPapers } from './papers.ts';
   import { type ListedResult, listResults } from './results.ts';
 
-  let { session }: { session: LessonSession } = $props();
+  let { session, course }: { session: LessonSession; course: PublishedCourse } = $props();
+  /** The course's exams, and any other for which the learner has imported tasks. */
+  const offers = $derived(
+    [...new Set([...course.exams, ...examNames])]
+      .map((exam) => ({ exam, inCourse: course.exams.includes(exam), sets: taskSets(session.imports.all, exam) }))
+      .filter(({ inCourse, sets }) => inCourse || sets.length > 0),
+  );
   let results = $state.raw(listResults());
   const papers = $derived(results.filter(({ paper }) => !isPractice(paper)));
   const practised = $derived(results.filter(({ paper }) => isPractice(paper)));
@@ -38,18 +46,17 @@
   </li>
 {/snippet}
 
-<section aria-label="Practice exams">
+<section aria-label="Practice exams" hidden={offers.length + results.length + unfinished.length === 0}>
   <h3>Practice exams</h3>
   <p>Timed papers of hands-on tasks, marked with partial credit. They follow the public curricula; the tasks are our own, not those of the real exams.</p>
   <div class="cards">
-    {#each examNames as exam (exam)}
+    {#each offers as { exam, inCourse, sets } (exam)}
       {@const { title } = curricula[exam]}
-      {@const sets = taskSets(session.imports.all, exam)}
       <div class="card">
         <strong>{title}</strong>
-        <p>{audiences[exam]} 16 tasks in two hours.</p>
+        <p>{audiences[exam]} {course.examTasks ? 'With tasks chosen for this course.' : '16 tasks in two hours.'}</p>
         <p class="wrap-row">
-          <button type="button" class="btn primary" onclick={() => session.openExam(newPaper(exam))}>New {title} paper</button>
+          {#if inCourse}<button type="button" class="btn primary" onclick={() => session.openExam(newPaper(exam))}>New {title} paper</button>{/if}
           {#each sets as { source, size, selection } (source)}
             <button type="button" class="btn" title={source} onclick={() => session.openExam(newPaper(exam, selection))}>
               {title} paper from {sets.length > 1 ? source.replace(/.{2,}(.{20})$/, '…$1') : counted(size, 'imported task')}
@@ -67,12 +74,13 @@
     {#await loadBank(session.imports.all)}
       <p>Loading…</p>
     {:then bank}
+      {@const tasks = groupBy(bank.filter(({ id }) => course.exams.includes(exam) || id.startsWith(importedTasks)), ({ domains }) => domains[exam] ?? '')}
       <div class="domains">
-        {#each Object.entries(curricula[exam].domains) as [domain, { title, weight }] (domain)}
+        {#each Object.entries(curricula[exam].domains).filter(([domain]) => tasks.has(domain)) as [domain, { title, weight }] (domain)}
           <div>
             <h4>{title} ({weight}%)</h4>
             <ul>
-              {#each bank.filter(({ domains }) => domains[exam] === domain) as { id, title: name, summary } (id)}
+              {#each tasks.get(domain) as { id, title: name, summary } (id)}
                 {@const last = practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result}
                 <li>
                   <button type="button" class="link-btn" title={summary} onclick={() => session.openExam(newPaper(exam, id))}>{name}</button>

@@ -10,6 +10,8 @@ import {
 } from '../../../cluster/storage/list.ts';
 import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
+import { readOwnTasks } from '../../../lessons/courses/contents.ts';
+import { loadCourse } from '../../../lessons/courses/load.ts';
 import type { ExamName } from '../../../lessons/exams/curricula.ts';
 import { clusterFor } from '../../../lessons/exams/paper.ts';
 import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../../lessons/exams/paper-id.ts';
@@ -18,10 +20,17 @@ import { type Imports, readImported } from '../../../lessons/format/imported.ts'
 import { attempt } from '../../../lib/errors.ts';
 import { sittingKey } from '../../state/exam-mode.svelte.ts';
 
-/** The bundled tasks, then the imported ones. */
+/** Includes the bundled tasks that the course leaves out, which a paper may have drawn before the course changed. */
+export async function loadAllTasks(): Promise<TaskTemplate[]> {
+  const [{ bank }, course] = await Promise.all([import('../../../lessons/exams/bank.ts'), loadCourse()]);
+  return [...bank, ...readOwnTasks(course)];
+}
+
+/** The course's tasks, then the imported ones. */
 export async function loadBank(imports: Imports = []): Promise<TaskTemplate[]> {
-  const { bank } = await import('../../../lessons/exams/bank.ts');
-  return [...bank, ...readImported(imports).examTasks];
+  const [all, { examTasks }] = await Promise.all([loadAllTasks(), loadCourse()]);
+  const chosen = examTasks?.flatMap((id) => all.filter((task) => task.id === id)) ?? all;
+  return [...chosen, ...readImported(imports).examTasks];
 }
 
 /** The ID of a paper with a random seed. */

@@ -33,7 +33,7 @@ import { onOtherTab, readStored, writeStored } from '../../state/local-storage.t
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { createExamHost } from './exam-host.ts';
-import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadBank } from './papers.ts';
+import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadAllTasks, loadBank } from './papers.ts';
 import { Repairs } from './repairs.svelte.ts';
 import { resultsOfSitting } from './results.ts';
 
@@ -135,7 +135,7 @@ export class Sitting {
 
   async #loadTasks(): Promise<void> {
     if (this.tasks.length > 0) return;
-    const templates = tasksOfSitting(await loadBank(), await this.#session.imports.load(), this.state);
+    const templates = tasksOfSitting(await loadAllTasks(), await this.#session.imports.load(), this.state);
     this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
   }
 

@@ -1,8 +1,13 @@
 <!-- The course overview: lessons in teaching order with their progress, filtered by learning path or search. -->
 <script lang="ts">
-  import { arrange, matches, nextLesson, paths } from '../../../lessons/course.ts';
+  import { matches, paths } from '../../../lessons/course.ts';
+  import { loadCourse } from '../../../lessons/courses/load.ts';
   import type { PathName } from '../../../lessons/format/format.ts';
+  import { messageOf } from '../../../lib/errors.ts';
+  import { groupBy } from '../../../lib/group-by.ts';
+  import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
+  import { reload } from '../../common/load-failures.ts';
   import { readStored, writeStored } from '../../state/local-storage.ts';
   import Submissions from '../assignments/Submissions.svelte';
   import ClassFiles from '../classroom/ClassFiles.svelte';
@@ -19,11 +24,12 @@
   const inClass = classLinkOf(session);
   let search = $state('');
   let path = $state<PathName | ''>(readStored('lesson-path', ''));
-  const names = Object.keys(paths) as PathName[];
   /** Imported lessons come first if there are any. The order does not change while the overview is open. */
   async function load() {
-    const [all, imported] = await Promise.all([session.catalog.list(), session.imports.load()]);
-    return { all, importedFirst: imported.length > 0 || session.imports.address !== '' };
+    const [course, all, imported] = await Promise.all([loadCourse(), session.catalog.list(), session.imports.load()]);
+    const names = (Object.keys(paths) as PathName[]).filter((name) => all.some((lesson) => lesson.paths.includes(name)));
+    if (path && !names.includes(path)) path = '';
+    return { course, all, names, importedFirst: imported.length > 0 || session.imports.address !== '' };
   }
   const showsExams = $derived(!search || /exam|cka/i.test(search));
   const examsFirst = $derived(path === 'exam' || session.exam !== '' || search !== '');
@@ -39,18 +45,20 @@
 <div class="overview">
   {#await load()}
     <p>Loading…</p>
-  {:then { all, importedFirst }}
-    {@const ordered = arrange(all).flatMap(({ lessons }) => lessons)}
-    {@const onPath = ordered.filter((lesson) => path === '' || lesson.paths.includes(path))}
-    {@const found = arrange(onPath.filter((lesson) => matches(lesson, search)))}
-    {@const next = nextLesson(onPath, isDone)}
+  {:then { course, all, names, importedFirst }}
+    {@const onPath = all.filter((lesson) => path === '' || lesson.paths.includes(path))}
+    {@const found = groupBy(onPath.filter((lesson) => matches(lesson, search)), ({ part }) => part)}
+    {@const next = onPath.find((lesson) => !isDone(lesson))}
     {@const left = onPath.filter((lesson) => !isDone(lesson)).reduce((sum, { minutes }) => sum + minutes, 0)}
     <header>
-      <h2>Kubernetes course</h2>
-      <p>
-        {onPath.length} hands-on lessons, checked against the live cluster.
-        {#if left > 0}About {hours(left)} {onPath.some(isDone) ? 'remaining' : 'in total'}.{:else}You have completed all of them.{/if}
-      </p>
+      <h2>{course.title}</h2>
+      {#if course.description}<p>{course.description}</p>{/if}
+      {#if all.length > 0}
+        <p>
+          {counted(onPath.length, 'hands-on lesson')}, checked against the live cluster.
+          {#if left > 0}About {hours(left)} {onPath.some(isDone) ? 'remaining' : 'in total'}.{:else if !next}You have completed all of them.{/if}
+        </p>
+      {/if}
       {#if inClass.member}
         <p>
           You are in a class as <strong>{inClass.member.name}</strong> (ID {studentId()}). Your teacher can see which tasks you have passed and how you answered the questions.
@@ -60,12 +68,14 @@
       {:else if inClass.errorMessage}
         <p role="status">You are no longer in a class. {inClass.errorMessage}</p>
       {/if}
-      <fieldset class="choice wrap-row" aria-label="Learning path">
-        <button type="button" aria-pressed={path === ''} onclick={() => choose('')}>All topics</button>
-        {#each names as name (name)}
-          <button type="button" aria-pressed={path === name} title={paths[name].note} onclick={() => choose(name)}>{paths[name].label}</button>
-        {/each}
-      </fieldset>
+      {#if names.length > 0}
+        <fieldset class="choice wrap-row" aria-label="Learning path">
+          <button type="button" aria-pressed={path === ''} onclick={() => choose('')}>All topics</button>
+          {#each names as name (name)}
+            <button type="button" aria-pressed={path === name} title={paths[name].note} onclick={() => choose(name)}>{paths[name].label}</button>
+          {/each}
+        </fieldset>
+      {/if}
       {#if path}<p>{paths[path].note}</p>{/if}
       <div class="find hstack">
         <label class="hstack">
@@ -73,31 +83,33 @@
           <input type="search" bind:value={search} placeholder="Search: quorum, probe, PVC…" aria-label="Search the lessons" />
         </label>
         {#if next && !search}
-          <button type="button" class="btn primary" onclick={() => session.open(next.id)}>{passedOf(next) > 0 || onPath.some(isDone) ? 'Continue with' : 'Start'} lesson {ordered.indexOf(next) + 1}: {next.title}</button>
+          <button type="button" class="btn primary" onclick={() => session.open(next.id)}>{passedOf(next) > 0 || onPath.some(isDone) ? 'Continue with' : 'Start'} lesson {all.indexOf(next) + 1}: {next.title}</button>
         {/if}
       </div>
     </header>
     {#if importedFirst && !search}<ImportedLessons {session} />{/if}
-    {#if showsExams && examsFirst}<ExamsSection {session} />{/if}
-    {#each found as part (part.name)}
-      <section aria-label={part.name || 'More lessons'}>
-        <h3>{part.name || 'More lessons'}</h3>
+    {#if showsExams && examsFirst}<ExamsSection {session} {course} />{/if}
+    {#each found as [part, lessons] (part)}
+      <section aria-label={part || 'More lessons'}>
+        <h3>{part || 'More lessons'}</h3>
         <ul>
-          {#each part.lessons as lesson (lesson.id)}
+          {#each lessons as lesson (lesson.id)}
             <li>
-              <LessonCard {lesson} {search} number={ordered.indexOf(lesson) + 1} prerequisites={ordered.flatMap((each, i) => (lesson.after.includes(each.id) && !isDone(each) ? [i + 1] : []))} onopen={() => session.open(lesson.id)} />
+              <LessonCard {lesson} {search} number={all.indexOf(lesson) + 1} prerequisites={all.flatMap((each, i) => (lesson.after.includes(each.id) && !isDone(each) ? [i + 1] : []))} onopen={() => session.open(lesson.id)} />
             </li>
           {/each}
         </ul>
       </section>
     {:else}
-      <section role="status">No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.</section>
+      <section role="status">{#if all.length > 0}No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.{:else}This course has no lessons yet.{/if}</section>
     {/each}
-    {#if showsExams && !examsFirst}<ExamsSection {session} />{/if}
+    {#if showsExams && !examsFirst}<ExamsSection {session} {course} />{/if}
     {#if !importedFirst && !search}<ImportedLessons {session} />{/if}
-    {#if !search}<ClassFiles {session} lessons={all} /><Submissions lessons={all} />{/if}
+    {#if !search}<ClassFiles {session} lessons={all} />{/if}
+    {#if !search && all.some(({ assignment }) => assignment)}<Submissions lessons={all} />{/if}
   {:catch error}
-    <p role="alert">The lessons could not be loaded: {error instanceof Error ? error.message : error}</p>
+    <p role="alert">The lessons could not be loaded: {messageOf(error)}</p>
+    <p><button type="button" class="btn" onclick={reload}>Try again</button></p>
   {/await}
 </div>
 

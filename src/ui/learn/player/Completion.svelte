@@ -1,6 +1,5 @@
 <!-- Ends the last step of a completed lesson, and links to the next lesson. -->
 <script lang="ts">
-  import { arrange } from '../../../lessons/course.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { readStored } from '../../state/local-storage.ts';
@@ -22,9 +21,7 @@
   /** The next unfinished lesson in teaching order, preferably on the chosen learning path. */
   async function findNext() {
     const { id } = view;
-    const lessons = id.startsWith('~')
-      ? (await session.imports.list()).lessons
-      : arrange(await session.catalog.list()).flatMap((part) => part.lessons);
+    const lessons = id.startsWith('~') ? (await session.imports.list()).lessons : await session.catalog.list();
     const remaining = lessons.slice(lessons.findIndex((lesson) => lesson.id === id) + 1).filter((lesson) => !isDone(lesson));
     const path = readStored<string>('lesson-path', '');
     return remaining.find(({ paths }) => paths.some((name) => name === path)) ?? remaining[0];

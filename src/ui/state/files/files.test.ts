@@ -5,6 +5,7 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { EditSession } from '../editor/edit-session.svelte.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { giveLessonFiles, migrateLessonStash } from './lesson-files.ts';
+import { giveStarterFiles } from './starter-files.ts';
 
 const settings = new Map<string, string>();
 const binary = Uint8Array.of(0x1f, 0x8b, 0xff, 0);
@@ -220,4 +221,39 @@ test('the order in which tabs were used survives a reload', async () => {
   expect(open({}, files.tree).tabs.recent).toEqual(['b', 'c', 'a']);
   settings.set([...settings.keys()].find((key) => key.endsWith('file-tabs'))!, '{"names":["a","b","c"],"preview":""}');
   expect(open({}, files.tree).tabs.recent).toEqual(['b', 'a', 'c']);
+});
+
+const publish = (files: EditorFiles, texts: Record<string, string | Uint8Array>) =>
+  giveStarterFiles(
+    files,
+    Object.entries(texts).map(([name, text]) => [name, toBytes(text)]),
+  );
+
+test("a later publication adds and updates starter files, and neither overwrites nor restores the learner's", async () => {
+  const files = new EditorFiles({ tree: new FileTree(), isNew: false });
+  await publish(files, { edited: '1', deleted: '1', untouched: '1', withdrawn: '1' });
+  for (const name of ['edited', 'taken.txt', 'lab']) files.put(name, 'mine');
+  files.remove('deleted');
+  const week2 = { edited: '2', deleted: '2', untouched: '2', 'taken.txt': '2', 'lab/a': '2', 'app/new': '2' };
+  await publish(files, week2);
+  await publish(files, week2);
+  expect(Object.fromEntries(files.list.map(({ name, text }) => [name, text]))).toEqual({
+    edited: 'mine',
+    untouched: '2',
+    withdrawn: '1',
+    'taken.txt': 'mine',
+    'taken-2.txt': '2',
+    lab: 'mine',
+    'lab.recovered/a': '2',
+    'app/new': '2',
+  });
+});
+
+test('starter files that could not be stored arrive at the next attempt, with their bytes and modes', async () => {
+  const files = new EditorFiles({ tree: new FileTree({ capacity: 100_000 }), isNew: false });
+  const starter = { 'data.gz': binary, 'run.sh': '#!/bin/sh\n' };
+  await expect(publish(files, { ...starter, large: new Uint8Array(200_000) })).rejects.toThrow(/space/i);
+  await publish(files, starter);
+  expect(files.get('data.gz')?.bytes).toEqual(binary);
+  expect(files.tree.stat(pathOf('run.sh'))?.mode).toBe(0o755);
 });

@@ -1,3 +1,4 @@
+import { siteCourse } from '../../../cluster/storage/course.ts';
 import { enterSandbox } from '../../../cluster/storage/enter.ts';
 import { openSandboxFiles } from '../../../cluster/storage/files.ts';
 import { FileTree } from '../../../files/file-tree.ts';
@@ -14,7 +15,8 @@ export async function loadEditorFiles(skipped: Promise<unknown>): Promise<Editor
     if (!source) throw new Error('it did not respond');
     // The next load tries again.
     await migrateLessonStash(source.tree).catch(() => {});
-    return new EditorFiles(source);
+    // A course may replace the samples.
+    return new EditorFiles({ ...source, isNew: source.isNew && !siteCourse });
   } catch (error) {
     return new EditorFiles({ tree: new FileTree(), isNew: false, error });
   }

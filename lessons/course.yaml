@@ -1,0 +1,96 @@
+# Drydock's own course, in the format of docs/courses.md.
+format: 1
+title: Kubernetes course
+exams: [ckad, cka]
+sections:
+  - title: Fundamentals
+    lessons:
+      - cluster-architecture
+      - first-deployment
+      - labels-and-selectors
+      - reconciliation
+  - title: Pods and containers
+    lessons:
+      - multi-container-pods
+      - container-internals
+      - building-images
+  - title: Workloads
+    lessons:
+      - rolling-updates
+      - jobs-and-cronjobs
+      - daemonsets
+  - title: Networking
+    lessons:
+      - pod-networking
+      - services-and-dns
+      - service-types
+      - own-application
+      - ingress-and-network-policies
+      - service-packet-path
+      - overlay-networks
+  - title: Configuration and storage
+    lessons:
+      - configmaps-and-secrets
+      - persistent-volumes
+      - statefulsets
+      - helm
+  - title: Scheduling and reliability
+    lessons:
+      - scheduling
+      - requests-and-limits
+      - affinity-and-preemption
+      - probes
+      - node-failure
+      - failure-domains
+      - node-troubleshooting
+      - autoscaling
+  - title: Security and multi-tenancy
+    lessons:
+      - namespaces-and-quotas
+      - rbac
+      - pod-security
+  - title: Distributed systems
+    lessons:
+      - etcd-and-raft
+      - optimistic-concurrency
+      - watches
+      - leader-election
+      - read-consistency
+      - race-conditions
+      - etcd-keys-and-locks
+      - etcd-backup
+      - custom-resources
+  - title: Programming assignments
+    lessons:
+      - assignment-replicaset
+      - assignment-rolling-update
+      - assignment-leader-election
+      - assignment-operator
+      - assignment-scheduler
+  - title: Cloud-native add-ons
+    lessons:
+      - add-ons
+      - gateway-api
+      - scale-to-zero
+      - canary-releases
+      - service-mesh
+      - mesh-resilience
+      - mesh-security
+      - distributed-tracing
+      - metrics-and-alerts
+  - title: Troubleshooting
+    lessons:
+      - connection-refused
+      - pods-stay-pending
+      - container-does-not-start
+      - missing-replicas
+      - pvc-stays-pending
+      - pending-without-events
+      - pod-creation-fails
+      - deletion-hangs
+      - drain-hangs
+      - requests-time-out
+      - on-call
+  - title: Project
+    lessons:
+      - project

@@ -1,0 +1,80 @@
+// The lesson catalog on a site that publishes a course.
+
+import { afterAll, expect, test, vi } from 'vitest';
+import { defaultClusterConfig } from '../../cluster/config/config.ts';
+import { drawPaper } from '../exams/task-sets.ts';
+import { lessonCatalog } from '../index.ts';
+import { readStudent, writeProgress } from '../progress/progress-file.ts';
+import { readProgress } from '../render/view.ts';
+import { readOwnLesson, readOwnTasks } from './contents.ts';
+import { parseCourse } from './format.ts';
+import { publishCourse } from './published.ts';
+
+vi.mock('../../cluster/storage/course.ts', async (original) => ({
+  ...(await original<object>()),
+  siteCourse: { url: 'https://school.example/course/0.json', key: 'test' },
+}));
+
+const folder = (field: string, text = '') => ({
+  'lesson.md': `---\ntitle: Own\nsummary: S\nminutes: 5\n${field}\n---\n${text}\n## Step\n- [ ] \`pod\` Run it.\n  - check: Pod/web\n`,
+});
+const { course } = parseCourse(`title: Cloud
+cluster: kubeadm
+sections:
+  - {title: Week 2, lessons: [probes, ./web, first-deployment]}
+  - {title: Week 1, lessons: [./a/probes, connection-refused]}`);
+const published = publishCourse(course!, {
+  ownLessons: {
+    'course.web': folder('after: [probes, 01-from-yaml-to-process]', '[a](#lesson/probes/step) [b](#lesson/helm)'),
+    'course.probes': folder('after: [probes]\ncluster: racks'),
+  },
+  ownTasks: { 'course.scale': folder('domains: {ckad: deployment}\nrevisit: web') },
+});
+const fetch = vi.fn(async () => Response.json(published));
+vi.stubGlobal('fetch', fetch);
+afterAll(() => void vi.unstubAllGlobals());
+
+test('reports a failed download, and tries again', async () => {
+  fetch.mockResolvedValueOnce(new Response('', { status: 404 })).mockResolvedValueOnce(new Response('<html>'));
+  await expect(lessonCatalog.list()).rejects.toThrow('could not be downloaded (HTTP 404)');
+  await expect(lessonCatalog.list()).rejects.toThrow('not a course');
+  expect(await lessonCatalog.list()).toHaveLength(5);
+});
+
+test("keeps the teacher's order, whatever the prerequisites", async () => {
+  expect((await lessonCatalog.list()).map(({ part, id }) => `${part} ${id}`)).toEqual([
+    'Week 2 probes',
+    'Week 2 course.web',
+    'Week 2 first-deployment',
+    'Week 1 course.probes',
+    'Week 1 connection-refused',
+  ]);
+});
+
+test("a name means another of the course's folders, or else a bundled lesson", () => {
+  expect(readOwnLesson(published, 'course.web')).toMatchObject({
+    after: ['course.probes', 'first-deployment'],
+    intro: '[a](#lesson/course.probes/step) [b](#lesson/helm)',
+  });
+  expect(readOwnLesson(published, 'course.probes').after).toEqual(['probes']);
+});
+
+test("own lessons run in the course's cluster or their own, and bundled ones in the default cluster", async () => {
+  expect(await lessonCatalog.plan('course.web', [])).toBeUndefined();
+  expect((await lessonCatalog.plan('course.probes', []))?.config.racks).toHaveLength(2);
+  expect((await lessonCatalog.plan('node-failure', []))?.config).toEqual(defaultClusterConfig);
+  await expect(lessonCatalog.plan('course.removed', [])).rejects.toThrow('no lesson course.removed');
+});
+
+test('a progress file tells an own lesson from bundled and imported ones of the same name', async () => {
+  const imported = lessonCatalog.read({ 'probes/lesson.md': folder('')['lesson.md'] }).lessons;
+  const lessons = [...imported, ...(await lessonCatalog.list())];
+  const progressOf = (id: string) => readProgress(id === 'course.probes' ? { passed: ['pod'] } : {});
+  const { results } = readStudent(writeProgress('Ada', new Date(0), lessons, progressOf), lessons);
+  expect(results).toEqual({ 'course.probes': expect.objectContaining({ passed: 1, tasks: 1 }) });
+});
+
+test.each(['', 'course.scale'])('a paper with the selection "%s" draws an own task', (selection) => {
+  const { tasks } = drawPaper(readOwnTasks(published), [], { exam: 'ckad', seed: 'a', selection });
+  expect(tasks).toMatchObject([{ id: 'course.scale', revisit: 'course.web', checks: {} }]);
+});

@@ -1,0 +1,35 @@
+// Gives a sandbox the starter files of the site's course.
+//
+// Invariant: a file is given once. A later version replaces it only if the learner has not edited, moved or deleted it.
+
+import { pathOf } from '../../../files/path.ts';
+import { checksum } from '../../../lib/encoding/checksum.ts';
+import { readStored, writeStored } from '../local-storage.ts';
+import type { EditorFiles } from './files.svelte.ts';
+
+/** A setting of the sandbox: the checksum of each file as it was given. */
+export const starterFilesKey = 'files/course';
+
+/** Rejects if the files cannot be stored. The next call then tries again. */
+export async function giveStarterFiles(files: EditorFiles, starter: readonly [string, Uint8Array][]): Promise<void> {
+  const given = new Map(Object.entries(readStored<Record<string, number>>(starterFilesKey, {}) ?? {}));
+  const written: string[] = [];
+  files.tree.batch(() => {
+    for (const [name, bytes] of starter) {
+      const [previous, latest] = [given.get(name), checksum(bytes)];
+      if (previous === latest) continue;
+      const file = files.get(name);
+      const current = file && checksum(file.bytes);
+      if (current !== latest) {
+        if (previous !== undefined && current !== previous) continue;
+        const path = pathOf(previous === undefined ? files.freeName(files.storableName(name)) : name);
+        const isScript = String.fromCharCode(...bytes.subarray(0, 2)) === '#!';
+        files.tree.writeFile(path, bytes, { parents: true, ...(isScript && { mode: 0o755 }) });
+        written.push(path);
+      }
+      given.set(name, latest);
+    }
+  });
+  if (written.length > 0) await files.tree.sync(written);
+  if (files.stored) writeStored(starterFilesKey, Object.fromEntries(given));
+}
