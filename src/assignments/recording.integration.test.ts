@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { pods, replicaSets } from '../client/index.ts';
 import { type Stage, safety } from './assignment.ts';
 import { ExternalService } from './external.ts';
+import { Interceptor } from './interceptor.ts';
 import { runSeed } from './run.ts';
 import { compile } from './sandbox/engine.ts';
 
@@ -10,7 +11,7 @@ const spec = { containers: [{ name: 'app', image: 'app' }] };
 const stage: Stage = {
   ...{ id: 'test', title: 'Test', properties: [property], faults: [], seeds: 1, budget: 0.1 },
   async scenario(world) {
-    const service = new ExternalService(world, 'service', 400);
+    const service = new ExternalService(world, new Interceptor(world), 'service', 400);
     const check = (name: string, replica?: string) => name === 'bad' && world.violate(property, `${replica} did it.`);
     world.on(pods, ({ object, replica }) => check(object.metadata.name, replica));
     world.replicas.writable = ['pods'];

@@ -72,6 +72,29 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
   await page.setViewportSize(viewport);
   await expect(page.locator('[data-pane=editor]')).toContainText('later work');
 
+  await run(`import { controller } from 'drydock';
+    controller({ name: 'scaler', watches: 'ReplicaSet', async reconcile(set, api) {
+      if (set) await api.update({ ...set, spec: { ...set.spec, replicas: 42 } });
+    } });`);
+  await expect(tasks).toContainText('Your program changed');
+  await button('Open replay').click();
+  await expect(replay).toBeVisible();
+  await write('// edited after the test');
+  const region = (name: string) => replay.getByRole('region', { name });
+  await expect(region('Code').locator('mark')).toContainText('api.update(');
+  await expect(region('Selected object').locator('mark')).toContainText('replicas: 42');
+  await expect(region('Object graph').locator('.tag')).toHaveText([/✕ spec/]);
+  for (const shown of await replay.locator('mark, .tag').all()) await expect(shown).toBeInViewport();
+  await page.setViewportSize({ width: 390, height: 800 });
+  await expect(
+    replay
+      .getByRole('listbox')
+      .getByText(/^PUT ReplicaSet/)
+      .last(),
+  ).toBeInViewport({ ratio: 0.9 });
+  await page.setViewportSize(viewport);
+  await page.keyboard.press('Escape');
+
   await page.evaluate(() => (location.hash = '#lessons'));
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Open submissions').click()]);
   await chooser.setFiles([

@@ -14,11 +14,12 @@
   const stack = $derived(recording.linesAt(position));
   const isViolation = $derived(position === recording.violation);
   const row = $derived(recording.sequence.rows[isViolation ? recording.offendingCall : position]);
+  const indentOf = (text: string) => `${Math.max(0, text.replaceAll('\t', '  ').search(/\S/))}ch`;
   let shown = $derived(stack[0]);
 </script>
 
 <section class="vstack" class:violation={isViolation} aria-label="Code">
-  {#if row}<p class="step">{#if isViolation}<b class="text-error">Caused by:</b>{/if} {row.event.gate === 'process' ? row.messages[0]?.text : describeRow(row)}</p>{/if}
+  {#if row}<p class="step">{#if isViolation}<b class="text-error">Offending call:</b>{/if} {isViolation || row.event.gate === 'process' ? row.messages[0]?.text : describeRow(row)}</p>{/if}
   {#if shown}
     <p class="wrap-row">
       {#each stack.slice(0, 5) as line, i (line)}
@@ -30,9 +31,9 @@
     <div class="source mono scroll fill-height" tabindex="0">
       {#each lines as text, i (i)}
         {#if i + 1 === shown}
-          {#key position}<mark data-line={i + 1} {@attach (mark) => queueMicrotask(() => reveal(mark, 'center'))}>{text}</mark>{/key}
+          {#key position}<mark data-line={i + 1} style:--indent={indentOf(text)} {@attach (mark) => queueMicrotask(() => reveal(mark, 'center'))}>{text.trim()}</mark>{/key}
         {:else}
-          <div data-line={i + 1}>{text}</div>
+          <div data-line={i + 1} style:--indent={indentOf(text)}>{text.trim()}</div>
         {/if}
       {/each}
     </div>
@@ -57,6 +58,10 @@
     padding: 0 12px;
   }
 
+  .link-btn {
+    min-height: 24px;
+  }
+
   .step {
     flex: none;
     max-height: 45%;
@@ -70,13 +75,13 @@
 
   .source {
     font-size: inherit;
-    tab-size: 2;
   }
 
   [data-line] {
     display: grid;
     grid-template-columns: 5ch minmax(0, 1fr);
-    gap: 1.5ch;
+    gap: calc(1.5ch + min(var(--indent), 24ch));
+    padding-right: 8px;
     white-space: pre-wrap;
   }
 

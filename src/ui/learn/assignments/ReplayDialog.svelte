@@ -173,6 +173,24 @@
     }
   }
 
+  @media (max-height: 540px) {
+    .position {
+      font-size: var(--t-xs);
+    }
+
+    .controls > :is(.btn, .field) {
+      height: 28px;
+      min-height: 0;
+      padding-inline: 6px;
+      font-size: var(--t-s);
+    }
+
+    .views {
+      grid-template-rows: minmax(0, 1fr) minmax(0, 1fr);
+      flex-basis: 390px;
+    }
+  }
+
   @media (max-width: 600px) {
     .views {
       flex: none;

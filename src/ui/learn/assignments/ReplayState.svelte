@@ -115,7 +115,7 @@
 
   /* A fixed height keeps the graph still while stepping. */
   .external {
-    flex: 0 0 92px;
+    flex: 0 0 clamp(60px, 14vh, 130px);
     min-height: 0;
   }
 

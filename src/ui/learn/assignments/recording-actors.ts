@@ -7,6 +7,8 @@ import type { Sequence } from '../../../explain/sequence/sequence.ts';
 /** Converts the name that the live views would give an actor. */
 export function actorName(name: string, replicas: number): string {
   if (isReplica(name)) return replicas > 1 ? `Your program (${name.replace('-', ' ')})` : 'Your program';
+  // One client acts for the kubelets of all nodes.
+  if (name.startsWith('kubelet ')) return 'kubelet';
   if (name === 'scheduler') return 'kube-scheduler';
   if (name.startsWith('ServiceAccount ')) return name.split(' ')[1]!.replaceAll('-', ' ');
   return name.replace(/^you\b/i, 'User');

@@ -27,6 +27,10 @@ function byReplica(event: TraceEvent): TraceEvent {
 
 const isNote = ({ gate, detail }: TraceEvent, kind: 'fault' | 'read') => gate === 'process' && kind in asRecord(detail);
 
+/** The user acted on an object that does not exist. Its red row would distract from the program's mistake. */
+const isUserMiss = ({ detail }: TraceEvent) =>
+  asRecord(detail)['responseStatus'] === 404 && asRecord(detail)['user'] === 'kubernetes-admin';
+
 /** "db-10" does not mention "db-1". */
 const mentions = (line: string, text: string) =>
   line
@@ -57,9 +61,11 @@ export class Recording {
     const { violationSeq, culprit, calls, changes, replicas } = replay;
     // A row would truncate the checker's message, which the dialog's heading shows whole.
     const events = replay.events.map((event) =>
-      event.seq === violationSeq ? { ...event, will: 'failed the run' } : byReplica(event),
+      event.seq === violationSeq
+        ? { ...event, will: 'reports the failure', detail: { error: event.will ?? '' } }
+        : byReplica(event),
     );
-    const shown = events.filter((event) => detail === 'all' || !isNote(event, 'read'));
+    const shown = events.filter((event) => detail === 'all' || !(isNote(event, 'read') || isUserMiss(event)));
     this.#replay = replay;
     this.#index = new TraceIndex(shown, { leases: true });
     this.#log.append(events);

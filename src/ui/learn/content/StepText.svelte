@@ -139,8 +139,9 @@
   }
 
   .text :global(.api thead) {
-    position: absolute;
-    clip-path: inset(50%);
+    display: block;
+    height: 0;
+    overflow: hidden;
   }
 
   .text :global(td code) {

@@ -160,6 +160,7 @@
 
   .violating {
     --step: var(--failed);
+    --accent: var(--failed);
   }
 
   .violating,

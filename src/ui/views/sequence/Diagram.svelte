@@ -101,7 +101,7 @@
           {@const message = row.messages[0]!}
           <div class="entry" style:height="{rowHeight}px" aria-hidden="true">
             <p class="truncate"><b>{message.from.id}{message.type === 'note' ? '' : ` → ${row.messages.at(message.type === 'response' ? -1 : 0)?.to.id}`}</b> <span class="text-secondary">{remarksOf(row)}</span></p>
-            <p class="label" class:text-error={message.failed}>{row.messages.map(labelOf).join('; ')}</p>
+            <p class="message" class:text-error={message.failed}>{row.messages.map(labelOf).join('; ')}</p>
           </div>
         {:else}
           <Shapes shapes={[...figure.lifelines(rowHeight), ...figure.row(row, background)]} width={figure.width} height={rowHeight} />
@@ -146,7 +146,7 @@
     line-height: 16px;
   }
 
-  .label {
+  .message {
     display: -webkit-box;
     overflow: hidden;
     -webkit-box-orient: vertical;
