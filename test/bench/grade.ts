@@ -1,13 +1,13 @@
 // npm run bench:grade -- [COUNT...] [--assignment=ID] [--stage=ID] [--jobs=N]: the time and peak memory of
 // `drydock grade` for 10 and 100 submissions. They are correct programs, which run every seed.
 
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { writeSubmission } from '../../src/lessons/grading/submission-file.ts';
 import { programsOf } from '../assignments/programs.ts';
+import { measureCommand } from './measure-command.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -23,26 +23,16 @@ if (!counts.every((count) => Number.isInteger(count) && count > 0))
 const programs = programsOf(values.assignment, 'correct');
 if (programs.length === 0) throw new Error(`there is no correct program for ${values.assignment}`);
 const flags = Object.entries(values).map(([flag, value]) => `--${flag}=${value}`);
-const reportUsage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
-const drydock = (...args: string[]) =>
-  spawnSync(process.execPath, ['--import', reportUsage, 'scripts/drydock.mjs', ...args], { encoding: 'utf8' });
 
 for (const count of counts) {
-  // Bundles the command before the measurement.
-  drydock('--version');
   const folder = mkdtempSync(join(tmpdir(), 'drydock-bench-'));
   for (let i = 0; i < count; i++) {
     const sources = { [values.assignment]: programs[i % programs.length]!.source };
     writeFileSync(join(folder, `${i}.json`), writeSubmission({ name: `${i}`, studentId: '', sources }, new Date()));
   }
-  const began = performance.now();
-  const { status, stdout, stderr } = drydock('grade', '--first-seed=1', ...flags, folder);
-  const seconds = (performance.now() - began) / 1000;
-  rmSync(folder, { recursive: true });
-  if (status !== 0) throw new Error(`drydock grade exited with ${status}:\n${stdout}${stderr}`);
-  const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf('{')));
-  const cpu = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
-  console.log(
-    `${count} submissions: ${seconds.toFixed(1)} s, CPU ${cpu.toFixed(1)} s, peak memory ${Math.round(usage.maxRSS / 1024)} MiB`,
-  );
+  try {
+    console.log(`${count} submissions: ${measureCommand('grade', '--first-seed=1', ...flags, folder)}`);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }

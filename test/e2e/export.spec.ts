@@ -27,15 +27,23 @@ test.beforeAll(() => {
 });
 test.afterAll(() => rmSync(webRoot, { recursive: true }));
 
-test('has Linux nodes, container images and all licences, and is never overwritten', () => {
-  for (const name of ['index.html', 'docs/index.html', 'node/manifest.json', 'images/index.json', 'LICENSE', 'NOTICE'])
+test('has Linux nodes, container images and all licences, and can be exported again', () => {
+  for (const name of [
+    'index.html',
+    'docs/index.html',
+    'node/manifest.json',
+    'images/index.json',
+    'LICENSE',
+    'NOTICE',
+    '.nojekyll',
+  ])
     expect(existsSync(join(site, name)), name).toBe(true);
   const notices = readFileSync(join(site, 'THIRD-PARTY-NOTICES.txt'), 'utf8').matchAll(/^(\S+) \d\S+\nLicence: /gm);
   // v86 is in workers only
   expect([...notices].map(([, name]) => name)).toEqual(
     expect.arrayContaining(['docsify', 'monaco-editor', 'svelte', 'v86']),
   );
-  expect(exportSite).toThrow(/is not empty/);
+  expect(exportSite()).toContain(`The page is in ${site}`);
 });
 
 test('runs a Linux pod and opens a lesson without a request outside the sub-path', { tag: '@release' }, async ({

@@ -3,8 +3,8 @@
 
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import type { Overlay } from '../../bridge/site/overlay.ts';
+import { ScaledClock } from '../../env/scaled-clock.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { isClutter } from './folder.ts';
@@ -49,10 +49,14 @@ export async function liveCourse(directory: string, options: CourseSiteOptions):
     }
   }
 
+  const clock = new ScaledClock();
   const refreshes = new Serial();
   return async (path) => {
     if (path === 'index.html')
-      await Promise.race([refreshes.run(refresh), setTimeout(maxWaitMs, undefined, { ref: false })]);
+      await new Promise<void>((resolve) => {
+        const cancel = clock.after(maxWaitMs, resolve);
+        void refreshes.run(refresh).then(cancel).then(resolve);
+      });
     const isHashed = /[\da-f]{16}/.test(path);
     const source = (isHashed ? versions.find((files) => files.has(path)) : versions[0])?.get(path);
     return source && contentOf(source);

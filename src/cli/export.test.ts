@@ -1,0 +1,149 @@
+import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { listFiles } from './course/folder.ts';
+import { courseOfPage } from './course/page-files.ts';
+import { maxFileBytes } from './course/site-files.ts';
+import { workspace, writeFiles } from './course/testing/workspace.ts';
+import { writeSite } from './course/write-site.ts';
+import { exportTo } from './export.ts';
+
+function setUp() {
+  const space = workspace();
+  const target = join(space.root, 'site');
+  const textOf = (file: string) => `${file.endsWith('.tgz') ? gunzipSync(readFileSync(file)) : readFileSync(file)}`;
+  const contents = () =>
+    Object.fromEntries([...listFiles(target, '.', () => false)].map(([name, file]) => [name, textOf(file)]));
+  async function publish({ to = target, prune = false } = {}) {
+    await exportTo(to, { ...space.options, course: space.course, prune });
+    return contents();
+  }
+  return { ...space, target, contents, publish };
+}
+
+const filesNamed = (...paths: string[]) => new Map(paths.map((path) => [path, Buffer.from('new')]));
+const chart = 'apiVersion: v2\nname: shop\nversion: 1.0.0\n';
+
+test('publishes only what the course uses, and the same bytes each time', async () => {
+  const { course, edit, publish } = setUp();
+  edit('course.yaml', /# files.*\n# /, 'files: ./starter\n');
+  const clutter = ['.env', '.git/config', '.DS_Store', '._a.yaml', 'a.yaml~', 'a.yaml.bak', '#a.yaml#', 'Thumbs.db'];
+  const hidden = [
+    ...['grades.csv', 'draft/lesson.md', 'charts/shop/ignored.txt'],
+    ...['notes.md', 'unused.svg', 'checks.ts', 'Ways/a.txt', 'wrong/a.txt'].map((name) => `campus-web/${name}`),
+    ...['campus-web/files', 'starter', 'charts/shop'].flatMap((folder) => clutter.map((name) => `${folder}/${name}`)),
+  ];
+  writeFiles(course, {
+    ...Object.fromEntries(hidden.map((path) => [path, 'PRIVATE'])),
+    'starter/app/main.py': 'pass',
+    'charts/shop/Chart.yaml': chart,
+    'charts/shop/.helmignore': '# PRIVATE\nignored.txt',
+  });
+  const files = await publish();
+  expect(JSON.stringify(files)).not.toContain('PRIVATE');
+  expect(JSON.parse(files[courseOfPage(files['index.html']!)!.path]!).files).toEqual({ 'app/main.py': btoa('pass') });
+  expect(files[`course/charts/${/\w+\.tgz/.exec(files['course/charts/index.yaml']!)}`]).toContain(chart);
+  expect(files['.nojekyll']).toBe('');
+  expect(await publish()).toEqual(files);
+});
+
+test('the title stays text', async () => {
+  const { edit, publish } = setUp();
+  const title = 'R&D </title> "$&" <b>';
+  edit('course.yaml', 'Introduction to Kubernetes', JSON.stringify(title));
+  const files = await publish();
+  expect(files['index.html']).toContain('<title>R&#38;D &#60;/title&#62; &#34;$&#38;&#34; &#60;b&#62;</title>');
+  expect(JSON.parse(files['manifest.webmanifest']!).name).toBe(title);
+  expect(files['service-worker.js']).toContain(JSON.stringify(files['index.html']));
+});
+
+test("an update keeps the publisher's files, and the previous course until it is pruned", async () => {
+  const { target, edit, publish } = setUp();
+  const repository = { '.git/HEAD': 'main', CNAME: 'course.example' };
+  const pages = { 'notes.html': 'notes', 'assets/notes.css': 'style', 'course/slides.json': '{}' };
+  writeFiles(target, repository);
+  const { path } = courseOfPage((await publish())['index.html']!)!;
+  writeFiles(target, pages);
+  edit('course.yaml', 'Week 1', 'Week 2');
+  await publish();
+  expect((await publish())[path]).toContain('Week 1');
+  const pruned = await publish({ prune: true });
+  expect(pruned[path]).toBeUndefined();
+  expect(pruned).toMatchObject({ ...repository, ...pages });
+});
+
+test('an unused file is deleted a week after it was replaced', async () => {
+  const { target } = setUp();
+  const write = (day: number, path: string) => writeSite(target, filesNamed(path), { now: day * 86_400_000 });
+  expect([await write(0, 'a'), await write(30, 'b'), await write(36, 'b'), await write(37, 'b')]).toEqual([0, 1, 1, 0]);
+  expect(existsSync(join(target, 'a'))).toBe(false);
+});
+
+test('replaces an export of a release that wrote no record', async () => {
+  const { target, publish } = setUp();
+  await publish();
+  rmSync(join(target, '.drydock-export.json'));
+  writeFiles(target, { 'index.html': 'old', 'images/blobs/sha256/large': '', 'notes.html': 'notes' });
+  truncateSync(join(target, 'images/blobs/sha256/large'), maxFileBytes + 1);
+  const files = await publish();
+  expect(files).toMatchObject({ 'index.html': expect.stringContaining('drydock-course'), 'notes.html': 'notes' });
+  expect(Object.keys(files)).not.toContain('images/blobs/sha256/large');
+});
+
+test('refuses directories that hold anything else', async () => {
+  const { course, site, target, publish } = setUp();
+  writeFiles(target, { 'index.html': 'mine' });
+  for (const [to, error] of [
+    [target, 'is not empty (it contains index.html)'],
+    [join(target, 'index.html'), 'is not a directory'],
+    [course, 'is the course folder'],
+    [dirname(course), 'contains the course folder'],
+    [join(course, 'campus-web/files/site'), 'which the course uses'],
+    [site, "overlaps Drydock's own files"],
+  ] as const)
+    await expect(publish({ to })).rejects.toThrow(error);
+});
+
+test('a failure at any stage leaves the previous site as it was', async () => {
+  const { course, site, target, edit, publish, contents } = setUp();
+  await publish();
+  writeFiles(target, { 'notes.html': 'notes' });
+  const before = contents();
+  const fails = async (work: Promise<unknown>, error: string | RegExp) => {
+    await expect(work).rejects.toThrow(error);
+    expect(contents()).toEqual(before);
+  };
+  edit('course.yaml', '# charts', 'charts');
+  await fails(publish(), 'course.yaml:17: charts/shop does not exist');
+  writeFiles(course, { 'charts/shop/Chart.yaml': 'name: shop' });
+  await fails(publish(), 'course.yaml:17: charts/shop: validation: chart.metadata.version is required');
+  writeFiles(course, { 'charts/shop/Chart.yaml': chart });
+  truncateSync(join(site, 'assets/page.js'), maxFileBytes + 1);
+  await fails(publish(), 'assets/page.js has 25.1 MiB');
+  await fails(writeSite(target, filesNamed('lessons.json', 'notes.html'), { now: 0 }), 'is not from an export');
+  await fails(writeSite(target, filesNamed('lessons.json'), { now: 0, signal: AbortSignal.abort() }), 'aborted');
+  // The last rename fails, because its destination has become a directory.
+  await fails(writeSite(target, filesNamed('lessons.json', 'new/file', 'new'), { now: 0 }), /rename/);
+});
+
+const lesson = 'campus-web/lesson.md';
+const step = '## Add replicas';
+const task = (marker: string) => `- [ ] \`more\` More. ${marker}\n  - check: Pod/more\n\n${step}`;
+
+test.for([
+  ['a new ID', 'course.yaml', 'id: cloud', 'id: other', /had the course ID "cloud" and now has the course ID "other"/],
+  ['a removed lesson', 'course.yaml', '- ./campus-web', '', /lesson course.campus-web is gone/],
+  ['an inserted step', lesson, step, `## New\n\n${step}`, /lesson.md:21: this step has moved/],
+  ['a marked step', lesson, step, `## New <!-- added in revision 2 -->\n\n${step}`, /^$/],
+  ['a reworded step', lesson, step, '## Scale up', /^$/],
+  ['a new task', lesson, step, task(''), /lesson.md:19: the new task more .* revision 2/],
+  ['a marked task', lesson, step, task('<!-- added in revision 2 -->'), /^$/],
+  ['an inserted choice', lesson, '- (x)', '- ( ) Nothing.\n- (x)', /stored answers to "What happens/],
+] as const)('warnings about progress after %s', async ([, file, from, to, warning]) => {
+  const { edit, publish, printed } = setUp();
+  await publish();
+  edit(file, from, to);
+  await publish();
+  expect(printed.filter((line) => line.startsWith('Warning')).join()).toMatch(warning);
+});
