@@ -1,10 +1,16 @@
 import { type Check, isReady } from '../../src/lessons/check.ts';
+import { literalOf, must, rolledOut, same, templateOf } from '../exam-tasks/queries-common.ts';
 import { podsOf } from '../queries.ts';
+import { asserting, configuredValue } from '../troubleshooting-queries.ts';
 
 export const checks: Record<string, Check> = {
-  cooking: async (look) => {
+  cooking: asserting(async (look) => {
     const pods = await podsOf(look, 'newsletter');
     const reason = pods[0]?.status?.containerStatuses?.[0]?.state?.waiting?.reason;
-    return pods.some(isReady) || `No newsletter pod is ready${reason ? `: ${reason}` : ''}.`;
-  },
+    must(pods.some(isReady), `No newsletter pod is ready${reason ? `: ${reason}` : ''}.`);
+    const { container } = await templateOf(look, 'newsletter');
+    const host = literalOf(container, 'SMTP_HOST') ?? (await configuredValue(look, container, 'SMTP_HOST'));
+    same("The container's SMTP_HOST", host, 'mail.example.com');
+    await rolledOut(look, 'newsletter');
+  }),
 };

@@ -1,7 +1,8 @@
 // On Linux nodes, the application is judged by its responses. Hollow nodes do not run it, so its objects are judged.
 
 import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
-import type { Node, Pod, PodDisruptionBudget, Service } from '../../src/api/generated/types.ts';
+import type { Deployment, Node, Pod, PodDisruptionBudget, Service } from '../../src/api/generated/types.ts';
+import { matches } from '../../src/api/selection/requirement.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
 import { isYours } from '../../src/trace/event.ts';
 import { count, running } from '../queries.ts';
@@ -12,6 +13,7 @@ import {
   keptServing,
   podsByRole,
   request,
+  routedServices,
   usersLog,
   valuesUsedBy,
 } from './observe.ts';
@@ -21,6 +23,10 @@ const isHollow = (look: Look) => look.cluster.processes().some(({ runtime }) => 
 const isBroken = ({ spec }: Pod) => spec.containers.some(({ command }) => command?.[0] === 'sleep');
 const hasProbe = ({ spec }: Pod) => spec.containers.some((each) => each.readinessProbe ?? each.startupProbe);
 const ownerOf = ({ metadata }: Pod) => metadata.ownerReferences?.[0]?.uid;
+const isBaseImage = (image = '') =>
+  /^(docker\.io\/)?(library\/)?(python|node|php|perl|busybox|nginx)([:@]|$)/.test(image);
+const readySince = ({ status }: Pod) =>
+  Date.parse(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '');
 /** Creation timestamps are whole seconds. */
 const isNewerThan = (time: number) => (pod: Pod) => createdAt(pod) > time - 1000;
 
@@ -36,10 +42,12 @@ async function entries(look: Look, app: Pod[]): Promise<{ text: string } | strin
   return `GET /entries returns ${[...statuses].join(' or ') || 'nothing'} with the values of your Secret as X-Token.`;
 }
 
-/** Whether the entries that were last acknowledged before a time are listed. */
-async function keptEntries(look: Look, app: Pod[], before: number) {
+/** Whether the entries acknowledged in the minute before a time are listed: all that `pods` served, and at least five. */
+async function keptEntries(look: Look, app: Pod[], before: number, pods: Pod[]) {
   const posts = (await usersLog(look, before - 60_000)).filter((each) => each.method === 'POST' && each.time <= before);
-  const stored = posts.filter(({ ok }) => ok).slice(-5);
+  // the pods that they replaced can serve for a grace period
+  const since = Math.max(...pods.map(readySince)) + 30_000;
+  const stored = posts.filter(({ ok }) => ok).filter(({ time }, index, all) => time > since || index >= all.length - 5);
   if (stored.length === 0)
     return `No entry was acknowledged in the minute before. The last attempt: ${posts.at(-1)?.text ?? 'none'}`;
   const listed = await entries(look, app);
@@ -59,8 +67,11 @@ export const checks: Record<string, Check> = {
     const greetings = await valuesUsedBy(look, app, 'configmaps');
     if (greetings.length === 0) return 'The pods of the Service use no ConfigMap.';
     if (isHollow(look)) return true;
+    if (app.every(({ spec }) => spec.containers.every(({ image }) => isBaseImage(image))))
+      return 'The pods of the Service run a base image. Build an image with your code.';
     const { status, text } = await request(look, '/');
     if (status !== 200) return `GET / on port 80 of the Service returns ${status}: ${text.slice(0, 120)}`;
+    if (text.includes('\n')) return 'GET / returns more than one line.';
     // a value can be a configuration file, of which the greeting is a part
     const parts = greetings.flatMap((value) => value.split(/[\n=:"']/)).map((part) => part.trim());
     return (
@@ -78,17 +89,26 @@ export const checks: Record<string, Check> = {
       const { status } = await request(look, '/entries', token ? { 'x-token': token } : {});
       if (status !== 401) return `GET /entries without the correct token returns ${status}, not 401.`;
     }
-    return keptEntries(look, app, look.cluster.clock.now());
+    return keptEntries(look, app, look.cluster.clock.now(), [...app, ...others]);
   },
 
   published: async (look) => {
     const routes = [
       ...(await look.list('/apis/networking.k8s.io/v1/ingresses')),
       ...(await look.list('/apis/gateway.networking.k8s.io/v1/httproutes')),
+      ...(await look.list('/apis/gateway.networking.k8s.io/v1/gateways')),
     ].map((route) => JSON.stringify((route as { spec: unknown }).spec));
     if (!routes.some((spec) => spec.includes('"guestbook.example"')))
-      return 'No Ingress or HTTPRoute has the host guestbook.example.';
-    if (isHollow(look)) return true;
+      return 'No Ingress, Gateway or HTTPRoute has the host guestbook.example.';
+    if (isHollow(look)) {
+      const { app } = await podsByRole(look);
+      const selectsApp = ({ spec }: Service) =>
+        spec.selector && app.some(({ metadata }) => matches({ matchLabels: spec.selector }, metadata.labels));
+      return (
+        (await routedServices(look, 'guestbook.example')).some(selectsApp) ||
+        "No rule for http://guestbook.example/ names a port of the application's Service."
+      );
+    }
     const expected = await request(look, '/');
     let found = 'no proxy has a Service yet';
     for (const proxy of await look.list<Service>('/api/v1/services')) {
@@ -115,6 +135,9 @@ export const checks: Record<string, Check> = {
       const sets = await look.list<Pod>('/apis/apps/v1/namespaces/default/replicasets');
       const deployment = sets.filter(({ metadata }) => metadata.uid === ownerOf(pod)).map(ownerOf)[0];
       if (sets.filter((set) => ownerOf(set) === deployment).length < 2) return 'No new version was rolled out yet.';
+      const deployments = await look.list<Deployment>('/apis/apps/v1/namespaces/default/deployments');
+      if (deployments.some(({ metadata, spec }) => metadata.uid === deployment && spec.strategy?.type === 'Recreate'))
+        return 'The strategy Recreate stops all old pods before it starts new ones.';
       return hasProbe(pod) || 'The new pods received requests before they listened: they have no readiness probe.';
     }
     const responses = (await usersLog(look, began - 60_000)).filter(({ method, ok }) => method === 'GET' && ok);
@@ -171,7 +194,7 @@ export const checks: Record<string, Check> = {
     const databases = others.filter(isServing).filter(isNewerThan(kill.time));
     if (databases.length === 0) return `No database pod has become ready on another node since ${kill.component} died.`;
     if (!app.some(isServing)) return 'No pod of the application is ready.';
-    if (!isHollow(look)) return keptEntries(look, app, kill.time);
+    if (!isHollow(look)) return keptEntries(look, app, kill.time, before);
     return (
       databases.some(({ spec }) => spec.volumes?.some((volume) => volume.persistentVolumeClaim)) ||
       `${databases[0]?.metadata.name} started without the entries: it has no PersistentVolumeClaim.`

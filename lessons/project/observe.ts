@@ -1,8 +1,9 @@
 // What the project's checks observe: the application's pods, its responses, and the log of its users.
 
-import type { Pod, Service } from '../../src/api/generated/types.ts';
+import type { HTTPRoute } from '../../src/addons/gateway-api/api.ts';
+import type { Ingress, Pod, Service } from '../../src/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { count } from '../queries.ts';
+import { count, has } from '../queries.ts';
 
 export const inDefault = (resource: string): string => `/api/v1/namespaces/default/${resource}`;
 export const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? '');
@@ -50,6 +51,36 @@ export async function request(look: Look, path: string, headers: Record<string, 
     headers,
   });
   return { status: response.status, text: (await response.text()).trim() };
+}
+
+/** The Services with a port to which an Ingress or an accepted HTTPRoute sends the path / of a host. */
+export async function routedServices(look: Look, host: string): Promise<Service[]> {
+  const isRoot = (path = '/') => !/^\/\w/.test(path);
+  const ingresses = await look.list<Ingress>('/apis/networking.k8s.io/v1/namespaces/default/ingresses');
+  const routes = await look.list<HTTPRoute>('/apis/gateway.networking.k8s.io/v1/httproutes');
+  const backends = [
+    ...ingresses.flatMap(({ spec }) =>
+      (spec?.rules ?? [])
+        .filter((rule) => rule.host === host)
+        .flatMap(
+          ({ http }) => (http?.paths.find(({ path }) => isRoot(path))?.backend ?? spec?.defaultBackend)?.service ?? [],
+        )
+        .map(({ name, port }) => ({ name, port: port?.number ?? port?.name })),
+    ),
+    ...routes
+      .filter(
+        (route) =>
+          (route.spec.hostnames ?? [host]).includes(host) &&
+          route.status?.parents.some((status) => has({ status }, 'Accepted')),
+      )
+      .flatMap(({ spec }) => spec.rules.filter(({ matches }) => matches.some(({ path }) => isRoot(path.value))))
+      .flatMap(({ backendRefs = [] }) => backendRefs),
+  ];
+  return (await look.list<Service>(inDefault('services'))).filter(({ metadata, spec }) =>
+    backends.some(
+      ({ name, port }) => name === metadata.name && spec.ports?.some((each) => [each.port, each.name].includes(port)),
+    ),
+  );
 }
 
 export interface Logged {

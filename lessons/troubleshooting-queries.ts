@@ -1,0 +1,18 @@
+// Lets the troubleshooting exercises use the assertions of the exam tasks.
+
+import type { Container } from '../src/api/generated/types.ts';
+import type { Check, Look } from '../src/lessons/check.ts';
+import { all, criterion, sourceOf } from './exam-tasks/queries-common.ts';
+
+/** A check that passes unless an assertion about the namespace `default` fails. */
+export const asserting =
+  (assertions: (look: Look) => Promise<unknown>): Check =>
+  (look) =>
+    criterion(assertions)({ ...look, values: { ns: 'default' } });
+
+/** The value that an environment variable gets from a ConfigMap, if any. */
+export async function configuredValue(look: Look, container: Container, variable: string) {
+  const [, key = '', name] =
+    (await sourceOf(look, container, variable))?.match(/^the key (.+) of the ConfigMap (.+)/) ?? [];
+  return (await all(look, 'ConfigMap')).find(({ metadata }) => metadata.name === name)?.data?.[key];
+}
