@@ -8,6 +8,7 @@ import type { TaskTemplate } from '../src/lessons/exams/template.ts';
 import { simulateExam } from '../src/lessons/exams/testing/simulated.ts';
 import { createHost, scriptsOf, verifyFiles, verifyPaper, verifyScript } from '../src/lessons/exams/testing/verify.ts';
 import { messageOf } from '../src/lib/errors.ts';
+import { fetchPublic } from '../src/machine/testing/image.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from './lib/lesson-folders.ts';
 import { Tally } from './lib/tally.ts';
 import { wholeOption } from './lib/whole-option.ts';
@@ -27,9 +28,9 @@ async function onCluster(
   templates: readonly TaskTemplate[] = [],
 ): Promise<void> {
   if (!linux) return simulateExam(exam, seed, work, templates);
-  const { startLinuxCluster } = await import('../test/addons/support/linux.ts');
+  const { startLinuxCluster } = await import('../src/cli/course/linux-cluster.ts');
   const { realTime } = await import('../test/addons/support/time.ts');
-  const cluster = await startLinuxCluster(clusterFor(exam, templates));
+  const cluster = await startLinuxCluster(clusterFor(exam, templates), fetchPublic);
   await work(createHost(cluster, realTime.clock)).finally(() => cluster.stop());
 }
 

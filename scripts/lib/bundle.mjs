@@ -1,15 +1,37 @@
-// One file of plain JavaScript out of TypeScript sources, made again only when one of them has changed: Node starts it in a fraction of the time that hundreds of
-// modules take, and runs it without a loader's help.
+// Bundles TypeScript for Node, which then starts it quickly and without a loader. A bundle is cached until one of its
+// sources changes. Dynamic imports become chunks, so that a command loads only the code that it runs.
 
-import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, relative } from 'node:path';
 import { ensureGenerated, root } from './run.mjs';
 
-const folder = join(root, 'node_modules', '.cache', 'drydock');
+const cache = join(root, 'node_modules', '.cache', 'drydock');
+/** In ms. A running command may still import the chunks of an earlier bundle. */
+const chunkLifetime = 24 * 3_600_000;
 
 /** @param {string} file */
 function changedAt(file) {
   return statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+}
+
+/**
+ * @param {string} path
+ * @param {Uint8Array} content
+ */
+function writeAtomically(path, content) {
+  const temporary = `${path}.${process.pid}`;
+  writeFileSync(temporary, content);
+  renameSync(temporary, path);
 }
 
 const quickJs = 'node_modules/@jitl/quickjs-wasmfile-release-sync/dist/';
@@ -20,9 +42,7 @@ const quickJs = 'node_modules/@jitl/quickjs-wasmfile-release-sync/dist/';
  */
 export function copyQuickJs(directory) {
   const name = 'emscripten-module.wasm';
-  const temporary = join(directory, `${name}.${process.pid}`);
-  copyFileSync(join(root, quickJs, name), temporary);
-  renameSync(temporary, join(directory, name));
+  writeAtomically(join(directory, name), readFileSync(join(root, quickJs, name)));
 }
 
 /**
@@ -38,12 +58,27 @@ const rawImports = {
 };
 
 /**
+ * The shell finds its WebAssembly programs and their worker relative to its sources.
+ * @param {string} folder
+ * @returns {import('esbuild').Plugin}
+ */
+const sourceUrls = (folder) => ({
+  name: 'source-urls',
+  setup: (build) =>
+    build.onLoad({ filter: /shell.wasm.(node-thread|programs.manifest)\.ts$/ }, ({ path }) => {
+      const url = `new URL(${JSON.stringify(relative(realpathSync(folder), path))}, import.meta.url)`;
+      return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: 'ts' };
+    }),
+});
+
+/**
  * Path of the bundle of `entry` (relative to the repository), made now if it is not fresh.
  * @param {string} entry
  * @returns {Promise<string>}
  */
 export async function bundle(entry) {
   const name = entry.replace(/\W+/g, '-');
+  const folder = join(cache, name);
   const out = join(folder, `${name}.mjs`);
   const stamp = join(folder, `${name}.json`);
   try {
@@ -57,19 +92,21 @@ export async function bundle(entry) {
   if (!existsSync(join(root, 'src', 'api', 'generated', 'schema.ts'))) await ensureGenerated();
   const { build } = await import('esbuild');
   mkdirSync(folder, { recursive: true });
-  const own = `${out}.${process.pid}`;
-  const { metafile } = await build({
+  const { metafile, outputFiles } = await build({
     absWorkingDir: root,
-    entryPoints: [entry],
-    outfile: own,
+    entryPoints: { [name]: entry },
+    outdir: folder,
+    outExtension: { '.js': '.mjs' },
+    write: false,
+    splitting: true,
     bundle: true,
     platform: 'node',
     format: 'esm',
     target: 'node20',
     metafile: true,
     logLevel: 'error',
-    plugins: [rawImports],
-    external: ['bufferutil', 'utf-8-validate'],
+    plugins: [rawImports, sourceUrls(folder)],
+    external: ['bufferutil', 'utf-8-validate', 'jq-wasm'],
     // Bundled CommonJS packages ask for Node's own modules.
     banner: {
       js: "import { createRequire as drydockRequire } from 'node:module'; const require = drydockRequire(import.meta.url);",
@@ -77,7 +114,11 @@ export async function bundle(entry) {
   });
   const files = Object.keys(metafile.inputs).map((file) => file.replace(/\?raw$/, ''));
   if (files.some((file) => file.includes(quickJs))) copyQuickJs(folder);
-  renameSync(own, out);
+  // The entry point comes last, because another process may start it at any time.
+  const outputs = outputFiles.toSorted((a, b) => Number(a.path === out) - Number(b.path === out));
+  for (const { path, contents } of outputs) writeAtomically(path, contents);
+  for (const file of readdirSync(folder).map((each) => join(folder, each)))
+    if (changedAt(relative(root, file)) < Date.now() - chunkLifetime) rmSync(file, { force: true });
   const inputs = files.map((file) => [relative(root, join(root, file)), changedAt(file)]);
   writeFileSync(stamp, JSON.stringify(Object.fromEntries(inputs)));
   return out;

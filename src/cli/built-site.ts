@@ -1,13 +1,26 @@
 // Locates the built page.
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 /** The `dist` directory of the enclosing package or checkout. */
 export function builtSite(): string {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, 'dist', 'index.html'))) return join(folder, 'dist');
   throw new Error('the page is not built yet: npm run build');
+}
+
+let assets: string[] | undefined;
+
+/**
+ * Finds a file in the page's assets by its name without the hash.
+ * @public Imported by the code that scripts/lib/command.mjs rewrites.
+ */
+export function siteAsset(name: string): URL {
+  const folder = join(builtSite(), 'assets');
+  assets ??= readdirSync(folder);
+  return pathToFileURL(join(folder, assets.find((each) => each.replace(/-[\w-]{8}(?=\.\w+$)/, '') === name) ?? name));
 }
 
 export function warnIfNoNodeImage(site: string): void {

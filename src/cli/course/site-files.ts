@@ -23,6 +23,17 @@ export function readSiteFile(site: string, files: SiteFiles, path: string): Uint
   return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file) : undefined;
 }
 
+/** Responds like a static host of the site. */
+export const siteFetch =
+  (site: string, files: SiteFiles) =>
+  async (url: string): Promise<Response> => {
+    const path = url.replace(/\?.*/, '');
+    const content = readSiteFile(site, files, path);
+    if (!content) return new Response('not found', { status: 404, statusText: 'Not Found' });
+    const type = path.endsWith('.json') ? 'application/json' : 'application/octet-stream';
+    return new Response(content as Uint8Array<ArrayBuffer>, { headers: { 'content-type': type } });
+  };
+
 /** The limit of Cloudflare Pages, which is the lowest among the common static hosts. */
 export const maxFileBytes = 25 * 2 ** 20;
 

@@ -3,13 +3,10 @@
 import { type ClusterConfig, defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
-import type { ShellIo } from '../../shell/command.ts';
-import { runKubectl, runShell } from '../../shell/index.ts';
 import { type Check, isReady, lookAt } from '../check.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Commands } from '../runner/play.ts';
+import { commandsFor, terminalFor } from '../verify/commands.ts';
 import type { Scenario } from '../verify/scenarios.ts';
 import { runScenario } from '../verify/verify.ts';
 
@@ -27,37 +24,6 @@ async function nodesReady(cluster: SimulatedCluster): Promise<void> {
       if (nodes.every(isReady)) return;
     await sleep(cluster, 500);
   }
-}
-
-function commandsFor(cluster: SimulatedCluster): Commands {
-  const decoder = new TextDecoder();
-  const config = createKubeconfig();
-  const collect = async (run: (io: ShellIo) => Promise<number>, given: readonly LessonFile[]) => {
-    const files = memoryFiles(Object.fromEntries(given.map(({ name, text }) => [name, text])));
-    let stdout = '';
-    let stderr = '';
-    const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : decoder.decode(data));
-    const exitCode = await run({
-      fetch: (path, init) => cluster.fetch(path, init),
-      stdout: (data) => {
-        stdout += text(data);
-      },
-      stderr: (data) => {
-        stderr += text(data);
-      },
-      files,
-      clock: {
-        now: () => cluster.simulation.now(),
-        after: (milliseconds, callback) => cluster.simulation.after(milliseconds, callback),
-      },
-      config,
-    });
-    return { stdout, stderr, exitCode };
-  };
-  return {
-    kubectl: (args, files) => collect((io) => runKubectl(args, io), files),
-    shell: (line, files) => collect((io) => runShell(line, { ...io, cluster }), files),
-  };
 }
 
 type Work = (cluster: SimulatedCluster, commands: Commands, wait: () => Promise<void>) => Promise<void>;
@@ -123,7 +89,7 @@ export async function onSimulatedCluster(
     // until leaders are elected
     if (before) await cluster.simulation.run(5000);
     await cluster.simulation.finish(
-      work(cluster, commandsFor(cluster), () => sleep(cluster, 500)),
+      work(cluster, commandsFor(terminalFor(cluster, cluster.simulation)), () => sleep(cluster, 500)),
       longest,
     );
   } finally {

@@ -1,5 +1,5 @@
-// Runs the page's utility worker as a worker thread of Node.js. The shell runs there only from a checkout, never in the
-// packaged CLI, so esbuild is available. Modules are loaded at run time to keep them out of the page's bundle.
+// Runs the page's utility worker as a worker thread of Node.js. A checkout bundles it on first use, and
+// scripts/lib/command.mjs inlines it. Modules are loaded at run time to keep them out of the page's bundle.
 
 import type { Thread } from './protocol.ts';
 
@@ -11,13 +11,13 @@ function bundleWorker(): string {
   const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
   const { buildSync }: typeof import('esbuild') = load('esbuild');
   const entryPoints = [load.resolve('../../../workers/utility.ts')];
-  return buildSync({ entryPoints, bundle: true, write: false, banner: { js: webWorkerScope } }).outputFiles[0]!.text;
+  return buildSync({ entryPoints, bundle: true, write: false }).outputFiles[0]!.text;
 }
 
 export function startNodeThread(): Thread {
   const threads = process.getBuiltinModule('node:worker_threads');
   script ??= bundleWorker();
-  const worker = new threads.Worker(script, { eval: true, execArgv: [], env: {} });
+  const worker = new threads.Worker(webWorkerScope + script, { eval: true, execArgv: [], env: {} });
   const thread: Thread = {
     onmessage: null,
     onerror: null,

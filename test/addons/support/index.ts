@@ -14,6 +14,7 @@ import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
 import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
+import { fetchPublic } from '../../../src/machine/testing/image.ts';
 import { openTerminal } from './terminal.ts';
 import { realTime, type Time, virtualTime } from './time.ts';
 
@@ -80,8 +81,8 @@ const isSchedulable = (node: Node) =>
   isReady(node) && !node.spec?.taints?.some(({ key }) => !key.startsWith('node-role.'));
 
 async function startLinux(config: ClusterConfig, { assets }: Options) {
-  const { startLinuxCluster } = await import('./linux.ts');
-  return harness(await startLinuxCluster(config, assets), config, 'linux', realTime);
+  const { startLinuxCluster } = await import('../../../src/cli/course/linux-cluster.ts');
+  return harness(await startLinuxCluster(config, assets ?? fetchPublic), config, 'linux', realTime);
 }
 
 async function startHollow(config: ClusterConfig, { seed = 1, programs }: Options) {

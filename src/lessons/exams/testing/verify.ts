@@ -4,15 +4,12 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { shuffled } from '../../../env/random.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
-import type { ShellFiles } from '../../../files/shell-files.ts';
-import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import type { ShellIo } from '../../../shell/command.ts';
-import { runKubectl, runShell } from '../../../shell/index.ts';
 import { parseActions } from '../../format/actions.ts';
 import { LessonError } from '../../format/lesson-error.ts';
 import { warningsOf } from '../../format/warnings.ts';
 import { play } from '../../runner/play.ts';
+import { commandsFor, type Terminal, terminalFor } from '../../verify/commands.ts';
 import { faultOf, isClusterFault } from '../faults.ts';
 import { type Mark, markTask } from '../marking.ts';
 import { giveUp, markWithRepairs, type Repair } from '../repair.ts';
@@ -24,27 +21,13 @@ import type { TaskTemplate } from '../template.ts';
 const timeout = 180;
 const settleTime = 20;
 
-export function createHost(cluster: Cluster, clock: Clock): ExamHost {
-  const config = createKubeconfig();
-  const ports = new Map();
-  const collect = async (run: (io: ShellIo) => Promise<number>, files: ShellFiles) => {
-    const output = { stdout: '', stderr: '' };
-    const append = (stream: keyof typeof output) => (data: string | Uint8Array) => {
-      output[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
-    };
-    const fetch: ShellIo['fetch'] = (path, init) => cluster.fetch(path, init);
-    const streams = { stdout: append('stdout'), stderr: append('stderr') };
-    const exitCode = await run({ cluster, fetch, files, clock, config, ports, ...streams });
-    return { ...output, exitCode };
-  };
+export function createHost(cluster: Cluster, clock: Clock, io: Partial<Terminal> = {}): ExamHost {
+  const terminal = { ...terminalFor(cluster, clock), ports: new Map(), ...io };
   return {
     cluster,
     timer: clock,
     home: memoryFiles(),
-    commandsIn: (files) => ({
-      kubectl: (args) => collect((io) => runKubectl(args, io), files),
-      shell: (line) => collect((io) => runShell(line, io), files),
-    }),
+    commandsIn: (files) => commandsFor(terminal, () => files),
     rest: () => sleep(clock, 500),
     pass: (seconds) => sleep(clock, seconds * 1000),
   };

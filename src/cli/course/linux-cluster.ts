@@ -1,0 +1,68 @@
+// An in-process cluster whose nodes are v86 machines, as in the page but without a browser. It runs in real time.
+
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import { makePki } from '../../cluster/config/pki.ts';
+import { makeCredentials } from '../../cluster/config/plan.ts';
+import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { createNodeHost } from '../../cluster/in-process/node-host.ts';
+import { linuxMachine } from '../../cluster/processes/linux-node.ts';
+import { nodeProcess } from '../../cluster/processes/node.ts';
+import { outboundFetchVia } from '../../cri/v86/images/outbound-fetch.ts';
+import { sleep } from '../../env/clock.ts';
+import { dilatedClock } from '../../env/dilation/clock.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
+import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { systemRandom } from '../../env/system-random.ts';
+import { waitForNodes } from '../../lessons/runner/lifecycle.ts';
+import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import { fileServer } from '../../machine/file-server/address.ts';
+import { startFileServer } from '../../machine/file-server/server.ts';
+
+type NodeOptions = Parameters<typeof linuxMachine>[3];
+
+/**
+ * Keeps everything in memory. Nodes have no egress if `assets` is a function, such as `siteFetch`. If it is the URL of a
+ * local server, they download images and packages through it. `options` override these defaults.
+ */
+export async function startLinuxCluster(
+  config: ClusterConfig,
+  assets: NodeOptions['assets'],
+  options: Partial<NodeOptions> = {},
+): Promise<InProcessCluster> {
+  const disks = createMemoryDisks();
+  const blobs = disks.open('images');
+  const fetch = typeof assets === 'string' ? outboundFetchVia(assets, 'packages') : undefined;
+  const packages = { cache: disks.open('packages'), fetch };
+  const cluster = new InProcessCluster(
+    {
+      config,
+      credentials: makeCredentials(config, systemRandom),
+      pki: await makePki(config, wallNow()),
+      addons: true,
+    },
+    (events) => createNodeHost(events, (name) => disks.open(name)),
+  );
+  cluster.starters.node = nodeProcess(async (env, plan, node, progress, { killed }) => {
+    const machine = await linuxMachine(env, plan, node, { assets, blobs, packages, progress, ...options });
+    // There is no worker whose termination would end the emulator.
+    if (killed) onAbort(killed, () => void machine.stop());
+    return machine;
+  });
+  startFileServer(cluster.host.up(fileServer, 'node').env);
+  return cluster.startAll();
+}
+
+/** Waits until all nodes are ready, and rejects if one fails to start. Pass the result to `commandsFor` or `runShell`. */
+export async function openTerminal(cluster: InProcessCluster): Promise<Terminal> {
+  await waitForNodes({
+    cluster,
+    async rest() {
+      const failed = cluster.processes().find(({ role, state }) => role === 'node' && state === 'failed');
+      if (failed) throw new Error(`${failed.name} could not start: ${failed.message}`);
+      await sleep(dilatedClock, 250);
+    },
+  });
+  const timers = { after: dilatedClock.after.bind(dilatedClock), timerNow: () => dilatedClock.now() };
+  return terminalFor(cluster, { now: () => cluster.clock.now(), ...timers });
+}
