@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { examplePath } from './example.ts';
 import { formatPath } from './format.ts';
-import { examplePath } from './testing/example.ts';
 
 test('prints the phases, with both headers where the packet is encapsulated', () => {
   const text = formatPath(examplePath);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { examplePath } from './example.ts';
 import type { Hop } from './model.ts';
 import { awaitOutcome, type Reading } from './outcome.ts';
-import { examplePath } from './testing/example.ts';
 
 function failing(end: Partial<Hop>, load = 0): Reading {
   const hop: Hop = { phase: 'request', kind: 'pod', node: 'node-2', label: 'web', description: 'Silence.', ...end };

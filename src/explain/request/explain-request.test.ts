@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { addonStateKey } from '../../api/addon-state.ts';
 import type { Pod } from '../../api/generated/types.ts';
+import { examplePath } from '../packet-path/example.ts';
 import type { Hop } from '../packet-path/model.ts';
-import { examplePath } from '../packet-path/testing/example.ts';
 import { type Fixture, fakeCluster, object, pod, service, tcp } from '../testing/fake-cluster.ts';
 import { explainRequest } from './explain-request.ts';
 import { observedIn } from './from-pod.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ProbeResult } from '../../cri/v86/capture/protocol.ts';
-import { examplePath } from '../packet-path/testing/example.ts';
+import { examplePath } from '../packet-path/example.ts';
 import { observedIn } from './from-pod.ts';
 
 const connected: ProbeResult = { lookups: [], address: '10.96.0.5', connected: true, timedOut: false, conntrack: [] };
