@@ -109,7 +109,7 @@ export class Cloud {
     this.instances.set(instance.id, instance);
     if (requested !== undefined) this.requested.set(instance.id, requested);
     if (key) this.#keys.set(key, instance.id);
-    this.#changed(`creates ${instance.id}`);
+    this.#changed(`creates ${instance.id}${requested === undefined ? ' for another team' : ''}`);
     return instance;
   }
 }
