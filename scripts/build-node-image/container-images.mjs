@@ -5,6 +5,7 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { blobParts } from '../../src/cri/v86/images/blob-parts.ts';
 import { images, isCached, sha256, writeAtomically } from './context.mjs';
 import { buildLayer, planLayer, upstreamVersion } from './layers.mjs';
 
@@ -159,9 +160,9 @@ export class ContainerImages {
     const blobs = join(directory, 'blobs', 'sha256');
     mkdirSync(blobs, { recursive: true });
     const unused = new Set(readdirSync(blobs));
-    const store = (digest, read) => {
-      unused.delete(digest);
-      if (!existsSync(join(blobs, digest))) writeAtomically(join(blobs, digest), read());
+    const store = (name, read) => {
+      unused.delete(name);
+      if (!existsSync(join(blobs, name))) writeAtomically(join(blobs, name), read());
     };
     const document = (mediaType, value) => {
       const bytes = Buffer.from(JSON.stringify(value));
@@ -169,7 +170,9 @@ export class ContainerImages {
       return { mediaType, digest: `sha256:${sha256(bytes)}`, size: bytes.length };
     };
     const layers = [...this.#recipes.keys()].flatMap((name) => this.#layers.get(name) ?? []);
-    for (const { digest, file } of layers) store(digest, () => readFileSync(file));
+    for (const { digest, size, file } of layers)
+      for (const { name, start, end } of blobParts({ digest: `sha256:${digest}`, size }))
+        store(name, () => readFileSync(file).subarray(start, end));
 
     const [manifests, pending] = [[], []];
     for (const each of this.#images())

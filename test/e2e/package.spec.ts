@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFile
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { unzipSync } from 'fflate';
+import { blobParts } from '../../src/cri/v86/images/blob-parts.ts';
 import { programsOf } from '../assignments/programs.ts';
 import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
@@ -34,7 +35,9 @@ test('has every image of the recipes, with all of its layers', { tag: '@release'
     recipes.flatMap((name) => json('images/containers', name, 'recipe.json').images ?? []).length,
   );
   for (const { digest } of manifests)
-    for (const layer of json(blob(digest)).layers) expect(statSync(blob(layer.digest)).size).toBe(layer.size);
+    for (const layer of json(blob(digest)).layers)
+      for (const { name, start, end } of blobParts(layer))
+        expect(statSync(blob(`sha256:${name}`)).size).toBe(end - start);
 });
 
 test('gives the same starter and the same grades as the page', { tag: '@release' }, async ({ page }) => {

@@ -2,9 +2,10 @@
 // Invariants: content is verified against its digest; manifests and configs are fetched once; fetched content is cached
 // for offline use.
 
-import { bodyOf, hexOf } from '../../../lib/encoding/bytes.ts';
+import { bodyOf, concat, hexOf } from '../../../lib/encoding/bytes.ts';
 import type { FetchFile } from '../../../machine/image.ts';
 import type { BlobCache } from './blob-cache.ts';
+import { blobFolder, blobParts } from './blob-parts.ts';
 
 export interface Descriptor {
   mediaType: string;
@@ -56,6 +57,8 @@ export class BundledRegistry implements ImageSource {
   private readonly blobCache: Pick<BlobCache, 'get'> | undefined;
   private index: Promise<ImageIndex> | undefined;
   private readonly documents = new Map<string, Promise<unknown>>();
+  /** From the manifests read so far. A layer's size determines its parts. */
+  private readonly layerSizes = new Map<string, number>();
 
   constructor(fetchAsset: FetchFile, blobCache?: Pick<BlobCache, 'get'>) {
     this.fetchAsset = fetchAsset;
@@ -89,8 +92,10 @@ export class BundledRegistry implements ImageSource {
     return this.index;
   }
 
-  manifest(digest: string): Promise<Manifest> {
-    return this.document<Manifest>(digest);
+  async manifest(digest: string): Promise<Manifest> {
+    const manifest = await this.document<Manifest>(digest);
+    for (const layer of manifest.layers) this.layerSizes.set(layer.digest, layer.size);
+    return manifest;
   }
 
   config(digest: string): Promise<ImageDocument> {
@@ -110,9 +115,13 @@ export class BundledRegistry implements ImageSource {
   }
 
   private async fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
-    const response = await this.fetchAsset(`images/blobs/sha256/${digest.slice('sha256:'.length)}`);
-    if (!response.ok) throw new Error(`failed to copy: unexpected status code ${response.status} for ${digest}`);
-    return verifyDigest(await bodyOf(response, onBytes), digest);
+    const parts: Uint8Array<ArrayBuffer>[] = [];
+    for (const { name, start } of blobParts({ digest, size: this.layerSizes.get(digest) ?? 0 })) {
+      const response = await this.fetchAsset(`${blobFolder}/${name}`);
+      if (!response.ok) throw new Error(`failed to copy: unexpected status code ${response.status} for ${digest}`);
+      parts.push(await bodyOf(response, (sum) => onBytes?.(start + sum)));
+    }
+    return verifyDigest(concat(parts), digest);
   }
 
   private async fetchIndex(): Promise<ImageIndex> {
