@@ -3,17 +3,19 @@
 import { afterAll, expect, test, vi } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { drawPaper } from '../exams/task-sets.ts';
-import { lessonCatalog } from '../index.ts';
 import { readStudent, writeProgress } from '../progress/progress-file.ts';
 import { readProgress } from '../render/view.ts';
 import { readOwnLesson, readOwnTasks } from './contents.ts';
 import { parseCourse } from './format.ts';
 import { publishCourse } from './published.ts';
 
-vi.mock('../../cluster/storage/course.ts', async (original) => ({
+// Test files share their modules.
+vi.resetModules();
+vi.doMock('../../cluster/storage/course.ts', async (original) => ({
   ...(await original<object>()),
   siteCourse: { url: 'https://school.example/course/0.json', key: 'test' },
 }));
+const { lessonCatalog } = await import('../index.ts');
 
 const folder = (field: string, text = '') => ({
   'lesson.md': `---\ntitle: Own\nsummary: S\nminutes: 5\n${field}\n---\n${text}\n## Step\n- [ ] \`pod\` Run it.\n  - check: Pod/web\n`,
@@ -32,7 +34,11 @@ const published = publishCourse(course!, {
 });
 const fetch = vi.fn(async () => Response.json(published));
 vi.stubGlobal('fetch', fetch);
-afterAll(() => void vi.unstubAllGlobals());
+afterAll(() => {
+  vi.unstubAllGlobals();
+  vi.doUnmock('../../cluster/storage/course.ts');
+  vi.resetModules();
+});
 
 test('reports a failed download, and tries again', async () => {
   fetch.mockResolvedValueOnce(new Response('', { status: 404 })).mockResolvedValueOnce(new Response('<html>'));

@@ -124,6 +124,10 @@
     margin-top: 24px;
   }
 
+  section[hidden] {
+    display: none;
+  }
+
   h3,
   h4,
   strong {
