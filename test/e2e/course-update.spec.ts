@@ -1,0 +1,121 @@
+// A teacher publishes a second week on a static host that lets browsers cache every file, as GitHub Pages does.
+
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Page } from '@playwright/test';
+import { type Server, serve } from 'srvx';
+import { staticMiddleware } from 'srvx/static';
+import { patiently as expect, ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
+import { fullBrowser } from './options.ts';
+
+// A narrow window gets hollow nodes.
+test.use({ ...fullBrowser, viewport: { width: 800, height: 900 } });
+test.setTimeout(600_000);
+
+const installation = process.env['E2E_PACKAGE'];
+const command = installation ? join(installation, 'user/node_modules/.bin/drydock') : resolve('scripts/drydock.mjs');
+const title = 'R&D </title> $& Cloud';
+let root: string;
+let server: Server;
+let base: string;
+
+const drydock = (...args: string[]) => execFileSync(process.execPath, [command, ...args], { cwd: root });
+
+function publishWeek(week: number, lesson: string): void {
+  appendFileSync(join(root, 'course/course.yaml'), `- {title: Week ${week}, lessons: [${lesson}]}\n`);
+  writeFileSync(join(root, 'course/shop/Chart.yaml'), `apiVersion: v2\nname: shop\nversion: ${week}.0.0\n`);
+  drydock('export', 'www/cloud', '--course=course', '--offline');
+}
+
+test.beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'drydock-course-'));
+  drydock('init', 'course');
+  mkdirSync(join(root, 'course/shop'));
+  writeFileSync(join(root, 'course/course.yaml'), `title: "${title}"\ncharts: [./shop]\nsections:\n`);
+  publishWeek(1, './campus-web');
+  const files = staticMiddleware({ dir: join(root, 'www'), compress: false });
+  server = await serve({
+    hostname: '127.0.0.1',
+    port: 0,
+    silent: true,
+    gracefulShutdown: false,
+    async fetch(request) {
+      const response = await files(request, () => new Response('Not found', { status: 404 }));
+      // Only a course's JSON is left to the server and the service worker, so that the tests depend on them.
+      response.headers.set('cache-control', /\/course\/\w+\.json/.test(request.url) ? 'no-store' : 'max-age=3600');
+      return response;
+    },
+  }).ready();
+  base = new URL('cloud/', server.url).href;
+});
+test.afterEach(async () => {
+  await server?.close(true).catch(() => {});
+  rmSync(root, { recursive: true });
+});
+
+/** Unlike a reload, this lets the browser use its HTTP cache. */
+async function visit(page: Page, hash: string): Promise<void> {
+  await page.goto('about:blank');
+  await page.goto(base + hash);
+  await waitFor(page, 'get nodes', (stdout) => /\sReady\s/.test(stdout));
+}
+
+const week = (page: Page, number: number) => page.getByRole('heading', { name: `Week ${number}` });
+const chart = async (page: Page) =>
+  (await page.evaluate(() => window.drydock.shell('helm show chart course/shop'))).stdout;
+
+/** The number of completely cached releases, or 0 while one is being installed. */
+const cachedReleases = (page: Page) =>
+  page.evaluate(async () => {
+    const { active, installing, waiting } = (await navigator.serviceWorker.getRegistration()) ?? {};
+    const names = (await caches.keys()).filter((name) => name.startsWith('drydock page '));
+    return active?.state === 'activated' && !installing && !waiting ? names.length : 0;
+  });
+
+test('week 2 reaches a student who has the site cached, keeps their progress and works offline', {
+  tag: '@release',
+}, async ({ page }) => {
+  await visit(page, '#lesson/course.campus-web');
+  expect(await page.title()).toContain(title);
+  await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('Apply the manifest');
+  await expect.poll(() => page.evaluate(() => window.drydock.files.read('campus-web.yaml'))).toBeTruthy();
+  await ok(page, 'apply -f campus-web.yaml');
+  await waitFor(page, 'get deployment campus-web', (stdout) => stdout.includes('1/1'));
+  expect(await chart(page)).toContain('version: 1.0.0');
+  await expect.poll(() => cachedReleases(page)).toBe(1);
+  await page.goto(`${base}#lessons`);
+  const card = page.getByRole('button', { name: /^1\. Scaling the campus website/ });
+  await expect(card).toContainText('1 of 2 tasks');
+
+  publishWeek(2, 'probes');
+  await visit(page, '#lessons');
+  await expect(week(page, 2)).toBeVisible();
+  await expect.poll(() => cachedReleases(page)).toBe(2);
+
+  await server.close(true);
+  await (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');
+  await visit(page, '#lessons');
+  await expect(week(page, 2)).toBeVisible();
+  await expect(card).toContainText('1 of 2 tasks');
+  await ok(page, 'get deployment campus-web');
+  expect(await chart(page)).toContain('version: 2.0.0');
+});
+
+test.describe('without a service worker', () => {
+  test.use({ serviceWorkers: 'block' });
+
+  test('an open tab and a stale index.html keep week 1 until a reload', { tag: '@release' }, async ({ page }) => {
+    await visit(page, '');
+    expect(await chart(page)).toContain('version: 1.0.0');
+    publishWeek(2, 'probes');
+    expect(await chart(page)).toContain('name: shop');
+    await visit(page, '#lessons');
+    await expect(week(page, 1)).toBeVisible();
+    await expect(week(page, 2)).toBeHidden();
+    await page.reload();
+    await expect(week(page, 2)).toBeVisible();
+  });
+});
