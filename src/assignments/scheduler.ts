@@ -16,7 +16,7 @@ import {
 import { type Case, Driver } from './scheduling/driver.ts';
 import { backlog, exactFit, nodeChanges, selectorsAndTaints } from './scheduling/filter-cases.ts';
 import { reservationCases } from './scheduling/reservation-cases.ts';
-import { gpuWaves, plainWaves, podCount, waveWithLostResponses } from './scheduling/waves.ts';
+import { gpuWaves, plainWaves, podCount, waveWith } from './scheduling/waves.ts';
 
 interface Plan {
   nodes: number;
@@ -86,7 +86,7 @@ export const scheduler: Assignment = {
     stage('caching', 'Score caching', scarce),
     stage('errors', 'Errors and stale caches', {
       ...scarce,
-      large: [gpuWaves, ...scarce.large, waveWithLostResponses],
+      large: [...scarce.large, waveWith('lost responses'), waveWith('crashes')],
       small: reservationCases,
       faults: ['failed requests', 'lost responses', 'slow responses', 'crashes', 'stale caches'],
     }),

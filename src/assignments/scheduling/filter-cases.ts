@@ -71,9 +71,10 @@ export const backlog: Case = async (driver) => {
   const { world, cell } = driver;
   const large = { cpu: 3000, memory: 6144 };
   for (const node of cell.machines.values()) cell.update(node, large);
-  await cell.createPod('running', large);
-  await driver.bind('running', driver.node({}));
-  forbidRebinding(world, 'running');
+  // Its name sorts first, so the program sees it while other nodes still have room.
+  await cell.createPod('db', large);
+  await driver.bind('db', driver.node({}));
+  forbidRebinding(world, 'db');
   for (let i = 1; i <= cell.machines.size; i++) await cell.createPod(`pod-${i}`, large);
   await driver.round();
 };

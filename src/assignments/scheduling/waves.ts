@@ -57,11 +57,13 @@ export const gpuWaves: Case = async (driver) => {
   }, 'random');
 };
 
-/** A program that avoids a node after a lost response spreads this wave. */
-export const waveWithLostResponses: Case = async (driver) => {
-  await driver.round(async () => {
-    await createWave(driver, workload.slice(0, firstWave));
-    await driver.untilScheduled();
-  }, [{ kind: 'lost responses', at: /binding/, times: 10 }]);
-  checkPacking(driver.world, driver.cell);
-};
+/** A program spreads this wave if it avoids a node after a lost response, or forgets the nodes in use in a crash. */
+export const waveWith =
+  (kind: 'lost responses' | 'crashes'): Case =>
+  async (driver) => {
+    await driver.round(async () => {
+      await createWave(driver, workload.slice(0, firstWave));
+      await driver.untilScheduled();
+    }, [{ kind, at: /binding/, times: 10 }]);
+    checkPacking(driver.world, driver.cell);
+  };
