@@ -1,5 +1,7 @@
 // Reports background downloads to the UI from any thread, including the service worker and a blocked emulator.
 
+import { siteUrl } from '../lib/manual.ts';
+
 /** The fractions of the page's files and of the node image that are cached for offline use. */
 export interface CacheProgress {
   page?: number;
@@ -12,17 +14,21 @@ export interface CacheProgress {
  */
 type DownloadStatus = CacheProgress | { registry: string } | 'failed' | 'blocked' | 'unblocked';
 
-const channelName = 'drydock/downloads';
+/** Each site at an origin has its own channel. */
+function openChannel(): BroadcastChannel {
+  const site = (globalThis as { registration?: { scope: string } }).registration?.scope ?? siteUrl();
+  return new BroadcastChannel(`drydock/downloads ${site && new URL('./', site)}`);
+}
 
 export function reportDownload(status: DownloadStatus): void {
-  const channel = new BroadcastChannel(channelName);
+  const channel = openChannel();
   channel.postMessage(status);
   channel.close();
 }
 
 /** Returns a function that unsubscribes. */
 export function watchDownloads(listener: (status: DownloadStatus) => void): () => void {
-  const channel = new BroadcastChannel(channelName);
+  const channel = openChannel();
   channel.onmessage = ({ data }) => listener(data);
   return () => channel.close();
 }

@@ -3,7 +3,8 @@
 /** A page of docs/, with an optional anchor. */
 export type ManualSection = `${string}.md` | `${string}.md#${string}`;
 
-function siteUrl(): string | undefined {
+/** A base for URLs within this site. Undefined outside a browser. */
+export function siteUrl(): string | undefined {
   if (typeof document !== 'undefined') return document.baseURI;
   if (typeof location === 'undefined') return undefined;
   // A worker's script is in the site's assets/, except on the dev server, which serves the site at its root.

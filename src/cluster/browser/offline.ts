@@ -8,6 +8,7 @@ import { checksum } from '../../lib/encoding/checksum.ts';
 import { fileOf, type NodeImageManifest } from '../../machine/image.ts';
 import { backgroundDelayMs } from '../../machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
+import { ownSiteKey } from '../storage/course.ts';
 
 /** A process that never finishes starting must not prevent offline use. */
 const maxStartSeconds = 300;
@@ -29,7 +30,7 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
     if (registration.active) await registration.update();
     const installed = isInstalled(registration);
     await nodeImage;
-    if (nodeImage) await keepNodeImage(base, installed).catch(freeSpace);
+    if (nodeImage) await keepNodeImage(base, installed).catch((error) => freeSpace(base, error));
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
   }
@@ -40,16 +41,32 @@ async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<b
   return installing?.state !== 'redundant';
 }
 
-const nodes = 'drydock nodes';
+/**
+ * Plain sites share a cache, in which earlier releases also delete the files of other sites, so a course has its own.
+ * `former` has this site's files if it has replaced one of the other kind.
+ */
+function cacheNames(base: string): { own: string; former: string } {
+  const [plain, course] = ['drydock nodes', `drydock nodes ${base}`];
+  return ownSiteKey ? { own: course, former: plain } : { own: plain, former: course };
+}
+
+/** Deletes this site's files, which are directly in node/ and images/. Deeper ones belong to a site below it. */
+async function evict(name: string, base: string, except: string[] = []): Promise<void> {
+  if (!(await caches.has(name))) return;
+  const cache = await caches.open(name);
+  for (const { url } of await cache.keys())
+    if (new URL('../', url).href === base && !except.includes(url)) await cache.delete(url);
+}
 
 /** Drops a partial cache when storage is full: the cluster's disks need the space. */
-async function freeSpace(error: unknown): Promise<void> {
+async function freeSpace(base: string, error: unknown): Promise<void> {
   reportDownload('failed');
-  if ((error as Error).name === 'QuotaExceededError') await caches.delete(nodes);
+  if ((error as Error).name === 'QuotaExceededError') await evict(cacheNames(base).own, base);
 }
 
 async function keepNodeImage(base: string, installed: Promise<boolean>): Promise<void> {
-  const cache = await caches.open(nodes);
+  const { own, former } = cacheNames(base);
+  const cache = await caches.open(own);
   const address = (path: string) => new URL(path, base).href;
   const [manifest, index] = ['node/manifest.json', 'images/index.json'].map(address) as [string, string];
   const described = await fetch(manifest);
@@ -75,7 +92,6 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
   if (!(await installed)) return;
   await cache.put(manifest, described);
   await cache.add(index);
-  // another copy of the site at this origin keeps its own here
-  for (const { url } of await cache.keys())
-    if (url.startsWith(base) && ![manifest, index, ...wanted].includes(url)) await cache.delete(url);
+  await evict(own, base, [manifest, index, ...wanted]);
+  await evict(former, base);
 }

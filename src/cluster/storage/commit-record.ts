@@ -5,11 +5,14 @@
 
 import { deleteIndexedDbDisks, openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { sitePrefix } from './course.ts';
 import { findSandbox, type Sandbox, scopedKey, unlistedIds, writeEntry } from './list.ts';
 import { dataOf } from './names.ts';
 import { inlineSettings, type Settings } from './settings.ts';
+import { siteStorage } from './site-storage.ts';
 
-const recordDiskOf = (id: string) => `${dataOf(id)}commit`;
+/** The prefix keeps other sites, of any release, from recovering the sandbox as their own. */
+const recordDiskOf = (id: string) => `${sitePrefix}${dataOf(id)}commit`;
 const blob = 'record';
 
 export function writeCommitRecord(sandbox: Sandbox): Promise<void> {
@@ -22,7 +25,7 @@ export const deleteCommitRecord = (id: string): Promise<void> => deleteIndexedDb
 /** The sandboxes that are marked as unlisted, or that have a record but no entry. */
 export async function leftoverIds(): Promise<string[]> {
   const lost = (await indexedDB.databases()).flatMap(({ name = '' }) => {
-    const id = name.split('/')[1] ?? '';
+    const id = name.split('/').at(-2) ?? '';
     return name === recordDiskOf(id) && !findSandbox(id) ? [id] : [];
   });
   return [...new Set([...unlistedIds(), ...lost])];
@@ -38,6 +41,6 @@ export async function relist(id: string): Promise<void> {
     ? JSON.parse(new TextDecoder().decode(bytes))
     : { sandbox: { id, title: 'Recovered sandbox', isolated: true }, settings: {} };
   for (const [key, value] of Object.entries({ ...settings, ...inlineSettings(id) }))
-    localStorage.setItem(scopedKey(key, id), value);
+    siteStorage.setItem(scopedKey(key, id), value);
   writeEntry(sandbox);
 }

@@ -14,6 +14,7 @@ import { currentSandbox, findSandbox, removeEntry, requireSandbox, scopedKey, un
 import { filesDatabaseOf, firstId, volumeSetKey } from './names.ts';
 import { otherVolumes, readSetAside } from './set-aside.ts';
 import { settingKeys } from './settings.ts';
+import { siteStorage } from './site-storage.ts';
 import { databasesOf } from './stores.ts';
 
 /** Rejects if another tab has it open. After deleting the current sandbox, load another with `switchSandbox`. */
@@ -45,7 +46,7 @@ export async function erase(id: string): Promise<void> {
   const isUnreadable = aside === 'unreadable';
   const spared = isUnreadable ? await otherVolumes() : aside ? [aside.volumes] : [];
   for (const key of settingKeys(id))
-    if (!isUnreadable || key !== volumeSetKey) localStorage.removeItem(scopedKey(key, id));
+    if (!isUnreadable || key !== volumeSetKey) siteStorage.removeItem(scopedKey(key, id));
   await deleteFileTree(filesDatabaseOf(id));
   for (const prefix of databasesOf(id)) await deleteIndexedDbDisks(prefix, spared);
 }

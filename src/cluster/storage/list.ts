@@ -1,4 +1,4 @@
-// The list of sandboxes in this browser, and the one that this tab shows. Switching is a navigation.
+// The list of this site's sandboxes, and the one that this tab shows. Switching is a navigation.
 // docs/compatibility.md describes the storage layout.
 //
 // Invariant: one write of one localStorage key lists or unlists a sandbox.
@@ -8,8 +8,10 @@ import { randomHex } from '../../env/random.ts';
 import { realNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { attempt } from '../../lib/errors.ts';
+import { siteKey, sitePrefix } from './course.ts';
 import { firstId, idPrefix } from './names.ts';
 import { isPresetSlot, presets } from './presets.ts';
+import { allNames, keyOfName, siteStorage } from './site-storage.ts';
 import { isSandboxKey, settingPrefix } from './stores.ts';
 
 export interface Sandbox {
@@ -40,13 +42,13 @@ export const entryPrefix = 'drydock-clusters/';
 const unlisted = 'null';
 const pointerKey = 'drydock-sandbox';
 
-const read = (key: string) => attempt(() => localStorage.getItem(key)) ?? undefined;
+const read = (key: string) => attempt(() => siteStorage.getItem(key)) ?? undefined;
 
-/** The localStorage keys that begin with `prefix`. */
+/** This site's localStorage keys that begin with `prefix`. */
 export const keysUnder = (prefix: string): string[] =>
-  Array.from({ length: attempt(() => localStorage.length) ?? 0 }, (_, i) => localStorage.key(i) ?? '').filter((key) =>
-    key.startsWith(prefix),
-  );
+  allNames()
+    .map((name) => keyOfName(name, prefix))
+    .filter(Boolean);
 
 const entryNames = () => keysUnder(entryPrefix).map((key) => key.slice(entryPrefix.length));
 const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
@@ -64,7 +66,7 @@ function readEntry(key: string): Sandbox | undefined {
 export const listEvents = new EventTarget();
 
 function setEntry(id: string, value: string): void {
-  localStorage.setItem(entryPrefix + id, value);
+  siteStorage.setItem(entryPrefix + id, value);
   listEvents.dispatchEvent(new Event('change'));
 }
 
@@ -81,7 +83,7 @@ export const unlistedIds = (): string[] => entryNames().filter((id) => read(entr
 /** The last step of collecting an unlisted sandbox. */
 export function removeEntry(id: string): void {
   for (const key of [...entryNames().filter((slot) => readEntry(slot)?.id === id), id])
-    localStorage.removeItem(entryPrefix + key);
+    siteStorage.removeItem(entryPrefix + key);
 }
 
 /** Most recently opened first. Includes those of format 1, which have no entry of their own. */
@@ -90,8 +92,8 @@ export function listSandboxes(): Sandbox[] {
     const entry = readEntry(key);
     return entry && (entry.id === key || !hasEntry(entry.id)) ? [entry] : [];
   });
-  const hasFirst = () => keysUnder(settingPrefix).some((key) => /^drydock\/(file|config|seed|election)/.test(key));
-  if (!hasEntry(firstId) && hasFirst()) all.push(defaults(firstId));
+  const hasSetting = (name: string) => keysUnder(scopedKey(settingPrefix + name, initialId)).length > 0;
+  if (!hasEntry(initialId) && ['file', 'config', 'seed', 'election'].some(hasSetting)) all.push(defaults(initialId));
   return all.sort((a, b) => b.opened - a.opened);
 }
 
@@ -118,13 +120,22 @@ export function keepSandbox(id: string): void {
 
 export const newSandboxId = (): string => idPrefix + randomHex(systemRandom, 12);
 
+/** FNV-1a with 64 bits, in hexadecimal. */
+const hashOf = (text: string) =>
+  [...text]
+    .reduce((hash, c) => BigInt.asUintN(64, (hash ^ BigInt(c.charCodeAt(0))) * 0x100000001b3n), 0xcbf29ce484222325n)
+    .toString(16);
+
+/** Not random, so that a site finds its first sandbox again if the entry is lost or cannot be stored. */
+const initialId = siteKey ? idPrefix + hashOf(siteKey) : firstId;
+
 /** In sessionStorage: the sandbox that ?cluster=`name` means in this tab. */
-const tabKey = (name: string) => `${pointerKey}/${name}`;
+const tabKey = (name: string) => `${sitePrefix}${pointerKey}/${name}`;
 const ofTab = (name: string) => findSandbox(attempt(() => sessionStorage.getItem(tabKey(name))) ?? '');
 
 /** What the URL without ?cluster= shows: never an isolated sandbox. Undefined if it would start a new one. */
 export const homeSandbox = (): Sandbox | undefined =>
-  [ofTab(''), findSandbox(read(pointerKey) ?? firstId), ...listSandboxes()].find((each) => each && !each.isolated);
+  [ofTab(''), findSandbox(read(pointerKey) ?? initialId), ...listSandboxes()].find((each) => each && !each.isolated);
 
 const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
@@ -146,7 +157,8 @@ function findRequested(): Sandbox | undefined {
 
 const named = requested ? (ofTab(requested) ?? findRequested()) : undefined;
 
-export const currentSandbox: Sandbox = named ?? homeSandbox() ?? defaults(hasEntry(firstId) ? newSandboxId() : firstId);
+export const currentSandbox: Sandbox =
+  named ?? homeSandbox() ?? defaults(hasEntry(initialId) ? newSandboxId() : initialId);
 
 /** The value of ?cluster= if the page cannot open it, or ''. */
 export const missingSandbox: string = named || fragment ? '' : requested;
@@ -164,8 +176,9 @@ export function markOpened(): void {
 }
 
 /** Where a sandbox stores a "drydock/..." setting. */
-export const scopedKey = (key: string, id = currentSandbox.id): string =>
-  id !== firstId && isSandboxKey(key) ? `${id}/${key}` : key;
+export function scopedKey(key: string, id = currentSandbox.id): string {
+  return id !== firstId && isSandboxKey(key) ? `${id}/${key}` : key;
+}
 
 /** The inverse of `scopedKey`. Undefined for a key of another sandbox. */
 export function unscopedKey(stored: string, id = currentSandbox.id): string | undefined {
@@ -186,7 +199,7 @@ export function sandboxUrl(idOrSlot: string | undefined, hash = ''): string {
 export function selectSandbox(idOrSlot: string, hash = ''): string {
   const { id, slot, isolated } = findSandbox(idOrSlot) ?? requireSandbox(idOrSlot);
   const name = isolated ? (slot ?? id) : '';
-  if (!isolated) attempt(() => localStorage.setItem(pointerKey, id));
+  if (!isolated) attempt(() => siteStorage.setItem(pointerKey, id));
   attempt(() => sessionStorage.setItem(tabKey(name), id));
   return sandboxUrl(ofTab(name)?.id === id ? name : id, hash);
 }

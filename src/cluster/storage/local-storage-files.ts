@@ -9,12 +9,13 @@ import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
 import { addNamedFiles, binaryPrefix, filesInSettings, textPrefix } from './legacy-files.ts';
 import { keysUnder, scopedKey, unscopedKey } from './list.ts';
+import { siteStorage } from './site-storage.ts';
 
 /** The settings that hold a sandbox's files, by unscoped key. */
 export function fileSettings(id: string): Record<string, string> {
   const settings: Record<string, string> = {};
   for (const key of [textPrefix, binaryPrefix].flatMap((prefix) => keysUnder(scopedKey(prefix, id)))) {
-    const value = localStorage.getItem(key);
+    const value = siteStorage.getItem(key);
     if (value !== null) settings[unscopedKey(key, id)!] = value;
   }
   return settings;
@@ -25,9 +26,9 @@ function store(id: string, name: string, content: Uint8Array | undefined): void 
   const textKey = scopedKey(textPrefix + name, id);
   const binaryKey = scopedKey(binaryPrefix + name, id);
   const set = (key: string, value: string | null) =>
-    value === null ? localStorage.removeItem(key) : localStorage.setItem(key, value);
+    value === null ? siteStorage.removeItem(key) : siteStorage.setItem(key, value);
   const text = new TextDecoder().decode(content);
-  const previous = localStorage.getItem(textKey);
+  const previous = siteStorage.getItem(textKey);
   set(textKey, content ? JSON.stringify(text) : null);
   try {
     set(binaryKey, content && !sameBytes(toBytes(text), content) ? JSON.stringify(base64OfBytes(content)) : null);

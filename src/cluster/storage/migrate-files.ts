@@ -11,6 +11,7 @@ import { addNamedFiles, binaryPrefix, filesInSettings, textPrefix } from './lega
 import { scopedKey } from './list.ts';
 import { fileSettings } from './local-storage-files.ts';
 import { filesDatabaseOf } from './names.ts';
+import { siteStorage } from './site-storage.ts';
 
 async function withStoredTree<T>(id: string, work: (tree: FileTree) => Promise<T>): Promise<T> {
   const tree = await openFileTree(filesDatabaseOf(id));
@@ -24,12 +25,12 @@ function removeMigrated(id: string, settings: Record<string, string>): void {
   for (const name of new Set(names)) {
     // The text goes first: without its bytes, it would be migrated again as a different file.
     const keys = [textPrefix + name, binaryPrefix + name];
-    if (keys.every((key) => localStorage.getItem(scopedKey(key, id)) === (settings[key] ?? null)))
-      for (const key of keys) localStorage.removeItem(scopedKey(key, id));
+    if (keys.every((key) => siteStorage.getItem(scopedKey(key, id)) === (settings[key] ?? null)))
+      for (const key of keys) siteStorage.removeItem(scopedKey(key, id));
   }
   // Without this key, an earlier release would create its sample files again.
   const order = scopedKey('drydock/files', id);
-  if (localStorage.getItem(order) === null) localStorage.setItem(order, '[]');
+  if (siteStorage.getItem(order) === null) siteStorage.setItem(order, '[]');
 }
 
 /**

@@ -17,6 +17,7 @@ import { copyData, type ExportedData, exportVolumes, importData, sizeOfInherited
 import { type SandboxContent, sizeOfData } from './sandbox-file.ts';
 import { entriesOf } from './sandbox-files.ts';
 import { readSetAside } from './set-aside.ts';
+import { siteStorage } from './site-storage.ts';
 import { checkSpace, rethrowNoSpace } from './space.ts';
 
 /** Holds the digest of the last file that was migrated, and the time. */
@@ -35,7 +36,7 @@ async function migrate(): Promise<void> {
   if (!aside) return;
   const { bytes, content } = aside;
   const source = await digestOf(bytes);
-  const [migrated, time] = localStorage.getItem(migratedKey)?.split(' ') ?? [];
+  const [migrated, time] = siteStorage.getItem(migratedKey)?.split(' ') ?? [];
   if (migrated === source) {
     if (realNow() - Number(time) < retention) return;
     return running.has(firstId) ? deleteOldCopy(bytes) : ifIdle(firstId, () => deleteOldCopy(bytes));
@@ -56,7 +57,7 @@ async function migrate(): Promise<void> {
   await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
   if (first) writeEntry({ ...first, previous: id });
-  localStorage.setItem(migratedKey, `${source} ${realNow()}`);
+  siteStorage.setItem(migratedKey, `${source} ${realNow()}`);
 }
 
 async function matches(sandbox: Sandbox, original: SandboxContent, volumes: ExportedData): Promise<boolean> {
@@ -84,7 +85,7 @@ async function matches(sandbox: Sandbox, original: SandboxContent, volumes: Expo
 async function deleteOldCopy(migrated: Uint8Array): Promise<void> {
   const aside = await readSetAside();
   if (!aside || !sameBytes(aside.bytes, migrated)) return;
-  const inUse = findSandbox(firstId) && volumesOf(firstId, localStorage.getItem(volumeSetKey));
+  const inUse = findSandbox(firstId) && volumesOf(firstId, siteStorage.getItem(volumeSetKey));
   if (aside.volumes !== inUse) await deleteIndexedDbDisks(aside.volumes);
   await aside.remove();
 }

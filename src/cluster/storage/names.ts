@@ -1,6 +1,6 @@
 // The names of a sandbox's IndexedDB databases. Workers import this too.
 
-/** The ID of a browser's first sandbox, whose settings and images have no prefix. */
+/** The ID of a plain site's first sandbox, whose settings and images have no prefix. */
 export const firstId = 'drydock';
 export const idPrefix = 'sandbox-';
 

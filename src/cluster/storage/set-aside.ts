@@ -2,11 +2,14 @@
 // first sandbox.
 
 import { hasDatabase, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { siteKey } from './course.ts';
 import { asideDisk, diskOf, firstId, volumeSetKey, volumesOf } from './names.ts';
 import { unpackSandbox } from './sandbox-file.ts';
+import { siteStorage } from './site-storage.ts';
 
 export async function readSetAside() {
-  if (!(await hasDatabase(asideDisk))) return undefined;
+  // Only plain sites had that format.
+  if (siteKey || !(await hasDatabase(asideDisk))) return undefined;
   const disk = openIndexedDbDisk(asideDisk);
   const bytes = (await disk.get('sandbox')) as Uint8Array<ArrayBuffer> | undefined;
   if (!bytes) return undefined;
@@ -18,7 +21,7 @@ export async function readSetAside() {
 
 /** The first sandbox's volume databases that are not its own. One of these sets belongs to the set-aside sandbox. */
 export async function otherVolumes(): Promise<string[]> {
-  const own = volumesOf(firstId, localStorage.getItem(volumeSetKey));
+  const own = volumesOf(firstId, siteStorage.getItem(volumeSetKey));
   const names = (await indexedDB.databases()).map(({ name = '' }) => name);
   return names.filter((name) => name.startsWith(diskOf(firstId, 'disks')) && !name.startsWith(own));
 }

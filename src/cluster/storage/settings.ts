@@ -3,6 +3,7 @@
 
 import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
 import { dataOf } from './names.ts';
+import { siteStorage } from './site-storage.ts';
 import { isSandboxKey, storeOfSetting } from './stores.ts';
 
 export type Settings = Record<string, string>;
@@ -22,7 +23,7 @@ export const settingKeys = (id: string): string[] =>
 
 /** The values in localStorage, including placeholders. */
 export const inlineSettings = (id: string): Settings =>
-  Object.fromEntries(settingKeys(id).map((key) => [key, localStorage.getItem(scopedKey(key, id)) ?? '']));
+  Object.fromEntries(settingKeys(id).map((key) => [key, siteStorage.getItem(scopedKey(key, id)) ?? '']));
 
 /** Leaves out an archived value that the browser has lost, and passes its key to `onLost`. */
 export async function settingsOf(id: string, onLost?: (key: string) => void): Promise<Settings> {
@@ -49,7 +50,7 @@ export async function loadSettings(): Promise<void> {
 /** A setting of the current sandbox or the learner. Null if it is missing or storage is blocked. */
 export function readSetting(key: string): string | null {
   try {
-    const value = localStorage.getItem(scopedKey(key));
+    const value = siteStorage.getItem(scopedKey(key));
     return value === placeholder ? (loaded[key] ?? null) : value;
   } catch {
     return null;
@@ -59,7 +60,7 @@ export function readSetting(key: string): string | null {
 /** Returns false if storage is blocked or full. */
 export function writeSetting(key: string, value: string): boolean {
   try {
-    localStorage.setItem(scopedKey(key), value);
+    siteStorage.setItem(scopedKey(key), value);
     return true;
   } catch {
     return false;
@@ -72,7 +73,7 @@ export async function storeSettings(id: string, settings: Settings): Promise<voi
   for (const [key, value] of Object.entries(settings)) {
     const isLarge = value.length > maxInlineLength;
     if (isLarge) await archive.put(key, new TextEncoder().encode(value));
-    localStorage.setItem(scopedKey(key, id), isLarge ? placeholder : value);
+    siteStorage.setItem(scopedKey(key, id), isLarge ? placeholder : value);
   }
 }
 

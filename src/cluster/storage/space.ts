@@ -9,6 +9,7 @@ import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { scopedKey } from './list.ts';
 import { filesDatabaseOf } from './names.ts';
 import { settingKeys } from './settings.ts';
+import { siteStorage } from './site-storage.ts';
 import { databasesOf } from './stores.ts';
 
 export class NoSpaceError extends Error {
@@ -42,7 +43,7 @@ export async function checkSpace(needed: number): Promise<void> {
 
 /** Approximate bytes, before the browser's compression and without etcd's journals. */
 export async function sizeOfSandbox(id: string): Promise<number> {
-  let size = sizeOf(settingKeys(id).map((key) => localStorage.getItem(scopedKey(key, id))));
+  let size = sizeOf(settingKeys(id).map((key) => siteStorage.getItem(scopedKey(key, id))));
   for (const { name = '' } of await indexedDB.databases())
     if (databasesOf(id).some((prefix) => name.startsWith(prefix)))
       size += await (name === filesDatabaseOf(id) ? sizeOfFileTree : sizeOfDatabase)(name);

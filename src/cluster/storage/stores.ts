@@ -1,6 +1,7 @@
 // Everything that Drydock stores in a browser. This list decides what is scoped to a sandbox, what a sandbox file and
-// a backup carry, and what deleting a sandbox erases.
+// a backup carry, and what deleting a sandbox erases. A course's names may also have its prefix (course.ts).
 
+import { coursePrefix } from './course.ts';
 import { asideDisk, dataOf, diskOf, filesDatabaseOf, firstId, imageDiskOf, packageDisk } from './names.ts';
 
 type Area = 'localStorage' | 'sessionStorage' | 'indexedDB' | 'opfs' | 'caches';
@@ -47,6 +48,7 @@ const stores: Store[] = [
   { owner: 'browser', ...settings('bridge window board docker/cluster') },
   { owner: 'browser', ...named('localStorage', ['drydock-sandbox', 'drydock-migrated'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
+  { owner: 'browser', ...named('sessionStorage', ['drydock-other-site']) },
   // migrate.ts turns it into a sandbox.
   { owner: 'browser', ...named('indexedDB', [asideDisk]) },
 
@@ -83,7 +85,8 @@ const covers = (listed: string, name: string) =>
   name.startsWith(listed) && (listed.endsWith('/') || /^([/ ]|$)/.test(name.slice(listed.length)));
 
 /** The entry for a key, database, path or cache, as the browser names it. */
-export function findStore(area: Area, name: string): Store | undefined {
+export function findStore(area: Area, stored: string): Store | undefined {
+  const name = stored.replace(coursePrefix, '');
   const id = /^(?:damaged\/)?drydock(?:-data)?\/([^/]+)/.exec(name)?.[1] ?? firstId;
   const unscoped = name.replace(/^(sandbox|separate)-[^/]+\/(?=drydock\/)/, '');
   return stores.find(

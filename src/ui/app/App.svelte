@@ -1,7 +1,7 @@
 <!-- The page: top bar, banners, panes and global keyboard shortcuts. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { siteCourse } from '../../cluster/storage/course.ts';
+  import { showsOtherSite, siteCourse } from '../../cluster/storage/course.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import { preserveFocus } from '../common/preserve-focus.ts';
@@ -69,6 +69,7 @@
     {#if currentSandbox.isolated}{#await import('../sandboxes/ReturnBanner.svelte') then { default: ReturnBanner }}<ReturnBanner {inBar} />{/await}{/if}
   {/snippet}
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
+  {#if showsOtherSite}{#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}{/if}
   {@render clusterNotice(false)}
   <LoadFailureBanner />
   <ClusterBanners {restart} />

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { createBackup } from '../../cluster/storage/backup/create.ts';
+  import { otherSiteKeys } from '../../cluster/storage/other-sites.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
@@ -35,7 +36,7 @@
 <Dialog title="Back up everything" bind:this={dialog} oncancel={operation.onEscape} onclose={() => (dialogs.backupOpen = false)}>
   <p>One file holds all your sandboxes, lesson progress, exam results, assignment programs, imported lessons, preferences and class details.</p>
   <p><strong>Keep it private:</strong> it is not encrypted, and includes Secrets and each cluster's private keys.</p>
-  <p><strong>Not included:</strong> container file systems, emptyDir volumes, logs, the trash, <code>/tmp</code> on nodes, and Docker hosts.</p>
+  <p><strong>Not included:</strong> {otherSiteKeys().length > 0 ? `your work on other sites at ${location.host}, ` : ''}container file systems, emptyDir volumes, logs, the trash, <code>/tmp</code> on nodes, and Docker hosts.</p>
   <OperationStatus {operation} />
   {#if !operation.busy}
     <footer class="wrap-row">

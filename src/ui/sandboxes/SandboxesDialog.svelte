@@ -6,6 +6,7 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import ExternalEtcd from './ExternalEtcd.svelte';
+  import OtherSites from './OtherSites.svelte';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';
   import { leaveFor } from './sandboxes.svelte.ts';
@@ -48,6 +49,7 @@
     <input bind:this={chooser} type="file" accept=".sandbox,.backup" aria-label="Sandbox to open" hidden onchange={() => offer(chooser.files?.[0])} />
   </div>
   <SandboxList {operation} />
+  <OtherSites {operation} />
   {#if connection.persisted === false}
     <p class="note"><Icon name="warning" size={14} /><span>The browser has not granted persistent storage, so it may delete your work when disk space is low or, in Safari, after seven days without a visit. Choose “Back up everything” to keep a copy.</span></p>
   {/if}

@@ -2,6 +2,7 @@
 // feature has to report its writes, and work from earlier visits and other tabs counts too.
 
 import { openDB } from 'idb';
+import { sitePrefix } from '../../cluster/storage/course.ts';
 import { listSandboxes } from '../../cluster/storage/list.ts';
 import { isPersisted, onPersisted, requestPersistence } from '../../cluster/storage/persistent-storage.ts';
 import type { Features } from '../state/features.ts';
@@ -17,7 +18,7 @@ const workKeys = ['lesson/', 'lessons-', 'exam-', 'history'];
 /** Imported lessons and assignment programs. Reading may have created an empty database. */
 async function hasLearnerRecords(): Promise<boolean> {
   for (const { name } of await indexedDB.databases()) {
-    if (!name?.startsWith('drydock-learner/')) continue;
+    if (!name?.startsWith(`${sitePrefix}drydock-learner/`)) continue;
     const database = await openDB(name);
     try {
       for (const store of database.objectStoreNames) if (await database.count(store)) return true;

@@ -32,17 +32,22 @@ export const sandboxes = {
   },
 };
 
+/** Rejects if edits cannot be stored and the user chooses to stay. */
+export async function prepareToLeave(files: Features['files']): Promise<void> {
+  await files.flush();
+  const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
+  if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
+  // A node that cannot flush its volumes must not keep the user here.
+  await import('../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+}
+
 /** Stores pending edits, then loads the page with another sandbox, or with the home sandbox. */
 export async function leaveFor(
   { files }: Pick<Features, 'files'>,
   id: string | undefined,
   hash = '',
 ): Promise<undefined> {
-  await files.flush();
-  const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
-  if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
-  // A node that cannot flush its volumes must not keep the user here.
-  await import('../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+  await prepareToLeave(files);
   // An embedded page changes neither what new tabs open nor the history of its host.
   if (id && window !== top) location.replace(sandboxUrl(id, hash));
   else switchSandbox(id, hash);

@@ -2,6 +2,7 @@
 
 import { keysUnder, scopedKey, unscopedKey } from '../../cluster/storage/list.ts';
 import { readSetting, writeSetting } from '../../cluster/storage/settings.ts';
+import { keyOfName, siteStorage } from '../../cluster/storage/site-storage.ts';
 
 const prefix = 'drydock/';
 
@@ -22,7 +23,7 @@ export function writeStored(key: string, value: unknown): boolean {
 
 export function removeStored(key: string): void {
   try {
-    localStorage.removeItem(scopedKey(prefix + key));
+    siteStorage.removeItem(scopedKey(prefix + key));
   } catch {
     // Storage is blocked, so there is nothing to remove.
   }
@@ -39,7 +40,7 @@ export function storedKeys(under: string): string[] {
 /** Calls back when another tab writes or removes a key. */
 export function onOtherTab(callback: (key: string) => void): () => void {
   const listener = (event: StorageEvent) => {
-    const key = unscopedKey(event.key ?? '');
+    const key = unscopedKey(keyOfName(event.key));
     if (key) callback(key.slice(prefix.length));
   };
   addEventListener('storage', listener);

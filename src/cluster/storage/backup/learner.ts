@@ -8,9 +8,10 @@ import type { LearnerData } from '../learner/learner-data.ts';
 import { programsData } from '../learner/programs.ts';
 import { progressData } from '../learner/progress.ts';
 import { keysUnder } from '../list.ts';
+import { siteStorage } from '../site-storage.ts';
 import { type LearnerKind, settingPrefix, storeOfSetting } from '../stores.ts';
 
-const isMissing = (key: string) => localStorage.getItem(key) === null;
+const isMissing = (key: string) => siteStorage.getItem(key) === null;
 
 /** Settings that cannot be combined: this browser's own value stays. */
 function settingsData(kind: LearnerKind, accepts = isMissing): LearnerData {
@@ -20,14 +21,14 @@ function settingsData(kind: LearnerKind, accepts = isMissing): LearnerData {
       Object.fromEntries(
         keysUnder(settingPrefix)
           .filter(isOwn)
-          .map((key) => [key, attempt(() => JSON.parse(localStorage.getItem(key) ?? ''))]),
+          .map((key) => [key, attempt(() => JSON.parse(siteStorage.getItem(key) ?? ''))]),
       ),
     async merge(offered) {
       // Sorted, so that a membership is written before the former one, which would block it on a retry.
       const added = Object.entries(isObject(offered) ? offered : {})
         .filter(([key, value]) => isOwn(key) && value !== null && accepts(key))
         .sort(([a], [b]) => a.localeCompare(b));
-      for (const [key, value] of added) localStorage.setItem(key, JSON.stringify(value));
+      for (const [key, value] of added) siteStorage.setItem(key, JSON.stringify(value));
       return added.length;
     },
   };

@@ -2,12 +2,13 @@
 
 import { attempt } from '../../../lib/errors.ts';
 import { entryPrefix, keysUnder } from '../list.ts';
+import { siteStorage } from '../site-storage.ts';
 import { findStore, settingPrefix, storeOfSetting } from '../stores.ts';
 
 function problemWith(key: string): string | undefined {
   const { owner, backup } = findStore('localStorage', key) ?? storeOfSetting(key.slice(key.indexOf(settingPrefix)));
   if (!backup) return undefined;
-  const value = attempt(() => localStorage.getItem(key));
+  const value = attempt(() => siteStorage.getItem(key));
   if (typeof value !== 'string') return 'the browser did not return its value. Reload the page and back up again';
   // A sandbox's settings are copied without being parsed.
   const isJson = owner === 'learner' || key.startsWith(entryPrefix);

@@ -9,6 +9,7 @@ import type { ConfirmExistingData } from '../../cluster.ts';
 import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
 import { scopedKey } from '../list.ts';
 import { asideDisk, dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
+import { siteStorage } from '../site-storage.ts';
 import { externalEtcdKey } from '../stored-config.ts';
 import { backupOfCluster, etcdAccessOf, restoreMembers } from './etcd-backup.ts';
 import { foreignDataMessage, openTarget, sandboxOf } from './migrate-etcd.ts';
@@ -31,11 +32,11 @@ export async function moveEtcd(
   const server = localServer();
   if (!server) throw new Error('an external etcd requires the local server: start drydock and open its URL');
   if (endpoints && config.etcd) throw new Error('the objects are already in an external etcd: move them back first');
-  const sandbox = `${server.cluster}/${config.name === firstId ? (localStorage.getItem(volumeSetKey) ?? '') : config.name}`;
+  const sandbox = `${server.cluster}/${config.name === firstId ? (siteStorage.getItem(volumeSetKey) ?? '') : config.name}`;
   const holder = `${sandbox}#${randomUuid(systemRandom).slice(0, 8)}`;
   const target = endpoints && (await openTarget(server, endpoints, holder));
   const isOther = target?.holds && sandboxOf(target.holds) !== sandbox;
-  if (target && (isOther || localStorage.getItem(leftBehind(target.holds)) !== null)) {
+  if (target && (isOther || siteStorage.getItem(leftBehind(target.holds)) !== null)) {
     try {
       if (!takeUp(isOther ? 'another' : 'left behind'))
         throw new Error(
@@ -44,14 +45,14 @@ export async function moveEtcd(
             : 'that etcd still holds objects from before you disconnected it: use another, or empty that one (etcdctl del --prefix /registry/)',
         );
       // If the page closes midway, the user is asked again.
-      localStorage.setItem(leftBehind(holder), '');
+      siteStorage.setItem(leftBehind(holder), '');
       await target.takeUp();
     } finally {
       target.close();
     }
     await backupDisk(cluster).delete(returning);
     useEtcd({ external: { endpoints: target.endpoints }, holder });
-    for (const mark of [holder, target.holds]) localStorage.removeItem(leftBehind(mark));
+    for (const mark of [holder, target.holds]) siteStorage.removeItem(leftBehind(mark));
     return;
   }
   const [servers, stores] = [upProcesses(cluster, 'kube-apiserver'), upProcesses(cluster, 'etcd')];
@@ -89,16 +90,16 @@ export async function abandonEtcd(cluster: WorkerCluster): Promise<void> {
     });
   }
   const { etcd } = cluster.config;
-  if (etcd) localStorage.setItem(leftBehind(etcd.holder), '');
+  if (etcd) siteStorage.setItem(leftBehind(etcd.holder), '');
   useEtcd(undefined);
 }
 
 /** Takes effect at the next page load. Undefined selects the built-in members. */
 function useEtcd(etcd: ExternalEtcd | undefined): void {
-  if (etcd) localStorage.setItem(scopedKey(externalEtcdKey), JSON.stringify(etcd));
-  else localStorage.removeItem(scopedKey(externalEtcdKey));
+  if (etcd) siteStorage.setItem(scopedKey(externalEtcdKey), JSON.stringify(etcd));
+  else siteStorage.removeItem(scopedKey(externalEtcdKey));
   // The history refers to revisions that the other etcd does not have
-  localStorage.removeItem(scopedKey('drydock/rewind'));
+  siteStorage.removeItem(scopedKey('drydock/rewind'));
 }
 
 /** Processes that are running or starting. */

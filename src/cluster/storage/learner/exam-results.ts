@@ -7,6 +7,7 @@ import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { keysUnder } from '../list.ts';
 import { type Settings, writeSetting } from '../settings.ts';
+import { siteStorage } from '../site-storage.ts';
 import type { LearnerData } from './learner-data.ts';
 
 const prefix = 'drydock/exam-results/';
@@ -21,7 +22,7 @@ export const storedResults = (): Entry[] =>
   keysUnder(prefix)
     .map((key): [string, unknown] => [
       key.slice(prefix.length),
-      attempt(() => JSON.parse(localStorage.getItem(key) ?? '')),
+      attempt(() => JSON.parse(siteStorage.getItem(key) ?? '')),
     ])
     .filter(isEntry);
 
@@ -34,7 +35,7 @@ const withoutTexts = (result: object): string =>
 
 export function unusedResultId(wanted: string): string {
   let id = wanted;
-  for (let n = 2; attempt(() => localStorage.getItem(prefix + id)); n++) id = `${wanted}.${n}`;
+  for (let n = 2; attempt(() => siteStorage.getItem(prefix + id)); n++) id = `${wanted}.${n}`;
   return id;
 }
 
@@ -42,7 +43,7 @@ export function unusedResultId(wanted: string): string {
 export const storeResult = (id: string, result: object): boolean =>
   writeSetting(prefix + id, JSON.stringify(result)) || writeSetting(prefix + id, withoutTexts(result));
 
-export const removeResult = (id: string): void => localStorage.removeItem(prefix + id);
+export const removeResult = (id: string): void => siteStorage.removeItem(prefix + id);
 
 /** The setting in which a sandbox file carries all results. It is never in localStorage. */
 export const resultsSetting = 'drydock/exam-results';
@@ -65,9 +66,9 @@ export const examResultsData: LearnerData = {
     for (const [wanted, result] of resultsIn(offered)) {
       const [whole, short] = [JSON.stringify(result), withoutTexts(result)];
       const id = known.get(short) ?? unusedResultId(wanted);
-      const addsTexts = whole !== short && localStorage.getItem(prefix + id) === short;
+      const addsTexts = whole !== short && siteStorage.getItem(prefix + id) === short;
       if (known.has(short) && !addsTexts) continue;
-      localStorage.setItem(prefix + id, whole);
+      siteStorage.setItem(prefix + id, whole);
       known.set(short, id);
       added++;
     }

@@ -6,6 +6,7 @@
 import type { DBSchema } from 'idb';
 import { attempt } from '../../../lib/errors.ts';
 import { keysUnder } from '../list.ts';
+import { siteStorage } from '../site-storage.ts';
 import { type ImportedLesson, isTexts, mergeLessons, readRecords, splitLessons } from './imported-record.ts';
 import type { LearnerData } from './learner-data.ts';
 import { learnerDatabase } from './learner-database.ts';
@@ -42,16 +43,16 @@ const legacyCollections = (): Settings =>
   Object.fromEntries(
     [openCollectionKey, collectionsPrefix]
       .flatMap(keysUnder)
-      .map((key) => [key, localStorage.getItem(key) ?? ''] as const)
+      .map((key) => [key, siteStorage.getItem(key) ?? ''] as const)
       .filter(([key, text]) => lessonsIn({ [key]: text }).length > 0),
   );
 
 function removeLegacy(collections: Settings): void {
   for (const [key, text] of Object.entries(collections)) {
-    if (localStorage.getItem(key) !== text) continue;
+    if (siteStorage.getItem(key) !== text) continue;
     // The name stays: it is the source of the progress that an old tab writes.
-    if (key === openCollectionKey) localStorage.setItem(key, JSON.stringify({ ...JSON.parse(text), texts: {} }));
-    else localStorage.removeItem(key);
+    if (key === openCollectionKey) siteStorage.setItem(key, JSON.stringify({ ...JSON.parse(text), texts: {} }));
+    else siteStorage.removeItem(key);
   }
 }
 

@@ -1,11 +1,12 @@
-// An IndexedDB database with one object store of the learner's records, which all tabs and sandboxes share.
+// An IndexedDB database with one object store of the learner's records, which a site's tabs and sandboxes share.
 
 import type { DBSchema, IDBPDatabase, StoreNames } from 'idb';
 import { Connection } from '../../../env/indexeddb-connection.ts';
 import { hasDatabase } from '../../../env/worker/indexeddb-disk.ts';
+import { sitePrefix } from '../course.ts';
 
 export function learnerDatabase<Schema extends DBSchema>(store: StoreNames<Schema> & string, keyPath: string) {
-  const name = `drydock-learner/${store}`;
+  const name = `${sitePrefix}drydock-learner/${store}`;
 
   function use<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
     const connection = new Connection<Schema>(name, (database, _from, _to, transaction) => {

@@ -7,6 +7,7 @@ import { attempt, messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { findSandbox, keysUnder, listSandboxes, scopedKey } from '../list.ts';
 import { firstId, idPrefix } from '../names.ts';
+import { siteStorage } from '../site-storage.ts';
 import {
   importedLessonsData,
   lessonsIn,
@@ -34,8 +35,8 @@ const pathKey = 'drydock/lesson-path';
 const archivePrefix = 'drydock/lessons-aside/';
 
 const parse = (text: string | null | undefined): unknown => attempt(() => JSON.parse(text ?? ''));
-const read = (key: string) => parse(localStorage.getItem(key));
-const write = (key: string, value: unknown) => localStorage.setItem(key, JSON.stringify(value));
+const read = (key: string) => parse(siteStorage.getItem(key));
+const write = (key: string, value: unknown) => siteStorage.setItem(key, JSON.stringify(value));
 
 interface Lesson {
   id: string;
@@ -78,7 +79,7 @@ const storedSettings = (): Record<string, string> =>
   Object.fromEntries(
     [progressPrefix, pathKey, archivePrefix, openCollectionKey]
       .flatMap(keysUnder)
-      .map((key) => [key, localStorage.getItem(key) ?? '']),
+      .map((key) => [key, siteStorage.getItem(key) ?? '']),
   );
 
 /** Adds progress that was made in `sandbox`, and returns whether that changed anything. */
@@ -111,7 +112,7 @@ function upgradeRecords(): void {
     if (entry.key !== progressKeyOf(entry)) {
       addProgress(entry, sandbox);
       // an archive holds several entries
-      if (entries[at + 1]?.key !== entry.key) localStorage.removeItem(entry.key);
+      if (entries[at + 1]?.key !== entry.key) siteStorage.removeItem(entry.key);
     } else if (isLegacy) write(entry.key, { ...progress, sandbox });
   }
 }
@@ -133,14 +134,14 @@ export function adoptProgress({ id, source }: Lesson): void {
   const stored = read(key);
   if (!source || stored === undefined) return;
   addProgress({ key, id, source, stored }, readProgress(stored).sandbox);
-  localStorage.removeItem(key);
+  siteStorage.removeItem(key);
 }
 
 /** Removes a lesson's progress, and its state in every sandbox. */
 export function removeProgress(lesson: Lesson): void {
   upgradeProgress();
-  localStorage.removeItem(progressKeyOf(lesson));
-  for (const { id } of listSandboxes()) localStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
+  siteStorage.removeItem(progressKeyOf(lesson));
+  for (const { id } of listSandboxes()) siteStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
 }
 
 /** Unreadable imported lessons must not keep progress or a sandbox from being saved. */
@@ -196,7 +197,7 @@ export async function mergeProgress(stored: Settings, sandboxId: string): Promis
   const merge = (entry: Entry, target = entry) => {
     const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(stored[stateKeyOf(entry)]));
     const key = scopedKey(stateKeyOf(target), sandboxId);
-    if ((state.started || isLegacyProgress(entry.stored)) && localStorage.getItem(key) === null) write(key, state);
+    if ((state.started || isLegacyProgress(entry.stored)) && siteStorage.getItem(key) === null) write(key, state);
     addProgress(target, state.started ? sandboxId : '');
   };
   const entries = entriesIn(stored);

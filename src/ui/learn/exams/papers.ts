@@ -8,6 +8,7 @@ import {
   type Sandbox,
   scopedKey,
 } from '../../../cluster/storage/list.ts';
+import { siteStorage } from '../../../cluster/storage/site-storage.ts';
 import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { readOwnTasks } from '../../../lessons/courses/contents.ts';
@@ -55,7 +56,7 @@ function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
 }
 
 const isMarked = ({ id }: Sandbox) =>
-  attempt(() => JSON.parse(localStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '').isMarked);
+  attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '').isMarked);
 
 /** Papers that were started and have not been marked. */
 export const unfinishedPapers = () =>

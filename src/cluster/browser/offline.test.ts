@@ -1,0 +1,59 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { Cluster } from '../cluster.ts';
+
+vi.mock('../../machine/snapshot/deferred-pages.ts', () => ({ backgroundDelayMs: 0 }));
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.resetModules();
+});
+
+const base = 'https://drydock.test/';
+const [plain, course] = ['drydock nodes', `drydock nodes ${base}`];
+const current = ['node/state.bin?new', 'node/manifest.json', 'images/index.json'];
+const outdated = ['node/state.bin?old', 'images/index.json'];
+const nested = ['course/node/state.bin?old', 'node/node/manifest.json', 'images/images/index.json'];
+
+/** Caches the site at `base`, and resolves with the paths in each cache. */
+async function visit(before: Record<string, string[]>, { isCourse = false, isFull = false } = {}) {
+  const stored = structuredClone(before);
+  const open = async (name: string) => {
+    stored[name] ??= [];
+    const remove = (url: string) => {
+      stored[name] = stored[name]!.filter((path) => base + path !== url);
+    };
+    const put = (url: string) => {
+      if (isFull) throw new DOMException('full', 'QuotaExceededError');
+      remove(url);
+      stored[name]!.push(url.slice(base.length));
+    };
+    return {
+      put,
+      add: put,
+      delete: remove,
+      match() {},
+      keys: () => stored[name]!.map((path) => ({ url: base + path })),
+    };
+  };
+  vi.resetModules();
+  vi.stubGlobal('caches', { open, has: (name: string) => name in stored });
+  vi.stubGlobal('document', { baseURI: base, querySelector: () => isCourse && { content: '', dataset: { id: 'x' } } });
+  vi.stubGlobal('navigator', { serviceWorker: { register: () => ({}) } });
+  vi.stubGlobal('fetch', async () =>
+    Response.json({ files: { state: { name: 'state.bin', sha256: 'new', size: 1 } } }),
+  );
+  const { registerServiceWorker } = await import('./offline.ts');
+  await registerServiceWorker({ processes: () => [] } as unknown as Cluster, base, Promise.resolve());
+  return stored;
+}
+
+test('a site evicts its own node image, but not those of the sites below it', async () => {
+  const before = { [plain]: [...outdated, ...nested] };
+  expect(await visit(before)).toEqual({ [plain]: [...nested, ...current] });
+  expect(await visit(before, { isFull: true })).toEqual({ [plain]: nested });
+});
+
+test('a replaced site leaves no outdated image index to be served offline', async () => {
+  const before = { [plain]: [...outdated, ...nested] };
+  expect(await visit(before, { isCourse: true })).toEqual({ [plain]: nested, [course]: current });
+  expect(await visit({ [course]: outdated })).toEqual({ [plain]: current, [course]: [] });
+});
