@@ -11,6 +11,7 @@ import type { SiteFiles } from './course/site-files.ts';
 import { updateWarnings } from './course/update-warnings.ts';
 import { checkTarget, realPathOf, retentionDays, writeSite } from './course/write-site.ts';
 import { expandHome } from './flags.ts';
+import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
 
 function checkOverlap(target: string, site: string, read: ValidCourse | undefined): void {
   const refuse = (problem: string) => new Error(`${target} ${problem}: choose another directory for the site`);
@@ -77,13 +78,14 @@ export async function exportSite(args: string[]): Promise<void> {
     allowPositionals: true,
     options: {
       course: { type: 'string' },
-      offline: { type: 'boolean', default: false },
+      ...outboundFlags,
       prune: { type: 'boolean', default: false },
     },
   });
   const [directory, ...more] = positionals;
   if (!directory || more.length > 0) throw new Error('expected one directory: drydock export SITE [--course=DIR]');
   const site = builtSite();
-  await exportTo(directory, { ...values, course: expandHome(values.course), site, print: console.log });
+  const outside = readOutboundFlags(values);
+  await exportTo(directory, { ...values, outside, course: expandHome(values.course), site, print: console.log });
   warnIfNoNodeImage(site);
 }

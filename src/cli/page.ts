@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import open from 'open';
-import { readMirror } from '../bridge/outbound/mirrors.ts';
 import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
 import { openRequests } from '../bridge/remote-cluster/requests.ts';
 import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../bridge/site/bridged-site.ts';
@@ -18,6 +17,7 @@ import { addressesOf, banner } from './banner.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
 import { dockerSockets, expandHome, listenError, parsePort } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
+import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
 
 /** Parses the flags of `drydock`. Throws if they are invalid. */
 export function readPageFlags(args: string[]) {
@@ -29,9 +29,7 @@ export function readPageFlags(args: string[]) {
       open: { type: 'boolean', default: false },
       directory: { type: 'string' },
       course: { type: 'string' },
-      allow: { type: 'string', multiple: true, default: [] },
-      'registry-mirror': { type: 'string', multiple: true, default: [] },
-      offline: { type: 'boolean', default: false },
+      ...outboundFlags,
       kubeconfig: { type: 'string' },
       context: { type: 'string' },
       write: { type: 'boolean', default: false },
@@ -56,22 +54,20 @@ export function readPageFlags(args: string[]) {
   if (values['etcd-servers'] !== undefined && values.kubeconfig !== undefined)
     throw new Error('--etcd-servers cannot be used with --kubeconfig');
   const docker = values.docker && dockerSockets(values.docker, true);
-  const mirrors = values['registry-mirror'].map((text) => {
-    const mirror = readMirror(text);
-    if (mirror) return mirror;
-    throw new Error(`--registry-mirror must be https://HOST or REGISTRY=https://HOST, not "${text}"`);
-  });
-  const outside = { allow: values.allow, offline: values.offline, mirrors, env: process.env };
+  const outside = readOutboundFlags(values);
   return { ...values, course: expandHome(values.course), port, outside, docker, etcd: etcdServers(values) };
 }
 
 type PageFlags = ReturnType<typeof readPageFlags>;
 
 /** The files of the course that `--course` names. Rejects if it has errors. */
-export async function courseOverlay(site: string, { course, offline }: PageFlags): Promise<SiteOptions['overlay']> {
+export async function courseOverlay(
+  site: string,
+  { course, offline, outside }: PageFlags,
+): Promise<SiteOptions['overlay']> {
   if (course === undefined) return undefined;
   const { liveCourse } = await import('./course/live-site.ts');
-  const overlay = await liveCourse(course, { site, offline, print: console.log });
+  const overlay = await liveCourse(course, { site, offline, outside, print: console.log });
   console.log(`Serving the course in ${course}. Reload the page to see your edits.`);
   return overlay;
 }

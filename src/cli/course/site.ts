@@ -1,8 +1,10 @@
 // Turns a course folder into the files of a site, for serving and exporting alike.
 
+import type { OutboundRouteOptions } from '../../bridge/outbound/route.ts';
 import type { Course } from '../../lessons/courses/format.ts';
 import { publishCourse } from '../../lessons/courses/published.ts';
 import { courseCharts } from './charts.ts';
+import { courseImages } from './images.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { pageFiles } from './page-files.ts';
 import { type CourseFolder, readCourse } from './read.ts';
@@ -13,6 +15,8 @@ export interface CourseSiteOptions {
   site: string;
   /** Builds images without the internet. */
   offline: boolean;
+  /** The mirrors, allowed hosts and proxy for those builds. */
+  outside?: OutboundRouteOptions;
   print: (line: string) => void;
 }
 
@@ -49,5 +53,9 @@ export async function courseSite(read: ValidCourse, options: CourseSiteOptions):
   const path = `course/${contentHash(json)}.json`;
   checkSize(`${path}, which holds the lessons and the starter files in base64,`, json);
   const files = (await courseCharts(read, course.charts)).set(path, json);
-  return new Map([...files, ...pageFiles(options.site, course, path, files)]);
+  const outside = { env: process.env, ...options.outside, offline: options.offline };
+  const images = await courseImages({ ...course, ...options, folder: read.folder, outside });
+  // The service worker caches the index with the course. Nodes cache the layers that they use.
+  for (const [name, file] of images) if (!name.startsWith('images/blobs/')) files.set(name, file);
+  return new Map([...images, ...files, ...pageFiles(options.site, course, path, files)]);
 }

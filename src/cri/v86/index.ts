@@ -21,7 +21,7 @@ import { BlobCache, type BlobStore } from './images/blob-cache.ts';
 import { BundledRegistry } from './images/bundled-registry.ts';
 import { ImageStore } from './images/image-store.ts';
 import type { LocalRegistries, NodeAccess } from './images/local-registry.ts';
-import { outboundFetchVia } from './images/outbound-fetch.ts';
+import { type OutboundFetch, outboundFetchVia } from './images/outbound-fetch.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
 import { V86Os } from './os.ts';
 import { V86Runtime } from './runtime.ts';
@@ -35,6 +35,8 @@ export interface V86NodeOptions {
   blobs?: BlobStore;
   /** Pulls only from the registries that scenarios may use. */
   restrictEgress?: boolean | undefined;
+  /** Reaches image registries. Default: through the server at `assets`, if that is a URL. */
+  outboundFetch?: OutboundFetch;
   /** For the package mirror. */
   packages?: PackageSources | undefined;
   /** If omitted, the node finds no registry on its localhost. */
@@ -122,6 +124,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
     ...(typeof assets === 'string'
       ? { outboundFetch: outboundFetchVia(withSlash(assets), options.restrictEgress) }
       : {}),
+    ...(options.outboundFetch && { outboundFetch: options.outboundFetch }),
     ...(blobCache ? { blobCache } : {}),
     canEmulate: options.canEmulate,
   });

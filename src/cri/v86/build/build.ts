@@ -31,6 +31,9 @@ interface BuildHost {
 }
 
 const platform = { PLATFORM: 'linux/386', OS: 'linux', ARCH: '386', VARIANT: '' };
+export const platformArgs = ['BUILD', 'TARGET'].flatMap((side) =>
+  Object.entries(platform).map(([name, value]) => [side + name, value] as const),
+);
 const scratch: EngineImage = {
   document: { architecture: platform.ARCH, os: platform.OS, rootfs: { type: 'layers', diff_ids: [] } },
   layers: [],
@@ -44,11 +47,7 @@ export class Build {
   readonly options: BuildOptions;
   readonly dockerfile: Dockerfile;
   private readonly host: BuildHost;
-  private readonly globalArgs = new Map<string, string>(
-    ['BUILD', 'TARGET'].flatMap((side) =>
-      Object.entries(platform).map(([name, value]) => [side + name, value] as const),
-    ),
-  );
+  private readonly globalArgs = new Map<string, string>(platformArgs);
   /** Undefined while a stage is being built. */
   private readonly stages = new Map<Stage, StageBuilder | undefined>();
   private step = { number: 0, startedAt: 0 };

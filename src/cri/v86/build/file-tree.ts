@@ -1,6 +1,7 @@
 // The merged files of an image or a build context, in memory, so that COPY needs no container.
 
 import { packTar, type TarHeader, unpackTar } from 'modern-tar';
+import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
 import { unpackBytes, withEndBlocks } from '../images/decompress.ts';
 import { baseName, cleanPath, parentOf } from './patterns.ts';
 
@@ -18,6 +19,14 @@ const maxSymlinks = 40;
 
 /** What one build step may add. */
 export const maxLayerSize = 256e6;
+const maxContextFiles = 10_000;
+
+export function checkContextSize(bytes: number, files: number): void {
+  if (bytes > maxLayerSize || files > maxContextFiles)
+    throw new Error(
+      `the build context exceeds ${formatMegabytes(maxLayerSize)} or ${maxContextFiles} files: exclude some in .dockerignore`,
+    );
+}
 
 export const isDirectory = (entry: Entry | undefined): boolean => entry?.header.type === 'directory';
 

@@ -24,6 +24,10 @@ const hints: [RegExp, string][] = [
     /No matching distribution found/,
     'Check the name and version of the package. pip sees only the files for Python 3.13 on linux/386, whichever version FROM names, and offline only bundled and cached ones. Allow one of the versions that it lists, or build the image on a Docker host.',
   ],
+  [
+    /^npm error code (E404|ETARGET)/,
+    'Check the name and version of the package. Offline, npm sees only bundled and cached versions.',
+  ],
   // The bundled images print these when a package manager would have to download, or is left out for that reason.
   [
     /nothing can be installed from inside this cluster|this cluster has no way out|No module named pip\b|\b(pip3?|np[mx]|cpanm?|pecl): (command )?not found/,

@@ -237,6 +237,8 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
     packages: node.packages,
     images: new EngineImages(blobs, store, node.imageMap),
   };
+  // Failing storage must not keep the engine from starting.
+  await engine.images.forgetRepublished(store).catch(() => {});
   const calls = new Map(Object.entries(callsOf(engine)));
   const processes = new Map(Object.entries(processesOf(engine)));
   return async (request) => {

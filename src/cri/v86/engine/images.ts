@@ -165,6 +165,15 @@ export class EngineImages {
     return { ...(await this.get(name)), digest };
   }
 
+  /** Pulled images outlive a reload, so `docker run` and FROM would keep using a course's earlier image. */
+  async forgetRepublished(store: Pick<ImageStore, 'isRepublished'>): Promise<void> {
+    for (const { name, descriptor } of (await this.state()).images)
+      if (name && (await store.isRepublished(name, descriptor.digest)))
+        await this.update((state) => {
+          state.images = state.images.filter((image) => image.name !== name);
+        });
+  }
+
   addRepoDigest(id: string, reference: string): Promise<void> {
     return this.update((state) => {
       const others = state.repoDigests?.[id]?.filter((each) => each !== reference) ?? [];

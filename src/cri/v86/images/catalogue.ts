@@ -1,6 +1,6 @@
 // Resolves an image reference to a bundled image. Users paste names from documentation, courses and mirrors, so any tag
 // that exists or existed upstream maps to the closest bundled build, and the substitution is reported. Other tags are
-// not found, which lets lessons show failing rollouts.
+// not found, which lets lessons show failing rollouts. A course's image has exactly one name, under which it comes first.
 
 import { editDistance } from '../../../lib/edit-distance.ts';
 import type { Descriptor } from './bundled-registry.ts';
@@ -103,13 +103,37 @@ function nearest(entries: Descriptor[], version: string): Descriptor {
   });
 }
 
+export const courseEntry = (manifest: Descriptor, { repository, tag }: ImageRequest): Descriptor => ({
+  ...manifest,
+  annotations: {
+    'org.opencontainers.image.base.name': repository,
+    'dev.drydock.tags': tag,
+    'dev.drydock.course': 'true',
+  },
+});
+
+export const isCourseImage = (entry: Descriptor): boolean => annotation(entry, 'dev.drydock.course') !== '';
+
+export const findCourseImage = (entries: readonly Descriptor[], { repository, tag, digest }: ImageRequest) =>
+  entries.find(
+    (entry) =>
+      isCourseImage(entry) &&
+      repositoryOf(entry) === repository &&
+      (digest ? entry.digest === digest : tagsOf(entry).includes(tag)),
+  );
+
 /** The image that a reference means, or undefined. */
-export function chooseImage(
+export function chooseImage(entries: readonly Descriptor[], wanted: ImageRequest): ImageChoice | undefined {
+  const descriptor = findCourseImage(entries, wanted);
+  return descriptor ? { descriptor } : chooseBundledImage(entries, wanted);
+}
+
+export function chooseBundledImage(
   entries: readonly Descriptor[],
   { repository, tag, digest }: ImageRequest,
 ): ImageChoice | undefined {
   const original = originalRepository(repository);
-  const candidates = entries.filter((entry) => isNamed(entry, original));
+  const candidates = entries.filter((entry) => !isCourseImage(entry) && isNamed(entry, original));
   const exact = digest === '' ? undefined : candidates.find((entry) => entry.digest === digest);
   if (exact) return { descriptor: exact };
   if (candidates.length === 0) return undefined;
@@ -169,7 +193,7 @@ export function suggestAlternatives(
 ): string {
   const original = originalRepository(repository);
   const name = shortName(original);
-  const named = entries.filter((entry) => isNamed(entry, original));
+  const named = entries.filter((entry) => isNamed(entry, isCourseImage(entry) ? repository : original));
   if (named.length > 0) {
     const ranges = new Set(named.flatMap((entry) => rangesOf(entry, original)));
     const tags = [...new Set(named.flatMap((entry) => words(annotation(entry, 'dev.drydock.tags'))))];

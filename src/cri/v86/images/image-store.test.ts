@@ -220,6 +220,20 @@ describe('ImageStore', () => {
     expect(await store.get('nginx:1.161')).toBeUndefined();
   });
 
+  test("a course's image replaces one tag of a preloaded image, except for the node's own use", async () => {
+    const bundled = await addImage('docker.io/library/web', '1 latest', ['bundled']);
+    const course = await addImage('docker.io/library/web', '1', ['course', 'top']);
+    Object.assign(course.entry.annotations, { 'dev.drydock.course': 'true' });
+    index(bundled.entry, course.entry);
+    const store = new ImageStore(node, new BundledRegistry(fetchFile), [bundled.entry.digest]);
+    expect(await store.get('web:1')).toBeUndefined();
+    expect((await store.pull('web:1')).id).toBe(course.configDigest);
+    expect((await store.get('web'))?.id).toBe(bundled.configDigest);
+    expect(await store.bundledLayers('web:1')).toEqual((await store.pull('web')).layers);
+    expect(await store.isRepublished('web:1', bundled.entry.digest)).toBe(true);
+    expect(await store.isRepublished('web:1', course.entry.digest)).toBe(false);
+  });
+
   test('a bundled image wins over an imported amd64 one, which runs under the suggested tag or its digest', async () => {
     const { entry, configDigest } = await addImage('docker.io/library/web', 'latest', ['bundled']);
     Object.assign(entry.annotations, { 'dev.drydock.versions': '1-2' });

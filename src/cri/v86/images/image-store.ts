@@ -19,7 +19,16 @@ import type {
   ImageSource,
   OnBytes,
 } from './bundled-registry.ts';
-import { chooseImage, type ImageChoice, type ImageRequest, repositoryOf, tagsOf } from './catalogue.ts';
+import {
+  chooseBundledImage,
+  chooseImage,
+  findCourseImage,
+  type ImageChoice,
+  type ImageRequest,
+  isCourseImage,
+  repositoryOf,
+  tagsOf,
+} from './catalogue.ts';
 import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { ImageLocator, type ImageSources, type Located } from './image-locator.ts';
 import { PullError } from './pull-error.ts';
@@ -154,6 +163,22 @@ export class ImageStore {
     return release;
   }
 
+  /** Unpacks and pins a bundled image for the node's own use, even if another image has taken its name. */
+  async bundledLayers(text: string): Promise<string[]> {
+    const { registry } = this;
+    const digest = chooseBundledImage(await registry.manifests(), this.resolve(text))?.descriptor.digest;
+    if (!digest) throw new Error(`${text} is not bundled`);
+    const { config, layers } = await registry.manifest(digest);
+    await this.lease(digest, layers, await registry.config(config.digest), registry);
+    return this.leasedImages.get(digest)?.layers ?? [];
+  }
+
+  /** Whether the course has published another image under this name than the one with this manifest digest. */
+  async isRepublished(text: string, digest: string): Promise<boolean> {
+    const published = findCourseImage(await this.registry.manifests().catch(() => []), this.resolve(text));
+    return published !== undefined && published.digest !== digest;
+  }
+
   /** Resolves a name without unpacking anything. `logins` go only to a registry on the node's localhost. */
   open(text: string, logins: readonly Credentials[] = []): Promise<Located> {
     return this.locator.locate(this.resolve(text), {}, logins);
@@ -274,7 +299,7 @@ export class ImageStore {
       size: total + manifest.config.size,
       config: config.config ?? {},
       architecture: config.architecture,
-      bundled: source === this.registry,
+      bundled: source === this.registry && !isCourseImage(choice.descriptor),
       // overlayfs rejects a repeated directory; the uppermost occurrence hides everything in the others
       layers: [...new Set(layers)],
     };
@@ -320,7 +345,8 @@ export class ImageStore {
   private loadPreloaded(): Promise<void> {
     this.ready ??= (async () => {
       if (this.preloaded.length === 0) return;
-      for (const descriptor of await this.registry.manifests()) {
+      const entries = await this.registry.manifests();
+      for (const descriptor of entries) {
         if (!this.preloaded.includes(descriptor.digest)) continue;
         const repository = repositoryOf(descriptor);
         const [tag = 'latest'] = tagsOf(descriptor);
@@ -330,6 +356,7 @@ export class ImageStore {
           this.unpacked.set(diffId, Promise.resolve(directory));
           return directory;
         });
+        if (findCourseImage(entries, wanted)) image.tags.delete(wanted.name);
         this.preloadedIds.set(descriptor.digest, image.id);
       }
     })().catch(() => {

@@ -14,7 +14,11 @@ export type OutboundFetch = (
 export class NoEgressError extends Error {}
 
 /** Uses the proxy of the server at `base`, if it has one. `restricted` is for scenarios or the package mirror. */
-export function outboundFetchVia(base: string, restricted: boolean | 'packages' = false): OutboundFetch {
+export function outboundFetchVia(
+  base: string,
+  restricted: boolean | 'packages' = false,
+  fetchServer = (url: URL, init: RequestInit) => fetch(url, init),
+): OutboundFetch {
   let isStatic = false;
   const scope = restricted === 'packages' ? '&packages' : restricted ? '&restricted' : '';
   return async (url, headers = {}, { signal } = {}) => {
@@ -22,7 +26,7 @@ export function outboundFetchVia(base: string, restricted: boolean | 'packages' 
     if (refusal) throw new NoEgressError(refusal);
     const init: RequestInit = { headers, signal, ...(restricted && { redirect: 'error' }) };
     if (isStatic) return directly(url, init);
-    const response = await fetch(new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base), {
+    const response = await fetchServer(new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base), {
       headers,
       signal,
     });

@@ -3,7 +3,7 @@
 import { imageRepository, parseImageReference } from '../../image-reference.ts';
 import type { LoadedImage } from './blob-cache.ts';
 import type { BundledRegistry, ImageSource } from './bundled-registry.ts';
-import { chooseImage } from './catalogue.ts';
+import { chooseImage, isCourseImage } from './catalogue.ts';
 
 export interface Platform {
   architecture?: string | undefined;
@@ -37,8 +37,8 @@ export async function platformUse(
   const parsed = parseImageReference(name);
   // Without the index, no bundled image can be pulled.
   const entries = await bundled.manifests().catch(() => []);
-  const hasBundled = !('error' in parsed) && chooseImage(entries, { ...parsed, repository: imageRepository(parsed) });
-  return hasBundled ? 'superseded' : 'emulated';
+  const choice = !('error' in parsed) && chooseImage(entries, { ...parsed, repository: imageRepository(parsed) });
+  return choice && !isCourseImage(choice.descriptor) ? 'superseded' : 'emulated';
 }
 
 /** `name` is the short form of a superseded image's name. No bundled image matches the suggested tag. */

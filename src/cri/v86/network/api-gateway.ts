@@ -89,8 +89,7 @@ export async function openApiGateway(
 
 /** Writes nginx's files, and listens on its upstream socket. */
 async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiGatewayOptions): Promise<void> {
-  const { layers } = await images.pull(image);
-  images.pin(layers);
+  const layers = await images.bundledLayers(image);
   const [upper, work] = [`${directory}/upper`, `${directory}/work`];
   await agent.batch([
     ...['umount', root],

@@ -59,8 +59,10 @@ export class NpmRegistry {
 
   async packument(name: string, client: Client): Promise<object> {
     const { items, failure } = await this.#listing(name, client);
-    const index = (await this.#bundle(client)).get('index.json');
-    const bundled: Manifest[] = index ? JSON.parse(new TextDecoder().decode(index)) : [];
+    // A course's packages each have their own list of manifests.
+    const bundled = [...(await this.#bundle(client))]
+      .filter(([file]) => file === 'index.json' || (file.startsWith(`${name}@`) && file.endsWith('.json')))
+      .flatMap(([, list]): Manifest[] => JSON.parse(new TextDecoder().decode(list)));
     const releases = [...bundled.filter((each) => each.name === name).map((each) => releaseOf(name, each)), ...items];
     if (releases.length === 0) throw failure ?? new MirrorError(404, 'Not found');
     const versions = Object.fromEntries(releases.map(({ manifest }) => [manifest.version, manifest]));

@@ -86,9 +86,11 @@ export class PythonIndex {
   async #files(name: string, client: Client): Promise<PythonFile[]> {
     const url = `${packageRegistries.pypi}/${name}/`;
     const { items } = await this.#upstream.listing(url, `${simpleJson}, text/html;q=0.1`, parseProjectPage, client);
-    for (const [filename, bytes] of await this.#bundle(client))
+    const bundle = await this.#bundle(client);
+    const files = items.filter(({ filename }) => !bundle.has(filename));
+    for (const [filename, bytes] of bundle)
       if (normalizeName(filename.replace(/-.*/, '')) === name)
-        items.push({ filename, url: '', hashes: { sha256: await sha256(bytes) } });
-    return items;
+        files.push({ filename, url: '', hashes: { sha256: await sha256(bytes) } });
+    return files;
   }
 }

@@ -1,9 +1,9 @@
-// Assembles a node's package services. The tools and the bundled packages are single-layer images, downloaded on first
-// use.
+// Assembles a node's package services. The tools and the bundled packages are images, downloaded on first use.
+// A course adds its packages as a further layer.
 
 import { messageOf } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
-import { type Bytes, FileTree, packEntries, readEntries } from '../build/file-tree.ts';
+import { type Bytes, type Entry, FileTree, packEntries, readEntries } from '../build/file-tree.ts';
 import type { PackageHost } from '../containers/package-access.ts';
 import { PackageControl } from './control.ts';
 import { PackageMirror } from './mirror.ts';
@@ -15,8 +15,8 @@ export type PackageServer = ReturnType<typeof createPackageServer>;
 
 /** `toolsFolder` is in the machine's shared files. */
 export function createPackageServer(host: PackageHost, toolsFolder: string) {
-  /** Calls `use` once for each image, with its layer and working directory. A failure is not cached. */
-  function withImage<T>(use: (layer: Bytes, directory: string, name: string) => Promise<T>) {
+  /** Calls `use` once for each image, with the files of its layers and its working directory. A failure is not cached. */
+  function withImage<T>(use: (files: Entry[], directory: string, name: string) => Promise<T>) {
     const results = new Map<string, Promise<T>>();
     return (name: string) =>
       getOrInsert(results, name, async () => {
@@ -24,7 +24,8 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
           const { choice, source } = await host.images.open(`drydock.dev/${name}`);
           const { layers, config } = await source.manifest(choice.descriptor.digest);
           const directory = (await source.config(config.digest)).config?.WorkingDir ?? '';
-          return await use(await source.blob(layers[0]?.digest ?? ''), directory, name);
+          const files = await Promise.all(layers.map(async ({ digest }) => readEntries(await source.blob(digest))));
+          return await use(files.flat(), directory, name);
         } catch (error) {
           results.delete(name);
           throw new Error(`${name} could not be downloaded from Drydock's site: ${messageOf(error)}`);
@@ -32,14 +33,12 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
       });
   }
 
-  const installTool = withImage(async (layer, directory, name) => {
-    const entries = new FileTree().apply(await readEntries(layer)).below(directory.slice(1));
+  const installTool = withImage(async (files, directory, name) => {
+    const entries = new FileTree().apply(files).below(directory.slice(1));
     for (const { header } of entries) header.name = header.name.slice(directory.length);
     await host.machine.files.unpack(`${toolsFolder}/${name}`, await packEntries(entries));
   });
-  const filesOf = withImage(
-    async (layer) => new Map((await readEntries(layer)).map(({ header, data }) => [header.name, data as Bytes])),
-  );
+  const filesOf = withImage(async (files) => new Map(files.map(({ header, data }) => [header.name, data as Bytes])));
   const bundle =
     (name: string): Bundle =>
     (client) =>

@@ -1,19 +1,23 @@
 // docker build: collects the build context and sends it to the engine.
 
 import { array, bool, text } from '../../../command/flags.ts';
-import { directoryEntry, type Entry, fileEntry, maxLayerSize, packEntries } from '../../../cri/v86/build/file-tree.ts';
+import {
+  checkContextSize,
+  directoryEntry,
+  type Entry,
+  fileEntry,
+  packEntries,
+} from '../../../cri/v86/build/file-tree.ts';
 import { baseName, ignoreMatcher } from '../../../cri/v86/build/patterns.ts';
 import type { ArchiveFormat, BuildOptions } from '../../../cri/v86/engine/api.ts';
 import { absolute } from '../../../files/path.ts';
 import { type DirectoryEntry, ignoreMissing } from '../../../files/shell-files.ts';
-import { collect, concat, formatMegabytes, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
+import { collect, concat, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { decodeText } from '../../../lib/encoding/text.ts';
 import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from './client.ts';
 import { readLogins } from './logins.ts';
 import { checkPlatform, platformFlag } from './platform.ts';
 import { pushImages } from './transfer.ts';
-
-const maxContextFiles = 10_000;
 
 /** The first of these files that exists. */
 async function readFirst({ io }: Context, paths: string[]) {
@@ -59,10 +63,7 @@ async function readContext(context: Context, directory: string, dockerfile = '')
     const entry = await readEntry(context, prefix, file);
     entries.push(entry);
     size += entry.header.size;
-    if (size > maxLayerSize || included.length > maxContextFiles)
-      throw new Error(
-        `the build context exceeds ${formatMegabytes(maxLayerSize)} or ${maxContextFiles} files: exclude some in .dockerignore`,
-      );
+    checkContextSize(size, included.length);
   }
   return entries;
 }

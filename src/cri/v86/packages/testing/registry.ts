@@ -23,11 +23,12 @@ export async function tarball(folder: string, files: Record<string, string>, mor
 }
 
 /** A wheel with one module, which has the attribute `version`. */
-export function wheel(name: string, version: string): Uint8Array {
+export function wheel(name: string, version: string, requires: string[] = []): Uint8Array {
+  const dependencies = requires.map((each) => `Requires-Dist: ${each}\n`).join('');
   const info = `${name}-${version}.dist-info`;
   return zipSync({
     [`${name}.py`]: toBytes(`version = '${version}'\n`),
-    [`${info}/METADATA`]: toBytes(`Metadata-Version: 2.1\nName: ${name}\nVersion: ${version}\n`),
+    [`${info}/METADATA`]: toBytes(`Metadata-Version: 2.1\nName: ${name}\nVersion: ${version}\n${dependencies}`),
     [`${info}/WHEEL`]: toBytes('Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n'),
     [`${info}/RECORD`]: toBytes(`${name}.py,,\n`),
   });

@@ -1,0 +1,112 @@
+// Runs one Dockerfile on the container engine of a temporary Linux node, which needs no cluster.
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { lockDirectory } from '../../../bridge/files/directory-lock.ts';
+import { type OutboundRouteOptions, outboundRoute } from '../../../bridge/outbound/route.ts';
+import { packEntries } from '../../../cri/v86/build/file-tree.ts';
+import type { BuildOptions, EngineCalls, ImageRecord } from '../../../cri/v86/engine/api.ts';
+import { writeChunks } from '../../../cri/v86/engine/task.ts';
+import { BlobCache, type BlobStore } from '../../../cri/v86/images/blob-cache.ts';
+import { outboundFetchVia } from '../../../cri/v86/images/outbound-fetch.ts';
+import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
+import { chunksOf, pipe, remoteProcess } from '../../../cri/wire/processes.ts';
+import type { Handler } from '../../../env/network.ts';
+import { openFileDisk } from '../../../env/node/file-disk.ts';
+import { LocalNetwork } from '../../../env/node/local-network.ts';
+import { createNodeEnv } from '../../../env/node/node-env.ts';
+import { realNow, ScaledClock } from '../../../env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { attempt } from '../../../lib/errors.ts';
+import { cacheDirectory, type ImageContent, readImage } from './cache.ts';
+import type { BuildContext } from './context.ts';
+import type { SiteImages } from './site-images.ts';
+
+export interface BuilderOptions {
+  site: SiteImages;
+  outside: OutboundRouteOptions;
+  /** Receives the build log. */
+  print: (line: string) => void;
+  /** Receives what pip and npm download. If set, no step comes from the build cache. */
+  downloads?: BlobStore;
+}
+
+const nodeName = 'builder';
+/** Requests to it are function calls. */
+const origin = 'http://builder.invalid/';
+
+async function post(engine: Handler, method: keyof EngineCalls | 'build', args: unknown[], body?: ReadableStream) {
+  const url = `${origin}docker/${method}?with=${encodeURIComponent(encodeValue(args))}`;
+  const response = await engine(new Request(url, { method: 'POST', body, duplex: 'half' } as RequestInit));
+  if (!response.ok) throw new Error((await response.json()).message);
+  return response;
+}
+
+/** Resolves with the image's ID. */
+async function runBuild(engine: Handler, { dockerfile, entries }: BuildContext, print: BuilderOptions['print']) {
+  const options: BuildOptions = { dockerfile, filename: 'Dockerfile', tags: [], args: {}, labels: {}, pull: true };
+  const { readable, writable } = pipe();
+  const build = remoteProcess(writable, (await post(engine, 'build', [], readable)).body as ReadableStream);
+  const send = async () => {
+    const writer = build.stdin.getWriter();
+    await writeChunks(writer, `${JSON.stringify(options)}\n`);
+    await writeChunks(writer, await packEntries(entries, realNow()));
+    await writer.close();
+  };
+  const failure: string[] = [];
+  const log = async () => {
+    for await (const line of createInterface(Readable.from(chunksOf(build.stderr))))
+      if (failure.length > 0 || line.startsWith('ERROR: failed to solve: ')) failure.push(line);
+      else if (line) print(`  ${line}`);
+  };
+  const [id] = await Promise.all([new Response(build.stdout).text(), send(), log()]);
+  if ((await build.exited) === 0) return id;
+  throw new Error(failure.join('\n').replace('ERROR: failed to solve: ', '') || 'the build was interrupted');
+}
+
+async function startNode(clock: ScaledClock, blobs: BlobStore, { site, outside, downloads }: BuilderOptions) {
+  const { createV86Node } = await import('../../../cri/v86/index.ts');
+  const route = outboundRoute(outside);
+  const server = async (url: URL, init: RequestInit) => (await route(new Request(url, init))) as Response;
+  const disks = createMemoryDisks();
+  return createV86Node(createNodeEnv(nodeName, { network: new LocalNetwork(), clock, disk: disks.open(nodeName) }), {
+    assets: site.fetch,
+    blobs,
+    peers: [nodeName],
+    outboundFetch: outboundFetchVia(origin, false, server),
+    packages: { fetch: outboundFetchVia(origin, 'packages', server), cache: downloads ?? disks.open('packages') },
+    canEmulate: async () => true,
+  });
+}
+
+/** Unchanged steps keep their layers, which students have downloaded. Only one process at a time can use this cache. */
+async function openBuildCache() {
+  const directory = join(cacheDirectory(), 'steps');
+  attempt(() => mkdirSync(directory, { recursive: true }));
+  const lock = await lockDirectory(directory).catch(() => undefined);
+  return lock && { ...lock, blobs: openFileDisk(directory) };
+}
+
+export async function buildImage(context: BuildContext, options: BuilderOptions): Promise<ImageContent> {
+  const cache = options.downloads ? undefined : await openBuildCache();
+  const blobs = cache?.blobs ?? createMemoryDisks().open('images');
+  const clock = new ScaledClock();
+  let node: Awaited<ReturnType<typeof startNode>> | undefined;
+  try {
+    node = await startNode(clock, blobs, options);
+    const { os, engine } = node;
+    const podCidr = '10.244.0.0/24';
+    await os.configureNetwork({ nodeName, nodeIp: '172.18.0.2', podCidr, clusterCidr: podCidr, routes: [] });
+    const id = await runBuild(engine, context, options.print);
+    const { manifest } = decodeValue(await (await post(engine, 'findImage', [id, false])).text()) as ImageRecord;
+    const image = await readImage(manifest.digest, new BlobCache(blobs).source().blob);
+    await post(engine, 'pruneImages', [true]);
+    return image;
+  } finally {
+    await node?.machine.stop();
+    clock.close();
+    await cache?.release();
+  }
+}

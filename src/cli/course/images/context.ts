@@ -1,0 +1,74 @@
+// Reads a Dockerfile and its build context from a course folder.
+
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix, relative } from 'node:path';
+import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../cri/v86/build/file-tree.ts';
+import { ignoreMatcher } from '../../../cri/v86/build/patterns.ts';
+import { findInside, isInside, normalizePath, readText, resolveInside } from '../folder.ts';
+
+export interface BuildContext {
+  dockerfile: string;
+  entries: Entry[];
+}
+
+/** `COPY . .` would publish these, and their changes would rebuild the image. */
+const ignoredByDefault = ['.git', '.DS_Store', '._*', 'Thumbs.db', 'desktop.ini'].map((name) => `**/${name}`);
+
+/** Scripts run even if they were saved on Windows, with CRLF and without a mode. */
+function entryOf(name: string, data: Buffer, mode: number): Entry {
+  const start = data.toString('latin1', 0, 256);
+  const hasCrlf = /^#!.*\r\n/.test(start) && !data.includes(0);
+  const content = hasCrlf ? Buffer.from(data.toString('latin1').replaceAll('\r\n', '\n'), 'latin1') : data;
+  return fileEntry(name, content, mode & 0o100 || /^(#!|\x7fELF)/.test(start) ? 0o755 : 0o644);
+}
+
+/** A link within the context stays a link. One to elsewhere in the course is replaced by its target. */
+function readEntries(folder: string, path: string, ignoreLines: string[]): Entry[] {
+  const top = resolveInside(folder, path);
+  const isIgnored = ignoreMatcher([...ignoredByDefault, ...ignoreLines]);
+  const hasExceptions = ignoreLines.some((line) => line.trim().startsWith('!'));
+  const entries: Entry[] = [];
+  let size = 0;
+  function visit(directory: string, prefix: string, parents: string[]): void {
+    for (const item of readdirSync(directory, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const name = prefix + item.name.normalize();
+      const own = join(directory, item.name);
+      if (isIgnored(name)) {
+        if (hasExceptions && item.isDirectory()) visit(own, `${name}/`, [...parents, own]);
+        continue;
+      }
+      const file = item.isSymbolicLink() ? resolveInside(folder, `${path}/${name}`) : own;
+      const stats = statSync(file);
+      if (item.isSymbolicLink() && isInside(top, file)) {
+        const linkname = normalizePath(relative(join(top, prefix), file));
+        entries.push({ header: { name, type: 'symlink', mode: 0o777, size: 0, linkname } });
+      } else if (stats.isFile()) {
+        size += stats.size;
+        checkContextSize(size, entries.length + 1);
+        entries.push(entryOf(name, readFileSync(file), stats.mode));
+      } else if (parents.some((parent) => isInside(file, parent)))
+        throw new Error(`${path}/${name} links to a folder that contains it`);
+      else if (stats.isDirectory()) {
+        entries.push(directoryEntry(name));
+        visit(file, `${name}/`, [...parents, file]);
+      }
+    }
+  }
+  visit(top, '', [top]);
+  return entries;
+}
+
+export function readContext(folder: string, path: string, warn: (text: string) => void): BuildContext {
+  const readFirst = (...names: string[]) => {
+    const file = names.map((name) => findInside(folder, `${path}/${name}`)).find(Boolean);
+    return file ? readText(file).text : undefined;
+  };
+  const dockerfile = readFirst('Dockerfile', 'Containerfile');
+  if (dockerfile === undefined) throw new Error(`there is no Dockerfile in ${path}`);
+  const ignoreFile = readFirst('Dockerfile.dockerignore', '.dockerignore', '.containerignore');
+  const entries = readEntries(folder, path, ignoreFile?.split('\n') ?? []);
+  for (const { header } of entries)
+    if (posix.basename(header.name) === '.env')
+      warn(`${header.name} is published if the Dockerfile copies it. If it holds secrets, add it to .dockerignore`);
+  return { dockerfile, entries };
+}

@@ -1,0 +1,137 @@
+// Resolves a course's packages with the real pip and npm. They become a further layer of the bundled packages' image.
+
+import { type Bytes, type Entry, fileEntry, packEntries, readEntries } from '../../../cri/v86/build/file-tree.ts';
+import { encodeJson } from '../../../cri/v86/engine/images.ts';
+import { BundledRegistry, digestOf } from '../../../cri/v86/images/bundled-registry.ts';
+import { PackageCache } from '../../../cri/v86/packages/cache.ts';
+import { npmName, tarballUrl } from '../../../cri/v86/packages/npm-registry.ts';
+import { readTarball } from '../../../cri/v86/packages/npm-tarball.ts';
+import { normalizeName } from '../../../cri/v86/packages/python-files.ts';
+import { realNow } from '../../../env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import type { Course } from '../../../lessons/courses/format.ts';
+import { wrapError } from '../../../lib/errors.ts';
+import { type BuilderOptions, buildImage } from './builder.ts';
+import { cachedImage, type ImageContent } from './cache.ts';
+import type { CourseImage, SiteImages } from './site-images.ts';
+
+type Packages = Course['packages'];
+
+interface Tool {
+  /** Captures the name. Options, paths and URLs do not match. */
+  pattern: RegExp;
+  example: string;
+  base: string;
+  command: string[];
+  /** What the command writes in its working directory. */
+  output: string;
+  /** The files for the mirror, without those that are bundled. */
+  collect(output: Entry[], downloads: PackageCache): Promise<Entry[]>;
+}
+
+interface LockedPackage {
+  name?: string;
+  version: string;
+  integrity: string;
+  hasInstallScript?: boolean;
+}
+
+const parseJson = (data: Uint8Array | undefined) => JSON.parse(new TextDecoder().decode(data));
+
+async function collectTarballs([lockFile]: Entry[], downloads: PackageCache): Promise<Entry[]> {
+  const files: Entry[] = [];
+  for (const [path, locked] of Object.entries<LockedPackage>(parseJson(lockFile?.data).packages)) {
+    const { name = path.replace(/.*node_modules\//, ''), version, integrity, hasInstallScript } = locked;
+    // Not downloaded: packages that are bundled, inside another one, or optional and for another platform.
+    const tarball = integrity && (await downloads.get(tarballUrl(name, version)))?.bytes;
+    if (!tarball) continue;
+    const own = parseJson((await readTarball(tarball)).find(({ header }) => header.name === 'package.json')?.data);
+    const manifest = { ...own, name, version, hasInstallScript, dist: { integrity } };
+    files.push(
+      fileEntry(`${name}@${version}.tgz`, tarball),
+      fileEntry(`${name}@${version}.json`, encodeJson([manifest])),
+    );
+  }
+  return files;
+}
+
+const tools: Record<keyof Packages, Tool> = {
+  python: {
+    pattern: /^([a-z\d][\w.-]*) *(\[[\w ,.-]*\])? *([<>=!~][\w .*+,<>=!~-]+)?$/i,
+    example: 'humanize==4.9.0',
+    base: 'python',
+    // A source distribution is built here, so students need none of its build dependencies.
+    command: ['pip', 'wheel'],
+    output: '*.whl',
+    collect: async (wheels) => wheels.filter(({ header }) => !header.name.includes('-1debian-')),
+  },
+  npm: {
+    pattern: new RegExp(`^(${npmName})(@[\\w .*+<>=^~|-]+)?$`),
+    example: 'dayjs@1.11.10',
+    base: 'node',
+    command: ['npm', 'install'],
+    output: 'package-lock.json',
+    collect: collectTarballs,
+  },
+};
+
+/** Packages are resolved together, except that each further version of one needs another installation. */
+function groupsOf({ pattern, example }: Tool, packages: Packages['npm']): string[][] {
+  const groups: Map<string, string>[] = [];
+  for (const { name: spec, line } of packages) {
+    const name = normalizeName(pattern.exec(spec)?.[1] ?? '');
+    if (!name)
+      throw new Error(`course.yaml:${line}: invalid package "${spec}": write a name and version, as in ${example}`);
+    const group = groups.find((each) => !each.has(name));
+    if (group) group.set(name, spec);
+    else groups.push(new Map([[name, spec]]));
+  }
+  return groups.map((group) => [...group.values()].sort());
+}
+
+async function download(tool: Tool, specs: string[], options: BuilderOptions): Promise<Entry[]> {
+  const dockerfile = `FROM ${tool.base}
+WORKDIR /packages
+RUN ${JSON.stringify([...tool.command, ...specs])}
+FROM scratch
+COPY --from=0 /packages/${tool.output} /`;
+  options.print(`Downloading ${specs.join(', ')}`);
+  const downloads = createMemoryDisks().open('packages');
+  // Only the tool's own output: the teacher did not write this Dockerfile.
+  const print = (line: string) => {
+    const [, text] = /^ *#\d+ [\d.]+ (.*)/.exec(line) ?? [];
+    if (text) options.print(`  ${text}`);
+  };
+  const { layers } = await buildImage({ dockerfile, entries: [] }, { ...options, print, downloads });
+  return tool.collect(await readEntries(layers[0] as Bytes), new PackageCache(downloads, { now: realNow }));
+}
+
+async function withLayer(site: SiteImages, digest: string, layer: Bytes): Promise<ImageContent> {
+  const registry = new BundledRegistry(site.fetch);
+  const manifest = await registry.manifest(digest);
+  const config = await registry.config(manifest.config.digest);
+  config.rootfs.diff_ids.push(await digestOf(layer));
+  const layers = await Promise.all(manifest.layers.map((each) => registry.blob(each.digest)));
+  return { config: encodeJson(config), layers: [...layers, layer] };
+}
+
+/** The images that replace those of the bundled packages, by name. */
+export async function packageImages(packages: Packages, options: BuilderOptions): Promise<Map<string, CourseImage>> {
+  const { site } = options;
+  const images = new Map<string, CourseImage>();
+  const lists = (['python', 'npm'] as const).map((kind) => ({ kind, groups: groupsOf(tools[kind], packages[kind]) }));
+  for (const { kind, groups } of lists) {
+    if (groups.length === 0) continue;
+    const name = `drydock.dev/${kind}-packages`;
+    const bundled = site.digestOf(name);
+    if (!bundled) throw new Error(`the bundled ${kind} packages are not built yet: npm run image && npm run build`);
+    const image = cachedImage(site, [bundled, JSON.stringify(groups)], async () => {
+      const files = new Map<string, Entry>();
+      for (const specs of groups)
+        for (const file of await download(tools[kind], specs, options)) files.set(file.header.name, file);
+      return withLayer(site, bundled, await packEntries(files.values()));
+    });
+    images.set(name, await image.catch(wrapError(`course.yaml:${packages[kind][0]?.line}: ${kind} packages`)));
+  }
+  return images;
+}
