@@ -47,6 +47,7 @@ const rules = layers.flatMap((modules, index) =>
 const folderLayers = {
   ui: [
     ['testing'],
+    ['figure'],
     ['app', 'manual'],
     ['learn', 'terminal', 'inspector', 'guide', 'preview', 'recovery'],
     ['editor', 'logs'],

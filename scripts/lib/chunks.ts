@@ -10,11 +10,14 @@ const optional =
 
 /** The dynamic imports of a first visit, which should load little unused code. */
 const startup = [
+  /\/ui\/figure\/(main|mount)\.ts$/,
   /\/(page-cluster|offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
-  /\/(Terminals|Scrubber|Inspector|ExternalClientsMenu)\.svelte$/,
+  /\/(Terminals|Scrubber|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
   /\/kubectl\/commands\/(apply|get|rollout)\b/,
   /\/addons\/(coredns|kube-proxy)\//,
 ];
+
+const figureEntry = /\/ui\/figure\/main\.ts$/;
 
 /** In bytes of unminified source. A higher value gives fewer files. */
 const maxWaste = 1_400_000;
@@ -55,9 +58,20 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
           weight: targets.has(id) && startup.some((pattern) => pattern.test(id)) ? 16 : 1,
           optional: optional.test(id),
         }));
-      for (const [index, modules] of mergeChunks(lazy, maxWaste).entries()) {
+      // Figures run the control plane in the page's thread. The full page must load none of that code.
+      const ofPage = closure(roots, (id) =>
+        [...importsOf(id), ...(this.getModuleInfo(id)?.dynamicallyImportedIds ?? [])].filter(
+          (each) => !figureEntry.test(each),
+        ),
+      );
+      const isOfFigure = ({ id }: LazyModule) => !ofPage.has(id);
+      const merged = [lazy.filter((module) => !isOfFigure(module)), lazy.filter(isOfFigure)].flatMap((modules) =>
+        mergeChunks(modules, maxWaste),
+      );
+      for (const [index, modules] of merged.entries()) {
         const name = nameOf(modules);
         let prefix = bundle === 'worker' && !name.startsWith('addon-') ? 'worker-' : '';
+        if (bundle === 'page' && modules.some(isOfFigure)) prefix = 'figure-';
         // offline.mjs leaves these out of the first visit
         if (stem(roots[0] ?? '') === 'assignment') prefix = 'assignment-';
         for (const { id } of modules) groups.set(id, `${prefix}${name}~${index}`);

@@ -30,8 +30,15 @@ function siteLink(page: string, href: string, files: Files): string {
   return isImage ? name : `${name} ':ignore'`;
 }
 
+/** Replaces `<!-- figure: VIEW -->` with a live figure, along with the screenshot before it, which is for GitHub. */
+const withFigures = (text: string) =>
+  text.replace(
+    /^(?:!\[.*\) )?<!-- figure: (\w+) -->$/gm,
+    '<iframe src="../?figure&amp;show=$1" title="Live figure of the $1 view" height="440" loading="lazy"></iframe>',
+  );
+
 function addPage(page: string, files: Files): void {
-  let text = read(page).toString();
+  let text = withFigures(read(page).toString());
   marked.walkTokens(marked.lexer(text), (token) => {
     if (token.type === 'link' || token.type === 'image')
       text = text.replaceAll(`](${token.href})`, `](${siteLink(page, token.href, files)})`);
@@ -47,6 +54,7 @@ function sidebar(contents: string): string {
 }
 
 function plainText(token: Token | Tokens.TableCell): string {
+  if ('raw' in token && token.raw.startsWith('<!--')) return '';
   if ('rows' in token) return token.rows.map((row: Tokens.TableCell[]) => row.map(plainText).join(' – ')).join('\n');
   if ('items' in token) return token.items.map(plainText).join('\n');
   return ('tokens' in token && token.tokens?.map(plainText).join('')) || ('text' in token ? token.text : '\n');

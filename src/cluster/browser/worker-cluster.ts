@@ -35,6 +35,7 @@ import {
   type LocalServer,
   makeCredentials,
   tokenOf,
+  processSeed,
 } from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
@@ -306,8 +307,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       ...this.#workerInit(name),
       processFaults: this.processFaults.get(name) ?? {},
       // two API servers must not draw the same names; whichever scheduler leads decides alike
-      ...(this.#seed !== undefined &&
-        !this.#started.has(name) && { seed: `${this.#seed} ${role === 'kube-apiserver' ? name : role}` }),
+      ...(this.#seed !== undefined && !this.#started.has(name) && { seed: processSeed(this.#seed, name, role) }),
       // elections of the store are about real disks and wires: they do not speed up
       ...(entry.status.role === 'etcd' ? { maxRate: 1 } : {}),
     };

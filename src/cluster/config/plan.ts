@@ -92,3 +92,7 @@ export function identityOf(process: string, { electionId }: ClusterPlan): { iden
 
 /** Carries the administrator's token to a node's console. Not Authorization, which a proxy might add or forward. */
 export const consoleTokenHeader = 'x-console-token';
+
+/** Replicas that elect a leader share a seed, so that the result does not depend on which one leads. */
+export const processSeed = (seed: number, name: string, role: string): string =>
+  `${seed} ${role === 'kube-apiserver' ? name : role}`;

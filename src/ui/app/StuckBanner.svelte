@@ -3,7 +3,6 @@
   import { splitKind } from '../../api/qualified-kind.ts';
   import Banner from '../common/Banner.svelte';
   import Icon from '../common/Icon.svelte';
-  import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
 
   const { connection, diagnostics, faults, layout, selection } = useFeatures();
@@ -32,7 +31,7 @@
 <!-- Lessons break things on purpose, and the banner would give away their exercises. -->
 {#if stuck && !told && !isStaticPod && !layout.lessonOpen && !diagnostics.onlyAsked && !connection.past && away !== shape}
   <Banner icon="warning" warns>
-    <strong>{name}</strong><GlossaryProse text={stuck.why.sentence} />
+    <strong>{name}</strong>{#await import('../glossary/GlossaryProse.svelte') then { default: GlossaryProse }}<GlossaryProse text={stuck?.why.sentence ?? ''} />{/await}
     {#snippet actions()}
       {#if stuck.key}
         <button type="button" class="btn" onclick={show}>Show</button>

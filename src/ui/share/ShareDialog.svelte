@@ -11,10 +11,11 @@
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
-  import { addressOf, type Part, parts, viewIn } from '../state/parts.ts';
+  import { addressOf, viewIn } from '../state/parts.ts';
   import { viewIds } from '../state/view-ids.ts';
   import { isAvailable, views } from '../views/registry.ts';
   import { countObjects, loginFiles } from './contents.ts';
+  import EmbedCode from './EmbedCode.svelte';
   import { exportManifests } from './export-manifests.ts';
   import { longestLink, safeLink } from './link.ts';
   import { sharingOf } from './sharing.svelte.ts';
@@ -39,9 +40,6 @@
   let packing: Promise<unknown> = Promise.resolve();
   /** Cached, because editing the note does not change the recipe. */
   const read = new Map<boolean, ReturnType<typeof sharing.recipe>>();
-  /** The panes to show when embedded. */
-  let shown = $state<Part[]>(['bar', 'picture', 'terminal']);
-  const names = Object.entries(parts) as [Part, string][];
   let view = $state(isAvailable(layout.view, features) ? layout.view : 'cluster');
   const link = $derived(made?.link && view !== viewIn(location.search) ? addressOf(made.link, layout.parts, view) : (made?.link ?? ''));
 
@@ -89,10 +87,6 @@
     }
   }
 
-  const frame = $derived(
-    made?.link && `<iframe src="${addressOf(made.link, names.map(([part]) => part).filter((part) => shown.includes(part)), view)}" title="Drydock" width="100%" height="640"></iframe>`,
-  );
-
   function openSandboxes() {
     dialogs.shareOpen = false;
     dialogs.sandboxOpen = true;
@@ -138,11 +132,7 @@
       <p class="small">{made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length} characters.{link.length > safeLink ? ' Some chat apps truncate links this long. If so, download it and share the file.' : ''}</p>
       <details>
         <summary>Embed in a web page</summary>
-        <fieldset class="wrap-row">
-          <legend class="visually-hidden">Panes to show</legend>
-          {#each names as [part, name] (part)}<label class="hstack"><input type="checkbox" value={part} bind:group={shown} />{name}</label>{/each}
-        </fieldset>
-        <textarea class="field mono" rows="4" aria-label="Embed code" readonly value={frame} onfocus={(event) => event.currentTarget.select()}></textarea>
+        <EmbedCode link={made.link} {view} />
       </details>
     {:else}
       <p class="small">This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Download it and share the file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.</p>
@@ -217,17 +207,6 @@
 
   summary {
     cursor: pointer;
-  }
-
-  fieldset {
-    gap: 4px 14px;
-    margin: 8px 0;
-    border: 0;
-    padding: 0;
-  }
-
-  fieldset label {
-    gap: 6px;
   }
 
   code {

@@ -22,6 +22,8 @@ type Dependencies = Pick<
 export class Commands {
   readonly loadKubectl: () => Promise<KubectlModule>;
   courseCharts: KubectlIo['courseCharts'];
+  /** Fetches URLs outside the cluster. */
+  web: NonNullable<KubectlIo['web']> = currentSandbox.loginNode ? downloadOnly : fetchExternal;
   readonly #kubeconfig: KubeconfigStore;
   #console: Promise<ShellModule> | undefined;
   /** What port-forward and proxy hold open, for curl in every terminal. */
@@ -73,7 +75,7 @@ export class Commands {
       config: this.#kubeconfig,
       // No controller reacts in a paused cluster or in the past.
       recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,
-      web: currentSandbox.loginNode ? downloadOnly : fetchExternal,
+      web: this.web,
       courseCharts: this.courseCharts,
       realCluster: Boolean(layout.window),
       preview: async ({ namespace, pod, port, quietly }) => {

@@ -1,6 +1,7 @@
 // Pane sizes, visible panes and the theme. Stored in localStorage.
 
 import { MediaQuery } from 'svelte/reactivity';
+import { isFigure } from './figure-mode.ts';
 import { readStored, writeStored } from './local-storage.ts';
 import { type Part, partsIn, viewIn } from './parts.ts';
 import type { ViewId } from './view-ids.ts';
@@ -105,6 +106,8 @@ export class Layout {
 
   /** The parts selected by `?show=`. Others are not rendered. */
   readonly parts: readonly Part[];
+  /** Called when something tries to show one of the others. */
+  onMissing: ((part: Part) => void) | undefined;
   /** All parts are shown: the page is not embedded. */
   readonly whole: boolean;
   /** The page shows an external cluster, and omits features that need a simulated one. */
@@ -112,7 +115,7 @@ export class Layout {
 
   constructor(query = location.search) {
     Object.assign(this, { ...initial, ...readStored<Partial<Stored>>('layout', {}) });
-    this.window = new URLSearchParams(query).has('window');
+    this.window = !isFigure && new URLSearchParams(query).has('window');
     this.parts = partsIn(query).filter((part) => !this.window || part !== 'timeline');
     this.view = viewIn(query);
     this.whole = this.parts.length === partsIn('').length;
@@ -175,7 +178,10 @@ export class Layout {
 
   /** Brings a view forward, restoring the layout if another pane is maximised. */
   show(view: View): void {
-    if (view !== 'lesson' && view !== 'inspector' && !this.shows(view)) return;
+    if (view !== 'lesson' && view !== 'inspector' && !this.shows(view)) {
+      this.onMissing?.(view);
+      return;
+    }
     if (this.maximised !== (isTab(view) ? 'panel' : view)) this.maximised = undefined;
     if (this.narrow) this.pane = view === 'inspector' ? 'picture' : view === 'preview' ? 'terminal' : view;
     if (view === 'inspector') this.inspectorCovers = true;

@@ -16,10 +16,17 @@ export function later(milliseconds: number, callback: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
+let isSuspended = false;
+
+/** While suspended, `repeat` skips its calls. */
+export function suspendRepeats(suspended: boolean): void {
+  isSuspended = suspended;
+}
+
 /** Calls back every `milliseconds` until cancelled. */
 export function repeat(milliseconds: number, callback: () => void): () => void {
   // biome-ignore lint/plugin: the UI uses wall-clock time
-  const timer = setInterval(callback, milliseconds);
+  const timer = setInterval(() => isSuspended || callback(), milliseconds);
   return () => clearInterval(timer);
 }
 

@@ -14,17 +14,21 @@ export const parts = {
 
 export type Part = keyof typeof parts;
 
-const wordsIn = (query: string) => (new URLSearchParams(query).get('show') ?? '').split(',').map((word) => word.trim());
+export const figureParts: readonly Part[] = ['picture', 'terminal', 'timeline'];
+
+export const wordsIn = (query: string) =>
+  (new URLSearchParams(query).get('show') ?? '').split(',').map((word) => word.trim());
 
 /** The first view that a query string names. */
 export const viewIn = (query: string): ViewId => wordsIn(query).find(isViewId) ?? 'cluster';
 
-/** The parts that a query string names, or all of them if it names no valid pane. */
+/** The parts that a query string names, or the default ones if it names no valid pane. */
 export function partsIn(query: string): readonly Part[] {
-  const all = Object.keys(parts) as Part[];
+  const isFigure = new URLSearchParams(query).has('figure');
+  const all = isFigure ? figureParts : (Object.keys(parts) as Part[]);
   const requested = wordsIn(query).map((word) => (isViewId(word) ? 'picture' : word));
   const found = all.filter((part) => requested.includes(part));
-  return found.some((part) => part !== 'bar') ? found : all;
+  return found.some((part) => part !== 'bar') ? found : isFigure ? ['picture'] : all;
 }
 
 /** The URL of a page that shows only these parts. */

@@ -1,6 +1,7 @@
 <!-- An object as YAML, coloured, without an editor. -->
 <script lang="ts">
   import { stringify } from 'yaml';
+  import { reveal } from '../reveal.ts';
   import { splitAtField } from './field-lines.ts';
   import HighlightedYaml from './HighlightedYaml.svelte';
 
@@ -21,7 +22,7 @@
   <button type="button" class="btn quiet" onclick={() => navigator.clipboard?.writeText(text)}>Copy</button>
 </div>
 {#if fieldPath && !marked}<p>The object does not have <code>{fieldPath}</code> now.</p>{/if}
-<pre class="mono"><HighlightedYaml text={before} />{#if marked}{#key fieldPath}<mark {@attach (mark) => mark.scrollIntoView({ block: 'nearest' })}><HighlightedYaml text={marked} /></mark>{/key}{/if}<HighlightedYaml text={after} /></pre>
+<pre class="mono"><HighlightedYaml text={before} />{#if marked}{#key fieldPath}<mark {@attach reveal}><HighlightedYaml text={marked} /></mark>{/key}{/if}<HighlightedYaml text={after} /></pre>
 
 <style>
   .bar {

@@ -1,7 +1,6 @@
 <!-- The control plane: etcd members, the API server, controller managers and schedulers. -->
 <script lang="ts">
   import type { ProcessRole } from '../../../cluster/config/config.ts';
-  import GlossaryText from '../../glossary/GlossaryText.svelte';
   import { useFeatures } from '../../state/features.ts';
   import type { Geometry } from './geometry.svelte.ts';
   import ProcessCard from './ProcessCard.svelte';
@@ -24,11 +23,17 @@
   }
 
   const revision = $derived(Math.max(0, ...Object.values(connection.etcd).map((view) => view.revision ?? 0)));
+  // The definitions are not needed for the first paint.
+  const glossary = import('../../glossary/GlossaryText.svelte');
 </script>
+
+{#snippet term(text: string, all = true)}
+  {#await glossary}{text}{:then { default: GlossaryText }}<GlossaryText {text} {all} />{:catch}{text}{/await}
+{/snippet}
 
 <div class="plane">
   <div class="group etcd vstack">
-    <h3 class="text-caption"><GlossaryText text="etcd" all /> <small><GlossaryText text={revision ? `revision ${revision}` : 'key-value store'} />{connection.usesExternalEtcd ? ', external' : ''}</small></h3>
+    <h3 class="text-caption">{@render term('etcd')} <small>{@render term(revision ? `revision ${revision}` : 'key-value store', false)}{connection.usesExternalEtcd ? ', external' : ''}</small></h3>
     <div class="row">
       {#each of('etcd') as process (process.name)}
         <ProcessCard {process} {geometry} leads={etcdLeader === process.name} note={etcdNote(process.name)} />
@@ -36,21 +41,21 @@
     </div>
   </div>
   <div class="group server vstack">
-    <h3 class="text-caption"><GlossaryText text="API server" all /></h3>
+    <h3 class="text-caption">{@render term('API server')}</h3>
     {#each of('kube-apiserver') as process (process.name)}
       {@const thin = of('kube-apiserver').length > 1}
       <ProcessCard {process} {geometry} {thin} note={thin ? '' : 'all reads and writes'} />
     {/each}
   </div>
   <div class="group loops vstack">
-    <h3 class="text-caption"><GlossaryText text="Controller managers" all /></h3>
+    <h3 class="text-caption">{@render term('Controller managers')}</h3>
     {#each of('kube-controller-manager') as process, i (process.name)}
       {@const note = loopNote('kube-controller-manager', process.name)}
       <ProcessCard {process} {geometry} thin label="manager-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>
   <div class="group loops vstack">
-    <h3 class="text-caption"><GlossaryText text="Schedulers" all /></h3>
+    <h3 class="text-caption">{@render term('Schedulers')}</h3>
     {#each of('kube-scheduler') as process, i (process.name)}
       {@const note = loopNote('kube-scheduler', process.name)}
       <ProcessCard {process} {geometry} thin label="scheduler-{i + 1}" leads={note === 'leader'} {note} />

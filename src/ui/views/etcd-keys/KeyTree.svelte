@@ -2,6 +2,7 @@
 <script lang="ts">
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
+  import { reveal } from '../../common/reveal.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { KeyBrowser } from './key-browser.svelte.ts';
   import { flatRows, type Row, treeRows } from './tree.ts';
@@ -45,7 +46,6 @@
     event.stopPropagation();
   }
 
-  const reveal = (element: HTMLElement) => element.scrollIntoView({ block: 'nearest' });
 </script>
 
 <p class="label">

@@ -10,6 +10,7 @@
   import { download } from '../../common/download.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
+  import { isFigure } from '../../state/figure-mode.ts';
   import { keyOf } from '../../state/kube.ts';
   import { destinationsFor, hasPodNetwork } from './choices.ts';
   import EmptyState from './EmptyState.svelte';
@@ -71,21 +72,23 @@
 <section class="vstack fill-height" aria-label="Network" bind:clientWidth={width} bind:clientHeight={height}>
   <div class="view vstack fill-height" style:zoom>
     <header class="hstack">
-      <form class="hstack" onsubmit={submit}>
-        <select class="field" aria-label="Source pod" disabled={!pod} value={pod ? keyOf(pod) : ''} onchange={({ currentTarget }) => (podKey = currentTarget.value)}>
-          {#each pods as each (keyOf(each))}
-            <option value={keyOf(each)}>{each.metadata.namespace === 'default' ? each.metadata.name : keyOf(each)} ({each.spec.nodeName})</option>
-          {:else}
-            <option value="">No running pods</option>
-          {/each}
-        </select>
-        <span aria-hidden="true">→</span>
-        <input class="field" aria-label="Destination" placeholder="Service, IP or URL" list={id} required autocomplete="off" autocapitalize="off" spellcheck="false" bind:value={destination} />
-        <datalist {id}>
-          {#each destinations as { address, label }}<option value={address}>{label}</option>{/each}
-        </datalist>
-        <button type={running ? 'button' : 'submit'} class="btn" class:primary={!running} disabled={!pod && !running} onclick={running && cancel}>{running ? 'Cancel' : 'Trace'}</button>
-      </form>
+      {#if !isFigure}
+        <form class="hstack" onsubmit={submit}>
+          <select class="field" aria-label="Source pod" disabled={!pod} value={pod ? keyOf(pod) : ''} onchange={({ currentTarget }) => (podKey = currentTarget.value)}>
+            {#each pods as each (keyOf(each))}
+              <option value={keyOf(each)}>{each.metadata.namespace === 'default' ? each.metadata.name : keyOf(each)} ({each.spec.nodeName})</option>
+            {:else}
+              <option value="">No running pods</option>
+            {/each}
+          </select>
+          <span aria-hidden="true">→</span>
+          <input class="field" aria-label="Destination" placeholder="Service, IP or URL" list={id} required autocomplete="off" autocapitalize="off" spellcheck="false" bind:value={destination} />
+          <datalist {id}>
+            {#each destinations as { address, label }}<option value={address}>{label}</option>{/each}
+          </datalist>
+          <button type={running ? 'button' : 'submit'} class="btn" class:primary={!running} disabled={!pod && !running} onclick={running && cancel}>{running ? 'Cancel' : 'Trace'}</button>
+        </form>
+      {/if}
       <p class="summary hstack fill-width" class:failed={!running && !path?.succeeded} role="status">
         {#if running}
           Tracing the connection…
@@ -93,7 +96,7 @@
           <Icon name={path.succeeded ? 'check' : 'error'} /><span title={path.summary}>{path.summary}</span>
         {/if}
       </p>
-      {#if path && !error}
+      {#if path && !error && !isFigure}
         <button type="button" class="btn" aria-label="Download pcap" title="Download the captured packets, for Wireshark or tshark" onclick={() => download(`${path.request.pod}.pcap`, path.pcap.slice(), 'application/vnd.tcpdump.pcap')}><Icon name="save" size={14} />pcap</button>
       {/if}
     </header>

@@ -3,6 +3,7 @@
   import { tick } from 'svelte';
   import type { PacketPath } from '../../../explain/packet-path/model.ts';
   import Icon from '../../common/Icon.svelte';
+  import { reveal } from '../../common/reveal.ts';
   import { useFeatures } from '../../state/features.ts';
   import HopDetail from './HopDetail.svelte';
   import { byPhase, openingHop, phaseTitles, stepsOf } from './hops.ts';
@@ -40,7 +41,8 @@
 
   $effect(() => {
     void [current, path, width];
-    marked()?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    const element = marked();
+    if (element) reveal(element);
     details?.scrollTo(0, 0);
   });
 </script>

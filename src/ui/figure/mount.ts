@@ -1,0 +1,56 @@
+// Starts a figure's cluster, replays its recipe and mounts its UI.
+
+import { mount } from 'svelte';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { startMemoryCluster } from '../../cluster/in-process/memory-cluster.ts';
+import { entriesOf } from '../../cluster/storage/sandbox-files.ts';
+import type { SandboxRecipe } from '../../cluster/storage/sandbox-recipe.ts';
+import { collectGarbageAfterWork } from '../../env/gc.ts';
+import { examplePath } from '../../explain/packet-path/example.ts';
+import { importEntries } from '../../files/archive.ts';
+import { FileTree } from '../../files/file-tree.ts';
+import { pathOf } from '../../files/path.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { Workspace } from '../app/workspace.ts';
+import { addonsReady } from '../share/addons.ts';
+import { actionsOf, nodesJoined, runAction } from '../share/run-recipe.ts';
+import { EditorFiles } from '../state/files/files.svelte.ts';
+import type { KubectlModule } from '../state/kubectl.ts';
+import Figure from './Figure.svelte';
+import { readRequest } from './request.ts';
+
+/** This many trace events leave enough garbage to be worth a collection. */
+const eventsPerCollection = 2000;
+
+/** Leaves out ~/.bashrc, which would run without the warning that the full page gives. */
+function filesOf(recipe: SandboxRecipe): EditorFiles {
+  const tree = new FileTree();
+  importEntries(
+    tree,
+    entriesOf(recipe).filter(({ path }) => path !== pathOf('.bashrc')),
+  );
+  return new EditorFiles({ tree, isNew: false });
+}
+
+/** Resolves with the last error, or ''. */
+async function replay(recipe: SandboxRecipe, cluster: Cluster, { commands }: Workspace): Promise<string> {
+  const context = { cluster, kubectlModule: await commands.loadKubectl(), io: commands.kubectlIo() };
+  await nodesJoined(context);
+  let error = await addonsReady(cluster.config, context.io);
+  for (const action of actionsOf(recipe)) error = (await runAction(context, action)) || error;
+  return error;
+}
+
+export async function mountFigure(target: Element, kubectl: () => Promise<KubectlModule>): Promise<void> {
+  const { recipe, isExample, caption, pageUrl } = await readRequest(new URL(location.href));
+  const workspace = new Workspace({ kubectl, files: filesOf(recipe) });
+  workspace.commands.web = () => Promise.reject(new Error('a figure has no internet access'));
+  if (isExample && workspace.layout.view === 'network') workspace.latestPath.set(examplePath);
+  const cluster = startMemoryCluster(recipe.config, recipe.seed);
+  const noteWork = collectGarbageAfterWork(eventsPerCollection);
+  cluster.trace.subscribe((events) => noteWork(events.length));
+  workspace.adopt(cluster);
+  const setUp = replay(recipe, cluster, workspace).catch(messageOf);
+  target.replaceChildren();
+  mount(Figure, { target, props: { workspace, caption, pageUrl, setUp } });
+}

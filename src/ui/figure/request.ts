@@ -1,0 +1,51 @@
+// Reads what a figure's URL asks for.
+
+import { isPresetSlot, presets } from '../../cluster/storage/presets.ts';
+import { packSandbox, unpackSandbox } from '../../cluster/storage/sandbox-file.ts';
+import type { SandboxRecipe } from '../../cluster/storage/sandbox-recipe.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { sentenceOf } from '../sandboxes/format.ts';
+import { linkTo, sandboxIn } from '../share/link.ts';
+import { addressOf, parts, partsIn, viewIn, wordsIn } from '../state/parts.ts';
+import { isViewId, viewIds } from '../state/view-ids.ts';
+import { exampleFor } from './examples.ts';
+
+export interface FigureRequest {
+  recipe: SandboxRecipe;
+  isExample: boolean;
+  caption: string;
+  /** Offers the same recipe as a new sandbox, in the full page. */
+  pageUrl: string;
+}
+
+async function readLink(file: Blob): Promise<SandboxRecipe> {
+  const content = await unpackSandbox(file).catch((error) => {
+    throw new Error(messageOf(error).includes('damaged') ? 'The link is truncated or corrupted.' : sentenceOf(error));
+  });
+  if ('store' in content) throw new Error('The link holds a saved sandbox. Create one with “Share this cluster”.');
+  return content;
+}
+
+function presetConfig(name: string | null) {
+  if (!name) return undefined;
+  if (isPresetSlot(name)) return presets[name].config();
+  throw new Error(
+    `There is no preset “${name}”. Use a link from “Share this cluster”, or one of: ${Object.keys(presets).join(', ')}.`,
+  );
+}
+
+/** Rejects with a message for the reader. */
+export async function readRequest({ href, search, searchParams, hash }: URL): Promise<FigureRequest> {
+  const unknown = wordsIn(search).find((word) => word && !isViewId(word) && !Object.hasOwn(parts, word));
+  if (unknown) throw new Error(`There is no view “${unknown}”. The views are: ${viewIds.join(', ')}.`);
+  const view = viewIn(search);
+  const page = addressOf(href, partsIn(''), view);
+  const file = sandboxIn(hash);
+  if (file) {
+    const recipe = await readLink(file);
+    return { recipe, isExample: false, caption: recipe.note, pageUrl: page };
+  }
+  if (hash) throw new Error('The link is not a shared cluster: it must have “#sandbox=”.');
+  const { recipe, caption } = exampleFor(view, presetConfig(searchParams.get('cluster')));
+  return { recipe, isExample: true, caption, pageUrl: await linkTo(await packSandbox(recipe), page) };
+}
