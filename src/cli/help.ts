@@ -30,9 +30,11 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
                                   write an assignment's starter code and type declarations, for your own editor
 
        drydock init DIR           write a small course to start from
+       drydock check [flags] DIR  check a course, a lesson or an exam task against its solutions
        drydock export SITE        write the page into a directory for static hosting, or update a previous export
          --course=DIR             publish this course instead of the bundled one
          --offline                build the course's images without the internet
+         --registry-mirror=URL    with --allow=HOST: as above, for the course's images and packages
          --prune                  delete the files of earlier exports now, instead of keeping them for open tabs
 
        drydock serve [flags]      run a cluster without a browser, for kubectl and other clients
@@ -47,7 +49,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
 
        drydock --version          print the version
 
-       See drydock grade --help, drydock serve --help and drydock etcd --help for their flags.
+       See drydock COMMAND --help for the flags of grade, check, serve and etcd.
        The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default.`;
 
 const serveHelp = `usage: drydock serve [flags]        in a checkout: npm run serve -- [flags]
@@ -100,7 +102,20 @@ const gradeHelp = `usage: drydock grade [flags] PATH...      each PATH is a .ts 
 Exit code: 0 if every stage passed, 1 if the command could not run, 2 if a stage failed, 3 if a file could not be graded.
 Reference solutions are public in Drydock's source code.`;
 
+const checkHelp = `usage: drydock check [flags] DIR      DIR is a course, a lesson or an exam task
+
+  --nodes=KIND       auto (default), hollow (a fast simulation that runs no containers) or linux
+  --static           check only the files, and run nothing
+  --strict           also fail on warnings and unverified lessons
+  --timeout=SECONDS  fail a lesson if one action takes this long (default 600)
+  --offline          build the course's images without the internet
+  --registry-mirror=URL, --allow=HOST
+                     as in drydock --help, for the course's images and packages
+
+Exit code: 0 without errors, 1 if the command could not run, 2 if there are errors, 3 if only --strict failed.`;
+
 export function helpFor(command: string): string {
+  if (command === 'check') return checkHelp;
   if (command === 'grade') return gradeHelp;
   if (command === 'serve') return serveHelp;
   return command === 'etcd' ? etcdHelp : mainHelp;

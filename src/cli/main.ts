@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The entry point of the `drydock` command. Each subcommand is loaded on demand.
 
-import { isMainThread } from 'node:worker_threads';
+import { isMainThread, workerData } from 'node:worker_threads';
 import { version } from '../lib/version.ts';
 import { helpFor } from './help.ts';
 
@@ -10,6 +10,7 @@ type Command = (args: string[], entry: URL) => Promise<void> | void;
 const commands = new Map<string, () => Promise<Command>>([
   ['page', async () => (await import('./page.ts')).servePage],
   ['init', async () => (await import('./init.ts')).initCourse],
+  ['check', async () => (await import('./check.ts')).checkCourse],
   ['export', async () => (await import('./export.ts')).exportSite],
   ['class', async () => (await import('./class.ts')).serveClass],
   ['grade', async () => (await import('./grade.ts')).gradeFiles],
@@ -32,8 +33,9 @@ async function main(args: string[]): Promise<void> {
   await command(named ? args.slice(1) : args, new URL(import.meta.url));
 }
 
-// The worker threads of `drydock grade` also start here, so that no bundle needs a second entry point.
-if (!isMainThread) await (await import('./grade-worker.ts')).exposeRunner();
+// Worker threads also start here, so that no bundle needs a second entry point.
+if (workerData?.check) await (await import('./check/worker.ts')).runJob(workerData.check);
+else if (!isMainThread) await (await import('./grade-worker.ts')).exposeRunner();
 else
   await main(process.argv.slice(2)).catch((error: unknown) => {
     process.stderr.write(`drydock: ${error instanceof Error ? error.message : error}\n`);

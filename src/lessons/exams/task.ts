@@ -89,13 +89,15 @@ export function createTask(template: TaskTemplate, exam: ExamName, namespace: st
 }
 
 /** The task with each alternative of each variable, or the first and last of many. Throws a LessonError. */
-export function variationsOf(template: TaskTemplate): ExamTask[] {
+export function variationsOf(
+  template: TaskTemplate,
+  exam: ExamName = template.domains.ckad ? 'ckad' : 'cka',
+): ExamTask[] {
   const pinned = Object.entries(template.vary).flatMap(([name, items]) =>
     (items.length > 20 ? [items.slice(0, 1), items.slice(-1)] : items.map((item) => [item])).map((one) => ({
       [name]: one,
     })),
   );
-  const exam = template.domains.ckad ? 'ckad' : 'cka';
   return [{}, ...pinned].map((each) =>
     createTask(template, exam, 'amber', chooseValues({ ...template, vary: { ...template.vary, ...each } }, '')),
   );

@@ -13,8 +13,7 @@ type Files = ReadonlyMap<string, string>;
 
 const warning = (line: number, problem: string) => new LessonError('lesson.md', line, problem);
 
-function checkManifest(name: string, text: string): LessonError[] {
-  if (!/^(start|solution)\/.+\.ya?ml$/.test(name)) return [];
+export function yamlErrors(name: string, text: string): LessonError[] {
   const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
   if (!error) return [];
   const line = text.slice(0, error.pos[0]).split('\n').length;
@@ -61,8 +60,10 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonError 
   return warning(line, `the image has no description: write ![Description](${href})`);
 }
 
+export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/;
+
 function checkLink({ href, line }: Reference, files: Files): LessonError | undefined {
-  const [, name] = /^([\w./-]+\.(?:ya?ml|json|conf|sh|ts|txt))(?:#|$)/.exec(href) ?? [];
+  const [, name] = editorLink.exec(href) ?? [];
   return name && !files.has(`files/${name}`) ? warning(line, `the linked file ${name} is not in files/`) : undefined;
 }
 
@@ -84,7 +85,7 @@ export function warningsOf(files: Files): LessonError[] {
     ),
   ];
   return [
-    ...[...files].flatMap(([name, text]) => checkManifest(name, text)),
+    ...[...files].flatMap(([name, text]) => (/^(start|solution)\/.+\.ya?ml$/.test(name) ? yamlErrors(name, text) : [])),
     ...inText.sort((a, b) => a.line - b.line),
   ];
 }

@@ -60,7 +60,7 @@ const matches = (texts: readonly string[], pattern: RegExp) =>
   texts.flatMap((text) => [...text.matchAll(pattern)].map(([, found = '']) => found));
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 
-const imagePattern =
+export const imagePattern =
   /(?:^[ -]*image: +|--image[= ]|^FROM +|\b(?:docker|podman) pull +|^\w{0,30}(?:IMAGE|IMG)=)["']?([a-z\d][\w./:@-]*)(?=["'\s]|$)/gm;
 
 /** Names that labs give to their own Services and routes. */

@@ -17,18 +17,22 @@ interface Attempt {
 }
 
 export interface Scenario {
-  /** `solution` is repeated after a reset. In `show me`, that button finishes each step. */
-  kind: 'solution' | 'variation' | 'show me';
+  /** `solution` is repeated after a reset. In `show me`, that button finishes each step. `start` solves nothing. */
+  kind: 'start' | 'solution' | 'variation' | 'show me';
   steps: Attempt[];
 }
 
 const scripts = (files: readonly LessonFile[], folder: string) =>
   files.filter(({ name }) => name.endsWith('.txt')).map((file) => ({ ...file, name: `${folder}/${file.name}` }));
 
-/** `errors` are those in the lesson's files. Some still allow the scenarios to run. */
+/**
+ * `errors` are those in the lesson's files. Some still allow the scenarios to run. Only a bundled lesson must have a
+ * solution, alternatives and mistakes.
+ */
 export function planScenarios(
   lesson: Lesson,
   checks: Record<string, Check>,
+  isBundled = true,
 ): { scenarios: Scenario[]; errors: LessonError[] } {
   const errors: LessonError[] = [];
   const fail = (file: string, line: number, problem: string) => errors.push(new LessonError(file, line, problem));
@@ -52,13 +56,13 @@ export function planScenarios(
     return { scenarios: [], errors };
   }
   for (const { id, line } of tasks)
-    if (!checks[id])
+    if (isBundled && !checks[id])
       fail('lesson.md', line, `${id} has no check: write "- check: ..." below it, or ${id} in checks.ts`);
   for (const id of Object.keys(checks))
     if (!tasks.some((task) => task.id === id)) fail('checks.ts', 1, `lesson.md has no task named ${id}`);
 
   const solution = lesson.solution.find(({ name }) => name === 'steps.txt');
-  if (!solution) fail('solution/steps.txt', 1, 'is missing');
+  if (isBundled && !solution) fail('solution/steps.txt', 1, 'is missing');
   const solved = solution ? read({ ...solution, name: 'solution/steps.txt' }) : [];
 
   const alternatives = scripts(lesson.ways, 'ways').map(read);
@@ -73,14 +77,14 @@ export function planScenarios(
     const other = own(alternatives);
     const wrong = own(wrongs);
     for (const { id, line, answerLabel } of step.tasks) {
-      if (answerLabel === undefined && !other.flat().some((action) => taskOf(action) === id))
+      if (isBundled && answerLabel === undefined && !other.flat().some((action) => taskOf(action) === id))
         fail(
           'lesson.md',
           line,
           `${id} has no alternative solution: add one in ways/NAME.txt, ending with "wait ${id}"`,
         );
     }
-    if (step.tasks.length > 0 && wrong.length === 0)
+    if (isBundled && step.tasks.length > 0 && wrong.length === 0)
       fail(
         'lesson.md',
         step.line,
@@ -88,7 +92,7 @@ export function planScenarios(
       );
     return { solution: solved[at] ?? [], ways: other, wrong };
   });
-  if (!solution) return { scenarios: [], errors };
+  if (!solution) return { scenarios: isBundled ? [] : [{ kind: 'start', steps: [] }], errors };
 
   const variations = perStep.map(({ solution: right, ways: other, wrong }): Attempt[] => [
     ...other.map((way) => ({ right: way })),
@@ -106,7 +110,7 @@ export function planScenarios(
   const scenarios = [
     ...combine('solution', [], 0),
     // shifted from step to step, so that alternatives and mistakes follow each other
-    ...combine('variation', variations, 1),
+    ...(variations.flat().length > 0 ? combine('variation', variations, 1) : []),
     ...combine('show me', solved.map(halfFinished), 0),
   ];
   return { scenarios, errors };

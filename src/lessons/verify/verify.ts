@@ -10,7 +10,7 @@ import type { Action } from '../format/actions.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
 import { runChecks } from '../runner/evaluate.ts';
-import { enableLessonAddons, leaveLesson, resetLesson, startLesson } from '../runner/lifecycle.ts';
+import { enableLessonAddons, leaveLesson, resetLesson, setProxyWait, startLesson } from '../runner/lifecycle.ts';
 import { type Commands, filesOf, type Player, play } from '../runner/play.ts';
 import { solveStep } from '../runner/show-me.ts';
 import type { Scenario } from './scenarios.ts';
@@ -19,12 +19,22 @@ export interface VerifyOptions {
   commands: Commands;
   /** Lets half a second of cluster time pass; in a simulation, advances it. */
   wait: () => Promise<void>;
+  /** Set on Linux nodes. `settle` waits for starting pods, which could still make a task pass. */
+  realTime?: { settle(): Promise<void> };
+  onAction?(action: Action): void;
+  /** Called when all tasks have passed. What follows tests portability, the reset and the cleanup. */
+  onSolved?(): void;
 }
 
 /** How many waits a task has to pass, and must keep failing at the start and after a mistake. */
 const taskWaits = 240;
 const startWaits = 6;
 const wrongWaits = 16;
+/** As long as "Show me" waits. */
+const realTimeTaskWaits = 480;
+
+/** The cluster may create these after a lesson has started. */
+const isSystemObject = (name = '') => name === addonStateKey.name || name.endsWith('.snapshot.storage.k8s.io');
 
 async function unownedObjects(commands: Commands): Promise<string[]> {
   const kinds =
@@ -33,7 +43,7 @@ async function unownedObjects(commands: Commands): Promise<string[]> {
   const { stdout } = await commands.kubectl(['get', kinds, '-A', '-l', `!${addonLabel}`, '-o', 'json'], []);
   const { items } = JSON.parse(stdout) as { items: { kind: string; metadata: ObjectMeta }[] };
   return items.flatMap(({ kind, metadata: { name, ownerReferences, deletionTimestamp } }) =>
-    ownerReferences?.length || deletionTimestamp || name === addonStateKey.name ? [] : [`${kind} ${name}`],
+    ownerReferences?.length || deletionTimestamp || isSystemObject(name) ? [] : [`${kind} ${name}`],
   );
 }
 
@@ -55,7 +65,7 @@ export async function runScenario(
   { lesson, checks }: { lesson: Lesson; checks: Record<string, Check> },
   scenario: Scenario,
   cluster: Cluster,
-  { commands, wait }: VerifyOptions,
+  { commands, wait, realTime, onAction, onSolved }: VerifyOptions,
 ): Promise<void> {
   let context = lookAt(cluster);
   let answers: Record<string, string> = {};
@@ -72,7 +82,8 @@ export async function runScenario(
     const verdict = await verdictOf(task);
     waited = { task, times: waited.task === task ? waited.times + 1 : 1 };
     if (verdict === true) done.add(task);
-    else if (waited.times > taskWaits) throw new Error(`${task} does not pass: ${verdict}`);
+    else if (waited.times > (realTime ? realTimeTaskWaits : taskWaits))
+      throw new Error(`${task} does not pass: ${verdict}`);
     return verdict === true;
   };
   const player: Player = {
@@ -81,10 +92,12 @@ export async function runScenario(
     files: filesOf(lesson),
     passed,
     rest: wait,
+    onAction,
     submit: (task, answer) => {
       answers[task] = answer;
     },
     pass: async (seconds) => {
+      if (realTime) return cluster.clock.fastForward(seconds * 1000);
       const end = cluster.clock.now() + seconds * 1000;
       while (cluster.clock.now() < end) await wait();
     },
@@ -96,6 +109,7 @@ export async function runScenario(
   };
 
   const startFails = async (step: Step) => {
+    if (step.tasks.length > 0) await realTime?.settle();
     for (let i = 0; i < startWaits; i++) {
       for (const { id, line } of step.tasks)
         if ((await verdictOf(id)) === true)
@@ -110,6 +124,7 @@ export async function runScenario(
     const { fails: task, words } = expected.operation;
     const fail = (problem: string) => new LessonError(expected.file, expected.line, problem);
     await playOwn(actions.slice(0, at));
+    await realTime?.settle();
     let hint = '';
     for (let i = 0; i < wrongWaits; i++) {
       const verdict = await verdictOf(task);
@@ -153,9 +168,14 @@ export async function runScenario(
     }
   };
   await enableLessonAddons(lesson, player);
+  await realTime?.settle();
   const before = scenario.kind === 'solution' ? await unownedObjects(commands) : [];
   await startLesson(lesson, player);
+  if (realTime) await setProxyWait(lesson, player, false);
+  const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
+  if (scenario.kind === 'start') return first && startFails(first);
   await go();
+  onSolved?.();
   if (scenario.kind !== 'variation') await assertNoLeniency(commands);
 
   // a lesson's own cluster is replaced, not cleaned up
@@ -164,7 +184,6 @@ export async function runScenario(
   await resetLesson(lesson, player);
   answers = {};
   context = lookAt(cluster, newestEvent(cluster.trace));
-  const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
   try {
     if (scenario.kind === 'solution') await go();
     else if (first) await startFails(first);

@@ -107,7 +107,10 @@ async function assertUntouched(tasks: readonly ExamTask[], host: ExamHost, pause
     await host.pass(seconds);
     for (const task of tasks) {
       const mark = (await markTask(task, host)).find(({ passed }) => passed);
-      if (mark) throw new Error(`${task.template.id}: ${mark.id} holds on the untouched task`);
+      if (!mark) continue;
+      const line = task.lesson.steps[0]?.tasks.find(({ id }) => id === mark.id)?.line ?? 1;
+      const cause = new LessonError('lesson.md', line, `${mark.id} holds on the untouched task`);
+      throw new Error(`${task.template.id}: ${cause.problem}`, { cause });
     }
   }
 }
@@ -116,6 +119,8 @@ async function assertUntouched(tasks: readonly ExamTask[], host: ExamHost, pause
 export async function verifyScript(task: ExamTask, script: string, host: ExamHost, idle: number): Promise<void> {
   await setUpPaper([task], host);
   await assertUntouched([task], host, script.startsWith('solution/') ? [0, 3, 12, idle - 15] : [10]);
+  // A course's task may have no solution.
+  if (script === 'solution/steps.txt' && !task.files.has(script)) return;
   if (script.startsWith('wrong/')) {
     await runScript(task, script, host);
     await host.pass(settleTime);

@@ -1,0 +1,122 @@
+// The checks that need no cluster, beyond those of reading a course: scripts, manifests, links and images.
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { meantBy } from '../../kubectl/advice/versions.ts';
+import { lessonsOf } from '../../lessons/courses/format.ts';
+import { resolveLessonName } from '../../lessons/courses/own-id.ts';
+import { unknownName } from '../../lessons/courses/yaml-reader.ts';
+import { parseActions, taskOf } from '../../lessons/format/actions.ts';
+import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { referencesOf } from '../../lessons/format/references.ts';
+import { editorLink, yamlErrors } from '../../lessons/format/warnings.ts';
+import { stepLinks } from '../../lessons/render/step-links.ts';
+import { checksOf } from '../../lessons/runner/evaluate.ts';
+import { filesOf } from '../../lessons/runner/play.ts';
+import { planScenarios } from '../../lessons/verify/scenarios.ts';
+import { attempt } from '../../lib/errors.ts';
+import { parseManifests } from '../../manifests/parse.ts';
+import { SchemaCatalog } from '../../manifests/schema/catalog.ts';
+import { schemaDiagnostics } from '../../manifests/schema/diagnostics.ts';
+import { missingTypeFields } from '../../manifests/validation/kinds.ts';
+import { readLessonIndex } from '../course/lesson-index.ts';
+import type { Problems } from '../course/problems.ts';
+import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
+import { loadImageOrigin, missingImages } from './image-names.ts';
+import { solutionFile } from './job.ts';
+import type { Target } from './target.ts';
+
+/** Without a server, the catalog uses the built-in schemas. */
+const catalog = new SchemaCatalog(
+  async () => {},
+  () => Promise.reject(new Error('no server')),
+  () => {},
+);
+
+/** Only start/ is always applied as it is. Any other manifest may be broken on purpose. */
+async function checkManifests({ files }: Contents, problems: Problems): Promise<void> {
+  const project = [...files]
+    .filter(([name]) => /\.(ya?ml|json)$/.test(name) && !/^wrong\/|\/templates\//.test(name))
+    .map(([name, text]) => parseManifests(name, text));
+  for (const file of project) {
+    const { name, text, manifests } = file;
+    problems.add('warnings', ...yamlErrors(name, text));
+    const found = [...missingTypeFields(text), ...(await schemaDiagnostics(file, project, catalog))];
+    for (const { object, locate } of manifests)
+      for (const key of ['apiVersion', 'kind'] as const) {
+        const message = meantBy(object.apiVersion, object.kind)?.[key]?.message;
+        if (message) found.push({ ...locate([key]), severity: 'warning', message });
+      }
+    for (const { line, severity, message } of found) {
+      const isFatal = severity === 'error' && name.startsWith('start/');
+      problems.add(isFatal ? 'errors' : 'warnings', new LessonError(name, line, message));
+    }
+  }
+}
+
+function checkScripts(contents: Contents, problems: Problems): void {
+  const ids = contents.lesson.steps.flatMap(({ tasks }) => tasks.map(({ id }) => id));
+  for (const script of scriptsIn(contents))
+    for (const action of problems.attempt(script.name, 1, () => parseActions(script)) ?? []) {
+      const task = 'answer' in action.operation ? action.operation.answer : taskOf(action);
+      if (task !== undefined && !ids.includes(task))
+        problems.add('errors', new LessonError(action.file, action.line, `there is no task ${task} in lesson.md`));
+    }
+}
+
+/** Students have the starter files in their terminal, but the page runs scripts with only the lesson's files. */
+function* starterFilesInSolution(contents: Contents, { source }: Target): Generator<LessonError> {
+  const own = filesOf(contents.lesson).map(({ name }) => name);
+  const starter = [...(source?.starterFiles.keys() ?? [])].filter((name) => !own.includes(name));
+  const isStarter = (path: string) => starter.some((name) => `${name}/`.startsWith(path.replace(/\/?$/, '/')));
+  for (const { file, line, text } of actionsIn(contents)) {
+    const paths = text.match(/(?<=\s-[fk][ =])\S+|[\w./-]*[./][\w./-]*/g) ?? [];
+    const path = file === solutionFile && paths.find((each) => isStarter(each.replace(/^\.?\//, '')));
+    if (path) yield new LessonError(file, line, `Show me cannot read the starter file ${path}: copy it to solution/`);
+  }
+}
+
+function linkChecker({ site, source }: Target) {
+  const ownIds = new Set(source ? lessonsOf(source.course).map(({ id }) => id) : []);
+  const ids = [...ownIds, ...readLessonIndex(site).lessons.map(({ id }) => id)];
+  return (href: string, { lesson }: Contents): string | undefined => {
+    const [, name, step] = /^#lesson\/([^/]+)(?:\/(.+))?/.exec(attempt(() => decodeURI(href)) ?? href) ?? [];
+    if (!name) {
+      if (/^([a-z][\w+.-]*:|[#?/]|\.\.\/)/i.test(href) || editorLink.test(href)) return undefined;
+      return existsSync(join(site, href.replace(/[#?].*/, ''))) ? undefined : `the site has no ${href}: use a full URL`;
+    }
+    // The other lessons of an import are unknown.
+    if (!source && name.startsWith('~')) return undefined;
+    const id = resolveLessonName(name, lesson.id, ownIds);
+    if (!ids.includes(id))
+      return `link to an ${unknownName('lesson', name, ids, 'use its ID or the name of its folder')}`;
+    const linked = source?.lessons.find((each) => each.id === id)?.lesson;
+    if (!step || !linked) return undefined;
+    const links = stepLinks(linked);
+    const names = links.map((each) => each.name);
+    const exists = names.includes(step) || links.some(({ number }) => `${number}` === step);
+    return exists ? undefined : `link to an ${unknownName('step', step, names)}`;
+  };
+}
+
+/** Adds to the target's problems, possibly more than once. */
+export async function checkFiles(target: Target): Promise<void> {
+  const originOf = await loadImageOrigin(target.site, target.source?.course);
+  const checkLink = linkChecker(target);
+  for (const own of target.folders) {
+    const problems = target.problems.under(own.path);
+    if ('lesson' in own) {
+      problems.add('errors', ...planScenarios(own.lesson, checksOf(own.lesson), false).errors);
+      problems.add('warnings', ...starterFilesInSolution(own, target));
+    }
+    for (const contents of contentsOf(own)) {
+      checkScripts(contents, problems);
+      await checkManifests(contents, problems);
+      problems.add('warnings', ...missingImages(contents, originOf));
+      for (const { type, href, line } of referencesOf(contents.files.get('lesson.md') ?? '')) {
+        const problem = type === 'link' && checkLink(href, contents);
+        if (problem) problems.add('warnings', new LessonError('lesson.md', line, problem));
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+// Plans the runs that verify a lesson or an exam task, with the verifiers of the bundled ones.
+
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import { sleep } from '../../env/clock.ts';
+import { type ExamName, examNames } from '../../lessons/exams/curricula.ts';
+import { clusterFor } from '../../lessons/exams/paper.ts';
+import { type ExamTask, variationsOf } from '../../lessons/exams/task.ts';
+import type { TaskTemplate } from '../../lessons/exams/template.ts';
+import { createHost, scriptsOf, verifyScript } from '../../lessons/exams/testing/verify.ts';
+import type { Lesson } from '../../lessons/format/format.ts';
+import { checksOf } from '../../lessons/runner/evaluate.ts';
+import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
+import { commandsFor, directoryOf } from '../../lessons/verify/commands.ts';
+import { planScenarios } from '../../lessons/verify/scenarios.ts';
+import { runScenario, type VerifyOptions } from '../../lessons/verify/verify.ts';
+import { type Session, waitForPods } from './clusters.ts';
+import { type Job, solutionFile } from './job.ts';
+
+/** One run, on a cluster of its own. The first of a plan is the solution's. */
+export interface Trial {
+  config: ClusterConfig;
+  /** Students can finish the lesson even if this fails. */
+  isOptional?: boolean;
+  /** Tells it from the other runs of the same script. */
+  note?: string;
+  run(session: Session, events: Pick<VerifyOptions, 'onAction' | 'onSolved'>): Promise<void>;
+}
+
+function lessonTrials(lesson: Lesson, { course, nodes, starterFiles }: Job): Trial[] {
+  const checks = checksOf(lesson);
+  const { scenarios } = planScenarios(lesson, checks, false);
+  return scenarios
+    .filter(({ kind }) => nodes === 'hollow' || kind !== 'show me')
+    .map((scenario) => ({
+      config: lesson.cluster ?? lessonClusters[course?.cluster ?? 'default'](),
+      isOptional: scenario.kind === 'show me',
+      run: (session, events) =>
+        runScenario({ lesson, checks }, scenario, session.cluster, {
+          ...events,
+          commands: commandsFor(session, (files) => directoryOf(files, files === lesson.start ? {} : starterFiles)),
+          wait: () => sleep(session.clock, 500),
+          ...(nodes === 'linux' && { realTime: { settle: () => waitForPods(session) } }),
+        }),
+    }));
+}
+
+function taskTrials(template: TaskTemplate, { course, nodes }: Job): Trial[] {
+  const trial = (exam: ExamName, task: ExamTask, script: string): Trial => ({
+    config: clusterFor(exam, [template]),
+    note: `in ${exam}, with ${Object.entries(task.values)
+      .map((each) => each.join('='))
+      .join(', ')}`,
+    run: (session, events) => {
+      const host = { ...createHost(session.cluster, session.clock, session), ...events };
+      return verifyScript(task, script, host, nodes === 'linux' ? 30 : 90);
+    },
+  });
+  const possible = examNames.filter((exam) => template.domains[exam]);
+  const offered = possible.filter((exam) => course?.exams.some(({ name }) => name === exam));
+  return (offered.length > 0 ? offered : possible).flatMap((exam) => {
+    const distinct = new Map(variationsOf(template, exam).map((task) => [JSON.stringify(task.values), task]));
+    const [first, ...others] = distinct.values();
+    return [
+      ...scriptsOf(template).map((script) => trial(exam, first!, script)),
+      ...others.map((task) => trial(exam, task, solutionFile)),
+    ];
+  });
+}
+
+export const planTrials = (job: Job): Trial[] =>
+  'lesson' in job.own ? lessonTrials(job.own.lesson, job) : taskTrials(job.own.template, job);

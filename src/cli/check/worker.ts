@@ -1,0 +1,78 @@
+// The worker thread of `drydock check`.
+
+import { parentPort } from 'node:worker_threads';
+import { every } from '../../env/clock.ts';
+import { dilateThisThread } from '../../env/dilation/single-thread.ts';
+import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { describeUnreadyPods, listPods, onCluster, type Session } from './clusters.ts';
+import { loadImageOrigin } from './image-names.ts';
+import type { Job, Message, Own, Position } from './job.ts';
+import { linuxNeedOfPod } from './linux-needs.ts';
+import { planTrials, type Trial } from './trials.ts';
+
+const send = (message: Message) => parentPort?.postMessage(message);
+
+/** An error without a position is blamed on the manifest that it names, or else on the latest action. */
+function locate(error: unknown, latest: Position, own: Own): Position & { problem: string } {
+  if (error instanceof LessonError) return { file: error.file, line: error.line, problem: error.problem };
+  if (error instanceof Error && error.cause) return locate(error.cause, latest, own);
+  const message = messageOf(error);
+  const [, name, output = ''] = /^kubectl \w+ .*?-f (.+?\.(?:ya?ml|json)).*?: (.*)/s.exec(message) ?? [];
+  const file = ['start', 'solution', 'files'].map((folder) => `${folder}/${name}`).find((each) => own.files.has(each));
+  if (file) return { file, line: 1, problem: output };
+  const problem = /^not finished after/.test(message) ? 'still running after an hour of cluster time' : message;
+  return { ...latest, problem };
+}
+
+/** Resolves to whether it found no error. */
+async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session) => Promise<void>): Promise<boolean> {
+  let position: Position = { file: 'lesson.md', line: 1 };
+  let isOptional = trial.isOptional ?? false;
+  const notes = trial.note ? [trial.note] : [];
+  const onAction = ({ file, line }: Position) => {
+    position = { file, line };
+    send({ position });
+  };
+  const onSolved = () => {
+    isOptional = true;
+    onAction({ file: 'start/reset.txt', line: 1 });
+  };
+  onAction(position);
+  try {
+    await onCluster(job, trial.config, async (session) => {
+      const stopInspecting = every(session.clock, 1000, () => void inspectPods?.(session));
+      try {
+        await trial.run(session, { onAction, onSolved });
+      } catch (error) {
+        notes.push(...(await describeUnreadyPods(session)));
+        throw error;
+      } finally {
+        stopInspecting();
+        await inspectPods?.(session);
+      }
+    });
+    return true;
+  } catch (error) {
+    send({ finding: { ...locate(error, position, job.own), severity: isOptional ? 'warning' : 'error', notes } });
+    return isOptional;
+  }
+}
+
+export async function runJob(job: Job): Promise<void> {
+  // These do not end the page's workers either. Stopping a cluster rejects its pending requests.
+  process.on('unhandledRejection', () => {});
+  if (job.nodes === 'linux') dilateThisThread();
+  const originOf = await loadImageOrigin(job.site, job.course);
+  const inspectPods = async (session: Session) => {
+    const pods = (await listPods(session)).filter(({ metadata }) => !metadata.namespace?.startsWith('kube-'));
+    const [linuxNeed] = pods.flatMap((pod) => linuxNeedOfPod(pod, originOf) ?? []);
+    if (linuxNeed) send({ linuxNeed });
+  };
+  for (const [index, trial] of planTrials(job).entries()) {
+    const passed = await runTrial(trial, job, job.nodes === 'hollow' ? inspectPods : undefined);
+    // The other trials would repeat the solution's failure.
+    if (!passed && index === 0) break;
+  }
+  send({ done: true });
+}

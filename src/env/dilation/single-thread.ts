@@ -1,0 +1,21 @@
+// Time dilation for a cluster that runs in one thread, without a page to govern it.
+
+import { realNow } from '../scaled-clock.ts';
+import { dilatedClock } from './clock.ts';
+import { SlowdownPolicy } from './policy.ts';
+import { followTicks } from './thread.ts';
+
+const tickMs = 1000;
+
+/** Call it before the cluster starts. Its timer keeps the thread alive until that is terminated. */
+export function dilateThisThread(): void {
+  const policy = new SlowdownPolicy(1);
+  const follow = followTicks((sample) => policy.add(realNow(), sample));
+  const tick = () => {
+    const real = realNow();
+    const setting = { cluster: dilatedClock.now(), real, rate: 1 / policy.slowdownAt(real) };
+    follow({ ...setting, drift: real - Date.now(), until: real + 2 * tickMs });
+  };
+  tick();
+  setInterval(tick, tickMs);
+}
