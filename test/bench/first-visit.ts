@@ -14,7 +14,7 @@ const megabitsPerSecond = 20;
 const smallFile = 150_000;
 
 /** One response. `bytes` counts its body as sent so far. */
-interface Transfer {
+export interface Transfer {
   file: string;
   bytes: number;
   /** The `performance.now()` of the request and of the latest byte. */
@@ -22,7 +22,7 @@ interface Transfer {
   end: number;
 }
 
-function serveThrottled(directory: string, transfers: Transfer[]) {
+export function serveThrottled(directory: string, transfers: Transfer[]) {
   const files = staticMiddleware({ dir: directory });
   let linkFreeAt = 0;
   return serve({
@@ -53,7 +53,7 @@ function serveThrottled(directory: string, transfers: Transfer[]) {
 
 const sum = (list: Transfer[]) => list.reduce((total, { bytes }) => total + bytes, 0);
 
-function print(title: string, transfers: Transfer[]): void {
+export function print(title: string, transfers: Transfer[]): void {
   const seconds = (time: number) => ((time - (transfers[0]?.start ?? 0)) / 1000).toFixed(1).padStart(4);
   const period = (list: Transfer[]) =>
     `${seconds(Math.min(...list.map(({ start }) => start)))} to ${seconds(Math.max(...list.map(({ end }) => end)))} s`;
