@@ -81,6 +81,9 @@ function summariesOf(course: PublishedCourse): LessonSummary[] {
   );
   // A folder that was added to lessons/ and not to its course.yaml joins the part that it names.
   const unlisted = course === bundledCourse ? bundled.slice(listed.length).map(read) : [];
+  // Choosing a learning path must not hide the teacher's lessons.
+  const paths = [...new Set(listed.flatMap((lesson) => lesson.paths))];
+  for (const lesson of listed) if (isOwnId(lesson.id) && lesson.paths.length === 0) lesson.paths = paths;
   return withPrerequisites([...groupBy([...listed, ...unlisted], ({ part }) => part).values()].flat());
 }
 

@@ -13,7 +13,7 @@ import { publishCourse } from './published.ts';
 vi.resetModules();
 vi.doMock('../../cluster/storage/course.ts', async (original) => ({
   ...(await original<object>()),
-  siteCourse: { url: 'https://school.example/course/0.json', key: 'test' },
+  siteCourse: { url: 'https://school.example/course/0.json' },
 }));
 const { lessonCatalog } = await import('../index.ts');
 
@@ -55,6 +55,11 @@ test("keeps the teacher's order, whatever the prerequisites", async () => {
     'Week 1 course.probes',
     'Week 1 connection-refused',
   ]);
+});
+
+test('an own lesson that names no learning path is on all that the course has', async () => {
+  const own = (await lessonCatalog.list()).find(({ id }) => id === 'course.web');
+  expect(own?.paths.toSorted()).toEqual(['docker', 'exam', 'systems']);
 });
 
 test("a name means another of the course's folders, or else a bundled lesson", () => {

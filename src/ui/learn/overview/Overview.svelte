@@ -15,7 +15,7 @@
   import LessonCard from '../content/LessonCard.svelte';
   import ExamsSection from '../exams/ExamsSection.svelte';
   import ImportedLessons from '../imports/ImportedLessons.svelte';
-  import { isDone, passedOf } from '../session/progress.ts';
+  import { isDone, isPending, passedOf } from '../session/progress.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { studentId } from '../session/student-id.ts';
 
@@ -48,8 +48,8 @@
   {:then { course, all, names, importedFirst }}
     {@const onPath = all.filter((lesson) => path === '' || lesson.paths.includes(path))}
     {@const found = groupBy(onPath.filter((lesson) => matches(lesson, search)), ({ part }) => part)}
-    {@const next = onPath.find((lesson) => !isDone(lesson))}
-    {@const left = onPath.filter((lesson) => !isDone(lesson)).reduce((sum, { minutes }) => sum + minutes, 0)}
+    {@const next = onPath.find(isPending)}
+    {@const left = onPath.filter(isPending).reduce((sum, { minutes }) => sum + minutes, 0)}
     <header>
       <h2>{course.title}</h2>
       {#if course.description}<p>{course.description}</p>{/if}
@@ -95,7 +95,7 @@
         <ul>
           {#each lessons as lesson (lesson.id)}
             <li>
-              <LessonCard {lesson} {search} number={all.indexOf(lesson) + 1} prerequisites={all.flatMap((each, i) => (lesson.after.includes(each.id) && !isDone(each) ? [i + 1] : []))} onopen={() => session.open(lesson.id)} />
+              <LessonCard {lesson} {search} number={all.indexOf(lesson) + 1} prerequisites={all.flatMap((each, i) => (lesson.after.includes(each.id) && isPending(each) ? [i + 1] : []))} onopen={() => session.open(lesson.id)} />
             </li>
           {/each}
         </ul>

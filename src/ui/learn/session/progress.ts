@@ -16,3 +16,7 @@ export function passedOf(lesson: LessonSummary): number {
 
 export const isDone = (lesson: LessonSummary): boolean =>
   lesson.tasks.flat().length > 0 && passedOf(lesson) === tasksOf(lesson).length;
+
+/** Whether it is still to be taken. A lesson without tasks cannot be completed, so opening it is enough. */
+export const isPending = (lesson: LessonSummary): boolean =>
+  lesson.tasks.flat().length > 0 ? !isDone(lesson) : !progressOf(lesson.id, lesson.source).started;
