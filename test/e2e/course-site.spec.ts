@@ -72,6 +72,7 @@ test.beforeEach(async () => {
   base = new URL('/cloud/', server.url).href;
 });
 test.afterEach(async () => {
+  if (test.info().status === 'skipped') return;
   await server.close(true);
   rmSync(root, { recursive: true });
 });
