@@ -10,7 +10,7 @@ import { planScenarios } from '../src/lessons/verify/scenarios.ts';
 import { releaseOnly, skipIf } from '../src/lib/testing/skip.ts';
 
 test('the page bundles every lesson folder', async () => {
-  expect(lessonIds().sort()).toEqual(lessonFolders().sort());
+  expect(lessonIds()).toEqual(lessonFolders());
   expect(lessonIds()).toContain('first-deployment');
   for (const id of lessonIds()) {
     const { lesson } = await loadLesson(id);

@@ -5,6 +5,7 @@ import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ChecksModule } from '../../src/lessons/check.ts';
 import { inTeachingOrder } from '../../src/lessons/course.ts';
+import { lessonsOf, parseCourse } from '../../src/lessons/courses/format.ts';
 import { readTemplate, type TaskTemplate } from '../../src/lessons/exams/template.ts';
 import { readFolder } from '../../src/lessons/format/folder.ts';
 import type { Lesson } from '../../src/lessons/format/format.ts';
@@ -20,7 +21,12 @@ export function lessonFolders(): string[] {
   const ids = readdirSync(lessonsFolder, { withFileTypes: true })
     .filter((entry) => existsSync(join(lessonsFolder, entry.name, 'lesson.md')))
     .map(({ name }) => name);
-  return inTeachingOrder(ids);
+  const { course, errors } = parseCourse(readFileSync(join(lessonsFolder, 'course.yaml'), 'utf8'));
+  if (!course) throw errors[0];
+  return inTeachingOrder(
+    ids,
+    lessonsOf(course).map(({ id }) => id),
+  );
 }
 
 /** The lessons whose current or former ID starts with one of the prefixes, or all if there are none. */

@@ -5,8 +5,10 @@ import { openDB } from 'idb';
 import { sitePrefix } from '../../cluster/storage/course.ts';
 import { listSandboxes } from '../../cluster/storage/list.ts';
 import { isPersisted, onPersisted, requestPersistence } from '../../cluster/storage/persistent-storage.ts';
+import { checksum } from '../../lib/encoding/checksum.ts';
 import type { Features } from '../state/features.ts';
 import { samples } from '../state/files/samples.ts';
+import { starterFilesKey } from '../state/files/starter-files.ts';
 import { readStored, storedKeys } from '../state/local-storage.ts';
 import { pause } from '../state/page-time.ts';
 
@@ -31,11 +33,13 @@ async function hasLearnerRecords(): Promise<boolean> {
 
 async function hasOwnWork(files: Features['files']): Promise<boolean> {
   const isSample = (name: string) => samples.some((each) => each.name === name && each.text === files.get(name)?.text);
+  const starters = readStored<Record<string, number>>(starterFilesKey, {}) ?? {};
+  const isStarter = (name: string) => name in starters && starters[name] === checksum(files.get(name)!.bytes);
   return (
     listSandboxes().length > 1 ||
     workKeys.flatMap(storedKeys).length > 0 ||
     Object.keys(readStored('applied', {}) ?? {}).length > 0 ||
-    !files.names.every(isSample) ||
+    !files.names.every((name) => isSample(name) || isStarter(name)) ||
     hasLearnerRecords().catch(() => false)
   );
 }

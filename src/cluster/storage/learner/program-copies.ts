@@ -42,7 +42,8 @@ export async function workingCopies({ id, title }: Sandbox): Promise<Copy[]> {
       const file = basename(path);
       const isNumbered = file !== `${assignment}.ts`;
       const lesson = owner ?? files.find((each) => isNumbered && each.assignment === assignment && each.owner)?.owner;
-      if (lesson !== `assignment-${assignment}` && !lesson?.startsWith('~')) return [];
+      if (lesson !== `assignment-${assignment}` && !lesson?.startsWith('~') && !lesson?.startsWith('course.'))
+        return [];
       const source = new TextDecoder('utf-8', { ignoreBOM: true }).decode(tree.readFile(path));
       const origin = isNumbered ? `${file} in ${title}` : title;
       return [{ assignment, key: copyKey(id, lesson, file), lesson, source, saved: Math.floor(mtime), origin }];
