@@ -1,4 +1,4 @@
-// Assertions about nodes, the control plane and volumes, for use inside `criterion`.
+// Assertions about nodes and the control plane, for use inside `criterion`.
 
 import type * as api from '../../src/api/generated/types.ts';
 import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
@@ -7,7 +7,7 @@ import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { running } from '../queries.ts';
-import { mountAt, must, read, rolledOut, same, templateOf } from './queries-common.ts';
+import { cleanPath, locate, must, rolledOut, same, templateOf } from './queries-common.ts';
 
 interface ClusterKinds {
   Node: api.Node;
@@ -38,15 +38,11 @@ export async function etcdDataDirectory(look: Look): Promise<string> {
   const { spec } = parseYamlValue(
     await nodeFile(look, 'controlplane', '/etc/kubernetes/manifests/etcd.yaml'),
   ) as api.Pod;
-  const { command = [], args = [], volumeMounts = [] } = spec.containers[0]!;
+  const { command = [], args = [] } = spec.containers[0]!;
   const flag = [...[...command, ...args].join(' ').matchAll(/--data-dir[= ](\S+)/g)].at(-1)?.[1] ?? '';
-  const clean = (path: string) => path.replace(/\/+(?=\/|$)/g, '');
-  const mount = volumeMounts
-    .toSorted((a, b) => b.mountPath.length - a.mountPath.length)
-    .find(({ mountPath }) => `${flag}/`.startsWith(`${clean(mountPath)}/`));
-  const hostPath = spec.volumes?.find(({ name }) => name === mount?.name)?.hostPath;
-  must(mount && hostPath, `etcd's --data-dir=${flag} is not on a hostPath volume.`);
-  return clean(`${hostPath.path}/${mount.subPath ?? ''}/${flag.slice(mount.mountPath.length)}`);
+  const { volume, inVolume } = locate(spec, spec.containers[0]!, flag);
+  must(volume.hostPath, `etcd's --data-dir=${flag} is not on a hostPath volume.`);
+  return cleanPath(`${volume.hostPath.path}/${inVolume}`);
 }
 
 /** A file in /etc/kubernetes as it was before each "Restore control plane", oldest first. '' if it was missing. */
@@ -97,25 +93,11 @@ export async function scheduledOnlyOn(look: Look, name: string | undefined, repl
     same(`The node of ${pod.metadata.name}`, pod.spec.nodeName, node);
 }
 
-/** The volume that a PVC is bound to. */
-export async function volumeOf(look: Look, claim: string): Promise<api.PersistentVolume> {
-  const { spec, status } = await read(look, 'PersistentVolumeClaim', claim);
-  same(`The phase of the PVC ${claim}`, status?.phase, 'Bound');
-  return clusterObject(look, 'PersistentVolume', spec?.volumeName);
-}
-
-/** Asserts that a Deployment is available, with a PVC mounted at a path. */
-export async function mountsClaim(look: Look, name: string | undefined, claim: string, path: string | undefined) {
-  const { pod, container } = await templateOf(look, name);
-  same(`The PVC at ${path}`, mountAt(pod, container, path).volume.persistentVolumeClaim?.claimName, claim);
-  await rolledOut(look, name);
-}
-
 /** Creates a review, which the API server answers and does not store. */
-export async function review<T>(look: Look, apiVersion: string, kind: string, spec: object, headers = {}): Promise<T> {
+export async function review<T>(look: Look, apiVersion: string, kind: string, spec: object): Promise<T> {
   const response = await look.cluster.fetch(`/apis/${apiVersion}/${kind.toLowerCase()}s`, {
     method: 'POST',
-    headers: { 'content-type': 'application/json', ...headers },
+    headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ apiVersion, kind, spec }),
   });
   if (!response.ok) throw new Error(`the API server returned ${response.status} for a ${kind}`);

@@ -3,10 +3,12 @@
 
 import { setDefaults } from '../../src/api/defaulting/index.ts';
 import type * as api from '../../src/api/generated/types.ts';
+import { isPodTerminal } from '../../src/api/helpers/phase.ts';
 import { collectionPath } from '../../src/api/paths.ts';
 import { compareQuantity } from '../../src/api/quantity.ts';
 import { resources } from '../../src/api/resources.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
+import { isControlledBy } from '../../src/client/controller/owner-references.ts';
 import { type Token, tokenize } from '../../src/command/shell-words.ts';
 import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
@@ -100,6 +102,7 @@ interface Kinds {
   Secret: api.Secret;
   Service: api.Service;
   ServiceAccount: api.ServiceAccount;
+  StatefulSet: api.StatefulSet;
 }
 
 /** The objects of a kind that match the selector, except terminating ones. */
@@ -136,11 +139,6 @@ export async function original<K extends keyof Kinds>(look: Look, kind: K, name:
   return object;
 }
 
-/** An original object whose spec was never edited. */
-export async function unchanged(look: Look, kind: 'Deployment' | 'NetworkPolicy', name: string | undefined) {
-  must((await original(look, kind, name)).metadata.generation === 1, `The ${kind} ${name} was modified.`);
-}
-
 /** The objects of a kind in a manifest, with their defaults. */
 export function objectsIn<K extends keyof Kinds>(manifest: string, kind: K, source = 'the manifest'): Kinds[K][] {
   const objects = (parseDocuments(manifest, source) as unknown[])
@@ -173,7 +171,8 @@ export async function templateOf(look: Look, deployment: string | undefined) {
 
 /** Asserts that all replicas of a Deployment are updated and available, and returns its pods. */
 export async function rolledOut(look: Look, name: string | undefined, replicas?: Scalar): Promise<api.Pod[]> {
-  const { metadata, spec, status = {} } = await read(look, 'Deployment', name);
+  const deployment = await read(look, 'Deployment', name);
+  const { metadata, spec, status = {} } = deployment;
   if (replicas !== undefined) same(`The number of replicas of ${name}`, spec.replicas, replicas);
   must(spec.replicas, `The Deployment ${name} is scaled to zero.`);
   const { observedGeneration, replicas: total = 0, updatedReplicas = 0, availableReplicas = 0 } = status;
@@ -182,31 +181,48 @@ export async function rolledOut(look: Look, name: string | undefined, replicas?:
       [total, updatedReplicas, availableReplicas].every((each) => each === spec.replicas),
     `The Deployment ${name} is not rolled out: it has ${total} of ${spec.replicas} pods, ${updatedReplicas} updated and ${availableReplicas} available.`,
   );
-  return all(look, 'Pod', spec.selector);
+  // The selector can also match test pods, evicted pods and those of another Deployment.
+  const sets = (await all(look, 'ReplicaSet')).filter((set) => isControlledBy(set.metadata, deployment));
+  return (await all(look, 'Pod', spec.selector)).filter(
+    (pod) => !isPodTerminal(pod) && sets.some((set) => isControlledBy(pod.metadata, set)),
+  );
 }
+
+/** Without repeated and trailing slashes. */
+export const cleanPath = (path: string): string => path.replace(/\/+(?=\/|$)/g, '');
 
 /** The mount at a path of a container, and its volume. */
 export function mountAt(pod: api.PodSpec, { name, volumeMounts = [] }: api.Container, path: string | undefined) {
-  const mount = volumeMounts.find(({ mountPath }) => mountPath.replace(/\/$/, '') === path);
+  const mount = volumeMounts.find(({ mountPath }) => cleanPath(mountPath) === path);
   const volume = pod.volumes?.find((each) => each.name === mount?.name);
   const paths = volumeMounts.map(({ mountPath }) => mountPath).join(', ');
   must(mount && volume, `The container ${name} mounts nothing at ${path}.${paths && ` It mounts ${paths}.`}`);
   return { mount, volume };
 }
 
+/** The innermost mount that contains a path of a container, its volume, and the relative path in that volume. */
+export function locate(pod: api.PodSpec, container: api.Container, path = '') {
+  const target = cleanPath(path);
+  const paths = (container.volumeMounts ?? []).map(({ mountPath }) => cleanPath(mountPath));
+  const innermost = paths.sort().findLast((each) => `${target}/`.startsWith(`${each}/`)) ?? target;
+  const { mount, volume } = mountAt(pod, container, innermost);
+  const inVolume = cleanPath(`/${mount.subPath || mount.subPathExpr || ''}/${target.slice(innermost.length)}`).slice(1);
+  return { mount, volume, inVolume };
+}
+
 /** Asserts that `reader` sees at its path what `writer` writes at its own, and returns the volume. */
 export function sharedVolume(pod: api.PodSpec, writer: api.Container, from: string, reader: api.Container, to: string) {
-  const { mount, volume } = mountAt(pod, writer, from);
-  const place = ({ name, subPath, subPathExpr }: api.VolumeMount) =>
-    [name, subPath || subPathExpr].filter(Boolean).join(' with the subPath ');
-  same(`The volume of ${reader.name} at ${to}`, place(mountAt(pod, reader, to).mount), place(mount));
-  must(!mount.readOnly, `${writer.name} mounts the volume read-only.`);
-  return volume;
+  const written = locate(pod, writer, from);
+  const place = ({ volume, inVolume }: typeof written) =>
+    [volume.name, inVolume].filter(Boolean).join(' with the subPath ');
+  same(`The volume of ${reader.name} at ${to}`, place(locate(pod, reader, to)), place(written));
+  must(!written.mount.readOnly, `${writer.name} mounts the volume read-only.`);
+  return written.volume;
 }
 
 /** Asserts that all of a container's mounts of the volume at a path are read-only. */
 export function mountsReadOnly(pod: api.PodSpec, container: api.Container, path: string | undefined): void {
-  const { volume } = mountAt(pod, container, path);
+  const { volume } = locate(pod, container, path);
   for (const { name, mountPath, readOnly } of container.volumeMounts ?? [])
     if (name === volume.name) same(`readOnly of the mount at ${mountPath}`, readOnly, true);
 }
@@ -223,10 +239,7 @@ export function fileAt(
   owner?: string,
 ) {
   const path = `${directory}/${file}`;
-  const paths = (container.volumeMounts ?? []).map(({ mountPath }) => mountPath.replace(/\/$/, ''));
-  const innermost = paths.sort().findLast((each) => `${path}/`.startsWith(`${each}/`)) ?? `${directory}`;
-  const { mount, volume } = mountAt(pod, container, innermost);
-  const inVolume = [mount.subPath, path.slice(innermost.length + 1)].filter(Boolean).join('/');
+  const { volume, inVolume } = locate(pod, container, path);
   must(inVolume, `${path} is a directory, because its mount has no subPath.`);
   const { configMap, secret, projected } = volume;
   const sources = projected?.sources ?? [{ configMap, secret: secret && { ...secret, name: secret.secretName } }];
@@ -257,6 +270,9 @@ export async function sourceOf(look: Look, { env = [], envFrom = [] }: api.Conta
   }
   return undefined;
 }
+
+/** In a pod, a request defaults to the limit. A template does not show that. */
+export const requestsOf = ({ resources }: api.Container) => ({ ...resources?.limits, ...resources?.requests });
 
 export const literalOf = ({ env }: api.Container, variable: string): string | undefined =>
   env?.findLast(({ name }) => name === variable)?.value;

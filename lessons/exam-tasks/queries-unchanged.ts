@@ -1,10 +1,12 @@
-// Assertions that something is still as it was set up. They compare with the task's own files, so they need no record
-// in the cluster, and a change that was undone costs nothing.
+// Assertions that something is still as it was set up. They compare with the task's own files, so a change
+// that was undone costs nothing.
 
-import type { Container } from '../../src/api/generated/types.ts';
+import type { Container, ObjectMeta, Pod } from '../../src/api/generated/types.ts';
+import { formatLabels } from '../../src/api/selection/labels.ts';
 import type { Look } from '../../src/lessons/check.ts';
+import { deepEqual } from '../../src/lib/deep-equal.ts';
 import { isObject } from '../../src/lib/is-object.ts';
-import { given, must, rolledOut, sameImage, taskFiles, templateOf } from './queries-common.ts';
+import { given, must, original, rolledOut, sameImage, taskFiles, templateOf } from './queries-common.ts';
 
 /** Members by path suffix, or undefined for a value that is compared whole. Named list items may be in any order. */
 function membersOf(value: unknown): Map<string, unknown> | undefined {
@@ -52,4 +54,36 @@ export function sameProgram(found: Container, wanted: Container): void {
 export async function stillRuns(look: Look, deployment: string | undefined, replicas?: number) {
   sameProgram((await templateOf(look, deployment)).container, givenContainer(look, deployment));
   return rolledOut(look, deployment, replicas);
+}
+
+/** Asserts that an object was not recreated, and has the spec that start/ gave it. */
+export async function unchanged(
+  look: Look,
+  kind: 'Deployment' | 'NetworkPolicy' | 'StatefulSet',
+  name: string | undefined,
+) {
+  const { metadata, spec } = await original(look, kind, name);
+  if (metadata.generation === 1) return;
+  const wanted = given(look, kind, name)?.spec;
+  const problem = `The ${kind} ${name} was modified`;
+  sameFields(problem, spec, wanted, 'spec');
+  // In a NetworkPolicy, an empty rule or selector differs from none.
+  must(kind !== 'NetworkPolicy' || deepEqual(spec, wanted), `${problem}.`);
+}
+
+/** For objects whose UIDs the set-up does not record: asserts that start/ applied it, as the field manager `lesson`. */
+export function fromSetUp(kind: string, { metadata }: { metadata: ObjectMeta }): void {
+  must(
+    metadata.managedFields?.some(({ manager }) => manager === 'lesson'),
+    `The ${kind} ${metadata.name} was deleted and created again.`,
+  );
+}
+
+/** Ignores the labels that Kubernetes adds. */
+export function keepsLabels({ metadata }: Pod, labels: Record<string, string>): void {
+  const own = Object.entries(metadata.labels ?? {}).filter(
+    ([key]) => !/^pod-template-hash$|kubernetes\.io\//.test(key),
+  );
+  const found = formatLabels(Object.fromEntries(own));
+  must(found === formatLabels(labels), `The labels of the Pod ${metadata.name} were changed to ${found}.`);
 }

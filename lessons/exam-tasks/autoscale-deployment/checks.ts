@@ -1,11 +1,9 @@
-import { criterion, must, read, same, sameQuantity, templateOf } from '../queries-common.ts';
+import { criterion, must, read, requestsOf, same, sameQuantity, templateOf } from '../queries-common.ts';
 
 export const checks = {
   request: criterion(async (look, { app, cpu }) => {
     const { containers } = (await templateOf(look, app)).pod;
-    // A pod's request defaults to its limit.
-    for (const { name, resources } of containers)
-      sameQuantity(`The CPU request of ${name}`, resources?.requests?.cpu ?? resources?.limits?.cpu, cpu);
+    for (const each of containers) sameQuantity(`The CPU request of ${each.name}`, requestsOf(each).cpu, cpu);
   }),
   range: criterion(async (look, { app }) => {
     const { spec } = await read(look, 'HorizontalPodAutoscaler', app);

@@ -1,6 +1,7 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, original, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
+import { criterion, given, original, rolledOut, sameImage, templateOf } from '../queries-common.ts';
 import { forwards, selectsDeployments } from '../queries-network.ts';
+import { sameFields } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   canary: criterion(async (look, { app }) => {
@@ -9,8 +10,13 @@ export const checks: Record<string, Check> = {
   }),
   replicas: criterion(async (look, { app, ...values }) => {
     for (const track of ['canary', 'stable']) await rolledOut(look, `${app}-${track}`, values[`split.${track}`]);
-    const { metadata } = await original(look, 'Deployment', `${app}-stable`);
-    same('The revision of the stable Deployment', metadata.annotations?.['deployment.kubernetes.io/revision'], 1);
+    const stable = `${app}-stable`;
+    const { spec } = await original(look, 'Deployment', stable);
+    sameFields(
+      `The pod template of ${stable} was changed`,
+      spec.template,
+      given(look, 'Deployment', stable)?.spec.template,
+    );
   }),
   service: criterion(async (look, { app }) => {
     await selectsDeployments(look, app, `${app}-canary`, `${app}-stable`);

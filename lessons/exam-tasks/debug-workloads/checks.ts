@@ -1,18 +1,7 @@
 import type { Container, Namespace } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
-import {
-  criterion,
-  must,
-  original,
-  read,
-  rolledOut,
-  same,
-  saved,
-  sourceOf,
-  templateOf,
-  unchanged,
-} from '../queries-common.ts';
-import { givenContainer, sameProgram } from '../queries-unchanged.ts';
+import { criterion, must, original, read, rolledOut, same, saved, sourceOf, templateOf } from '../queries-common.ts';
+import { givenContainer, sameProgram, unchanged } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   named: criterion(async (look, { 'names.broken': broken }) => {

@@ -1,12 +1,12 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, given, original, sameQuantity, templateOf } from '../queries-common.ts';
+import { criterion, given, original, requestsOf, sameQuantity, templateOf } from '../queries-common.ts';
 import { sameFields, stillRuns } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   requests: criterion(async (look, { app, ...values }) => {
-    const requests = (await templateOf(look, app)).container.resources?.requests;
-    sameQuantity('The CPU request', requests?.cpu, `${values['size.cpu']}m`);
-    sameQuantity('The memory request', requests?.memory, `${values['size.memory']}Mi`);
+    const requests = requestsOf((await templateOf(look, app)).container);
+    sameQuantity('The CPU request', requests.cpu, `${values['size.cpu']}m`);
+    sameQuantity('The memory request', requests.memory, `${values['size.memory']}Mi`);
   }),
   limit: criterion(async (look, { app, 'size.memory2': limit }) => {
     sameQuantity('The memory limit', (await templateOf(look, app)).container.resources?.limits?.memory, `${limit}Mi`);

@@ -2,7 +2,7 @@ import type { Node } from '../../../src/api/generated/types.ts';
 import { requiredNodeAffinityMatches } from '../../../src/client/component-helpers/node-affinity.ts';
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
+import { cleanPath, criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
 
 const template = async (look: Look) => (await read(look, 'DaemonSet', look.values.app)).spec!.template.spec!;
 
@@ -35,12 +35,8 @@ export const checks = {
   }),
   logs: criterion(async (look, { path }) => {
     const pod = await template(look);
-    const { mount, volume } = mountAt(pod, pod.containers[0]!, path);
-    same(
-      'The hostPath',
-      volume.hostPath && `${volume.hostPath.path}/${mount.subPath ?? ''}`.replace(/\/+(?=\/|$)/g, ''),
-      '/var/log',
-    );
+    const { volume, inVolume } = locate(pod, pod.containers[0]!, path);
+    same('The hostPath', volume.hostPath && cleanPath(`${volume.hostPath.path}/${inVolume}`), '/var/log');
     mountsReadOnly(pod, pod.containers[0]!, path);
   }),
 };

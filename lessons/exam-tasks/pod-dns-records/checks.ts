@@ -1,15 +1,14 @@
-import type { Service, StatefulSet } from '../../../src/api/generated/types.ts';
-import { all, criterion, must, rolledOut, same, saved, templateOf } from '../queries-common.ts';
+import type { Service } from '../../../src/api/generated/types.ts';
+import { all, criterion, must, read, rolledOut, same, saved, templateOf } from '../queries-common.ts';
 import { forwards, selectsNewPods, selectsOnly } from '../queries-network.ts';
-import { fromSetUp } from '../queries-untouched.ts';
+import { fromSetUp, unchanged } from '../queries-unchanged.ts';
 
 const relative = (name: string) => name.toLowerCase().replace(/\.$/, '');
 
 export const checks = {
-  service: criterion(async (look, { ns, app = '', suffix }) => {
-    const set = await look.get<StatefulSet>(`/apis/apps/v1/namespaces/${ns}/statefulsets/${app}`);
-    must(set, `The StatefulSet ${app} was deleted.`);
-    fromSetUp('StatefulSet', set);
+  service: criterion(async (look, { app = '', suffix }) => {
+    fromSetUp('StatefulSet', await read(look, 'StatefulSet', app));
+    await unchanged(look, 'StatefulSet', app);
     const service = `${app}-${suffix}`;
     await selectsOnly(look, service, await all(look, 'Pod', { matchLabels: { app } }));
     await selectsNewPods(look, service, { app });

@@ -1,7 +1,7 @@
 import { type Check, isReady, type Look } from '../../../src/lessons/check.ts';
-import { all, criterion, must, read, rolledOut, same, unchanged } from '../queries-common.ts';
+import { all, criterion, given, must, read, rolledOut, same } from '../queries-common.ts';
 import { allowed, denied, podLike } from '../queries-network.ts';
-import { fromSetUp, keepsLabels } from '../queries-untouched.ts';
+import { fromSetUp, keepsLabels, sameProgram, unchanged } from '../queries-unchanged.ts';
 
 /** The Deployment's current pods and a future one, provided that the policies and the target are as they were. */
 async function pods(look: Look, name = '') {
@@ -11,6 +11,7 @@ async function pods(look: Look, name = '') {
   same('The number of NetworkPolicies', (await all(look, 'NetworkPolicy')).length, policies.length);
   const target = await read(look, 'Pod', name);
   fromSetUp('Pod', target);
+  sameProgram(target.spec.containers[0]!, given(look, 'Pod', name)!.spec.containers[0]!);
   keepsLabels(target, { app: name });
   must(isReady(target), `The Pod ${name} is not ready.`);
   const { metadata: { labels = {} } = {}, spec } = (await read(look, 'Deployment', app)).spec.template;

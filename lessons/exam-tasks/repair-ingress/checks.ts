@@ -1,8 +1,9 @@
 import type { IngressClass } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, unchanged } from '../queries-common.ts';
+import { criterion, must } from '../queries-common.ts';
 import { forwards, isOnlyService, selectsDeployments } from '../queries-network.ts';
 import { ingressSends, ingressServesOnly } from '../queries-routes.ts';
+import { unchanged } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
   class: criterion(async (look) => {

@@ -1,7 +1,7 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, original, rolledOut, unchanged } from '../queries-common.ts';
+import { criterion, original, rolledOut } from '../queries-common.ts';
 import { forwards, selectsDeployments } from '../queries-network.ts';
-import { keepsLabels } from '../queries-untouched.ts';
+import { keepsLabels, unchanged } from '../queries-unchanged.ts';
 
 const repaired = (variable: string) =>
   criterion(async (look, { [variable]: name = '' }) => {

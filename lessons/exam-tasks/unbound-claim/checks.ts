@@ -1,6 +1,6 @@
 import { criterion, must, same, sameQuantity } from '../queries-common.ts';
 import { mountsClaim, volumeOf } from '../queries-storage.ts';
-import { fromSetUp } from '../queries-untouched.ts';
+import { fromSetUp } from '../queries-unchanged.ts';
 
 export const checks = {
   bound: criterion(async (look, { ns, app }) => {

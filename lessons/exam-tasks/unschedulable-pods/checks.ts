@@ -1,13 +1,10 @@
 import { scheduledOnlyOn } from '../queries-cka.ts';
-import { criterion, must, sameQuantity, templateOf } from '../queries-common.ts';
+import { criterion, must, requestsOf, sameQuantity, templateOf } from '../queries-common.ts';
 
 const fixed = (key: string) =>
   criterion(async (look, { [key]: name, node1 }) => {
     const { containers } = (await templateOf(look, name)).pod;
-    // A request defaults to the limit.
-    const [requests, other] = containers
-      .map(({ resources }) => ({ ...resources?.limits, ...resources?.requests }))
-      .filter(({ cpu, memory }) => cpu || memory);
+    const [requests, other] = containers.map(requestsOf).filter(({ cpu, memory }) => cpu || memory);
     must(!other, `More than one container of ${name} requests resources, and a pod requests their sum.`);
     sameQuantity('The CPU request', requests?.cpu, '10m');
     sameQuantity('The memory request', requests?.memory, '16Mi');
