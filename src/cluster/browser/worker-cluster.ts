@@ -34,11 +34,12 @@ import {
   type ClusterPlan,
   type LocalServer,
   makeCredentials,
-  tokenOf,
   processSeed,
+  tokenOf,
 } from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
+import { sitePrefix } from '../storage/course.ts';
 import { diskOf, volumesOf } from '../storage/names.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
 import type { WorkerProcess } from './worker-process.ts';
@@ -134,6 +135,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       ...(options.assets ? { assets: options.assets } : {}),
       restrictEgress: options.restrictEgress,
       isolated: options.isolated,
+      sitePrefix,
     });
     this.#volumes = options.volumes ?? volumesOf(config.name);
     this.#seed = options.seed;

@@ -24,6 +24,8 @@ export interface ClusterPlan {
   restrictEgress?: boolean | undefined;
   /** In an isolated sandbox, pip and npm get only bundled and cached packages. */
   isolated?: boolean | undefined;
+  /** The prefix of a course's package cache. Workers cannot read it from the page. */
+  sitePrefix?: string;
   /** Whether to install the default add-ons. Default: only with `assets`, because their pods need Linux nodes. */
   addons?: boolean;
   /** This process's UUID in leader elections, if the host stores one so that Leases survive a reload. */

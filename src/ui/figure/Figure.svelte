@@ -30,11 +30,18 @@
   };
   const lacks = (part: string) => `${reasons[part] ?? `This figure has no ${part === 'picture' ? 'view' : part}.`} Use “Open in Drydock”.`;
 
+  let width = $state(innerWidth);
+  let height = $state(innerHeight);
   let asText = $state(false);
   let isReady = $state(false);
   let notice = $state(wordsIn(location.search).flatMap((word) => reasons[word] ?? []).join(' '));
   /** These views would ask the reader to create what the recipe is about to. */
   const waits = $derived(!isReady && (!isAvailable(layout.view, workspace) || !['cluster', 'raft', 'network'].includes(layout.view)));
+
+  // The cluster diagram shrinks until its pods are in sight.
+  $effect(() => {
+    controls.zoom = width < 520 && height < 520 ? 0.7 : width < 860 ? 0.82 : 1;
+  });
 
   layout.onMissing = (part) => (notice = lacks(part));
   onMount(async () => {
@@ -60,9 +67,9 @@
     </div>
   {/if}
   <main class="fill-height" aria-busy={!isReady}>
-    <div class="vstack fill-width">
+    <div class="vstack fill-width" bind:clientWidth={width} bind:clientHeight={height}>
       {#if layout.shows('picture')}
-        <section class="view vstack" aria-label="Cluster">
+        <section class="view vstack" data-view={layout.view} aria-label="Cluster">
           {#if waits}<p class="waiting text-secondary">Starting a cluster in this page…</p>{:else}<CurrentView {asText} {controls} />{/if}
         </section>
       {/if}
@@ -110,6 +117,17 @@
     padding-top: 8px;
   }
 
+  .view:is([data-view="mesh"], [data-view="autoscaling"]) {
+    padding-top: 0;
+  }
+
+  /* Makes room for more log entries, nodes or columns. */
+  @media (max-width: 780px) {
+    .view:is([data-view="raft"], [data-view="keys"], [data-view="scheduling"], [data-view="sequence"]) {
+      zoom: 0.88;
+    }
+  }
+
   .waiting {
     margin: auto;
   }
@@ -121,9 +139,14 @@
   }
 
   aside {
-    width: clamp(300px, 40%, 420px);
+    width: clamp(320px, 40%, 420px);
     border-left: 1px solid var(--line);
     background: var(--surface);
+  }
+
+  aside :global(.tabs button[role="tab"]) {
+    height: 32px;
+    padding: 0 5px;
   }
 
   @media (max-width: 600px) {

@@ -29,6 +29,23 @@ spec:
         - name: ${[name, ...container].join('\n          ')}
 `;
 
+const pod = (name: string, node: string, container: string) => `apiVersion: v1
+kind: Pod
+metadata:
+  name: ${name}
+  labels: {app: ${name}}
+spec:
+  affinity:
+    nodeAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          preference:
+            matchExpressions:
+              - {key: kubernetes.io/hostname, operator: In, values: [${node}]}
+  containers:
+    - {name: ${name}, ${container}}
+`;
+
 const service = (name: string, port = 80) => `apiVersion: v1
 kind: Service
 metadata:
@@ -79,11 +96,11 @@ const examples: Record<ViewId, Example> = {
     manifests: [deployment('web', 1, ['image: nginx', 'resources: {requests: {memory: 300Mi}}'])],
   },
   network: {
-    caption: 'Recorded on Linux nodes: those of a figure send no packets.',
+    caption: 'A recording, since tracing needs Linux nodes.',
     config: racksConfig(),
     manifests: [
-      deployment('client', 1, ['image: busybox', 'command: [sleep, "86400"]']),
-      deployment('web', 1),
+      pod('client', 'node-1', 'image: busybox, command: [sleep, "86400"]'),
+      pod('web', 'node-3', 'image: nginx'),
       service('web'),
     ],
   },

@@ -42,6 +42,8 @@ async function replay(recipe: SandboxRecipe, cluster: Cluster, { commands }: Wor
 }
 
 export async function mountFigure(target: Element, kubectl: () => Promise<KubectlModule>): Promise<void> {
+  if (!isSecureContext)
+    throw new Error('It needs Web Crypto, so both Drydock and the page that embeds it must use HTTPS or localhost.');
   const { recipe, isExample, caption, pageUrl } = await readRequest(new URL(location.href));
   const workspace = new Workspace({ kubectl, files: filesOf(recipe) });
   workspace.commands.web = () => Promise.reject(new Error('a figure has no internet access'));

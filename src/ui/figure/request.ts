@@ -47,5 +47,10 @@ export async function readRequest({ href, search, searchParams, hash }: URL): Pr
   }
   if (hash) throw new Error('The link is not a shared cluster: it must have “#sandbox=”.');
   const { recipe, caption } = exampleFor(view, presetConfig(searchParams.get('cluster')));
-  return { recipe, isExample: true, caption, pageUrl: await linkTo(await packSandbox(recipe), page) };
+  return {
+    recipe,
+    isExample: true,
+    caption: partsIn(search).includes('picture') ? caption : '',
+    pageUrl: await linkTo(await packSandbox(recipe), page),
+  };
 }

@@ -13,9 +13,11 @@
   const offered = $derived(kind === 'figure' ? figureParts : partsIn(''));
   const shown = $derived(offered.filter((part) => chosen[kind][part]));
   const url = $derived(addressOf(link, shown, view));
+  const height = $derived(shown.length > 1 ? 640 : 420);
+  // The minimum height applies on phones, where views stack their parts.
   const code = $derived(
     kind === 'figure'
-      ? `<iframe src="${url.replace('?', '?figure&')}" title="Drydock: ${views[view].title}" width="100%" height="${shown.length > 1 ? 640 : 420}" style="border: 1px solid #8886" loading="lazy"></iframe>`
+      ? `<iframe src="${url.replace('?', '?figure&')}" title="Drydock: ${views[view].title}" width="100%" height="${height}" style="min-height: min(620px, 1000px - 95vw); border: 1px solid #8886" loading="lazy"></iframe>`
       : `<iframe src="${url}" title="Drydock" width="100%" height="640"></iframe>`,
   );
 </script>

@@ -208,7 +208,7 @@
     line-height: 2;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 600px), (max-width: 820px) and (pointer: coarse) {
     .bar {
       padding-block: 4px;
     }

@@ -49,7 +49,7 @@ export class Stepping {
       if (!state.paused || before.paused) return;
       this.setEveryStep(this.everyStep);
       breakpoints.paused();
-      if (!layout.narrow) layout.showBottomPanel('timeline');
+      if (!layout.narrow && layout.shows('timeline')) layout.showBottomPanel('timeline');
     });
   }
 }

@@ -119,7 +119,7 @@
     white-space: nowrap;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 600px), (max-width: 820px) and (pointer: coarse) {
     .row {
       min-height: 34px;
     }

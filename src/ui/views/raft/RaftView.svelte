@@ -5,6 +5,7 @@
   import type { Cluster, EntrySummary } from '../../../cluster/cluster.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
+  import { isFigure } from '../../state/figure-mode.ts';
   import { repeat } from '../../state/page-time.ts';
   import { currentStep } from '../../state/trace/current-step.ts';
   import { chooseColumns } from './columns.ts';
@@ -50,6 +51,8 @@
     chooseColumns(frame, { room: asText ? 14 : room, until, summaryOf: history.summaryOf, isSelected, inNamespace: (name) => namespaceFilter.includes(name) }),
   );
   const zoom = $derived(Math.max(1, Math.min(width / 1050, height / (90 + 70 * frame.members.length), 1.4)));
+  /** In a small figure, the ring would push the logs and their controls out of sight. */
+  const hasRing = $derived(!isFigure || width > 540 || height > 560);
   const prompt = $derived.by(() => {
     if (connection.past) return 'Rewound. Return to the present to step.';
     if (earlier) return 'An earlier step, as recorded.';
@@ -111,8 +114,8 @@
     {#if asText}
       <RaftText {frame} {columns} {session} {disabled} {actions} {showRange} />
     {:else}
-      <div class="figure scroll fill-height" style:zoom {@attach rovingFocus}>
-        <Ring {frame} {next} choose={(serial) => (chosen = serial)} />
+      <div class="figure scroll fill-height" style:zoom style:grid-template-rows={hasRing ? undefined : 'auto'} {@attach rovingFocus}>
+        {#if hasRing}<Ring {frame} {next} choose={(serial) => (chosen = serial)} />{/if}
         <Logs dense={height < 80 + 62 * frame.members.length} {frame} {columns} {next} summaryOf={history.summaryOf} {isSelected} {actions} {showRange} onroom={(entries) => (room = entries)} />
       </div>
     {/if}

@@ -80,7 +80,7 @@ export class RaftSession {
     void this.#enqueue(async () => {
       this.#refreshQueued = false;
       const frame = await this.sampler.sample(this.frame);
-      const isStep = frame.time === this.frame.time;
+      const isStep = frame.time === this.frame.time && this.#cluster.clock.paused;
       // The caption of a step is outdated as soon as the cluster runs.
       const previousCaption = isStep || frame.time - this.#captionTime < captionLifetimeMs ? frame.caption : '';
       await this.#show(frame, describeChanges(this.frame, frame, isStep) || previousCaption);
