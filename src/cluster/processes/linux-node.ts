@@ -31,7 +31,7 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { op
     blobs: openIndexedDbDisk(imageDiskOf(plan.config.name)),
     packages: {
       fetch: plan.isolated || plan.restrictEgress ? undefined : outboundFetchVia(plan.assets, 'packages'),
-      cache: openIndexedDbDisk(packageDisk),
+      cache: openIndexedDbDisk((plan.sitePrefix ?? '') + packageDisk),
       onContact: (registry) => reportDownload({ registry }),
     },
   });

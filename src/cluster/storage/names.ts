@@ -18,7 +18,7 @@ export function imageDiskOf(id: string): string {
   return id.startsWith('separate-') ? diskOf(id, 'images') : 'drydock images';
 }
 
-/** The package mirror's cache, which all sandboxes share. */
+/** The package mirror's cache, which a site's sandboxes share. */
 export const packageDisk = 'drydock packages';
 
 /** In storage format 1, this setting told the first sandbox's volumes from those of the one set aside. */
