@@ -1,0 +1,102 @@
+// Two exported courses at one origin, with the same ID and the same lesson folder.
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Page } from '@playwright/test';
+import { type Server, serve } from 'srvx';
+import { staticMiddleware } from 'srvx/static';
+import { choose, patiently as expect, ok, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
+
+// A narrow window gets hollow nodes.
+test.use({ viewport: { width: 800, height: 900 } });
+test.setTimeout(400_000);
+
+const installation = process.env['E2E_PACKAGE'];
+const command = installation ? join(installation, 'user/node_modules/.bin/drydock') : resolve('scripts/drydock.mjs');
+let root: string;
+let server: Server;
+
+const lesson = `---
+title: Lab
+summary: Create a namespace.
+minutes: 5
+---
+## Create it
+
+- [ ] \`created\` Create the namespace campus.
+  - check: Namespace/campus
+`;
+
+function publish(name: string, fields = ''): string {
+  for (const folder of ['lab', 'starter']) mkdirSync(join(root, name, folder), { recursive: true });
+  const course = `title: ${name}\nfiles: ./starter\nsections: [{title: Week 1, lessons: [./lab]}]\n${fields}`;
+  const files = { 'course.yaml': course, 'lab/lesson.md': lesson, [`starter/${name}.txt`]: name };
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(root, name, path), text);
+  execFileSync(process.execPath, [command, 'export', `www/${name}`, `--course=${name}`, '--offline'], { cwd: root });
+  return new URL(`${name}/`, server.url).href;
+}
+
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const files = (page: Page) => page.evaluate(async () => (await window.drydock.shell('ls')).stdout);
+const prints = (page: Page, line: string, text: string) => waitFor(page, line, (stdout) => stdout.includes(text));
+const reloadWith = (page: Page, name: string | RegExp) =>
+  Promise.all([page.waitForEvent('load'), button(page, name).click()]);
+
+test.beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'drydock-course-'));
+  const site = staticMiddleware({ dir: join(root, 'www'), compress: false });
+  server = await serve({
+    hostname: '127.0.0.1',
+    port: 0,
+    silent: true,
+    gracefulShutdown: false,
+    fetch: (request) => site(request, () => new Response('Not found', { status: 404 })),
+  }).ready();
+});
+test.afterEach(async () => {
+  await server.close(true);
+  rmSync(root, { recursive: true });
+});
+
+test('two courses run side by side, and a student copies work from one to the other', { tag: '@release' }, async ({
+  page,
+  context,
+}) => {
+  const [cloud, networks] = [publish('cloud'), publish('networks', 'cluster: racks')];
+  const first = await context.newPage();
+  await first.goto(`${cloud}#lesson/course.lab`);
+  await prints(first, 'get nodes', 'node-1');
+  await page.goto(networks);
+  await prints(page, 'get nodes --show-labels', 'zone-b');
+  expect(await ok(first, 'get nodes --show-labels')).not.toContain('zone-b');
+  expect([await files(first), await files(page)]).toEqual(['cloud.txt\n', 'networks.txt\n']);
+
+  await ok(first, 'create namespace campus');
+  await expect(first.getByRole('list', { name: 'Tasks' })).not.toContainText('(open)');
+  await first.goto(`${cloud}#lessons`);
+  await expect(button(first, /^1\. Lab/)).toContainText('completed');
+  await ok(page, 'create namespace routers');
+  expect(await ok(page, 'get namespaces')).not.toContain('campus');
+  await expect(button(page, /^1\. Lab/)).not.toContainText('completed');
+  await first.close();
+
+  await page.keyboard.press('Escape');
+  await choose(page, 'Menu', 'Sandboxes');
+  await reloadWith(page, 'Course “course” at /cloud/');
+  await prints(page, 'get namespaces', 'campus');
+  expect(await files(page)).toBe('cloud.txt\n');
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Back up').click()]);
+  await button(page, 'Done').click();
+  await reloadWith(page, 'Return');
+
+  await choose(page, 'Menu', 'Sandboxes');
+  await page.getByLabel('Sandbox to open').setInputFiles(await download.path());
+  await button(page, 'Restore').click();
+  await reloadWith(page, 'Open “My sandbox (restored)”');
+  await prints(page, 'get namespaces', 'campus');
+  await page.goto(`${networks}#lessons`);
+  await expect(button(page, /^1\. Lab/)).toContainText('completed');
+});
