@@ -2,7 +2,8 @@
 
 import type { RestClient } from '../client/index.ts';
 import type { FaultKind, Faults } from './faults.ts';
-import type { FaultPolicy, Incarnation } from './simulation/wire.ts';
+import type { FaultPolicy } from './simulation/wire.ts';
+import type { ScenarioRun } from './world.ts';
 
 /** Only the first writes and watch events of a phase fail at random, which bounds the backoff of a correct program. */
 const faultyWrites = 12;
@@ -57,16 +58,23 @@ export function faultPolicyFrom(faults: Faults, other: RestClient): FaultPolicy 
   };
 }
 
-/** By how many ms the response to a request is delayed, if it is. */
-export function responseDelay(faults: Faults, { name }: Incarnation, method: string, url: string): number | undefined {
+/** A request as scripts and the interceptor match it, such as "PUT pods/web-0". Undefined for discovery and watches. */
+export function describeRequest(method: string, url: string): string | undefined {
   const { pathname, searchParams } = new URL(url);
   const target = shortPath(pathname);
-  const isDiscovery = target === pathname;
-  if (isDiscovery || searchParams.has('watch')) return undefined;
-  const request = `${method} ${target}`;
-  const slow = faults.draw('slow responses', `request ${faults.count('request')}`, 0.05, `${name} ${request}`);
-  if (!slow) return undefined;
-  const ms = slow.directed?.ms ?? maxDelayMs * slow.random.next();
-  slow.report(name, `waits ${(ms / 1000).toFixed(1)} s for the response to ${request}`);
-  return ms;
+  return target === pathname || searchParams.has('watch') ? undefined : `${method} ${target}`;
+}
+
+/** Injects slow responses. Every other response takes at least `usualMs`, if that is given. */
+export function delayResponses(world: ScenarioRun, usualMs?: number): void {
+  const { faults } = world;
+  world.replicas.delayResponse = ({ name }, method, url) => {
+    const request = describeRequest(method, url);
+    const slow =
+      request && faults.draw('slow responses', `request ${faults.count('request')}`, 0.05, `${name} ${request}`);
+    if (!slow) return usualMs ? world.sleep(usualMs) : undefined;
+    const ms = slow.directed?.ms ?? maxDelayMs * slow.random.next();
+    slow.report(name, `waits ${(ms / 1000).toFixed(1)} s for the response to ${request}`);
+    return world.sleep(ms);
+  };
 }

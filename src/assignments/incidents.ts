@@ -11,20 +11,22 @@ export interface Incident {
 }
 
 /** This seed's share of the stage's incidents. Any `stage.seeds` consecutive seeds cover them all. */
-export function incidentsFor<T extends Incident>({ stage, simulation }: ScenarioRun, all: readonly T[]): T[] {
+export function incidentsFor<T extends Incident>(world: ScenarioRun, all: readonly T[]): T[] {
+  const { stage } = world;
   // Those that the stage adds come first, so that a default run fails early.
   const possible = stage.faults.toReversed().flatMap((kind) => all.filter((each) => each.kind === kind));
   const period = Math.min(stage.seeds, possible.length);
-  return possible.filter((_, index) => (simulation.seed - 1 - index) % period === 0);
+  return possible.filter((_, index) => index % period === world.caseIndex(period));
 }
 
 /** Starts a phase without random faults. Returns false if the incident is switched off. */
 export function beginIncident(
-  { faults }: ScenarioRun,
+  { faults, replicas }: ScenarioRun,
   { kind, what }: Incident,
   replica: string,
   script: readonly DirectedFault[] = [],
 ): boolean {
+  replicas.lastError = undefined;
   faults.nextPhase();
   const fault = faults.draw(kind, 'incident', 1);
   fault?.report(replica, what);

@@ -3,6 +3,7 @@
 //
 // Patterns match the replica and the call: "replica-1 PUT leases/writer" or "replica-1 cloud.list()".
 
+import { describeRequest } from './fault-policy.ts';
 import type { Replica } from './replicas.ts';
 import type { ScenarioRun } from './world.ts';
 
@@ -38,9 +39,8 @@ export class Interceptor {
   constructor(world: ScenarioRun) {
     this.#world = world;
     world.replicas.delayResponse = (replica, method, url) => {
-      const target = /\/v1\/(?:namespaces\/default\/)?([^?]+)/.exec(url)?.[1];
-      if (!target || url.includes('watch=')) return undefined;
-      return this.intercept(replica, `${method} ${target}`, () => {});
+      const request = describeRequest(method, url);
+      return request ? this.intercept(replica, request, () => {}) : undefined;
     };
   }
 

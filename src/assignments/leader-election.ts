@@ -42,7 +42,7 @@ async function scenario(world: ScenarioRun): Promise<void> {
   group.runOnly(...names);
   const first = await calls.hold(update(), 9000);
   if (!first) {
-    const hint = replicas.lastError ? ` The program's last uncaught error: ${replicas.lastError}` : '';
+    const hint = replicas.errorHint();
     return world.violate(progress, `No replica has tried to acquire the Lease for 9 s.${hint}`, election.culprit());
   }
   if (simulation.seed % 2 === 0) await group.runJob(first, 0, true);
@@ -57,7 +57,6 @@ async function scenario(world: ScenarioRun): Promise<void> {
       const leader = election.holder ?? '';
       const [standby = '', third = ''] = shuffled(world.random, names).filter((name) => name !== leader);
       const roles = { leader, standby, third, again };
-      replicas.lastError = undefined;
       if (!beginIncident(world, incident, roles[incident.subject ?? 'leader'], incident.script?.(roles))) continue;
       await incident.play(group, roles);
       await election.settle();

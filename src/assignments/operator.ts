@@ -18,7 +18,6 @@ async function playIncident(actors: Actors, incident: OperatorIncident): Promise
   await (incident.action === 'create' ? actors.delete() : actors.create());
   await actors.settle();
   if (incident.action === 'delete') await actors.appendFinalizer();
-  replicas.lastError = undefined;
   if (!beginIncident(world, incident, first, incident.script)) return;
   await incident.play(actors);
   faults.stop();
@@ -30,7 +29,7 @@ async function playIncident(actors: Actors, incident: OperatorIncident): Promise
 /** Recreates and resizes a Database under random faults. */
 async function playRandomRound(actors: Actors): Promise<void> {
   const { world } = actors;
-  await actors.rounds.begin();
+  await actors.rounds.begin('random');
   await actors.delete('users');
   await world.until(() => !actors.get('users'), 30_000);
   world.faults.nextPhase();

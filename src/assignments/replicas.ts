@@ -73,6 +73,11 @@ export class Replicas {
     return nameReplicas(text, this.#started.size);
   }
 
+  /** A sentence about `lastError` to append to a message, or ''. */
+  errorHint(): string {
+    return this.lastError ? ` The program's last uncaught error: ${this.lastError}` : '';
+  }
+
   start(name = 'replica-1'): void {
     const world = this.#world;
     const { recording } = world;

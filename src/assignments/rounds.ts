@@ -22,6 +22,9 @@ export const quiescence = liveness(
 /** How the cluster differs from the desired state. */
 export type Problem = Culprit & { message: string };
 
+/** The faults of a round. */
+export type Script = readonly DirectedFault[] | 'random';
+
 export class Rounds {
   readonly #world: ScenarioRun;
   #lastWrite: { time: number; object?: KubernetesObject } = { time: 0 };
@@ -40,11 +43,11 @@ export class Rounds {
   }
 
   /** Starts a round, possibly with a crash or with a second replica that stays until the round ends. */
-  async begin(script?: readonly DirectedFault[]): Promise<void> {
+  async begin(script: Script): Promise<void> {
     const { faults, replicas } = this.#world;
     this.#firstFault = faults.injected.length;
     replicas.lastError = undefined;
-    faults.nextPhase(script);
+    faults.nextPhase(script === 'random' ? undefined : script);
     const crash = faults.draw('crashes', 'start', 0.2);
     crash?.report(firstReplica, 'crashes');
     if (crash) replicas.get(firstReplica)?.die();
@@ -58,7 +61,7 @@ export class Rounds {
    * Ends the faults, and waits until `problem` returns nothing and the program has stopped writing. Otherwise violates
    * `property`, with the problem as the message, or `quiescence`.
    */
-  async end(property: Property, problem: () => Problem | string | undefined): Promise<void> {
+  async end(property: Property, problem: () => Problem | undefined): Promise<void> {
     const world = this.#world;
     await world.sleep(faultMs);
     world.faults.stop();
@@ -69,9 +72,8 @@ export class Rounds {
       const waited = world.elapsed() - quietSince;
       const found = waited >= deadlineMs && problem();
       if (found) {
-        const { message, ...culprit } = typeof found === 'string' ? { message: found } : found;
-        const { lastError } = world.replicas;
-        const hint = lastError ? ` The program's last uncaught error: ${lastError}` : '';
+        const { message, ...culprit } = found;
+        const hint = world.replicas.errorHint();
         return world.violate(property, `After ${deadlineMs / 1000} s without faults, ${message}.${hint}`, culprit);
       }
       if (waited > deadlineMs + quietMs) return this.#violateQuiescence();

@@ -3,7 +3,7 @@
 import { pods } from '../client/index.ts';
 import { type Assignment, type Stage, safety } from './assignment.ts';
 import { Cell } from './cell.ts';
-import { responseDelay } from './fault-policy.ts';
+import { delayResponses } from './fault-policy.ts';
 import {
   capacity,
   checkSafety,
@@ -49,7 +49,7 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
       ...(limit ? [{ name: 'Nodes examined', unit: 'per pod', target: limit / podCount }] : []),
     ],
     async scenario(world) {
-      const index = Math.abs(world.simulation.seed - 1 + cases.length) % cases.length;
+      const index = world.caseIndex(cases.length);
       const isLarge = index < large.length;
       const cell = new Cell(world, isLarge ? nodes : fewNodes);
       let most = 0;
@@ -65,10 +65,7 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
         return { nodes: cell.client(name, () => onExamine(++count)) };
       };
       world.replicas.writable = ['pods', 'pods/binding', 'pods/status'];
-      world.replicas.delayResponse = (...request) => {
-        const ms = responseDelay(world.faults, ...request);
-        return ms === undefined ? undefined : world.sleep(ms);
-      };
+      delayResponses(world);
       checkSafety(world, cell);
       const play = cases[index];
       await play?.(new Driver(world, cell));

@@ -90,6 +90,11 @@ export class ScenarioRun {
     return this.simulation.now() - this.#start;
   }
 
+  /** Which of `count` cases this seed plays. Seed 1 plays the first, and any `count` consecutive seeds play them all. */
+  caseIndex(count: number): number {
+    return (((this.simulation.seed - 1) % count) + count) % count;
+  }
+
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.simulation.after(ms, resolve));
   }

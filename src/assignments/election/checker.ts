@@ -176,9 +176,8 @@ export class Election {
       this.#lastRejection && `The store rejected the last write: ${this.#lastRejection}.`,
       `No write has been accepted${Number.isFinite(gap) ? ` for ${seconds(gap)}` : ''}.`,
       holder ? `The holder is ${holder}${replicas.get(holder) ? '' : ', which is down'}.` : 'The Lease has no holder.',
-      replicas.lastError && `The program's last uncaught error: ${replicas.lastError}`,
     ];
     const culprit = this.#lastRejection ? { external: 'Highest token' } : this.culprit();
-    this.#world.violate(progress, facts.filter(Boolean).join(' '), culprit);
+    this.#world.violate(progress, facts.filter(Boolean).join(' ') + replicas.errorHint(), culprit);
   }
 }

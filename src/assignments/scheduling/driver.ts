@@ -7,8 +7,7 @@
 import { pods } from '../../client/index.ts';
 import { shuffled } from '../../env/random.ts';
 import type { Cell, Machine } from '../cell.ts';
-import type { DirectedFault } from '../faults.ts';
-import { Rounds } from '../rounds.ts';
+import { Rounds, type Script } from '../rounds.ts';
 import type { ScenarioRun } from '../world.ts';
 import { completeness, problemOf } from './checker.ts';
 
@@ -43,10 +42,10 @@ export class Driver {
   }
 
   /** Acts, and requires every pod that fits to be bound. The first round starts the program. */
-  async round(act?: () => unknown, faults: readonly DirectedFault[] | 'random' = []): Promise<void> {
+  async round(act?: () => unknown, faults: Script = []): Promise<void> {
     const { world, cell } = this;
     if (!world.replicas.get('replica-1')) world.replicas.start();
-    await this.#rounds.begin(faults === 'random' ? undefined : faults);
+    await this.#rounds.begin(faults);
     await act?.();
     await this.#rounds.end(completeness, () => problemOf(world, cell));
   }

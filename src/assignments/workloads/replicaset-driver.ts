@@ -2,8 +2,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { ignoreNotFound, pods, replicaSets } from '../../client/index.ts';
-import type { DirectedFault } from '../faults.ts';
-import { Rounds } from '../rounds.ts';
+import { Rounds, type Script } from '../rounds.ts';
 import type { ScenarioRun } from '../world.ts';
 import { merge, OtherControllers } from './other-controllers.ts';
 import { activePods, convergence, ownership, ReplicaSetChecker } from './replicaset-checker.ts';
@@ -33,9 +32,9 @@ export async function startReplicaSetDriver(world: ScenarioRun) {
 
   const web = () => mirror.get(replicaSets, 'web');
 
-  async function round(script: DirectedFault[] | 'random', act: () => Promise<unknown>): Promise<void> {
+  async function round(script: Script, act: () => Promise<unknown>): Promise<void> {
     checker.beginRound();
-    await rounds.begin(script === 'random' ? undefined : script);
+    await rounds.begin(script);
     await act();
     await rounds.end(convergence, () => checker.problem());
   }
@@ -49,7 +48,7 @@ export async function startReplicaSetDriver(world: ScenarioRun) {
   return {
     ...{ world, rounds, others, round, create, web },
     /** The first round, which creates both ReplicaSets. */
-    setUp: (replicas: number, script: DirectedFault[] | 'random' = []) =>
+    setUp: (replicas: number, script: Script = []) =>
       round(script, async () => {
         await create('web', replicas);
         await create('web-canary', 1);

@@ -14,8 +14,7 @@ import {
 } from '../../client/index.ts';
 import { defaultConfig } from '../../controllers/config.ts';
 import { initReplicaSetController } from '../../controllers/replicaset/replicaset-controller.ts';
-import type { DirectedFault } from '../faults.ts';
-import { Rounds } from '../rounds.ts';
+import { Rounds, type Script } from '../rounds.ts';
 import { managerToken, url } from '../simulation/server.ts';
 import type { ScenarioRun } from '../world.ts';
 import { merge, OtherControllers } from './other-controllers.ts';
@@ -97,8 +96,8 @@ export async function startRolloutDriver(world: ScenarioRun) {
 
   const deployment = () => mirror.get(deployments, key.name) as Deployment;
 
-  async function round(script: DirectedFault[] | 'random', act: () => Promise<unknown>): Promise<void> {
-    await rounds.begin(script === 'random' ? undefined : script);
+  async function round(script: Script, act: () => Promise<unknown>): Promise<void> {
+    await rounds.begin(script);
     await act();
     await rounds.end(completion, () => checker.problem());
   }
@@ -118,7 +117,7 @@ export async function startRolloutDriver(world: ScenarioRun) {
   return {
     ...{ world, rounds, others, round, create, update },
     /** The first round, which creates the Deployment. */
-    setUp: (strategy: Strategy, script: DirectedFault[] | 'random' = []) => round(script, () => create(strategy)),
+    setUp: (strategy: Strategy, script: Script = []) => round(script, () => create(strategy)),
     current: () => checker.current(deployment()),
     /** Causes a reconcile, and raises the Deployment's generation. */
     wake: () => others.annotate(deployments, deployment()),

@@ -3,7 +3,7 @@
 // Invariant: a stage has one seed for each case, so any run of consecutive seeds plays every case.
 
 import type { Stage } from '../assignment.ts';
-import { responseDelay } from '../fault-policy.ts';
+import { delayResponses } from '../fault-policy.ts';
 import { type DirectedFault, faultKinds } from '../faults.ts';
 import type { Property } from '../protocol.ts';
 import type { ScenarioRun } from '../world.ts';
@@ -39,11 +39,8 @@ export function stagesFrom<Driver>(
     // Until caches are stale on purpose, a write's watch event precedes its response, so that no race decides a grade.
     const usualDelayMs = faults.includes('stale caches') ? undefined : 5;
     async function scenario(world: ScenarioRun): Promise<void> {
-      world.replicas.delayResponse = (...request) => {
-        const ms = responseDelay(world.faults, ...request) ?? usualDelayMs;
-        return ms === undefined ? undefined : world.sleep(ms);
-      };
-      const play = cases.at((world.simulation.seed - 1) % cases.length) as Case<Driver>;
+      delayResponses(world, usualDelayMs);
+      const play = cases[world.caseIndex(cases.length)] as Case<Driver>;
       await play(await start(world));
     }
     // The budget lets a program poll once a second.
