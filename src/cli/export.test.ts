@@ -91,6 +91,16 @@ test('replaces an export of a release that wrote no record', async () => {
   expect(Object.keys(files)).not.toContain('images/blobs/sha256/large');
 });
 
+test("does not overwrite the publisher's file under a name that the earlier release did not export", async () => {
+  const { target, publish, contents } = setUp();
+  const before = { 'service-worker.js': '`drydock page `', 'index.html': 'old', 'lessons.json': 'mine' };
+  writeFiles(target, before);
+  await expect(publish()).rejects.toThrow('lessons.json: it exists and is not from an export');
+  expect(contents()).toEqual(before);
+  rmSync(join(target, 'lessons.json'));
+  expect((await publish())['index.html']).toContain('drydock-course');
+});
+
 test('refuses directories that hold anything else', async () => {
   const { course, site, target, publish } = setUp();
   writeFiles(target, { 'index.html': 'mine' });

@@ -100,3 +100,21 @@ test('two courses run side by side, and a student copies work from one to the ot
   await page.goto(`${networks}#lessons`);
   await expect(button(page, /^1\. Lab/)).toContainText('completed');
 });
+
+test('after the ID changes, a student is told once where the earlier work is', { tag: '@release' }, async ({
+  page,
+}) => {
+  const url = publish('cloud');
+  await page.goto(`${url}#lesson/course.lab`);
+  await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('(open)');
+  publish('cloud', 'id: spring');
+  await page.reload();
+  const notice = page.getByRole('region', { name: 'Earlier work' });
+  await notice.getByRole('button', { name: 'Show' }).click();
+  await reloadWith(page, 'Course “course” at /cloud/');
+  await prints(page, 'get nodes', 'node-1');
+  await expect(page.getByText('has no lesson')).toHaveCount(0);
+  await reloadWith(page, 'Return');
+  await prints(page, 'get nodes', 'node-1');
+  await expect(notice).toHaveCount(0);
+});

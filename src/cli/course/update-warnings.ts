@@ -63,7 +63,7 @@ export function updateWarnings(target: string, read: ValidCourse | undefined): s
   if (previous?.id !== read?.course.id) {
     const [from, to] = [previous, read?.course].map((each) => (each ? `the course ID "${each.id}"` : 'no course'));
     return [
-      `the site had ${from} and now has ${to}. Students will not see their progress and sandboxes unless you change it back`,
+      `the site had ${from} and now has ${to}. Unless you change it back, students must copy their progress and sandboxes from Menu > Sandboxes > Work from other sites`,
     ];
   }
   if (!previous || !read) return [];

@@ -41,8 +41,9 @@ export const realPathOf = (path: string): string =>
     ? realpathSync.native(path)
     : join(realPathOf(dirname(path)), basename(path));
 
-const isSite = (target: string) =>
-  attempt(() => readFileSync(join(target, 'service-worker.js'), 'utf8').includes('drydock page '));
+const serviceWorkerOf = (target: string) =>
+  attempt(() => readFileSync(join(target, 'service-worker.js'), 'utf8')) ?? '';
+const isSite = (target: string) => serviceWorkerOf(target).includes('drydock page ');
 
 /** Throws unless `target` is new, a previous export, or empty apart from the files of Git and GitHub Pages. */
 export function checkTarget(target: string): void {
@@ -67,7 +68,10 @@ function readRecord(target: string, files: SiteFiles): Exported {
   if (!isSite(target)) return new Map();
   // Older releases wrote no record. Only their layers cannot be mistaken for the publisher's own files.
   const layers = [...(attempt(() => listFiles(target, 'images/blobs').keys()) ?? [])];
-  return new Map([...files.keys(), ...layers.map((name) => `images/blobs/${name}`)].map((path) => [path, null]));
+  // Releases without courses did not export these names.
+  const supportsCourses = serviceWorkerOf(target).startsWith('const release');
+  const replaceable = [...files.keys()].filter((path) => supportsCourses || !/^(lessons\.json$|course\/)/.test(path));
+  return new Map([...replaceable, ...layers.map((name) => `images/blobs/${name}`)].map((path) => [path, null]));
 }
 
 const staysInside = (target: string, path: string) => isInside(target, realPathOf(join(target, path)));

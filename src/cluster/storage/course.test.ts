@@ -143,3 +143,14 @@ test.each([
   expect(await kindsWith(site, 'mine')).toEqual(allKinds);
   expect(titles(earlier)).toEqual(['My sandbox', 'mine']);
 });
+
+test.each([undefined, 'old'])('a course points to the work of the site that it replaced (%s) once', async (before) => {
+  await visit('/a/b/', 'neighbour');
+  expect((await visit('/a/', 'new')).hasEarlierWork()).toBe(false);
+  await visit('/a/', before);
+  const site = await visit('/a/', 'new');
+  expect(site.hasEarlierWork()).toBe(true);
+  site.acknowledgeEarlierWork();
+  expect((await visit('/a/?cluster=racks', 'new')).hasEarlierWork()).toBe(false);
+  expect((await visit('/a/', 'newer')).hasEarlierWork()).toBe(true);
+});

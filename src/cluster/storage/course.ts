@@ -23,3 +23,6 @@ export const sitePrefix = siteKey && `drydock-course/${encodeURIComponent(siteKe
 
 /** Matches the prefix of any course, and captures its encoded key. */
 export const coursePrefix = /^drydock-course\/([^/]+)\//;
+
+/** Begins the IDs of a course's own lessons and exam tasks. */
+export const ownIdPrefix = 'course.';

@@ -7,6 +7,7 @@
 import { randomHex } from '../../env/random.ts';
 import { realNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
+import { fnv1a64 } from '../../lib/encoding/checksum.ts';
 import { attempt } from '../../lib/errors.ts';
 import { siteKey, sitePrefix } from './course.ts';
 import { firstId, idPrefix } from './names.ts';
@@ -120,14 +121,8 @@ export function keepSandbox(id: string): void {
 
 export const newSandboxId = (): string => idPrefix + randomHex(systemRandom, 12);
 
-/** FNV-1a with 64 bits, in hexadecimal. */
-const hashOf = (text: string) =>
-  [...text]
-    .reduce((hash, c) => BigInt.asUintN(64, (hash ^ BigInt(c.charCodeAt(0))) * 0x100000001b3n), 0xcbf29ce484222325n)
-    .toString(16);
-
 /** Not random, so that a site finds its first sandbox again if the entry is lost or cannot be stored. */
-const initialId = siteKey ? idPrefix + hashOf(siteKey) : firstId;
+const initialId = siteKey ? idPrefix + fnv1a64(siteKey).toString(16) : firstId;
 
 /** In sessionStorage: the sandbox that ?cluster=`name` means in this tab. */
 const tabKey = (name: string) => `${sitePrefix}${pointerKey}/${name}`;

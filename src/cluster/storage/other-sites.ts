@@ -2,6 +2,7 @@
 
 import { attempt } from '../../lib/errors.ts';
 import { coursePrefix, otherSiteSetting, ownSiteKey, siteKey } from './course.ts';
+import { readSetting, writeSetting } from './settings.ts';
 import { allNames } from './site-storage.ts';
 import { findStore } from './stores.ts';
 
@@ -18,9 +19,23 @@ export function otherSiteKeys(): string[] {
   return [...new Set(keys)].filter((key) => key !== siteKey && key !== ownSiteKey).sort();
 }
 
+const pathOf = (key: string) => key.slice(0, key.lastIndexOf('/') + 1);
+
+/** The sites that this course may have replaced. The path of a plain site is not stored. */
+const earlierSiteKeys = () => otherSiteKeys().filter((key) => !key || pathOf(key) === pathOf(ownSiteKey));
+
+const acknowledgedKey = 'drydock/earlier-sites';
+
+/** Whether there is work from such a site that the learner has not been told about. */
+export const hasEarlierWork = (): boolean =>
+  earlierSiteKeys().some((key) => !attempt(() => JSON.parse(readSetting(acknowledgedKey) ?? '[]').includes(key)));
+
+export function acknowledgeEarlierWork(): void {
+  writeSetting(acknowledgedKey, JSON.stringify(earlierSiteKeys()));
+}
+
 export function siteTitle(key: string): string {
-  const at = key.lastIndexOf('/') + 1;
-  return key ? `Course “${key.slice(at)}” at ${key.slice(0, at)}` : 'Drydock without a course';
+  return key ? `Course “${key.slice(pathOf(key).length)}” at ${pathOf(key)}` : 'Drydock without a course';
 }
 
 /** Makes this tab use a site's data from its next load. */

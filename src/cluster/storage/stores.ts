@@ -49,6 +49,7 @@ const stores: Store[] = [
   { owner: 'browser', ...named('localStorage', ['drydock-sandbox', 'drydock-migrated'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-other-site']) },
+  { owner: 'browser', ...settings('earlier-sites') },
   // migrate.ts turns it into a sandbox.
   { owner: 'browser', ...named('indexedDB', [asideDisk]) },
 

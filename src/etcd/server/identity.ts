@@ -6,6 +6,7 @@
 //
 // Invariant: two processes that do not share a disk never use the same ID.
 
+import { fnv1a64 } from '../../lib/encoding/checksum.ts';
 import type { MemberConfig } from './peers.ts';
 
 interface InitialMember {
@@ -28,9 +29,7 @@ export interface Identity {
 
 /** 64 bits of FNV-1a as a decimal string, never 0. */
 export function hashId(text: string): string {
-  let hash = 0xcbf29ce484222325n;
-  for (let i = 0; i < text.length; i++) hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(i))) * 0x100000001b3n);
-  return (hash || 1n).toString();
+  return (fnv1a64(text) || 1n).toString();
 }
 
 /** Checks an identity that was stored without a checksum: the IDs of founders follow from their names. */

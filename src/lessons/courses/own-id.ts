@@ -1,15 +1,14 @@
 // The IDs of a course's own lessons and exam tasks: "course.FOLDER". They depend only on the folder's name, so URLs and
 // progress survive moving it. Bundled IDs have no dot, and imported ones start with "~".
 
+import { ownIdPrefix } from '../../cluster/storage/course.ts';
 import { currentId } from '../progress/former-ids.ts';
 
-const prefix = 'course.';
-
-export const isOwnId = (id: string): boolean => id.startsWith(prefix);
+export const isOwnId = (id: string): boolean => id.startsWith(ownIdPrefix);
 
 /** Ignores case and accents, which file systems store differently, and encodes other non-ASCII letters. */
 export const ownId = (path: string): string =>
-  prefix +
+  ownIdPrefix +
   (path.split(/[/\\]/).findLast(Boolean) ?? '')
     .normalize('NFKD')
     .toLowerCase()

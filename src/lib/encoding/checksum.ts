@@ -45,6 +45,13 @@ export function checksum(bytes: Uint8Array): number {
   return (mix(a, 5) ^ mix(b, 6) ^ mix(c, 7) ^ mix(d, 8)) >>> 0;
 }
 
+/** FNV-1a with 64 bits, over UTF-16 code units. Stored IDs are derived from it. */
+export function fnv1a64(text: string): bigint {
+  let hash = 0xcbf29ce484222325n;
+  for (let i = 0; i < text.length; i++) hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(i))) * 0x100000001b3n);
+  return hash;
+}
+
 /** Verifies a checksum of either kind. */
 export function isIntact(bytes: Uint8Array, sum: number): boolean {
   return checksum(bytes) === sum || crc32(bytes) === sum;

@@ -69,7 +69,7 @@
     {#if currentSandbox.isolated}{#await import('../sandboxes/ReturnBanner.svelte') then { default: ReturnBanner }}<ReturnBanner {inBar} />{/await}{/if}
   {/snippet}
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
-  {#if showsOtherSite}{#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}{/if}
+  {#if showsOtherSite || siteCourse}{#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}{/if}
   {@render clusterNotice(false)}
   <LoadFailureBanner />
   <ClusterBanners {restart} />

@@ -1,21 +1,42 @@
-<!-- Says that this tab shows another site's work, and leads back. -->
+<!-- Says that this tab shows another site's work, and leads back. Otherwise points to the work of a site that the course replaced. -->
 <script lang="ts">
-  import { ownSiteKey, siteKey } from '../../cluster/storage/course.ts';
-  import { siteTitle } from '../../cluster/storage/other-sites.ts';
+  import { ownSiteKey, showsOtherSite, siteKey } from '../../cluster/storage/course.ts';
+  import { acknowledgeEarlierWork, hasEarlierWork, siteTitle } from '../../cluster/storage/other-sites.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { leaveForSite } from './leave-for-site.ts';
 
-  const { dialogs, files } = useFeatures();
+  const { dialogs, files, layout } = useFeatures();
+  let showsNotice = $state(layout.whole && !layout.window && hasEarlierWork());
 
   // Rejects only if the user chooses to stay.
   const leave = () => leaveForSite(files, ownSiteKey).catch(() => {});
+
+  function dismiss() {
+    acknowledgeEarlierWork();
+    showsNotice = false;
+  }
+
+  function showEarlierWork() {
+    dismiss();
+    dialogs.sandboxOpen = true;
+  }
 </script>
 
-<Banner icon="info" label="Work from another site">
-  Work from another site: {siteTitle(siteKey)}. To copy it, back it up, return and restore the backup.
-  {#snippet actions()}
-    <button type="button" class="btn" onclick={() => (dialogs.backupOpen = true)}>Back up</button>
-    <button type="button" class="btn" onclick={leave}>Return</button>
-  {/snippet}
-</Banner>
+{#if showsOtherSite}
+  <Banner icon="info" label="Work from another site">
+    Work from another site: {siteTitle(siteKey)}. To copy it, back it up, return and restore the backup.
+    {#snippet actions()}
+      <button type="button" class="btn" onclick={() => (dialogs.backupOpen = true)}>Back up</button>
+      <button type="button" class="btn" onclick={leave}>Return</button>
+    {/snippet}
+  </Banner>
+{:else if showsNotice}
+  <Banner icon="info" label="Earlier work">
+    Your earlier sandboxes and progress are in Menu &gt; Sandboxes, under “Work from other sites”.
+    {#snippet actions()}
+      <button type="button" class="btn" onclick={showEarlierWork}>Show</button>
+      <button type="button" class="btn" onclick={dismiss}>Dismiss</button>
+    {/snippet}
+  </Banner>
+{/if}

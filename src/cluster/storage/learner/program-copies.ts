@@ -3,6 +3,7 @@
 import { pathsOfFileTree } from '../../../files/indexeddb.ts';
 import { basename, dirname, home, lessonStash } from '../../../files/path.ts';
 import { attempt } from '../../../lib/errors.ts';
+import { ownIdPrefix } from '../course.ts';
 import { withSandboxFiles } from '../files.ts';
 import { currentSandbox, keysUnder, type Sandbox, scopedKey } from '../list.ts';
 import { filesDatabaseOf } from '../names.ts';
@@ -42,7 +43,7 @@ export async function workingCopies({ id, title }: Sandbox): Promise<Copy[]> {
       const file = basename(path);
       const isNumbered = file !== `${assignment}.ts`;
       const lesson = owner ?? files.find((each) => isNumbered && each.assignment === assignment && each.owner)?.owner;
-      if (lesson !== `assignment-${assignment}` && !lesson?.startsWith('~') && !lesson?.startsWith('course.'))
+      if (lesson !== `assignment-${assignment}` && !lesson?.startsWith('~') && !lesson?.startsWith(ownIdPrefix))
         return [];
       const source = new TextDecoder('utf-8', { ignoreBOM: true }).decode(tree.readFile(path));
       const origin = isNumbered ? `${file} in ${title}` : title;

@@ -3,6 +3,7 @@
 //
 // Nothing is sent until the student joins. Only that file is sent, and only to the page's own origin.
 
+import { showsOtherSite } from '../../../cluster/storage/course.ts';
 import { writeProgress } from '../../../lessons/progress/progress-file.ts';
 import { progressKey } from '../../../lessons/render/view.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
@@ -71,6 +72,11 @@ export class ClassLink {
   start(): void {
     this.#stop();
     if (!this.member) return;
+    // This server would end the other site's membership, or overwrite the student's row with older progress.
+    if (showsOtherSite) {
+      this.errorMessage = 'Nothing is sent while this tab shows work from another site.';
+      return;
+    }
     let busy = false;
     const poll = async () => {
       if (busy || pageNow() < this.#retryAt) return;

@@ -1,6 +1,7 @@
 // The open lesson: opens it in the right sandbox, runs it on the page's cluster and closes it.
 // Invariant: the URL names the step that is shown.
 
+import { ownIdPrefix, siteCourse } from '../../../cluster/storage/course.ts';
 import { currentSandbox, findSandbox } from '../../../cluster/storage/list.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import { type Answer, progressKey, readProgress } from '../../../lessons/render/view.ts';
@@ -117,13 +118,16 @@ export class LessonSession {
     };
     follow();
     const last = readStored('lesson-open', '');
+    // a course's sandbox can be opened without the course
+    const isAvailable = last && (siteCourse || !last.startsWith(ownIdPrefix));
     if (!parseHash(location.hash) && !this.exam) {
       if (ownPaper) {
         this.exam = ownPaper;
         this.#showColumn();
       }
       // earlier releases stored this only in the layout, which all sandboxes share
-      else if (last && readStored('lesson-shown', this.#page.layout.lessonOpen)) this.open(last, undefined, 'restore');
+      else if (isAvailable && readStored('lesson-shown', this.#page.layout.lessonOpen))
+        this.open(last, undefined, 'restore');
       else this.#page.layout.lessonOpen = false;
     }
     addEventListener('hashchange', follow);

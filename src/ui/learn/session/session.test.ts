@@ -293,3 +293,12 @@ test.each([
   await vi.advanceTimersByTimeAsync(100);
   expect([runs, page.layout.lessonOpen, location.hash]).toEqual([[], false, '']);
 });
+
+test("a page without the course does not reopen the course's own lesson, and leaves it open for the course", async () => {
+  const { session, page } = open();
+  page.layout.lessonOpen = true;
+  stored.set('drydock/lesson-open', '"course.lab"');
+  session.connect();
+  await vi.advanceTimersByTimeAsync(100);
+  expect([session.id, page.layout.lessonOpen, stored.get('drydock/lesson-open')]).toEqual(['', false, '"course.lab"']);
+});
