@@ -3,8 +3,9 @@ import type { TokenReview } from '../../../src/api/generated/types.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
 import { parseDocuments } from '../../../src/kubectl/resource/documents.ts';
 import type { Look } from '../../../src/lessons/check.ts';
+import { attempt } from '../../../src/lib/errors.ts';
 import { nodeFile, review } from '../queries-cka.ts';
-import { criterion, must, same } from '../queries-common.ts';
+import { criterion, must, read, same } from '../queries-common.ts';
 import { accountUser, allow, grantsAtLeast, readBindings } from '../queries-rbac.ts';
 
 type Fields = Record<string, string | undefined>;
@@ -52,11 +53,14 @@ export const checks = {
       'The user does not authenticate with a token.',
     );
     const { status } = await review<TokenReview>(look, 'authentication.k8s.io/v1', 'TokenReview', { token });
-    must(status?.authenticated, 'The API server rejects the token: it is invalid or has expired.');
-    const user = accountUser(ns, account);
-    same("The token's user", status.user?.username, user.name);
     // A token from a Secret does not expire.
-    const { iat = 0, exp = Number.POSITIVE_INFINITY } = decodeJwt(token);
+    const { sub, iat = 0, exp = Number.POSITIVE_INFINITY } = attempt(() => decodeJwt(token)) ?? {};
+    // If the tab was closed, the paper can be marked after a correct token has expired.
+    const { creationTimestamp = '' } = (await read(look, 'ServiceAccount', account)).metadata;
+    const hasExpired = iat * 1000 >= Date.parse(creationTimestamp) && exp * 1000 <= look.cluster.clock.now();
+    must(status?.authenticated || hasExpired, 'The API server rejects the token.');
+    const user = accountUser(ns, account);
+    same("The token's user", status?.user?.username || sub, user.name);
     const minutes = Math.floor((exp - iat) / 60);
     must(minutes >= 180, `The token was issued for ${minutes} minutes; expected at least three hours.`);
     grantsAtLeast(await readBindings(look), user, { namespace: ns, rules: allow(['list'], 'pods') });

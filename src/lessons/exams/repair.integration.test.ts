@@ -83,3 +83,20 @@ skipIf(releaseOnly).test('failed attempts at DNS and at a node that has pods are
     expect(marks.map(failed)).toEqual([['service', 'zone', 'lookup'], ['ready', 'enabled', 'schedulable'], []]);
   }),
 );
+
+skipIf(releaseOnly).test('a token that expired before the paper was marked keeps its marks', () =>
+  sit('1', ['broken-kubeconfig'], async (host, [task]) => {
+    const { ns, account } = task!.values;
+    await runScript(task!, solution, host);
+    // The audience makes the API server reject it, without three hours of simulation.
+    const token = await shell(host, `kubectl create token ${account} -n ${ns} --duration=3h --audience=other`);
+    await shell(
+      host,
+      `ssh controlplane kubectl --kubeconfig=/opt/${ns}/kubeconfig config set-credentials ci --token=${token}`,
+    );
+    expect(failed(await markTask(task!, host))).toEqual(['identity']);
+    const later = host.cluster.clock.now() + 4 * 3_600_000;
+    vi.spyOn(host.cluster.clock, 'now').mockReturnValue(later);
+    expect(failed(await markTask(task!, host))).toEqual([]);
+  }),
+);
