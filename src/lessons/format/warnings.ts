@@ -60,7 +60,7 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonError 
   return warning(line, `the image has no description: write ![Description](${href})`);
 }
 
-export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/;
+export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/;
 
 function checkLink({ href, line }: Reference, files: Files): LessonError | undefined {
   const [, name] = editorLink.exec(href) ?? [];

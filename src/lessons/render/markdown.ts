@@ -15,7 +15,7 @@ import { renderDiagram } from './diagram.ts';
 
 /** Links to an editor file, an object or process, or the timeline. */
 const pageLink =
-  /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|ts)(#[\w.[\]"/%-]*)?)$/i;
+  /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|py|js|ts)(#[\w.[\]"/%-]*)?)$/i;
 
 /** A step of another lesson, which the page opens when its URL changes. */
 const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
