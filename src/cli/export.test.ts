@@ -157,3 +157,17 @@ test.for([
   await publish();
   expect(printed.filter((line) => line.startsWith('Warning')).join()).toMatch(warning);
 });
+
+test('warns of a removed exam task, which a started paper may need', async () => {
+  const { course, publish, printed } = setUp();
+  writeFiles(course, {
+    'course.yaml': 'title: Cloud\nexams: [ckad]\nexamTasks: [./run]',
+    'run/lesson.md': `---\ntitle: Run\nsummary: S\nminutes: 5\ndomains: {ckad: deployment}\nrevisit: first-deployment\n---\n## Task\n- [ ] \`pod\` Run it.\n  - check: Pod/web\n`,
+  });
+  await publish();
+  await publish();
+  expect(printed.join()).not.toContain('is gone');
+  writeFiles(course, { 'course.yaml': 'title: Cloud' });
+  await publish();
+  expect(printed.at(-1)).toContain('exam task course.run is gone');
+});

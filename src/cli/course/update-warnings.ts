@@ -83,5 +83,8 @@ export function updateWarnings(target: string, read: ValidCourse | undefined): s
         problems.under(own.path).add('warnings', ...taskWarnings(before, after), ...positionWarnings(before, after));
     }
   }
+  for (const id of Object.keys(published?.ownTasks ?? {}))
+    if (!read.examTasks.some((task) => task.id === id))
+      problems.warn('course.yaml', `the published exam task ${id} is gone, so started papers with it cannot be marked`);
   return problems.warnings;
 }

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { checksum } from '../../lib/encoding/checksum.ts';
 import type { Features } from '../state/features.ts';
 
 beforeEach(() => {
@@ -18,22 +19,24 @@ async function editProgram(): Promise<void> {
   );
 }
 
-test.each<[string, (names: string[]) => unknown]>([
+test.each<[string, (names: string[], starter: Uint8Array) => unknown]>([
   ['an assignment program', editProgram],
   ['lesson progress', () => localStorage.setItem('drydock/lesson/pods', '{}')],
   ['an exam result', () => localStorage.setItem('drydock/exam-results/a', '{}')],
   ['a file', (names) => names.push('notes.txt')],
+  ['an edited starter file', (_, starter) => starter.fill(1)],
 ])('persistent storage is requested only once there is %s, and a refusal is shown', async (_, work) => {
   const persist = vi.fn(async () => false);
   Object.assign(navigator, { storage: { persisted: async () => false, persist } });
   const { protectOwnWork } = await import('./own-work.ts');
-  const names: string[] = [];
-  const page = { connection: {}, files: { names } } as unknown as Features;
+  const [names, bytes] = [['starter.txt'], new Uint8Array(1)];
+  localStorage.setItem('drydock/files/course', JSON.stringify({ 'starter.txt': checksum(bytes) }));
+  const page = { connection: {}, files: { names, get: () => ({ bytes }) } } as unknown as Features;
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   const protecting = protectOwnWork(page);
   await vi.advanceTimersByTimeAsync(10_000);
   expect(persist).not.toHaveBeenCalled();
-  await work(names);
+  await work(names, bytes);
   await vi.advanceTimersByTimeAsync(2000);
   await protecting;
   expect(persist).toHaveBeenCalledOnce();
