@@ -8,7 +8,7 @@ import { type DirectedFault, faultKinds } from '../faults.ts';
 import type { Property } from '../protocol.ts';
 import type { ScenarioRun } from '../world.ts';
 
-export type Case<Driver> = (driver: Driver) => Promise<void>;
+type Case<Driver> = (driver: Driver) => Promise<void>;
 
 /** What a stage adds to the previous one. */
 interface Addition<Driver> {

@@ -117,7 +117,7 @@ export class LessonSession {
       else if (at.step !== undefined) this.#followStep(at.step);
     };
     follow();
-    const last = readStored('lesson-open', '');
+    const last = readStored<string>('lesson-open', '');
     // a course's sandbox can be opened without the course
     const isAvailable = last && (siteCourse || !last.startsWith(ownIdPrefix));
     if (!parseHash(location.hash) && !this.exam) {
