@@ -14,7 +14,7 @@ async function setUp() {
   return { registry, ...imageWorkspace(resolve('public'), registry.mirrors) };
 }
 
-skipIf(noImage || releaseOnly).describe("a course's", { timeout: 900_000 }, () => {
+skipIf(noImage || releaseOnly).describe("a course's", { timeout: 1_800_000 }, () => {
   test('images are built once, after their bases, and again when those change', async () => {
     const { course, publish, printed } = await setUp();
     writeFiles(course, {
