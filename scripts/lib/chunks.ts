@@ -65,12 +65,21 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
         ),
       );
       const isOfFigure = ({ id }: LazyModule) => !ofPage.has(id);
-      const merged = [lazy.filter((module) => !isOfFigure(module)), lazy.filter(isOfFigure)].flatMap((modules) =>
-        mergeChunks(modules, maxWaste),
-      );
+      const ofFigure = lazy.filter(isOfFigure);
+      // Stands for a figure's start, which should load little of the page's other code.
+      const starts = ofFigure.filter(({ weight }) => weight > 1).map(({ id }) => id);
+      const standIn = { id: '', size: 0, imports: [...closure(starts, importsOf)], entry: 'figure', weight: 16 };
+      const merged = [
+        [...lazy.filter((module) => !isOfFigure(module)), ...(starts.length > 0 ? [standIn] : [])],
+        ofFigure,
+      ]
+        .flatMap((modules) => mergeChunks(modules, maxWaste))
+        .map((modules) => modules.filter((module) => module !== standIn));
       for (const [index, modules] of merged.entries()) {
         const name = nameOf(modules);
         let prefix = bundle === 'worker' && !name.startsWith('addon-') ? 'worker-' : '';
+        // .size-limit.json would take these for workers
+        if (bundle === 'page' && /^(etcd|kube-)/.test(name)) prefix = 'page-';
         if (bundle === 'page' && modules.some(isOfFigure)) prefix = 'figure-';
         // offline.mjs leaves these out of the first visit
         if (stem(roots[0] ?? '') === 'assignment') prefix = 'assignment-';

@@ -6,6 +6,7 @@ import { BufferedRequest, isBuffered } from '../../lib/http/buffered-http.ts';
 import { connectionError, toFetchArguments } from '../../lib/http/http-link.ts';
 import { acceptValues, offerValues } from '../../lib/http/json-lines.ts';
 import { newResponse } from '../../lib/http/new-response.ts';
+import { StreamedRequest } from '../../lib/http/streamed-request.ts';
 import { memoize } from '../../lib/memoize.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
@@ -179,7 +180,7 @@ function transit(from: Peer, to: Peer): Promise<void> | undefined {
 /** A request in flight, which either side may abort. */
 type Exchange = Pick<AbortController, 'signal' | 'abort'>;
 
-/** Builds the server's request. A native Request is expensive, so it is used only for a streaming body. */
+/** Builds the server's request. A native Request is expensive, and cannot stream in every browser. */
 function open(url: string, init: RequestInit): { request: Request; exchange: Exchange } {
   const { body, method = 'GET', headers = [] } = init;
   if (!body || typeof body === 'string' || body instanceof Uint8Array) {
@@ -189,8 +190,10 @@ function open(url: string, init: RequestInit): { request: Request; exchange: Exc
     return { request: whole.asRequest, exchange: whole };
   }
   const exchange = new AbortController();
-  const streaming = body instanceof ReadableStream && ({ duplex: 'half' } as RequestInit);
-  return { request: new Request(url, { ...init, ...streaming, signal: exchange.signal }), exchange };
+  const { signal } = exchange;
+  if (body instanceof ReadableStream)
+    return { request: new StreamedRequest(url, { method, headers, body, signal }).asRequest, exchange };
+  return { request: new Request(url, { ...init, signal }), exchange };
 }
 
 /** A body that fails when the exchange is aborted, and notifies the server when its reader cancels. */

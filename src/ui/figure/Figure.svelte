@@ -9,15 +9,14 @@
   import { wordsIn } from '../state/parts.ts';
   import CurrentView from '../views/CurrentView.svelte';
   import { DiagramControls } from '../views/cluster/diagram-controls.svelte.ts';
-  import { isAvailable } from '../views/registry.ts';
   import FigureBar from './FigureBar.svelte';
 
   interface Props {
     workspace: Workspace;
     caption: string;
     pageUrl: string;
-    /** Resolves with an error message, or '', when the recipe has been replayed. */
-    setUp: Promise<string>;
+    /** Replays the recipe, and calls back after each action. Resolves with an error message, or ''. */
+    setUp: (onAction: () => void) => Promise<string>;
   }
   let { workspace, caption, pageUrl, setUp }: Props = $props();
   // svelte-ignore state_referenced_locally
@@ -33,19 +32,20 @@
   let width = $state(innerWidth);
   let height = $state(innerHeight);
   let asText = $state(false);
+  let hasContent = $state(false);
   let isReady = $state(false);
   let notice = $state(wordsIn(location.search).flatMap((word) => reasons[word] ?? []).join(' '));
   /** These views would ask the reader to create what the recipe is about to. */
-  const waits = $derived(!isReady && (!isAvailable(layout.view, workspace) || !['cluster', 'raft', 'network'].includes(layout.view)));
+  const waits = $derived(!isReady && !hasContent && !['cluster', 'raft', 'network'].includes(layout.view));
 
   // The cluster diagram shrinks until its pods are in sight.
   $effect(() => {
-    controls.zoom = width < 520 && height < 520 ? 0.7 : width < 860 ? 0.82 : 1;
+    controls.zoom = width < 520 && height < 520 ? 0.7 : Math.max(0.78, Math.min(width / 900, 1));
   });
 
   layout.onMissing = (part) => (notice = lacks(part));
   onMount(async () => {
-    const error = await setUp;
+    const error = await setUp(() => (hasContent = true));
     isReady = true;
     if (error) notice = `The cluster was only partly set up: ${error}`;
   });
@@ -121,9 +121,9 @@
     padding-top: 0;
   }
 
-  /* Makes room for more log entries, nodes or columns. */
+  /* Makes room for more log entries or columns. */
   @media (max-width: 780px) {
-    .view:is([data-view="raft"], [data-view="keys"], [data-view="scheduling"], [data-view="sequence"]) {
+    .view:is([data-view="raft"], [data-view="keys"], [data-view="sequence"]) {
       zoom: 0.88;
     }
   }
@@ -150,6 +150,10 @@
   }
 
   @media (max-width: 600px) {
+    .view[data-view="scheduling"] {
+      zoom: 0.88;
+    }
+
     aside {
       position: absolute;
       inset: 0;

@@ -33,11 +33,19 @@ function filesOf(recipe: SandboxRecipe): EditorFiles {
 }
 
 /** Resolves with the last error, or ''. */
-async function replay(recipe: SandboxRecipe, cluster: Cluster, { commands }: Workspace): Promise<string> {
+async function replay(
+  recipe: SandboxRecipe,
+  cluster: Cluster,
+  { commands }: Workspace,
+  onAction: () => void,
+): Promise<string> {
   const context = { cluster, kubectlModule: await commands.loadKubectl(), io: commands.kubectlIo() };
   await nodesJoined(context);
   let error = await addonsReady(cluster.config, context.io);
-  for (const action of actionsOf(recipe)) error = (await runAction(context, action)) || error;
+  for (const action of actionsOf(recipe)) {
+    error = (await runAction(context, action)) || error;
+    onAction();
+  }
   return error;
 }
 
@@ -52,7 +60,7 @@ export async function mountFigure(target: Element, kubectl: () => Promise<Kubect
   const noteWork = collectGarbageAfterWork(eventsPerCollection);
   cluster.trace.subscribe((events) => noteWork(events.length));
   workspace.adopt(cluster);
-  const setUp = replay(recipe, cluster, workspace).catch(messageOf);
+  const setUp = (onAction: () => void) => replay(recipe, cluster, workspace, onAction).catch(messageOf);
   target.replaceChildren();
   mount(Figure, { target, props: { workspace, caption, pageUrl, setUp } });
 }

@@ -65,10 +65,12 @@ export class Commands {
     const { connection, files, layout, stepping } = this.#page;
     const { cluster } = connection;
     if (!cluster) throw new Error('the cluster is still starting');
+    const shellFiles = files.forKubectl();
+    if (!layout.shows('editor')) delete shellFiles.show;
     return {
       fetch: fetch ?? ((path, init) => cluster.fetch(path, init)),
       cluster,
-      files: files.forKubectl(),
+      files: shellFiles,
       clock: kubectlClock(() =>
         fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now(),
       ),

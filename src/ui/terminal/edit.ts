@@ -28,7 +28,6 @@ export async function editFromTerminal(
   const { editorState, files, layout } = page;
   const signal = options.signal ?? command.signal;
   if (signal.aborted) return undefined;
-  if (!layout.shows('editor')) throw new CliError(`${name}: this embedded page has no editor`);
   if (toBytes(text).length > maxEditableBytes) throw new CliError(`${name}: too large to edit`);
   const session = new EditSession(files, text, name, options);
   const usesVim = () => supportsVim(session, page) && vimKeys.enabled;
