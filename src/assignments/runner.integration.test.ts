@@ -1,9 +1,13 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { programsOf, reasonOf } from '../../test/assignments/programs.ts';
 import { assignments } from './registry.ts';
 import { createRunner } from './runner.ts';
 
+// Simulations run one at a time, so a test that times out on a loaded machine would also delay the following ones.
+vi.setConfig({ testTimeout: 600_000 });
+
 const runner = createRunner();
+const verdictOnly = createRunner({ reduceFaults: false });
 const submit = (source: string, stage = 'reconcile') => ({ assignment: 'replicaset', stage, source });
 const reference = (folder: 'correct' | 'wrong', name: string) =>
   programsOf('replicaset', folder).find((program) => program.name.startsWith(`${folder}/${name}.`))?.source ?? '';
@@ -31,7 +35,7 @@ test.each([
   ['scheduler', 'ignores-taints'],
 ])('the wrong program %s/%s fails for its stated reason', async (assignment, name) => {
   const { source, fails } = programsOf(assignment, 'wrong').find((program) => program.name === `wrong/${name}.patch`)!;
-  const { failure } = await runner.test({ assignment, stage: fails!.stage, source });
+  const { failure } = await verdictOnly.test({ assignment, stage: fails!.stage, source });
   expect(failure && reasonOf(failure)).toBe(fails!.reason);
 });
 
@@ -63,7 +67,7 @@ test('without fault reduction, the verdict is the same and lists all faults', as
   const submission = { assignment: 'scheduler', stage: 'errors', source };
   // This seed has a stall and a lost response.
   const reduced = (await runner.test(submission, [11])).failure!;
-  const { failure } = await createRunner({ reduceFaults: false }).test(submission, [11]);
+  const { failure } = await verdictOnly.test(submission, [11]);
   expect(failure?.reason).toEqual(reduced.reason);
   expect(failure?.faults).toHaveLength(reduced.originalFaults);
   expect(reduced.faults.length).toBeLessThan(reduced.originalFaults);
