@@ -74,8 +74,8 @@ export class Interceptor {
     });
   }
 
-  /** Fails the next matching call without an effect, and all that follow it within `forMs`. */
-  async fail(pattern: RegExp, errorFor: (call: string) => Error, waitMs: number, forMs = 0): Promise<void> {
+  /** Fails the next matching call without an effect, and all that follow it within `forMs`. False if none came. */
+  async fail(pattern: RegExp, errorFor: (call: string) => Error, waitMs: number, forMs = 0): Promise<boolean> {
     const handle = (replica: Replica, call: string) => {
       this.#note(replica, `gets an error for ${call}, which has no effect`);
       throw errorFor(call);
@@ -88,6 +88,7 @@ export class Interceptor {
     });
     if (failed) await this.#world.sleep(forMs);
     this.#rules.delete(outage);
+    return Boolean(failed);
   }
 
   #next<T>(pattern: RegExp, waitMs: number, handler: (caught: (value: T) => void) => Rule['handle']) {

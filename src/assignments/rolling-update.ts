@@ -127,15 +127,18 @@ async function randomUpdates({ world: { random }, setUp, round, update }: Driver
   });
 }
 
-/** Both replicas create the ReplicaSet, and after the exemption choose between two old ones, from the same state. */
+/**
+ * Both replicas create the ReplicaSet, and after the exemption choose between two old ones, from the same state. They
+ * choose at least six times, so that random choices rarely agree throughout.
+ */
 async function races({ world, setUp, round, update, hold }: Driver) {
-  await setUp([8, 1, 0]);
-  hold(v2, { free: 4 });
+  await setUp([12, 1, 0]);
+  hold(v2, { free: 6 });
   await round([secondReplica], async () => {
-    await update(v2, 2 * settleMs);
+    await update(v2, 3 * settleMs);
     world.faults.nextPhase([{ kind: 'slow responses', at: /GET replicasets/, times: 2, ms: 1000 }]);
     hold(v3, { ms: disagreementMs });
-    await update(v3, 4 * settleMs);
+    await update(v3, 8 * settleMs);
   });
 }
 

@@ -1,7 +1,8 @@
 // npm run assignments:mutate -- [ID] [--program=NAME] [--limit=N | --mutants=ID,... | --survivors] [--list]
 //
 // Measures the checkers with mutants of the correct programs. Each mutant must fail the default run, or be explained in
-// ID/survivors.json: { "NAME.ts": { "KEY": "Why the mutant still meets the assignment's text." } }.
+// ID/survivors.json: { "NAME.ts": { "KEY": "Why the mutant still meets the assignment's text." } }. Without --program,
+// it mutates the programs that this file lists.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -118,9 +119,13 @@ const all = ids.flatMap((assignment) =>
     mutants: mutantsOf(source),
   })),
 );
-const programs = all.filter(({ name }) => !values.program || name === `${basename(values.program, '.ts')}.ts`);
-if (programs.length === 0)
-  refuse(`there is no program "${values.program}": choose ${all.map(({ name }) => name).join(', ')}`);
+const programs = all.filter(({ assignment, name }) =>
+  values.program ? name === `${basename(values.program, '.ts')}.ts` : name in explanationsOf(assignment),
+);
+if (programs.length === 0) {
+  const problem = values.program ? `there is no program "${values.program}"` : 'survivors.json lists no program';
+  refuse(`${problem}: choose ${all.map(({ name }) => name).join(', ')} with --program`);
+}
 if ([values.limit, named, values.survivors].filter(Boolean).length > 1)
   refuse('use only one of --limit, --mutants and --survivors');
 for (const id of named ?? [])

@@ -56,6 +56,12 @@ export class Candidates {
     return this.calls.hold(update(successor), takeoverMs);
   }
 
+  /** Fails updates and writes in this order. The only running replica must attempt each within the recovery time. */
+  async failInTurn(patterns: RegExp[], errorFor: (call: string) => Error): Promise<void> {
+    for (const pattern of patterns)
+      if (!(await this.calls.fail(pattern, errorFor, takeoverMs))) return this.election.reportSilence();
+  }
+
   /** Fails a replica's requests for the Lease. */
   async partition(name: string, ms: number): Promise<void> {
     const replica = this.world.replicas.get(name);

@@ -104,7 +104,7 @@ export class Election {
       if (this.term === term && gap <= maxGapMs + toleranceMs) continue;
       since = Math.max(since, world.elapsed());
       if (isRecovering) continue;
-      if (this.term === term) return this.#reportSilence(gap);
+      if (this.term === term) return this.reportSilence();
       const message = `The Lease passed from ${holder ?? 'no holder'} to ${this.holder ?? 'no holder'}, over 30 s after the last fault.`;
       return world.violate(progress, message, this.culprit());
     }
@@ -169,7 +169,9 @@ export class Election {
     }
   }
 
-  #reportSilence(gap: number): void {
+  /** Fails the run because the store's next write is overdue. */
+  reportSilence(): void {
+    const gap = this.#world.elapsed() - this.#accepted.time;
     const { holder } = this;
     const { replicas } = this.#world;
     const facts = [

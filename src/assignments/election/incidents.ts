@@ -25,6 +25,8 @@ interface ElectionIncident extends Incident {
 
 const outageMs = 20_000;
 const stall = (name: string): DirectedFault => ({ kind: 'stale caches', at: new RegExp(name), ms: outageMs });
+/** Enough uncaught errors to take the work queue's backoff beyond the recovery time. */
+const repeated = (call: RegExp) => Array<RegExp>(15).fill(call);
 
 /** Makes a deposed leader lead again. */
 async function reinstate(group: Candidates, leader: string): Promise<void> {
@@ -78,14 +80,20 @@ export const incidents: ElectionIncident[] = [
   {
     kind: 'failed requests',
     subject: 'standby',
-    what: 'is the only replica left, and each kind of call fails once',
+    what: 'is the only replica left, and each kind of call fails, some many times in a row',
     async play(group, { standby, again }) {
       const error = again ? timeout : unavailable;
       await group.depose(standby);
-      await group.calls.fail(update(standby), error, takeoverMs);
+      await group.failInTurn(repeated(update(standby)), error);
       for (const call of [write, read, update]) {
         await group.world.sleep(6000);
         await group.calls.fail(call(standby), error, leaseMs);
+      }
+      // The last write follows no renewal, whose watch event would end the backoff. An earlier retry can end it once.
+      const withoutEvent = [write(standby), update(standby), write(standby)];
+      for (const calls of [repeated(write(standby)), withoutEvent, withoutEvent]) {
+        await group.world.sleep(6000);
+        await group.failInTurn(calls, error);
       }
     },
   },
