@@ -3,7 +3,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { hasOnlyHollowNodes } from '../check.ts';
-import type { Action, Command } from '../format/actions.ts';
+import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
 
@@ -53,12 +53,27 @@ async function etcdLeader({ cluster, rest }: Player): Promise<string> {
   throw new Error('etcd has no leader');
 }
 
-async function execute(command: Command, { commands, files }: Player): Promise<string> {
-  const { exitCode, stderr, stdout } = await ('run' in command
-    ? commands.kubectl(command.run, files)
-    : commands.shell(command.shell, files));
-  if (exitCode !== 0) throw new Error((stderr || stdout).trim() || `exit code ${exitCode}`);
-  return stdout.trim();
+/** What kubectl prints to stderr when nothing is wrong with the command. */
+const notices =
+  /^(Warning:|Defaulted container|Found \d+ pods|No resources found|command terminated with exit code 1$|.* is waiting to start: (ContainerCreating|PodInitializing)).*/gm;
+
+/** Resolves with a failure that `until` retries: one without an error message, such as grep's without a match. */
+async function execute(operation: Action['operation'], player: Player): Promise<string | undefined> {
+  const { commands, files } = player;
+  const command = 'answer' in operation ? operation.from : operation;
+  let output: Output;
+  if ('run' in command) output = await commands.kubectl(command.run, files);
+  else if ('shell' in command) output = await commands.shell(command.shell, files);
+  else if ('text' in command) output = { exitCode: 0, stdout: command.text, stderr: '' };
+  else return undefined;
+  const { exitCode, stderr, stdout } = output;
+  if (exitCode === 0) {
+    if ('answer' in operation) player.submit?.(operation.answer, stdout.trim());
+    return undefined;
+  }
+  const failure = (stderr || stdout).trim() || `exit code ${exitCode}`;
+  if ('until' in operation && operation.until && !stderr.replace(notices, '').trim()) return failure;
+  throw new Error(failure);
 }
 
 async function perform({ operation }: Action, player: Player): Promise<void> {
@@ -69,13 +84,7 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
     if (!known.some((each) => each.name === found)) throw new Error(`there is no process ${found}`);
     return found;
   };
-  const command = async () => {
-    if ('run' in operation || 'shell' in operation) await execute(operation, player);
-    if (!('answer' in operation)) return;
-    const { answer: task, from } = operation;
-    player.submit?.(task, 'text' in from ? from.text : await execute(from, player));
-  };
-  await command();
+  let failure = await execute(operation, player);
   if ('kill' in operation) cluster.faults.kill(await process(operation.kill));
   else if ('start' in operation) cluster.faults.start(await process(operation.start));
   else if ('cut' in operation) cluster.faults.cut(await process(operation.cut), '*');
@@ -91,9 +100,11 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
       cluster.conductor.step();
     }
   const task = 'wait' in operation ? operation.wait : 'until' in operation ? operation.until : undefined;
-  for (let i = 1; task && !(await player.passed(task)); i++) {
+  const withFailure = (error: unknown) =>
+    Promise.reject(failure ? new Error(`${messageOf(error)} (the command failed: ${failure})`) : error);
+  for (let i = 1; task && !(await player.passed(task).catch(withFailure)); i++) {
     await player.rest();
-    if (i % 4 === 0) await command();
+    if (i % 4 === 0) failure = await execute(operation, player);
   }
 }
 
