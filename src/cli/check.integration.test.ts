@@ -77,6 +77,16 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     expectReport(check('. --nodes=real', {}), 1, '--nodes must be');
   });
 
+  test('--static counts the problems of images and packages', () => {
+    const files = {
+      'k8s/course.yaml': 'title: C\nimages: {web: ./web, gone: ./gone}\npackages: {npm: [user/repo]}',
+      'k8s/web/Dockerfile': 'FROM node\nCOPY . .',
+      'k8s/web/.env': 'TOKEN=1',
+    };
+    const parts = ['k8s/web/Dockerfile:2: error: this copies .env', 'k8s/course.yaml:3: error: invalid package'];
+    expectReport(check('k8s --static', files), 2, ...parts, '3 errors');
+  });
+
   test('reports faulty lessons and exam tasks', () => {
     const files = {
       'course.yaml': course('./free, ./command, ./lax', 'exams: [ckad]\nexamTasks: [./task]'),

@@ -12,6 +12,7 @@ import { checkFiles } from './check/static-checks.ts';
 import { readTarget, type Target } from './check/target.ts';
 import { runInThread } from './check/thread.ts';
 import { courseCharts } from './course/charts.ts';
+import { readImageSources } from './course/images/sources.ts';
 import { courseSite } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
@@ -46,7 +47,8 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   let building: Promise<SiteFiles | undefined> | undefined;
   const buildSite = async () => {
     if (!source) return charts;
-    building ??= courseSite(source, { ...flags, site, print: (line) => report.print(line) }).catch(
+    const warn = (warning: string) => report.add('warning', warning);
+    building ??= courseSite(source, { ...flags, site, print: (line) => report.print(line) }, warn).catch(
       (error) => void report.add('error', messageOf(error)),
     );
     return building;
@@ -95,13 +97,15 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
 export async function checkCourse(args: string[], workerEntry: URL): Promise<void> {
   const flags = readFlags(args);
   const target = readTarget(flags.directory, builtSite());
-  const { source, problems } = target;
+  const { site, source, problems } = target;
   await checkFiles(target);
   const charts = await (source &&
     courseCharts(source, source.course.charts).catch((error) => void problems.errors.push(messageOf(error))));
   const report = new Report();
-  for (const message of new Set(problems.errors)) report.add('error', message);
-  for (const message of new Set(problems.warnings)) report.add('warning', message);
+  const print = (line: string) => report.print(line);
+  if (source) await readImageSources({ ...source.course, site, folder: source.folder, problems, print });
+  for (const message of problems.errors) report.add('error', message);
+  for (const message of problems.warnings) report.add('warning', message);
 
   if (flags.static) report.print('Only the files were checked.');
   else if (problems.errors.length > 0) report.print('Nothing was run: fix the errors first.');

@@ -115,6 +115,23 @@ test('refuses directories that hold anything else', async () => {
     await expect(publish({ to })).rejects.toThrow(error);
 });
 
+test('refuses to drop the course, or to publish a secret in an image', async () => {
+  const { course, target, options, publish, contents } = setUp();
+  const before = await publish();
+  const publishPlain = () => exportTo(target, { ...options, prune: false });
+  await expect(publishPlain()).rejects.toThrow('has the course "cloud": add --course=DIR');
+  writeFiles(course, {
+    'course.yaml': 'title: Cloud\nimages: {web: ./web}',
+    'web/Dockerfile': 'FROM node\nCOPY . .',
+    'web/.env': 'TOKEN=1',
+  });
+  await expect(publish()).rejects.toThrow(`${join(course, 'web/Dockerfile')}:2: this copies .env`);
+  expect(contents()).toEqual(before);
+  rmSync(join(target, 'index.html'));
+  await publishPlain();
+  expect(courseOfPage(contents()['index.html']!)).toBeUndefined();
+});
+
 test('a failure at any stage leaves the previous site as it was', async () => {
   const { course, site, target, edit, publish, contents } = setUp();
   await publish();

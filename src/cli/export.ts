@@ -1,11 +1,14 @@
 // `drydock export`: writes the built page, with or without a course, into a directory for static hosting.
 
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { realNow } from '../env/scaled-clock.ts';
 import { lessonsOf } from '../lessons/courses/format.ts';
+import { attempt } from '../lib/errors.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
 import { isInside, listFiles, resolveInside } from './course/folder.ts';
+import { courseOfPage } from './course/page-files.ts';
 import { type CourseSiteOptions, courseSite, readValidCourse, type ValidCourse } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { updateWarnings } from './course/update-warnings.ts';
@@ -32,6 +35,14 @@ function checkOverlap(target: string, site: string, read: ValidCourse | undefine
   }
 }
 
+function checkHasNoCourse(target: string): void {
+  const course = attempt(() => courseOfPage(readFileSync(join(target, 'index.html'), 'utf8')));
+  if (course)
+    throw new Error(
+      `${target} has the course "${course.id}": add --course=DIR to update it. To replace it with the bundled course, delete its index.html first`,
+    );
+}
+
 /** Turns signals that would end the process into an abort, so that `work` can clean up. */
 async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
@@ -56,10 +67,11 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
   const read = course === undefined ? undefined : readValidCourse(course, options);
   checkOverlap(target, realPathOf(site), read);
   checkTarget(target);
+  if (!read) checkHasNoCourse(target);
   const files: SiteFiles = new Map([['.nojekyll', new Uint8Array()]]);
   for (const [path, file] of listFiles(site, '.', () => false)) files.set(path, { file });
   if (read) for (const [path, source] of await courseSite(read, options)) files.set(path, source);
-  const warnings = updateWarnings(target, read);
+  const warnings = read ? updateWarnings(target, read) : [];
   const kept = await interruptible((signal) => writeSite(target, files, { now: realNow(), prune, signal }));
 
   print(`The ${read ? 'course' : 'page'} is in ${resolve(directory)}: any static host can serve it.`);
@@ -68,7 +80,9 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
       `Kept ${kept} ${kept === 1 ? 'file' : 'files'} of the last ${retentionDays} days' exports for open tabs. To withdraw content, add --prune.`,
     );
   if (read) print("Anyone who can open the site can read its solutions, exam tasks and teacher's notes.");
-  print('If you publish it, you must also offer the source of its GPL programs: see NOTICE in that directory.');
+  print(
+    'If you publish it, you must also offer the source of its GPL programs: see "Corresponding source" in its docs/hosting.md, and NOTICE.',
+  );
   for (const warning of warnings) print(`Warning: ${warning}`);
 }
 

@@ -17,6 +17,7 @@ function formatFinding({ file, line, problem, notes }: Finding, { files }: Own):
 
 export class Report {
   readonly #counts = { passed: 0, failed: 0, unverified: 0, error: 0, warning: 0 };
+  readonly #added = new Set<string>();
 
   /** On a terminal, shows a line that the next one replaces. */
   progress(text: string): void {
@@ -29,8 +30,10 @@ export class Report {
     console.log(printable(text.replaceAll('\t', '  ')));
   }
 
-  /** `message` is "file:line: problem". */
+  /** `message` is "file:line: problem". A repeated one is ignored. */
   add(severity: Finding['severity'], message: string): void {
+    if (this.#added.has(severity + message)) return;
+    this.#added.add(severity + message);
     this.#counts[severity]++;
     this.print(message.replace(/^(.*?:\d+: )?/, `$1${severity}: `));
   }

@@ -24,6 +24,7 @@ import type { Problems } from '../course/problems.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
 import { loadImageOrigin, missingImages } from './image-names.ts';
 import { solutionFile } from './job.ts';
+import { pathsReadBy } from './read-paths.ts';
 import type { Target } from './target.ts';
 
 /** Without a server, the catalog uses the built-in schemas. */
@@ -69,9 +70,9 @@ function* starterFilesInSolution(contents: Contents, { source }: Target): Genera
   const own = filesOf(contents.lesson).map(({ name }) => name);
   const starter = [...(source?.starterFiles.keys() ?? [])].filter((name) => !own.includes(name));
   const isStarter = (path: string) => starter.some((name) => `${name}/`.startsWith(path.replace(/\/?$/, '/')));
-  for (const { file, line, text } of actionsIn(contents)) {
-    const paths = text.match(/(?<=\s-[fk][ =])\S+|[\w./-]*[./][\w./-]*/g) ?? [];
-    const path = file === solutionFile && paths.find((each) => isStarter(each.replace(/^\.?\//, '')));
+  for (const action of actionsIn(contents)) {
+    const { file, line } = action;
+    const path = file === solutionFile && pathsReadBy(action).find((each) => isStarter(each.replace(/^\.?\//, '')));
     if (path) yield new LessonError(file, line, `Show me cannot read the starter file ${path}: copy it to solution/`);
   }
 }

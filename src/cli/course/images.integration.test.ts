@@ -32,7 +32,7 @@ skipIf(noImage || releaseOnly).describe("a course's", { timeout: 1_800_000 }, ()
     expect(printed).toContain('  #2 CACHED');
 
     writeFiles(course, { 'app/Dockerfile': 'FROM busybox\nRUN cat /missing' });
-    await expect(publish(images)).rejects.toThrow(/^course.yaml:1: image app: .*exit code: 1/);
+    await expect(publish(images)).rejects.toThrow(/^k8s.course.yaml:1: image app: .*exit code: 1/);
     expect(printed.join('\n')).toMatch(/No such file.*Dockerfile:2/s);
   });
 
@@ -57,7 +57,9 @@ skipIf(noImage || releaseOnly).describe("a course's", { timeout: 1_800_000 }, ()
 
   test('unknown packages, and those that need a compiler, are refused', async () => {
     const { publish, registry } = await setUp();
-    await expect(publish({}, { python: ['unknown'] })).rejects.toThrow(/^course.yaml:9: .*unknown.*Check the name/s);
+    await expect(publish({}, { python: ['unknown'] })).rejects.toThrow(
+      /^k8s.course.yaml:9: .*unknown.*Check the name/s,
+    );
     const source = await tarball('native-1.0', {
       'pyproject.toml': '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]',
       'backend.py': 'import subprocess\nsubprocess.run("gcc native.c", shell=True, check=True)',

@@ -2,11 +2,13 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { referencedImages } from '../../cri/v86/build/referenced-images.ts';
+import { inputsOf } from '../../cri/v86/build/inputs.ts';
 import { partBytes } from '../../cri/v86/images/blob-parts.ts';
 import { OciLayout, tarOf } from '../../cri/v86/testing/oci-layout.ts';
 import { needsPosix } from '../../lib/testing/posix.ts';
 import { readContext } from './images/context.ts';
+import { readImageSources } from './images/sources.ts';
+import { Problems } from './problems.ts';
 import { maxFileBytes, sizeOf } from './site-files.ts';
 import { imageWorkspace } from './testing/images.ts';
 import { writeFiles } from './testing/workspace.ts';
@@ -53,8 +55,9 @@ test('an amd64 archive gets a warning, also from the cache', async () => {
   const { course, publish, printed } = imageWorkspace();
   writeFiles(course, { 'a.tar': await archiveOf(['a:1'], 'amd64') });
   await publish({ a: 'a.tar' });
-  await publish({ a: 'a.tar' });
-  expect(printed).toEqual([expect.stringMatching(/^Warning: course.yaml:1: image a: .*amd64-emulation.*minutes/)]);
+  const { warnings } = await publish({ a: 'a.tar' });
+  expect(printed).toEqual([]);
+  expect(warnings).toEqual([expect.stringMatching(/^k8s.course.yaml:1: image a: .*amd64-emulation.*minutes/)]);
 });
 
 test.each<[Record<string, string>, string]>([
@@ -88,7 +91,33 @@ test('finds the images that a Dockerfile depends on', () => {
     COPY --from=0 a a
     COPY --from=data a a
     RUN --mount=from=tools,target=/t true`;
-  expect(referencedImages(dockerfile)).toEqual(['base:1', 'data', 'tools']);
+  expect(inputsOf(dockerfile).images).toEqual(['base:1', 'data', 'tools']);
+});
+
+test.each<[string, string[]]>([
+  ['COPY . .', ['2: this copies .env,', '2: this copies tls/a.pem,']],
+  ['ADD .e* /', ['2: this copies .env,']],
+  ['ENV DIR=tls\nCOPY $DIR /', ['3: this copies tls/a.pem,']],
+  ['COPY . .\nCOPY ["./.env", "tls/a.pem", "/"]', []],
+  ['COPY --exclude=*.pem tls index.js none* /', []],
+  ['COPY indx.js .env.local /', ['2: cannot copy indx.js', '2: cannot copy .env.local']],
+  ['COPY unused /\nFROM node\nCOPY --from=nginx /etc /\nCOPY <<EOF /a\nEOF', []],
+  ['CPY . .', ['2: dockerfile parse error']],
+])('checks %j without a build', async (instructions, errors) => {
+  const { course, options } = imageWorkspace();
+  writeFiles(join(course, 'web'), {
+    ...Object.fromEntries(['.env', '.env.local', '.env.example', '.git/config', 'index.js'].map((name) => [name, 'a'])),
+    Dockerfile: `FROM node\n${instructions}`,
+    '.dockerignore': '.env.local',
+    'tls/a.pem': '-----BEGIN PRIVATE KEY-----\nAAAA',
+    'tls/b.pem': '-----BEGIN CERTIFICATE-----\nAAAA',
+  });
+  const problems = new Problems('k8s');
+  const images = [{ name: 'web', path: 'web', line: 1 }];
+  await readImageSources({ ...options, folder: course, images, packages: { python: [], npm: [] }, problems });
+  expect(problems.errors).toEqual(
+    errors.map((each) => expect.stringContaining(`${join('k8s/web/Dockerfile')}:${each}`)),
+  );
 });
 
 needsPosix('symlinks').test('a build context follows .dockerignore, and stays inside the course', () => {
@@ -105,7 +134,7 @@ needsPosix('symlinks').test('a build context follows .dockerignore, and stays in
   symlinkSync(join(root, 'private'), join(course, 'web/venv/python'));
   symlinkSync('../shared', join(course, 'web/lib'));
   symlinkSync('run.sh', join(course, 'web/start'));
-  const { dockerfile, entries } = readContext(course, 'web', () => {});
+  const { dockerfile, entries } = readContext(course, 'web');
   expect(dockerfile).toBe('FROM scratch\n');
   expect(entries.map(({ header, data }) => [header.name, header.mode, header.linkname ?? data?.toString()])).toEqual([
     ['lib', 0o755, undefined],
@@ -115,5 +144,5 @@ needsPosix('symlinks').test('a build context follows .dockerignore, and stays in
     ['venv/kept', 0o644, 'kept'],
   ]);
   symlinkSync(join(root, 'private'), join(course, 'shared/b'));
-  expect(() => readContext(course, 'web', () => {})).toThrow('outside the course folder');
+  expect(() => readContext(course, 'web')).toThrow('outside the course folder');
 });

@@ -36,9 +36,7 @@ test('reports all problems by file and line', () => {
     join(course, 'course.yaml:16: starter does not exist'),
     expect.stringMatching(/course.yaml:10: .*"cluster-architecture"/),
   ]);
-  expect(warnings).toEqual([
-    expect.stringContaining('course.yaml:11: first-deployment builds on cluster-architecture'),
-  ]);
+  expect(warnings).toEqual([]);
 });
 
 test('reads files that were saved on Windows or macOS', () => {

@@ -1,5 +1,6 @@
 // Turns a course folder into the files of a site, for serving and exporting alike.
 
+import { dirname } from 'node:path';
 import type { OutboundRouteOptions } from '../../bridge/outbound/route.ts';
 import type { Course } from '../../lessons/courses/format.ts';
 import { publishCourse } from '../../lessons/courses/published.ts';
@@ -7,6 +8,7 @@ import { courseCharts } from './charts.ts';
 import { courseImages } from './images.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { pageFiles } from './page-files.ts';
+import { Problems } from './problems.ts';
 import { type CourseFolder, readCourse } from './read.ts';
 import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
 
@@ -42,7 +44,11 @@ const publishedTexts = (folders: readonly (OwnLesson | OwnTask)[]) =>
   );
 
 /** Rejects if a chart or an image cannot be built. */
-export async function courseSite(read: ValidCourse, options: CourseSiteOptions): Promise<SiteFiles> {
+export async function courseSite(
+  read: ValidCourse,
+  options: CourseSiteOptions,
+  warn = (warning: string) => options.print(`Warning: ${warning}`),
+): Promise<SiteFiles> {
   const { course } = read;
   const published = publishCourse(course, {
     ownLessons: publishedTexts(read.lessons),
@@ -54,7 +60,9 @@ export async function courseSite(read: ValidCourse, options: CourseSiteOptions):
   checkSize(`${path}, which holds the lessons and the starter files in base64,`, json);
   const files = (await courseCharts(read, course.charts)).set(path, json);
   const outside = { env: process.env, ...options.outside, offline: options.offline };
-  const images = await courseImages({ ...course, ...options, folder: read.folder, outside });
+  const problems = new Problems(dirname(read.file));
+  const images = await courseImages({ ...course, ...options, folder: read.folder, outside, problems });
+  for (const warning of problems.warnings) warn(warning);
   // The service worker caches the index with the course. Nodes cache the layers that they use.
   for (const [name, file] of images) if (!name.startsWith('images/blobs/')) files.set(name, file);
   return new Map([...images, ...files, ...pageFiles(options.site, course, path, files)]);

@@ -54,19 +54,17 @@ function* positionWarnings(before: readonly Step[], after: readonly Step[]): Gen
   }
 }
 
-/** `read` is undefined for an export without a course. */
-export function updateWarnings(target: string, read: ValidCourse | undefined): string[] {
+export function updateWarnings(target: string, read: ValidCourse): string[] {
   const readOld = (path: string) => readFileSync(join(target, path), 'utf8');
   const html = attempt(() => readOld('index.html'));
   if (html === undefined) return [];
   const previous = courseOfPage(html);
-  if (previous?.id !== read?.course.id) {
-    const [from, to] = [previous, read?.course].map((each) => (each ? `the course ID "${each.id}"` : 'no course'));
+  if (!previous || previous.id !== read.course.id) {
+    const [from, to] = [previous, read.course].map((each) => (each ? `the course ID "${each.id}"` : 'no course'));
     return [
       `the site had ${from} and now has ${to}. Unless you change it back, students must copy their progress and sandboxes from Menu > Sandboxes > Work from other sites`,
     ];
   }
-  if (!previous || !read) return [];
   const published: PublishedCourse | undefined = attempt(() => JSON.parse(readOld(previous.path)));
   const problems = new Problems(dirname(read.file));
   const lessons = new Map(read.lessons.map((each) => [each.id, each]));

@@ -67,10 +67,13 @@ function* examErrors({ exams, examTasks }: Course, available: Available): Genera
 
 export function checkReferences(course: Course, available: Available): Record<'errors' | 'warnings', LessonError[]> {
   const lessons = lessonsOf(course);
+  const unknown = unknownEntries('lesson', lessons, available.lessons);
+  // A misspelt lesson would be reported again by each one that builds on it.
+  const warnings = unknown.length > 0 ? [] : [...prerequisiteWarnings(lessons, available)];
   const errors = [
-    ...unknownEntries('lesson', lessons, available.lessons),
+    ...unknown,
     ...unknownEntries('exam task', course.examTasks ?? [], available.examTasks),
     ...examErrors(course, available),
   ];
-  return { errors: errors.sort((a, b) => a.line - b.line), warnings: [...prerequisiteWarnings(lessons, available)] };
+  return { errors: errors.sort((a, b) => a.line - b.line), warnings };
 }

@@ -1,7 +1,7 @@
 // Reads a Dockerfile and its build context from a course folder.
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, posix, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../cri/v86/build/file-tree.ts';
 import { ignoreMatcher } from '../../../cri/v86/build/patterns.ts';
 import { findInside, isInside, normalizePath, readText, resolveInside } from '../folder.ts';
@@ -58,17 +58,13 @@ function readEntries(folder: string, path: string, ignoreLines: string[]): Entry
   return entries;
 }
 
-export function readContext(folder: string, path: string, warn: (text: string) => void): BuildContext {
-  const readFirst = (...names: string[]) => {
-    const file = names.map((name) => findInside(folder, `${path}/${name}`)).find(Boolean);
-    return file ? readText(file).text : undefined;
-  };
-  const dockerfile = readFirst('Dockerfile', 'Containerfile');
-  if (dockerfile === undefined) throw new Error(`there is no Dockerfile in ${path}`);
-  const ignoreFile = readFirst('Dockerfile.dockerignore', '.dockerignore', '.containerignore');
-  const entries = readEntries(folder, path, ignoreFile?.split('\n') ?? []);
-  for (const { header } of entries)
-    if (posix.basename(header.name) === '.env')
-      warn(`${header.name} is published if the Dockerfile copies it. If it holds secrets, add it to .dockerignore`);
-  return { dockerfile, entries };
+/** Also returns the names of the Dockerfile and its ignore file, for messages. */
+export function readContext(folder: string, path: string): BuildContext & { filename: string; ignoreFile: string } {
+  const firstOf = (...names: string[]) => names.find((name) => findInside(folder, `${path}/${name}`));
+  const read = (name: string) => readText(resolveInside(folder, `${path}/${name}`)).text;
+  const filename = firstOf('Dockerfile', 'Containerfile');
+  if (!filename) throw new Error(`there is no Dockerfile in ${path}`);
+  const ignoreFile = firstOf('Dockerfile.dockerignore', '.dockerignore', '.containerignore');
+  const entries = readEntries(folder, path, ignoreFile ? read(ignoreFile).split('\n') : []);
+  return { dockerfile: read(filename), entries, filename, ignoreFile: ignoreFile ?? '.dockerignore' };
 }

@@ -10,7 +10,9 @@ import { normalizeName } from '../../../cri/v86/packages/python-files.ts';
 import { realNow } from '../../../env/scaled-clock.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
-import { wrapError } from '../../../lib/errors.ts';
+import { courseError } from '../../../lessons/courses/yaml-reader.ts';
+import type { LessonError } from '../../../lessons/format/lesson-error.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { type BuilderOptions, buildImage } from './builder.ts';
 import { cachedImage, type ImageContent } from './cache.ts';
 import type { CourseImage, SiteImages } from './site-images.ts';
@@ -75,13 +77,20 @@ const tools: Record<keyof Packages, Tool> = {
   },
 };
 
+const kinds = ['python', 'npm'] as const;
+
+export function* packageErrors(packages: Packages): Generator<LessonError> {
+  for (const kind of kinds)
+    for (const { name, line } of packages[kind])
+      if (!tools[kind].pattern.test(name))
+        yield courseError(line, `invalid package "${name}": write a name and version, as in ${tools[kind].example}`);
+}
+
 /** Packages are resolved together, except that each further version of one needs another installation. */
-function groupsOf({ pattern, example }: Tool, packages: Packages['npm']): string[][] {
+function groupsOf({ pattern }: Tool, packages: Packages['npm']): string[][] {
   const groups: Map<string, string>[] = [];
-  for (const { name: spec, line } of packages) {
+  for (const { name: spec } of packages) {
     const name = normalizeName(pattern.exec(spec)?.[1] ?? '');
-    if (!name)
-      throw new Error(`course.yaml:${line}: invalid package "${spec}": write a name and version, as in ${example}`);
     const group = groups.find((each) => !each.has(name));
     if (group) group.set(name, spec);
     else groups.push(new Map([[name, spec]]));
@@ -115,12 +124,12 @@ async function withLayer(site: SiteImages, digest: string, layer: Bytes): Promis
   return { config: encodeJson(config), layers: [...layers, layer] };
 }
 
-/** The images that replace those of the bundled packages, by name. */
+/** The images that replace those of the bundled packages, by name. The lists must have no `packageErrors`. */
 export async function packageImages(packages: Packages, options: BuilderOptions): Promise<Map<string, CourseImage>> {
   const { site } = options;
   const images = new Map<string, CourseImage>();
-  const lists = (['python', 'npm'] as const).map((kind) => ({ kind, groups: groupsOf(tools[kind], packages[kind]) }));
-  for (const { kind, groups } of lists) {
+  for (const kind of kinds) {
+    const groups = groupsOf(tools[kind], packages[kind]);
     if (groups.length === 0) continue;
     const name = `drydock.dev/${kind}-packages`;
     const bundled = site.digestOf(name);
@@ -131,7 +140,9 @@ export async function packageImages(packages: Packages, options: BuilderOptions)
         for (const file of await download(tools[kind], specs, options)) files.set(file.header.name, file);
       return withLayer(site, bundled, await packEntries(files.values()));
     });
-    images.set(name, await image.catch(wrapError(`course.yaml:${packages[kind][0]?.line}: ${kind} packages`)));
+    const fail = (error: unknown) =>
+      Promise.reject(courseError(packages[kind][0]!.line, `${kind} packages: ${messageOf(error)}`));
+    images.set(name, await image.catch(fail));
   }
   return images;
 }

@@ -7,6 +7,7 @@ import { FileTree, readEntries } from '../../../cri/v86/build/file-tree.ts';
 import { BundledRegistry } from '../../../cri/v86/images/bundled-registry.ts';
 import { ImageStore } from '../../../cri/v86/images/image-store.ts';
 import { courseImages } from '../images.ts';
+import { Problems } from '../problems.ts';
 import { siteFetch } from '../site-files.ts';
 import { workspace, writeFiles } from './workspace.ts';
 
@@ -20,7 +21,9 @@ export function imageWorkspace(builtSite?: string, mirrors: Mirror[] = []) {
 
   async function publish(images: Record<string, string>, packages: { python?: string[]; npm?: string[] } = {}) {
     space.printed.length = 0;
+    const problems = new Problems('k8s');
     const files = await courseImages({
+      problems,
       site,
       folder: space.course,
       images: Object.entries(images).map(([name, path], index) => ({ name, path, line: index + 1 })),
@@ -36,7 +39,7 @@ export function imageWorkspace(builtSite?: string, mirrors: Mirror[] = []) {
       const tree = new FileTree().apply(await readEntries(await registry.blob(layers.at(-1)?.digest ?? '')));
       return Buffer.from(tree.stat(path)?.data ?? []);
     }
-    return { files, read };
+    return { files, read, warnings: problems.warnings };
   }
   return { ...space, publish };
 }

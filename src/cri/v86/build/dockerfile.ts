@@ -127,6 +127,10 @@ function* readInstructions(lines: string[], escapeCharacter: string): Generator<
 /** Like `splitWords`, but `<< EOF` is one word. */
 export const heredocWords = (text: string): string[] => splitWords(text.replace(/(<<-?)\s+(?=["'A-Za-z_])/g, '$1'));
 
+/** The sources of COPY or ADD, and then the destination. */
+export const copyOperands = ({ rest, heredocs }: Instruction, escapeCharacter: string): string[] =>
+  jsonArray(rest) ?? (heredocs.length > 0 ? heredocWords(rest) : splitWords(rest, escapeCharacter));
+
 /** `source` has no byte order mark and uses "\n" line endings. */
 export function parseDockerfile(source: string): Dockerfile {
   const [directives = ''] = /^(?:# *(?:syntax|escape|check) *=.*\n)*/i.exec(source) ?? [];

@@ -9,7 +9,7 @@ import { digestOf } from '../images/bundled-registry.ts';
 import { maxImageSize, TooLargeError } from '../images/decompress.ts';
 import type { Build } from './build.ts';
 import { copyLayer, extracted, findSources, type Source } from './copy.ts';
-import { flagValues, heredocWords, type Instruction, jsonArray, splitWords } from './dockerfile.ts';
+import { copyOperands, flagValues, heredocWords, type Instruction } from './dockerfile.ts';
 import { expand } from './expand.ts';
 import { type Bytes, directoryEntry, type Entry, FileTree, fileEntry, maxLayerSize, packEntries } from './file-tree.ts';
 import { noInternet } from './hints.ts';
@@ -123,11 +123,10 @@ export class StageBuilder {
   }
 
   private async copy(instruction: Instruction, title: string): Promise<void> {
-    const { keyword, rest, text } = instruction;
+    const { keyword, text } = instruction;
     const flag = (name: string) => this.expand(flagValues(instruction, name).at(-1) ?? '');
     const heredocs = [...instruction.heredocs];
-    const words =
-      jsonArray(rest) ?? (heredocs.length > 0 ? heredocWords(rest) : splitWords(rest, this.escapeCharacter));
+    const words = copyOperands(instruction, this.escapeCharacter);
     const target = this.expand(words.pop() ?? '');
     const destination = this.absolute(target) + (/(^|\/)\.?$/.test(target) ? '/' : '');
     const filter = {
