@@ -6,7 +6,7 @@ import type { Lesson, LessonFile } from './format.ts';
 import { LessonError } from './lesson-error.ts';
 
 /** kubectl arguments, or a shell line. */
-type Command = { run: string[] } | { shell: string };
+export type Command = { run: string[] } | { shell: string };
 
 type Operation =
   | (Command & { until?: string; needsLinux?: true })
