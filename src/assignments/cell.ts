@@ -7,6 +7,7 @@ import type { Pod } from '../api/generated/types.ts';
 import { pods } from '../client/index.ts';
 import { pick } from '../env/random.ts';
 import { rejection } from './external.ts';
+import { qualifiedName } from './simulation/server.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** Millicores and MiB. */
@@ -123,7 +124,7 @@ export class Cell {
 
   async createPod(name: string, options: PodOptions): Promise<void> {
     const { cpu, memory, nodeSelector = {}, tolerates = [], namespace = 'default', finalizers } = options;
-    this.#requests.set(name, { cpu, memory });
+    this.#requests.set(qualifiedName({ name, namespace }), { cpu, memory });
     const requests = { cpu: `${cpu}m`, memory: `${memory}Mi` };
     const spec = {
       schedulerName: options.scheduler ?? schedulerName,
@@ -163,7 +164,7 @@ export class Cell {
   }
 
   plus({ metadata }: Pod, used: Resources = { cpu: 0, memory: 0 }): Resources {
-    const { cpu = 0, memory = 0 } = this.#requests.get(metadata.name) ?? {};
+    const { cpu = 0, memory = 0 } = this.#requests.get(qualifiedName(metadata)) ?? {};
     return { cpu: used.cpu + cpu, memory: used.memory + memory };
   }
 

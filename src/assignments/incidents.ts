@@ -26,7 +26,7 @@ export function beginIncident(
   replica: string,
   script: readonly DirectedFault[] = [],
 ): boolean {
-  replicas.lastError = undefined;
+  replicas.clearErrors();
   faults.nextPhase();
   const fault = faults.draw(kind, 'incident', 1);
   fault?.report(replica, what);

@@ -5,7 +5,16 @@ import { leases } from '../client/index.ts';
 import { shuffled } from '../env/random.ts';
 import type { Assignment } from './assignment.ts';
 import { Candidates, hourMs, leaseKey, names, update } from './election/candidates.ts';
-import { expiry, fencing, foreignKey, leadership, leaseMs, ownership, progress } from './election/checker.ts';
+import {
+  acquireMs,
+  expiry,
+  fencing,
+  foreignKey,
+  leadership,
+  leaseMs,
+  ownership,
+  progress,
+} from './election/checker.ts';
 import { incidents } from './election/incidents.ts';
 import { beginIncident, incidentsFor } from './incidents.ts';
 import type { ScenarioRun } from './world.ts';
@@ -40,13 +49,15 @@ async function scenario(world: ScenarioRun): Promise<void> {
     return { identity: () => replica.name, store: { write: (token: unknown) => election.write(replica, token) } };
   };
   group.runOnly(...names);
-  const first = await calls.hold(update(), 9000);
+  const first = await calls.hold(update(), acquireMs);
   if (!first) {
     const hint = replicas.errorHint();
     return world.violate(progress, `No replica has tried to acquire the Lease for 9 s.${hint}`, election.culprit());
   }
-  if (simulation.seed % 2 === 0) await group.runJob(first, 0, true);
-  else first.respond();
+  if (simulation.seed % 2 === 0) {
+    await group.runJob(first, 0, simulation.seed % 4 === 0 ? 'empty' : 'absent');
+    await election.requireAcquisition();
+  } else first.respond();
   // A leader that resigns by itself shows only in a long run.
   await election.settle(simulation.seed % stage.seeds === 0 ? 130_000 : undefined);
 

@@ -1,7 +1,7 @@
 // Scenarios and programs know the replicas as replica-1, replica-2 and so on. Reports call them "your program".
 
-/** Quoted text and the program's own error message are data, as is a name such as web-replica-1. */
-const dataOrReplica = /"[^"]*"|last uncaught error: .*|(?<![\w/=-])replica-(\d+)(?![\w-])/gs;
+/** Quoted text and the program's error messages are data, as is a name such as web-replica-1. */
+const dataOrReplica = /"[^"]*"|last (?:uncaught error|rejected request): .*|(?<![\w/=-])replica-(\d+)(?![\w-])/gs;
 
 export const isReplica = (component: string): boolean => /^replica-\d+$/.test(component);
 

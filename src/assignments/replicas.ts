@@ -5,7 +5,7 @@ import { libraryFor, type Registration, startProgram } from '../cluster/user-cod
 import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { LibraryExtension } from './assignment.ts';
-import { faultPolicyFrom } from './fault-policy.ts';
+import { describeRequest, faultPolicyFrom } from './fault-policy.ts';
 import type { Call } from './protocol.ts';
 import { nameReplicas } from './replica-names.ts';
 import { ProgramError } from './sandbox/engine.ts';
@@ -32,6 +32,8 @@ export interface Program {
 
 const computeBudget = 3000;
 const requestBudget = 2000;
+/** BadRequest, Forbidden and Invalid. No fault causes these, and no retry fixes them. */
+const rejections = [400, 403, 422];
 
 export class Replicas {
   /** Set it before the first replica starts. */
@@ -40,8 +42,11 @@ export class Replicas {
   delayResponse: ((replica: Replica, method: string, url: string) => Promise<unknown> | undefined) | undefined;
   /** The resources and subresources that the assignment lets the program write. */
   writable: readonly string[] = [];
-  /** The last exception that the program did not catch, as a hint when it makes no progress. */
-  lastError: string | undefined;
+  /** Where it may write them. */
+  readonly namespaces = ['default'];
+  /** The last exception that the program did not catch. */
+  #lastError: string | undefined;
+  #lastRejection: { request: string; message: string } | undefined;
   readonly #world: ScenarioRun;
   readonly #program: Program;
   readonly #wire: Wire;
@@ -73,9 +78,17 @@ export class Replicas {
     return nameReplicas(text, this.#started.size);
   }
 
-  /** A sentence about `lastError` to append to a message, or ''. */
+  /** The errors that may explain a lack of progress, to append to a message, or ''. */
   errorHint(): string {
-    return this.lastError ? ` The program's last uncaught error: ${this.lastError}` : '';
+    const uncaught = this.#lastError ? ` The program's last uncaught error: ${this.#lastError}` : '';
+    if (!this.#lastRejection) return uncaught;
+    const { request, message } = this.#lastRejection;
+    return ` The program's last rejected request: ${request}${uncaught.includes(message) ? '' : `: ${message}`}.${uncaught}`;
+  }
+
+  clearErrors(): void {
+    this.#lastError = undefined;
+    this.#lastRejection = undefined;
   }
 
   start(name = 'replica-1'): void {
@@ -105,7 +118,7 @@ export class Replicas {
       budget: this.#budget,
       print,
       onError: (message) => {
-        this.lastError = message.slice(0, 500);
+        this.#lastError = message.slice(0, 500);
       },
       onFailure: (error) => world.fail(error),
       traceCall: recording && ((lines, call) => recording.during(recording.newCall(lines), call)),
@@ -144,13 +157,20 @@ export class Replicas {
 
   async #fetchUnlessPaused(replica: Replica, input: string, init?: RequestInit, call?: Call): Promise<Response> {
     await replica.paused;
-    const delay = this.delayResponse?.(replica, init?.method ?? 'GET', input);
+    const method = init?.method ?? 'GET';
+    const delay = this.delayResponse?.(replica, method, input);
     const sender: Sender = call ? Object.create(replica, { call: { value: call } }) : replica;
-    return this.#fetch(sender, input, init).finally(async () => {
+    const response = await this.#fetch(sender, input, init).finally(async () => {
       await delay;
       await replica.paused;
       if (!replica.alive) await new Promise(() => {});
     });
+    const request = rejections.includes(response.status) && describeRequest(method, input);
+    if (request) {
+      const { message = '' } = (await response.clone().json()) as { message?: string };
+      this.#lastRejection = { request, message: message.slice(0, 300) };
+    }
+    return response;
   }
 
   #fetch(sender: Sender, input: string, init?: RequestInit): Promise<Response> {
@@ -158,7 +178,7 @@ export class Replicas {
     const method = init?.method ?? 'GET';
     const request = () => `${method} ${new URL(input).pathname}`;
     if (++this.#requests <= limit) {
-      const forbidden = forbid(method, input, this.writable);
+      const forbidden = forbid(method, input, this.writable, this.namespaces);
       if (!forbidden) return this.#wire.fetch(sender, input, init);
       const { recording } = this.#world;
       recording?.during(sender.call, () => recording.note(sender.name, `gets 403 Forbidden for ${request()}`));

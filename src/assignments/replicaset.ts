@@ -14,12 +14,13 @@ const deletion = /DELETE pods/;
 const statusUpdate = /PUT replicasets/;
 const stalePods = (ms: number, skip = 0): DirectedFault => ({ kind: 'stale caches', at: /WATCH pods/, ms, skip });
 
-async function scaling({ addForeignPods, setUp, round, rounds, scale, setImage, wake }: Driver) {
+async function scaling({ addForeignPods, setUp, round, rounds, scale, changeTemplate, wake }: Driver) {
   await addForeignPods();
   await setUp(2);
   await round([], () => Promise.all([scale(6), scale(2, 'web-canary')]));
   await round([], () => scale(4));
-  await round([], () => setImage('web:2'));
+  await round([], changeTemplate);
+  await round([], () => scale(5));
   await round([], () => scale(0));
   await round([], () => scale(1));
   await rounds.idle(() => wake(0));

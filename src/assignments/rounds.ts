@@ -46,7 +46,7 @@ export class Rounds {
   async begin(script: Script): Promise<void> {
     const { faults, replicas } = this.#world;
     this.#firstFault = faults.injected.length;
-    replicas.lastError = undefined;
+    replicas.clearErrors();
     faults.nextPhase(script === 'random' ? undefined : script);
     const crash = faults.draw('crashes', 'start', 0.2);
     crash?.report(firstReplica, 'crashes');

@@ -80,6 +80,14 @@ test('a score is the mean over the seeds that measure it', async () => {
   expect(await runner.test(submission, [2, 3])).toEqual({ seedsPassed: 2, scores });
 });
 
+test.each([
+  ['updateStatus({ ...set, status: { replicas: 0, readyReplicas: 1 } })', /PUT replicasets.*status.readyReplicas/],
+  ["create({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' } })", /POST services: .* cannot create/],
+])('a liveness failure names the rejected request %s, although the error was caught', async (call, hint) => {
+  const { failure } = await runner.test(submit(reconciling(`await api.${call}.catch(() => {});`)), [1]);
+  expect(failure?.message).toMatch(hint);
+});
+
 describe('the sandbox', () => {
   test.each([
     ['const = 1;', 'compile', 3],

@@ -14,8 +14,9 @@ import {
   pendingPods,
 } from './scheduling/checker.ts';
 import { type Case, Driver } from './scheduling/driver.ts';
-import { backlog, exactFit, nodeChanges, selectorsAndTaints } from './scheduling/filter-cases.ts';
+import { backlog, exactFit, nodeChanges, sameNames, selectorsAndTaints } from './scheduling/filter-cases.ts';
 import { reservationCases } from './scheduling/reservation-cases.ts';
+import { cordonDuringResponse } from './scheduling/slow-responses.ts';
 import { gpuWaves, plainWaves, podCount, waveWith } from './scheduling/waves.ts';
 
 interface Plan {
@@ -32,7 +33,7 @@ interface Plan {
 const fewNodes = 8;
 
 function stage(id: string, title: string, { nodes, limit, large, small = [], faults = [] }: Plan): Stage {
-  const cases = [...large, selectorsAndTaints, exactFit, backlog, nodeChanges, ...small];
+  const cases = [...large, selectorsAndTaints, exactFit, backlog, nodeChanges, ...small, sameNames];
   const examinations = safety(
     'examinations',
     `On ${nodes} nodes, the program calls nodes.examine at most ${limit} times. A restart resets the count.`,
@@ -46,7 +47,12 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
     properties: [capacity, constraints, completeness, packing, ...(limit ? [examinations] : [])],
     scores: [
       { name: 'Packing', unit: '%', target: packingTarget },
-      ...(limit ? [{ name: 'Nodes examined', unit: 'per pod', target: limit / podCount }] : []),
+      ...(limit
+        ? [
+            { name: 'Nodes examined', unit: 'per pod', target: limit / podCount },
+            { name: 'Examinations', unit: 'in total', target: limit },
+          ]
+        : []),
     ],
     async scenario(world) {
       const index = world.caseIndex(cases.length);
@@ -69,7 +75,8 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
       checkSafety(world, cell);
       const play = cases[index];
       await play?.(new Driver(world, cell));
-      if (play === plainWaves || play === gpuWaves) world.scores.set('Nodes examined', most / podCount);
+      if (play === plainWaves || play === gpuWaves)
+        world.scores.set('Nodes examined', most / podCount).set('Examinations', most);
     },
   };
 }
@@ -84,7 +91,7 @@ export const scheduler: Assignment = {
     stage('errors', 'Errors and stale caches', {
       ...scarce,
       large: [...scarce.large, waveWith('lost responses'), waveWith('crashes')],
-      small: reservationCases,
+      small: [...reservationCases, cordonDuringResponse],
       faults: ['failed requests', 'lost responses', 'slow responses', 'crashes', 'stale caches'],
     }),
   ],

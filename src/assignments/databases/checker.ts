@@ -16,7 +16,7 @@ const isolation = safety(
 );
 const finalization = safety(
   'finalization',
-  'The program adds a finalizer to a Database before it creates the instance, and removes it only after the instance that the status named is gone.',
+  'The program adds a finalizer to a Database before it creates the instance, and removes it only after that is gone, even if the status never named it. Only an unnamed instance that appeared after the user deleted the Database may remain.',
 );
 const ownership = safety(
   'ownership',
@@ -53,12 +53,14 @@ export class Checker {
   readonly #owners = new Map<string, Database>();
   /** When the program added its finalizer, by UID. */
   readonly #protectedSince = new Map<string | undefined, number>();
+  /** By UID, the instances tagged with it when the user deleted the Database. Any later `cloud.list` shows them. */
+  readonly #taggedAtDeletion = new Map<string | undefined, string[]>();
 
   constructor(world: ScenarioRun, cloud: Cloud) {
     this.#world = world;
     this.#cloud = cloud;
     world.on(databases, (write) => {
-      if (!write.replica) return;
+      if (!write.replica) return this.#trackDeletion(write);
       this.#checkData(write);
       this.#checkInstance(write);
       this.#checkFinalizer(write);
@@ -101,6 +103,16 @@ export class Checker {
     return { external: leaked.id, message };
   }
 
+  #trackDeletion({ object, old }: Write<Database>): void {
+    const { uid, deletionTimestamp } = object.metadata;
+    if (!uid || !deletionTimestamp || old?.metadata.deletionTimestamp) return;
+    const tagged = [...this.#cloud.instances.values()].filter(({ tags }) => JSON.stringify(tags).includes(uid));
+    this.#taggedAtDeletion.set(
+      uid,
+      tagged.map(({ id }) => id),
+    );
+  }
+
   #checkData({ object, old, gone, replica }: Write<Database>): void {
     if (old?.metadata.deletionTimestamp) return;
     const violate = (field: string, action: string) =>
@@ -140,10 +152,13 @@ export class Checker {
       return;
     }
     // The program may have cleared the status of a terminating Database.
-    const left = [...this.#cloud.instances.keys()].find((id) => this.#owners.get(id)?.metadata.uid === uid);
+    const left = [...this.#cloud.instances.keys()].find(
+      (id) => this.#owners.get(id)?.metadata.uid === uid || this.#taggedAtDeletion.get(uid)?.includes(id),
+    );
     if (!left) return;
     const message = `${left} still exists, but ${replica} removed its finalizer from ${nameOf(object)}.`;
-    this.#world.violate(finalization, message, { object, field: 'metadata.finalizers', external: left });
+    const hint = this.#owners.has(left) ? '' : " The status never named it, but its tags have that Database's UID.";
+    this.#world.violate(finalization, message + hint, { object, field: 'metadata.finalizers', external: left });
   }
 
   #checkOwnership({ object, old, gone, replica }: Write<Database>): void {

@@ -271,6 +271,24 @@ const twoReplicas: OperatorIncident[] = [
       await actors.calls.fail(remove.call, unavailable, waitMs);
     },
   },
+  {
+    kind: 'a second replica',
+    action: 'create',
+    what: `waits for cloud.list while ${second} creates an instance and stops, and the user deletes the Database`,
+    async play(actors) {
+      const { world, calls } = actors;
+      const list = await calls.hold(listInstances, waitMs);
+      await list?.arrive();
+      await actors.create();
+      world.replicas.start(second);
+      const call = await calls.hold(create.call, waitMs);
+      await call?.arrive();
+      world.replicas.stop(second);
+      await actors.delete();
+      call?.respond();
+      list?.respond();
+    },
+  },
   ...during(
     [resize, create],
     'late requests',

@@ -3,7 +3,7 @@
 import { leases, type RestClient } from '../../client/index.ts';
 import { type HeldCall, Interceptor } from '../interceptor.ts';
 import type { ScenarioRun } from '../world.ts';
-import { Election, leaseMs } from './checker.ts';
+import { acquireMs, Election, leaseMs } from './checker.ts';
 
 export const names = ['replica-1', 'replica-2', 'replica-3'];
 export const leaseKey = { name: 'writer', namespace: 'default' };
@@ -82,8 +82,11 @@ export class Candidates {
     return this.#job.patch(leases, leaseKey, 'application/merge-patch+json', patch);
   }
 
-  /** The job acquires the Lease just ahead of a candidate's update, if the rules allow it, and renews it just in time. */
-  async runJob(attempt: HeldCall | undefined, renewals: number, releases: boolean): Promise<void> {
+  /**
+   * The job acquires the Lease just ahead of a candidate's update, if the rules allow it, and renews it just in time.
+   * With `release`, it then leaves holderIdentity in that state.
+   */
+  async runJob(attempt: HeldCall | undefined, renewals: number, release?: 'empty' | 'absent'): Promise<void> {
     const { world } = this;
     const skew = world.stage.faults.includes('clock skew') ? -5 * hourMs : 0;
     const renew = () => {
@@ -97,7 +100,8 @@ export class Candidates {
       await world.sleep(leaseMs - 200);
       await renew();
     }
-    await world.sleep(1000);
-    if (releases) await this.patchAsJob({ spec: { holderIdentity: renewals > 0 ? '' : null } });
+    // So soon that a candidate that waits for the last renewal to expire misses the deadline for a free Lease.
+    await world.sleep((leaseMs - acquireMs) / 2);
+    if (release) await this.patchAsJob({ spec: { holderIdentity: release === 'empty' ? '' : null } });
   }
 }

@@ -28,10 +28,11 @@ export const fencing = safety(
 );
 export const progress = liveness(
   'progress',
-  'A replica tries to acquire the Lease within 9 s of the start. From 30 s after the faults end, the Lease keeps its holder, and the store accepts a write at least every 5 s.',
+  'Without faults, a replica acquires a Lease that has no holder within 9 s. From 30 s after the faults end, the Lease keeps its holder, and the store accepts a write at least every 5 s.',
 );
 
 export const leaseMs = 10_000;
+export const acquireMs = 9000;
 /** A label and an annotation that belong to another client. */
 export const foreignKey = 'backup.example.org/schedule';
 const recoveryMs = 30_000;
@@ -88,6 +89,15 @@ export class Election {
       world.violate(leadership, message, this.holder === name ? this.culprit('spec.renewTime') : this.culprit());
     }
     return this.#store.write(replica, `store.write(${token})`, () => this.#receive(name, term, token));
+  }
+
+  /** Call it when the Lease has just been released. */
+  async requireAcquisition(): Promise<void> {
+    const world = this.#world;
+    const holder = () => world.mirror.get(leases, 'writer')?.spec?.holderIdentity;
+    if (await world.until(holder, acquireMs + toleranceMs)) return;
+    const message = `No replica has acquired the Lease 9 s after its release. Its holderIdentity is ${holder() === '' ? 'empty' : 'absent'}.`;
+    world.violate(progress, message + world.replicas.errorHint(), this.culprit());
   }
 
   /** Ends the faults, and waits until one leader has been writing for `stableMs`. */

@@ -101,7 +101,8 @@ export const incidents: ElectionIncident[] = [
     kind: 'conflicts',
     subject: 'standby',
     what: 'tries to take over from a crashed leader, but backup-job is faster',
-    play: async (group, { standby, again }) => group.runJob(await group.takeover(standby), 2, !again),
+    play: async (group, { standby, again }) =>
+      group.runJob(await group.takeover(standby), 2, again ? undefined : 'empty'),
   },
   {
     kind: 'conflicts',
@@ -210,7 +211,7 @@ export const incidents: ElectionIncident[] = [
       const call = await group.calls.hold(write(leader), leaseMs);
       call?.timeOut();
       group.election.onSuccessor = call?.arrive;
-      const job = group.world.sleep(leaseMs + 100).then(() => group.runJob(undefined, 0, again));
+      const job = group.world.sleep(leaseMs + 100).then(() => group.runJob(undefined, 0, again ? 'absent' : undefined));
       await Promise.all([job, group.partition(leader, 12_000)]);
     },
   },

@@ -6,6 +6,7 @@ import { liveness, safety } from '../assignment.ts';
 import { type Cell, schedulerName } from '../cell.ts';
 import type { Culprit } from '../protocol.ts';
 import type { Problem } from '../rounds.ts';
+import { qualifiedName } from '../simulation/server.ts';
 import type { ScenarioRun, Write } from '../world.ts';
 
 export const packingTarget = 55;
@@ -49,12 +50,12 @@ export function checkSafety(world: ScenarioRun, cell: Cell): void {
     const { metadata, spec } = object;
     const change = forbiddenChange(write);
     if (change)
-      return world.violate(constraints, `${replica} ${change.verb} pod ${metadata.name}.`, {
+      return world.violate(constraints, `${replica} ${change.verb} pod ${qualifiedName(metadata)}.`, {
         object,
         field: change.field,
       });
     if (!spec.nodeName || old?.spec.nodeName) return;
-    const bound = `${replica} bound pod ${metadata.name} to ${spec.nodeName}`;
+    const bound = `${replica} bound pod ${qualifiedName(metadata)} to ${spec.nodeName}`;
     if (spec.schedulerName !== schedulerName) {
       const message = `${bound}, but its schedulerName is ${spec.schedulerName}.`;
       return world.violate(constraints, message, { object, field: 'spec.schedulerName' });
@@ -94,7 +95,10 @@ export function problemOf(world: ScenarioRun, cell: Cell): Problem | undefined {
   for (const pod of pendingPods(world))
     for (const [name, machine] of cell.machines)
       if (!cell.conflict(pod, machine) && !cell.excess(cell.plus(pod, usage.get(name)), machine))
-        return { message: `pod ${pod.metadata.name} is pending, although it fits on ${name}`, ...placement(pod, name) };
+        return {
+          message: `pod ${qualifiedName(pod.metadata)} is pending, although it fits on ${name}`,
+          ...placement(pod, name),
+        };
   return undefined;
 }
 

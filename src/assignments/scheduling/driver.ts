@@ -1,8 +1,8 @@
 // The actions from which the scheduler's test cases are composed.
 //
-// Invariant: a node loses room or eligibility only between rounds, when no pending pod fits, so no binding is in flight
-// that the change could invalidate. A round starts with a pause, so a program that reads the nodes and then the pods
-// cannot see a new pod but miss the change.
+// Invariant: a node never loses room or eligibility while a binding is in flight or has failed. Except in
+// slow-responses.ts, it does so only between rounds, when no pending pod fits. A round starts with a pause, so a program
+// that reads the nodes and then the pods cannot see a new pod but miss the change.
 
 import { pods } from '../../client/index.ts';
 import { shuffled } from '../../env/random.ts';

@@ -1,7 +1,7 @@
 // Cases without faults. A single rule keeps each pod off its only candidate node, so the outcome does not depend on how
 // the program scores nodes.
 
-import { serviceAccounts } from '../../client/index.ts';
+import { namespaces, serviceAccounts } from '../../client/index.ts';
 import { forbidRebinding } from './checker.ts';
 import type { Case } from './driver.ts';
 
@@ -64,6 +64,21 @@ export const exactFit: Case = async (driver) => {
     await world.sleep(340_000);
     await driver.deletePod('db');
   });
+};
+
+/** Three pods of one name fill a node. The last is neither the first nor the last of them in a list. */
+export const sameNames: Case = async (driver) => {
+  const { world, cell } = driver;
+  driver.node({ cpu: 3000 });
+  driver.closeOtherNodes();
+  for (const namespace of ['batch', 'staging']) {
+    await world.client.create(namespaces, { metadata: { name: namespace } });
+    await world.client.create(serviceAccounts, { metadata: { name: 'default', namespace } });
+    world.replicas.namespaces.push(namespace);
+  }
+  for (const [namespace, cpu] of Object.entries({ batch: 1500, staging: 1000, default: 500 }))
+    await driver.round(() => cell.createPod('db', { ...small, cpu, namespace }));
+  await driver.round(() => cell.createPod('api', small));
 };
 
 /** The pods exist before the program starts, and each fills a node, so every binding races with the cache. */

@@ -8,13 +8,18 @@ import { bufferedResponse } from '../../lib/http/buffered-http.ts';
 const alwaysWritable = ['configmaps', 'events', 'leases', 'secrets'];
 
 /** The 403 response for a request that the role does not allow. `writable` has entries such as "pods/status". */
-export function forbid(method: string, url: string, writable: readonly string[]): Response | undefined {
+export function forbid(
+  method: string,
+  url: string,
+  writable: readonly string[],
+  namespaces: readonly string[],
+): Response | undefined {
   if (method === 'GET') return undefined;
   const { verb, namespace, resource, subresource } = parseRequestInfo(method, new URL(url));
   const target = subresource ? `${resource}/${subresource}` : resource;
   const allowed = [...writable, ...alwaysWritable];
-  if (namespace === 'default' && allowed.includes(target)) return undefined;
-  const message = `the program cannot ${verb} ${target}${namespace && ` in the namespace ${namespace}`}: it may write only ${allowed.join(', ')} in the namespace default`;
+  if (namespaces.includes(namespace) && allowed.includes(target)) return undefined;
+  const message = `the program cannot ${verb} ${target}${namespace && ` in the namespace ${namespace}`}: it may write only ${allowed.join(', ')} in the namespace ${namespaces.join(' or ')}`;
   const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 403, reason: 'Forbidden', message };
   return bufferedResponse(JSON.stringify(status), { status: 403, headers: { 'content-type': 'application/json' } });
 }

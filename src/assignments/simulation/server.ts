@@ -34,9 +34,13 @@ export interface Change {
   revision: number;
 }
 
+/** "batch/db", or only the name in the namespace default and for a cluster-scoped object. */
+export const qualifiedName = ({ name, namespace }: { name: string; namespace?: string }): string =>
+  namespace && namespace !== 'default' ? `${namespace}/${name}` : name;
+
 export class Mirror {
   readonly #byKey = new Map<string, KubernetesObject>();
-  /** By kind, then by name: scenarios use one namespace. */
+  /** By kind, then by `qualifiedName`. */
   readonly #objects = new Map<string, Map<string, KubernetesObject>>();
   readonly #listeners: ((change: Change) => void)[] = [];
 
@@ -67,10 +71,8 @@ export class Mirror {
     const old = this.#byKey.get(key);
     const object = gone ? old : (JSON.parse(value) as KubernetesObject);
     if (!object) return;
-    const {
-      kind = '',
-      metadata: { name },
-    } = object;
+    const { kind = '', metadata } = object;
+    const name = qualifiedName(metadata);
     const objects = this.#objects.get(kind) ?? new Map<string, KubernetesObject>();
     this.#objects.set(kind, objects);
     if (gone) this.#byKey.delete(key);

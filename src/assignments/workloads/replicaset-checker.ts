@@ -1,6 +1,6 @@
 // The properties of the ReplicaSet assignment.
 
-import type { Pod, ReplicaSet } from '../../api/generated/types.ts';
+import type { Pod, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
 import { getControllerOf, isControlledBy, pods, replicaSets } from '../../client/index.ts';
 import { isPodActive, isPodReady } from '../../controllers/shared/pods.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
@@ -33,6 +33,12 @@ export const activePods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
 const desired = (set: ReplicaSet | undefined) => set?.spec?.replicas ?? 0;
 const counted = (count: number) => `${count} active ${count === 1 ? 'pod' : 'pods'}`;
 const deactivates = ({ object, old, gone }: Write<Pod>) => old && isPodActive(old) && (gone || !isPodActive(object));
+
+/** What an existing pod must keep: its spec, and its own values of the labels that the template sets. */
+function templateOf({ metadata: { name, labels = {} }, spec }: Pod, current: PodTemplateSpec | undefined) {
+  const kept = Object.entries(labels).filter(([key]) => key in (current?.metadata?.labels ?? {}));
+  return { metadata: { name, labels: Object.fromEntries(kept) }, spec };
+}
 
 export class ReplicaSetChecker {
   readonly #world: ScenarioRun;
@@ -105,10 +111,14 @@ export class ReplicaSetChecker {
     }
     if (!isControlledBy(pod.metadata, set)) fail(`took pod ${name} from ReplicaSet ${set.metadata.name}`);
     const differences = states.map(({ spec }) =>
-      differenceFrom({ ...spec?.template, ...(old && { spec: old.spec }) }, pod),
+      differenceFrom(old ? templateOf(old, spec?.template) : spec?.template, pod),
     );
     const difference = differences.every(Boolean) && differences.at(-1);
-    if (difference) fail(`wrote pod ${name} with ${difference.text}, unlike its template`, difference.field);
+    if (difference)
+      fail(
+        `wrote pod ${name} with ${difference.text}, unlike ${old ? 'the template that it was created from' : 'its template'}`,
+        difference.field,
+      );
     this.#checkCount(write, set, states.map(desired));
   }
 

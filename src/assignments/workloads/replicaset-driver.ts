@@ -69,8 +69,11 @@ export async function startReplicaSetDriver(world: ScenarioRun) {
     /** Acts as an autoscaler. */
     scale: (replicas: number, name: Name = 'web') =>
       other.patch(replicaSets, { name, namespace }, merge, { spec: { replicas } }),
-    setImage: (image: string) =>
-      client.patch(replicaSets, { name: 'web', namespace }, merge, { spec: { template: { spec: podSpec(image) } } }),
+    /** Changes the image and one label, and adds another. */
+    changeTemplate() {
+      const template = { metadata: { labels: { tier: 'edge', version: 'v2' } }, spec: podSpec('web:2') };
+      return client.patch(replicaSets, { name: 'web', namespace }, merge, { spec: { template } });
+    },
     /** No garbage collector removes its pods. */
     deleteSet: () => client.delete(replicaSets, { name: 'web', namespace }),
     async deletePod(pod: Pod | undefined, gracePeriodSeconds?: number) {

@@ -9,11 +9,8 @@ async function sync(database: KubeObject, own: Instance[], api: Context) {
   const { metadata, spec, status } = database;
   const { finalizers = [] } = metadata;
   if (metadata.deletionTimestamp) {
-    // `own` may be older than the status. Any other instance becomes an orphan.
-    if (status?.instanceId)
-      await cloud.delete(status.instanceId).catch((error) => {
-        if (error.reason !== 'NotFound') throw error;
-      });
+    // `own` may be older than the deletion, and lack an instance that another replica has created.
+    for (const { id, tags } of await cloud.list()) if (tags.owner === metadata.uid) await cloud.delete(id);
     return api.update({
       ...database,
       metadata: { ...metadata, finalizers: finalizers.filter((each) => each !== finalizer) },
