@@ -30,6 +30,7 @@ function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFi
 
 /** Throws if a path does not exist or nothing is found. */
 export function findFiles(paths: readonly string[]): FoundFile[] {
+  if (paths.includes('')) throw new Error('a path is empty: expected a file or folder');
   const found = [...new Map(paths.map((path) => [resolve(path), path])).values()].flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) throw new Error(`${printable(path)}: no such file or directory`);

@@ -27,7 +27,7 @@ const run = (script: string, args: string) =>
   spawnSync(process.execPath, [resolve(script), ...args.split(' ')], { cwd, encoding: 'utf8', ...slow });
 const drydock = (args: string) => run('scripts/drydock.mjs', args);
 
-function write(files: Record<string, string>): void {
+function write(files: Record<string, string | Uint8Array>): void {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(cwd, name)), { recursive: true });
     writeFileSync(join(cwd, name), text);
@@ -57,17 +57,20 @@ test('each bad file gets its row, and the rest continue', slow, () => {
     'b/node_modules/x/index.ts': 'ignored',
     'c.ts': 'const all = []; for (;;) all.push(new ArrayBuffer(1e7));',
     'd.ts': correct,
+    'e.ts': Buffer.from('defe614350b0cb75427e014bcff38d10', 'hex'),
   });
   symlinkSync(join(cwd, 'b'), join(cwd, 'link'), 'junction');
-  const { status, stdout } = drydock(`${firstStage} --jobs=1 -o json .`);
+  const { status, stdout, stderr } = drydock(`${firstStage} --jobs=1 -o json .`);
   expect(JSON.parse(stdout).results).toMatchObject([
     { passed: false, problem: 'The file is not valid JSON.' },
     { passed: false, stages: [{ failure: expect.stringMatching(/^Endless loop/) }] },
     { passed: false, stages: [{ failure: expect.stringMatching(/^Out of memory/) }] },
     { passed: true, file: 'd.ts' },
+    { passed: false, problem: 'The file is damaged: it is not text.' },
     { passed: false, problem: expect.stringContaining('symbolic link') },
   ]);
   expect(status).toBe(3);
+  expect(stderr).toContain('Grading file 4 of 6: d.ts\nGrading file 5 of 6: e.ts\n');
 });
 
 test('the watchdog stops a program that never finishes compiling', slow, () => {
@@ -77,6 +80,7 @@ test('the watchdog stops a program that never finishes compiling', slow, () => {
 
 test.each([
   ['grade .', 'found no .ts files'],
+  ['grade ', 'a path is empty'],
   ['grade missing.ts', 'missing.ts: no such file'],
   ['grade --first-seed=1.5 .', '--first-seed must be a whole number'],
   ['grade --assignment=operator --stage=elect .', '--stage must be one of'],

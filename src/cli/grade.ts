@@ -73,16 +73,19 @@ export async function gradeFiles(args: string[], workerEntry: URL): Promise<void
 
   const results = files.map((): Entry[] => []);
   const queue = files.entries();
-  const showProgress = (text: string) => process.stderr.isTTY && process.stderr.write(`\r\x1b[K${text}`);
+  const { isTTY } = process.stderr;
+  const replaceLine = (text: string) => isTTY && process.stderr.write(`\r\x1b[K${text}`);
   async function work(): Promise<void> {
     for (const [index, file] of queue) {
-      showProgress(`Grading file ${index + 1} of ${files.length}`);
+      const progress = `Grading file ${index + 1} of ${files.length}`;
+      if (isTTY) replaceLine(progress);
+      else console.error(`${progress}: ${printable(file.path)}`);
       // Without its source, a finished row takes almost no memory.
       for (const entry of await readEntries(file.path, file, ids, assignment))
         results[index]?.push({ ...(await gradeEntry(entry)), source: '' });
     }
   }
-  await Promise.all(Array.from({ length: jobs }, work)).finally(() => showProgress(''));
+  await Promise.all(Array.from({ length: jobs }, work)).finally(() => replaceLine(''));
 
   const entries = results.flat();
   process.exitCode = exitCodeOf(entries);

@@ -7,7 +7,7 @@ import { formatCsv } from '../progress/progress-file.ts';
 import type { Entry, StageGrade } from './entries.ts';
 import { failureTitle, lineOf, maxSeed, printable, roundScore, type Score } from './outcome.ts';
 
-const maxMessageLength = 300;
+const maxMessageLength = 600;
 /** Far above the seeds of the default runs. */
 const minSeed = 1_000_000;
 

@@ -1,6 +1,6 @@
 // Programs and submission files (docs/compatibility.md). They hold no results, and are read as untrusted input.
 
-import { decodeText } from '../../lib/encoding/text.ts';
+import { type DecodedText, decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { printable } from './outcome.ts';
 
@@ -26,9 +26,9 @@ export function writeSubmission({ name, studentId, sources }: SubmissionFile, sa
   return text;
 }
 
-async function readText(file: FileContent): Promise<string> {
+async function readText(file: FileContent): Promise<DecodedText> {
   if (file.size > maxBytes) throw new Error(`The file is ${tooLarge}.`);
-  return decodeText(new Uint8Array(await file.arrayBuffer())).text;
+  return decodeText(new Uint8Array(await file.arrayBuffer()));
 }
 
 /** Notepad and some upload forms append ".txt". */
@@ -36,16 +36,18 @@ export const isProgramName = (name: string): boolean => /\.m?ts(\.txt)?$/i.test(
 
 /** Rejects with the reason if it cannot be a program. */
 export async function readProgram(file: FileContent): Promise<string> {
-  const text = await readText(file);
+  const { text, binary, encoding } = await readText(file);
   if (text.trim() === '') throw new Error('The file is empty.');
-  if (text.includes('\0')) throw new Error('The file is not text.');
+  // A program can have a control character in a string, but random bytes are not valid Unicode as well.
+  if (text.includes('\0') || (binary && encoding === 'windows-1252'))
+    throw new Error('The file is damaged: it is not text.');
   return text;
 }
 
 /** Rejects with the reason if it is not a submission. */
 export async function readSubmission(name: string, file: FileContent): Promise<SubmissionFile> {
   if (/\.(zip|tar|t?gz|7z|rar)$/i.test(name)) throw new Error('The file is an archive. Unpack it first.');
-  const json = await readText(file);
+  const { text: json } = await readText(file);
   let content: unknown;
   try {
     content = JSON.parse(json);
