@@ -20,6 +20,7 @@ const allowed = {
   'kubectl/kustomize/field-specs.ts': "upstream's kustomize knows these fields",
   'kubelet/node/cni.ts': 'the CNI plugin that nodes have',
   'shell/registry.ts': 'an example',
+  'ui/figure/examples.ts': "the examples for the add-ons' views",
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
   'ui/manual/redirects.ts': "the names of the manual's pages",
   'ui/sandboxes/RacksDialog.svelte': "a preset's label",
