@@ -133,3 +133,13 @@ test.describe('offline', () => {
     expect(await shell(page, 'ls')).not.toContain('README.md');
   });
 });
+
+test('a figure of the site opens as a sandbox of the course', { tag: '@release' }, async ({ page }) => {
+  publish('');
+  await page.goto(`${base}?figure&show=objects`);
+  await page.goto((await page.getByRole('link', { name: /Open in Drydock/ }).getAttribute('href')) ?? '');
+  const reloaded = page.waitForEvent('load');
+  await button(page, 'Open cluster').click();
+  await reloaded;
+  await expect.poll(() => shell(page, 'kubectl get deployment web')).toContain('3/3');
+});

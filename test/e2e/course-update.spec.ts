@@ -94,6 +94,7 @@ test('week 2 reaches a student who has the site cached, keeps their progress and
   await visit(page, '#lessons');
   await expect(week(page, 2)).toBeVisible();
   await expect.poll(() => cachedReleases(page)).toBe(2);
+  await expect(page.getByText('Saved for offline use', { exact: true })).toBeAttached();
 
   await server.close(true);
   await (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');

@@ -39,6 +39,8 @@
   <p class="optional" role="status" title="The download failed or browser storage is full. The next visit tries again.">Not saved for offline use</p>
 {:else if percent < 100}
   <p class="optional">Saving for offline use: {percent}%</p>
+{:else if progress.page === 1}
+  <p class="optional">Saved for offline use</p>
 {/if}
 
 <style>
