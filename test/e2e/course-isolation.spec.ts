@@ -1,12 +1,8 @@
 // Two exported courses at one origin, with the same ID and the same lesson folder.
 
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
-import { type Server, serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
+import { useCourseHost } from './course-host.ts';
 import { choose, patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
@@ -14,10 +10,7 @@ import { test } from './fixtures.ts';
 test.use({ viewport: { width: 800, height: 900 } });
 test.setTimeout(400_000);
 
-const installation = process.env['E2E_PACKAGE'];
-const command = installation ? join(installation, 'user/node_modules/.bin/drydock') : resolve('scripts/drydock.mjs');
-let root: string;
-let server: Server;
+const host = useCourseHost();
 
 const lesson = `---
 title: Lab
@@ -31,12 +24,12 @@ minutes: 5
 `;
 
 function publish(name: string, fields = ''): string {
-  for (const folder of ['lab', 'starter']) mkdirSync(join(root, name, folder), { recursive: true });
+  for (const folder of ['lab', 'starter']) mkdirSync(host.path(name, folder), { recursive: true });
   const course = `title: ${name}\nfiles: ./starter\nsections: [{title: Week 1, lessons: [./lab]}]\n${fields}`;
   const files = { 'course.yaml': course, 'lab/lesson.md': lesson, [`starter/${name}.txt`]: name };
-  for (const [path, text] of Object.entries(files)) writeFileSync(join(root, name, path), text);
-  execFileSync(process.execPath, [command, 'export', `www/${name}`, `--course=${name}`, '--offline'], { cwd: root });
-  return new URL(`${name}/`, server.url).href;
+  for (const [path, text] of Object.entries(files)) writeFileSync(host.path(name, path), text);
+  host.drydock('export', `www/${name}`, `--course=${name}`, '--offline');
+  return host.url(`${name}/`);
 }
 
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
@@ -44,22 +37,6 @@ const files = (page: Page) => page.evaluate(async () => (await window.drydock.sh
 const prints = (page: Page, line: string, text: string) => waitFor(page, line, (stdout) => stdout.includes(text));
 const reloadWith = (page: Page, name: string | RegExp) =>
   Promise.all([page.waitForEvent('load'), button(page, name).click()]);
-
-test.beforeEach(async () => {
-  root = mkdtempSync(join(tmpdir(), 'drydock-course-'));
-  const site = staticMiddleware({ dir: join(root, 'www'), compress: false });
-  server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    fetch: (request) => site(request, () => new Response('Not found', { status: 404 })),
-  }).ready();
-});
-test.afterEach(async () => {
-  await server.close(true);
-  rmSync(root, { recursive: true });
-});
 
 test('two courses run side by side, and a student copies work from one to the other', { tag: '@release' }, async ({
   page,

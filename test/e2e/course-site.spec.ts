@@ -1,12 +1,9 @@
 // A teacher's course, exported to a static host under a sub-path, as a student sees it over two publications.
 
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { Page } from '@playwright/test';
-import { type Server, serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
+import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
@@ -14,10 +11,7 @@ import { test } from './fixtures.ts';
 test.use({ viewport: { width: 800, height: 900 } });
 test.setTimeout(400_000);
 
-const installation = process.env['E2E_PACKAGE'];
-const command = installation ? join(installation, 'user/node_modules/.bin/drydock') : 'scripts/drydock.mjs';
-let root: string;
-let server: Server;
+const host = useCourseHost();
 let base: string;
 
 const lesson = (title: string, field: string) => `---
@@ -45,10 +39,10 @@ function publish(yaml: string, more: Record<string, string> = {}): void {
     ...more,
   };
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, 'source', name)), { recursive: true });
-    writeFileSync(join(root, 'source', name), text);
+    mkdirSync(dirname(host.path('source', name)), { recursive: true });
+    writeFileSync(host.path('source', name), text);
   }
-  execFileSync(process.execPath, [command, 'export', join(root, 'www/cloud'), `--course=${join(root, 'source')}`]);
+  host.drydock('export', host.path('www/cloud'), `--course=${host.path('source')}`);
 }
 
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name });
@@ -59,22 +53,8 @@ const shell = (page: Page, line: string) =>
     return stdout + stderr;
   }, line);
 
-test.beforeEach(async () => {
-  root = mkdtempSync(join(tmpdir(), 'drydock-course-'));
-  const files = staticMiddleware({ dir: join(root, 'www'), compress: false });
-  server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    fetch: (request) => files(request, () => new Response('Not found', { status: 404 })),
-  }).ready();
-  base = new URL('/cloud/', server.url).href;
-});
-test.afterEach(async () => {
-  if (test.info().status === 'skipped') return;
-  await server.close(true);
-  rmSync(root, { recursive: true });
+test.beforeEach(() => {
+  base = host.url('/cloud/');
 });
 
 test("a student takes the teacher's lesson, and keeps all work when week 2 is published", async ({ page }) => {
@@ -120,7 +100,7 @@ test.describe('offline', () => {
     await page.goto(base);
     await waitFor(page, 'get nodes --show-labels', (stdout) => stdout.includes('zone-b'));
     await page.waitForFunction(() => navigator.serviceWorker.controller, undefined, { timeout: 0 });
-    await server.close(true);
+    await host.stop();
     await page.reload();
     expect(await shell(page, 'helm repo update && helm template course/shop')).toContain('kind: ConfigMap');
 

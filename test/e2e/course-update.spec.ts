@@ -1,12 +1,8 @@
 // A teacher publishes a second week on a static host that lets browsers cache every file, as GitHub Pages does.
 
-import { execFileSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
-import { type Server, serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
+import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
@@ -15,45 +11,23 @@ import { fullBrowser } from './options.ts';
 test.use({ ...fullBrowser, viewport: { width: 800, height: 900 } });
 test.setTimeout(600_000);
 
-const installation = process.env['E2E_PACKAGE'];
-const command = installation ? join(installation, 'user/node_modules/.bin/drydock') : resolve('scripts/drydock.mjs');
 const title = 'R&D </title> $& Cloud';
-let root: string;
-let server: Server;
+// Only a course's JSON is left to the server and the service worker, so that the tests depend on them.
+const host = useCourseHost((url) => (/\/course\/\w+\.json/.test(url) ? 'no-store' : 'max-age=3600'));
 let base: string;
 
-const drydock = (...args: string[]) => execFileSync(process.execPath, [command, ...args], { cwd: root });
-
 function publishWeek(week: number, lesson: string): void {
-  appendFileSync(join(root, 'course/course.yaml'), `- {title: Week ${week}, lessons: [${lesson}]}\n`);
-  writeFileSync(join(root, 'course/shop/Chart.yaml'), `apiVersion: v2\nname: shop\nversion: ${week}.0.0\n`);
-  drydock('export', 'www/cloud', '--course=course', '--offline');
+  appendFileSync(host.path('course/course.yaml'), `- {title: Week ${week}, lessons: [${lesson}]}\n`);
+  writeFileSync(host.path('course/shop/Chart.yaml'), `apiVersion: v2\nname: shop\nversion: ${week}.0.0\n`);
+  host.drydock('export', 'www/cloud', '--course=course', '--offline');
 }
 
-test.beforeEach(async () => {
-  root = mkdtempSync(join(tmpdir(), 'drydock-course-'));
-  drydock('init', 'course');
-  mkdirSync(join(root, 'course/shop'));
-  writeFileSync(join(root, 'course/course.yaml'), `title: "${title}"\ncharts: [./shop]\nsections:\n`);
+test.beforeEach(() => {
+  host.drydock('init', 'course');
+  mkdirSync(host.path('course/shop'));
+  writeFileSync(host.path('course/course.yaml'), `title: "${title}"\ncharts: [./shop]\nsections:\n`);
   publishWeek(1, './campus-web');
-  const files = staticMiddleware({ dir: join(root, 'www'), compress: false });
-  server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    async fetch(request) {
-      const response = await files(request, () => new Response('Not found', { status: 404 }));
-      // Only a course's JSON is left to the server and the service worker, so that the tests depend on them.
-      response.headers.set('cache-control', /\/course\/\w+\.json/.test(request.url) ? 'no-store' : 'max-age=3600');
-      return response;
-    },
-  }).ready();
-  base = new URL('cloud/', server.url).href;
-});
-test.afterEach(async () => {
-  await server?.close(true).catch(() => {});
-  rmSync(root, { recursive: true });
+  base = host.url('cloud/');
 });
 
 /** Unlike a reload, this lets the browser use its HTTP cache. */
@@ -96,7 +70,7 @@ test('week 2 reaches a student who has the site cached, keeps their progress and
   await expect.poll(() => cachedReleases(page)).toBe(2);
   await expect(page.getByText('Saved for offline use', { exact: true })).toBeAttached();
 
-  await server.close(true);
+  await host.stop();
   await (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');
   await visit(page, '#lessons');
   await expect(week(page, 2)).toBeVisible();

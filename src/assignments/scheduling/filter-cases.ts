@@ -72,7 +72,7 @@ export const sameNames: Case = async (driver) => {
   driver.node({ cpu: 3000 });
   driver.closeOtherNodes();
   for (const namespace of ['batch', 'staging']) {
-    await world.client.create(namespaces, { metadata: { name: namespace } });
+    await world.client.create(namespaces, { metadata: { name: namespace }, spec: {} });
     await world.client.create(serviceAccounts, { metadata: { name: 'default', namespace } });
     world.replicas.namespaces.push(namespace);
   }
