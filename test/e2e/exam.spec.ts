@@ -145,6 +145,7 @@ test('giving up the fault of a CKA paper repairs the cluster and keeps its marks
   await button(page, 'End exam').click();
   await expect(page.getByText('Task 1 was marked first')).toBeVisible(slowly);
   await page.getByText('1. Repair the control plane').click();
-  await expect(page.getByText('Not running: kube-apiserver')).toBeVisible();
+  // Other components may still have been starting after the reload.
+  await expect(page.getByText(/Not running: .*kube-apiserver/)).toBeVisible();
   await expect(page.getByText('component.txt is missing')).toBeHidden();
 });
