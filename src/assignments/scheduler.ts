@@ -47,12 +47,7 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
     properties: [capacity, constraints, completeness, packing, ...(limit ? [examinations] : [])],
     scores: [
       { name: 'Packing', unit: '%', target: packingTarget },
-      ...(limit
-        ? [
-            { name: 'Nodes examined', unit: 'per pod', target: limit / podCount },
-            { name: 'Examinations', unit: 'in total', target: limit },
-          ]
-        : []),
+      ...(limit ? [{ name: 'Nodes examined', unit: 'per pod', target: limit / podCount }] : []),
     ],
     async scenario(world) {
       const index = world.caseIndex(cases.length);
@@ -75,8 +70,7 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
       checkSafety(world, cell);
       const play = cases[index];
       await play?.(new Driver(world, cell));
-      if (play === plainWaves || play === gpuWaves)
-        world.scores.set('Nodes examined', most / podCount).set('Examinations', most);
+      if (play === plainWaves || play === gpuWaves) world.scores.set('Nodes examined', most / podCount);
     },
   };
 }

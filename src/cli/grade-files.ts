@@ -9,6 +9,7 @@ import type { FileContent } from '../lessons/grading/submission-file.ts';
 
 interface FoundFile extends FileContent {
   path: string;
+  location: Buffer;
 }
 
 /** `location` is in bytes, because names from a Windows archive need not be UTF-8. */
@@ -16,7 +17,12 @@ function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFi
   try {
     const stats = known ?? lstatSync(location);
     if (stats.isFile())
-      yield { path, size: stats.size, arrayBuffer: async () => new Uint8Array(await readFile(location)).buffer };
+      yield {
+        path,
+        location,
+        size: stats.size,
+        arrayBuffer: async () => new Uint8Array(await readFile(location)).buffer,
+      };
     else if (stats.isDirectory()) {
       for (const name of readdirSync(location, 'buffer').sort(Buffer.compare))
         if (!isIgnored(`${name}`))
@@ -24,22 +30,23 @@ function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFi
       // A student's link could point to somebody else's solution.
     } else throw new Error('It is a symbolic link or a special file, and was not read.');
   } catch (error) {
-    yield { path, size: 0, arrayBuffer: () => Promise.reject(error) };
+    yield { path, location, size: 0, arrayBuffer: () => Promise.reject(error) };
   }
 }
 
 /** Throws if a path does not exist or nothing is found. */
 export function findFiles(paths: readonly string[]): FoundFile[] {
   if (paths.includes('')) throw new Error('a path is empty: expected a file or folder');
-  const found = [...new Map(paths.map((path) => [resolve(path), path])).values()].flatMap((path) => {
+  const found = paths.flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) throw new Error(`${printable(path)}: no such file or directory`);
     // A shell pattern also matches drydock.d.ts and node_modules. It does not match hidden names, such as "..".
     const name = basename(path);
-    if (name.startsWith('.') || !isIgnored(name)) return [...walk(path, Buffer.from(path), stats)];
+    if (name.startsWith('.') || !isIgnored(name)) return [...walk(path, Buffer.from(resolve(path)), stats)];
     console.error(`Skipped ${printable(path)}: not the name of a program or a submission`);
     return [];
   });
   if (found.length === 0) throw new Error('found no .ts files or submissions');
-  return found;
+  // Arguments can overlap, as with class/**.
+  return [...new Map(found.map((file) => [file.location.toString('hex'), file])).values()];
 }

@@ -20,7 +20,7 @@
 
   $effect(() =>
     watchDownloads((status) => {
-      if (status === 'failed') failed = percent < 100;
+      if (status === 'failed') failed = fractions.length > 0;
       else if (typeof status === 'string') blocked = status === 'blocked';
       else if ('registry' in status) registry = status.registry;
       else progress = { ...progress, ...status };
