@@ -5,9 +5,10 @@ import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
 import { components } from '../../src/cluster/config/config.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
+import { cleanPath } from '../../src/files/path.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { running } from '../queries.ts';
-import { cleanPath, locate, must, rolledOut, same, templateOf } from './queries-common.ts';
+import { locate, must, rolledOut, same, templateOf } from './queries-common.ts';
 
 interface ClusterKinds {
   Node: api.Node;

@@ -10,6 +10,7 @@ import { resources } from '../../src/api/resources.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
 import { isControlledBy } from '../../src/client/controller/owner-references.ts';
 import { type Token, tokenize } from '../../src/command/shell-words.ts';
+import { cleanPath, isWithin } from '../../src/files/path.ts';
 import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { attempt } from '../../src/lib/errors.ts';
@@ -188,9 +189,6 @@ export async function rolledOut(look: Look, name: string | undefined, replicas?:
   );
 }
 
-/** Without repeated and trailing slashes. */
-export const cleanPath = (path: string): string => path.replace(/\/+(?=\/|$)/g, '');
-
 /** The mount at a path of a container, and its volume. */
 export function mountAt(pod: api.PodSpec, { name, volumeMounts = [] }: api.Container, path: string | undefined) {
   const mount = volumeMounts.find(({ mountPath }) => cleanPath(mountPath) === path);
@@ -204,7 +202,7 @@ export function mountAt(pod: api.PodSpec, { name, volumeMounts = [] }: api.Conta
 export function locate(pod: api.PodSpec, container: api.Container, path = '') {
   const target = cleanPath(path);
   const paths = (container.volumeMounts ?? []).map(({ mountPath }) => cleanPath(mountPath));
-  const innermost = paths.sort().findLast((each) => `${target}/`.startsWith(`${each}/`)) ?? target;
+  const innermost = paths.sort().findLast((each) => isWithin(target, each)) ?? target;
   const { mount, volume } = mountAt(pod, container, innermost);
   const inVolume = cleanPath(`/${mount.subPath || mount.subPathExpr || ''}/${target.slice(innermost.length)}`).slice(1);
   return { mount, volume, inVolume };

@@ -1,8 +1,9 @@
 import type { Node } from '../../../src/api/generated/types.ts';
 import { requiredNodeAffinityMatches } from '../../../src/client/component-helpers/node-affinity.ts';
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
+import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { cleanPath, criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
+import { criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
 
 const template = async (look: Look) => (await read(look, 'DaemonSet', look.values.app)).spec!.template.spec!;
 
