@@ -7,6 +7,8 @@ test.each<[string, string[]]>([
   ['answer a index.js', []],
   ['kubectl exec web -- tail -f index.js', []],
   ["sh echo 'a; cat index.js' > index.js", []],
+  ['kubectl patch deploy/web --patch-file patch.yaml', ['patch.yaml']],
+  ['kubectl create secret tls a --cert=tls.crt --key=tls.key', ['tls.crt', 'tls.key']],
   ['kubectl apply -k base', ['base']],
   ['kubectl create configmap a --from-file=main=index.js', ['index.js']],
   ['sh grep a.b "index.js" && wc < Dockerfile', ['index.js', 'Dockerfile']],

@@ -15,7 +15,10 @@ function pathsOf([name = '', ...args]: string[]): string[] {
   if (name === '<') return args.slice(0, 1);
   if (/^([>)]|echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /.test(`${name} ${args[0]} `)) return [];
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  const flagged: string[] = own.join(' ').match(/(?<=(^| )(-[fk]|--filename|--from(-env)?-file)[ =])\S+/g) ?? [];
+  const flagged: string[] =
+    own
+      .join(' ')
+      .match(/(?<=(^| )(-[fk]|--(filename|kustomize|patch-file|cert|key|values)|--from(-env)?-file)[ =])\S+/g) ?? [];
   const operands = name === 'kubectl' && args[0] !== 'cp' ? [] : own.filter((arg) => !/^(-|\d+$)/.test(arg));
   const files = /^([ef]?grep|sed|awk|jq|yq)$/.test(name) ? operands.slice(1) : [name, ...operands];
   return [...flagged.map((value) => value.replace(/.*=/, '')), ...files.filter((word) => /[./]/.test(word))];
