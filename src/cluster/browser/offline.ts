@@ -28,10 +28,10 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
     const registration = await navigator.serviceWorker.register(new URL('service-worker.js', base));
     // browsers look for a newer one when they like, and not while the old one has work
     if (registration.active) await registration.update();
-    // On a first visit, caching the page alone must not show as complete.
-    else if (nodeImage) reportDownload({ node: 0 });
     const installed = isInstalled(registration);
     await nodeImage;
+    // On a first visit, caching the page alone must not show as complete.
+    if (nodeImage && !registration.active) reportDownload({ node: 0 });
     if (nodeImage) await keepNodeImage(base, installed).catch((error) => freeSpace(base, error));
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
