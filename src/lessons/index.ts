@@ -54,7 +54,7 @@ function loadOpened(id: string, imports: Imports) {
   const [lesson] = readImported(recordsOf(imports).filter((each) => each.id === id)).lessons;
   if (!lesson)
     throw new Error(
-      `There is no lesson ${id} in this browser. Import its zip, folder or URL under Lessons > Imported lessons.`,
+      `There is no lesson ${id} in this browser. Import its zip, folder or URL under Learn > Open lessons from a teacher.`,
     );
   return { lesson, checks: checksOf(lesson) };
 }

@@ -95,7 +95,7 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
   await page.setViewportSize(viewport);
   await page.keyboard.press('Escape');
 
-  await page.evaluate(() => (location.hash = '#lessons'));
+  await page.evaluate(() => (location.hash = '#teaching'));
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Open submissions').click()]);
   await chooser.setFiles([
     { name: 'cut.json', mimeType: 'application/json', buffer: buffer.subarray(0, 50) },

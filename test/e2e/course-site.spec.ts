@@ -64,12 +64,14 @@ test("a student takes the teacher's lesson, and keeps all work when week 2 is pu
   await expect(page.getByRole('alert')).toContainText(['The course could not be downloaded (HTTP 503)']);
   await button(page, 'Try again').click();
 
-  const overview = page.getByRole('dialog', { name: 'Lessons' });
+  const overview = page.getByRole('dialog', { name: 'Learn' });
   const cards = overview.getByRole('button', { name: /^\d+\. / });
   await expect(overview).toContainText('Cloud <b>101</b> Autumn term.');
-  await expect(cards).toHaveText([/^1\. Campus.*builds on lesson 2/s, /^2\. Your first Deployment/]);
-  await expect(overview.getByRole('region', { name: /Practice exams|Assignment submissions/ })).toHaveCount(0);
-  await button(page, 'Start lesson 1: Campus').click();
+  await expect(cards).toHaveText([/^1\. Campus.*Builds on lesson 2/s, /^2\. Your first Deployment/]);
+  await expect(overview.getByRole('link')).toHaveText(['Course', 'Teaching']);
+  await page.goto(`${base}#exams`);
+  await expect(overview).toContainText('This course has no exams.');
+  await button(page, 'Start the course').click();
   await expect(page).toHaveURL(`${base}#lesson/course.campus/create-it`);
   await waitFor(page, 'get configmap shop', (stdout) => stdout.includes('shop'));
   await ok(page, 'create namespace campus');
@@ -87,7 +89,7 @@ test("a student takes the teacher's lesson, and keeps all work when week 2 is pu
   await expect(page).toHaveURL(/#lesson\/reconciliation\/\w/);
   await page.goto(`${base}#lessons`);
   await expect(cards).toHaveText([/^1\. /, /^2\. Campus.*completed/s]);
-  await expect(button(page, 'Distributed systems')).toHaveCount(0);
+  await expect(page.getByRole('option', { name: 'Distributed systems' })).toHaveCount(0);
 });
 
 test.describe('offline', () => {
@@ -104,6 +106,7 @@ test.describe('offline', () => {
     await page.reload();
     expect(await shell(page, 'helm repo update && helm template course/shop')).toContain('kind: ConfigMap');
 
+    await page.getByRole('link', { name: 'Exams' }).click();
     await button(page, 'Practise one CKAD task').click();
     await expect(page.getByRole('region', { name: 'Practice exams' }).getByRole('listitem')).toHaveCount(2);
     await expect(button(page, 'New CKA paper')).toHaveCount(0);

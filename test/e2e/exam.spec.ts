@@ -93,7 +93,7 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   const marked = await save(page);
 
   await andLoad(page, button(page, 'Back to my sandbox').click());
-  await page.evaluate(() => location.assign('#lessons'));
+  await page.evaluate(() => location.assign('#exams'));
   await expect(page.getByRole('dialog').getByRole('region', { name: 'Practice exams' })).toContainText('75%, passed');
   await page.close();
 
@@ -114,7 +114,7 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await other.getByLabel('Add 1 exam result').check();
   await andLoad(other, button(other, 'Open cluster').click());
   await expect(other.getByText('75%: passed')).toBeVisible();
-  await button(other, 'All exams and lessons').click();
+  await button(other, 'All exams').click();
   await expect(other.getByText(/%, passed/)).toHaveText(['100%, passed', '75%, passed']);
   await other.close();
 });

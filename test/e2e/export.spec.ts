@@ -74,7 +74,7 @@ test('runs a Linux pod and opens a lesson without a request outside the sub-path
     await waitFor(page, 'get pod demo', (stdout) => /\s1\/1\s+Running\s/.test(stdout));
     expect(await ok(page, 'exec demo -- uname -sm')).toBe('Linux i686\n');
 
-    await page.getByRole('button', { name: 'Lessons' }).click();
+    await page.getByRole('button', { name: 'Learn', exact: true }).click();
     await page.getByRole('button', { name: /^2\. Your first Deployment/ }).click();
     await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('greeter.yaml', { timeout: 120_000 });
 

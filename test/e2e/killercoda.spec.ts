@@ -19,6 +19,7 @@ test('a scenario runs after consent, in its own sandbox', async ({ page }) => {
     window.drydock.files.write('private.txt', 'secret');
     location.hash = '#lessons';
   });
+  await click('Open lessons from a teacher');
   const chooser = page.waitForEvent('filechooser');
   await click('Open a folder');
   await (await chooser).setFiles('test/fixtures/killercoda');

@@ -30,8 +30,8 @@ const task = (words: string | RegExp) =>
   page.getByRole('list', { name: 'Tasks' }).getByRole('listitem').filter({ hasText: words });
 
 test('a lesson is found by a key term, and opens with its text, files and hints', async () => {
-  await page.getByRole('button', { name: 'Lessons' }).click();
-  await expect(button(/^Start lesson 1:/)).toBeVisible();
+  await button('Learn').click();
+  await expect(button('Start the course')).toBeVisible();
   await page.getByRole('searchbox', { name: 'Search the lessons' }).fill('pod template');
   await expect(button(/^1\. /)).toBeHidden();
   const card = button(/^2\. Your first Deployment/);
@@ -189,7 +189,8 @@ test('a Markdown-only lesson is imported from a folder, wraps its commands and c
     mkdirSync(join(folder, name), { recursive: true });
     writeFileSync(join(folder, name, 'lesson.md'), text);
   }
-  await button('Lessons').click();
+  await button('Learn').click();
+  await button('Open lessons from a teacher').click();
   const chooser = page.waitForEvent('filechooser');
   await page.getByRole('button', { name: 'Open a folder' }).click();
   await (await chooser).setFiles(folder);
@@ -242,7 +243,8 @@ test('a second import adds a lesson with the same ID, which is removed separatel
   const folder = test.info().outputPath('week-2');
   mkdirSync(join(folder, '01-flags'), { recursive: true });
   writeFileSync(join(folder, '01-flags', 'Lesson.md'), importedLesson('Week 2', 'data.cache = off'));
-  await button('Lessons').click();
+  await button('Learn').click();
+  await button('Open lessons from a teacher').click();
   const chooser = page.waitForEvent('filechooser');
   await button('Open a folder').click();
   await (await chooser).setFiles(folder);

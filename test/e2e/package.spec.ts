@@ -68,7 +68,7 @@ test('gives the same starter and the same grades as the page', { tag: '@release'
   await upload('Open a submission or .ts file', ['ada-replicaset.ts']);
   await expect(page.getByText('Your program is now the one from ada-replicaset.ts.')).toBeVisible();
 
-  await page.evaluate(() => (location.hash = '#lessons'));
+  await page.evaluate(() => (location.hash = '#teaching'));
   await upload('Open submissions', readdirSync(cwd));
   await expect(page.getByText('2 of 2 submissions done.')).toBeVisible({ timeout: 240_000 });
   const seed = await page.getByLabel('First seed').inputValue();

@@ -51,7 +51,7 @@ test('the page shows the cluster of a kubeconfig, follows it, and changes it whe
   ).toBeEnabled();
   expect(await ok(page, 'exec deploy/web -- echo from inside')).toBe('from inside\n');
   // Controls that need an in-page cluster are absent.
-  for (const name of ['Pause the cluster', 'Faults', 'Lessons'])
+  for (const name of ['Pause the cluster', 'Faults', 'Learn'])
     await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0);
 
   await page.reload();

@@ -21,9 +21,10 @@ import { checkWork, passFirstTask, writeWork } from './work.ts';
 const legacyKeys = (page: Page) =>
   page.evaluate(() => Object.keys(localStorage).filter((key) => /drydock\/file(-binary)?\//.test(key)));
 
-async function checkProgress(page: Page): Promise<void> {
-  await click(page, 'Lessons');
-  await shows(page, /Controllers and reconciliation[^·]*· 1 of \d+ tasks/);
+/** The old release calls the button "Lessons", and shows a summary between a lesson's title and its progress. */
+async function checkProgress(page: Page, button = 'Learn'): Promise<void> {
+  await click(page, button);
+  await shows(page, /Controllers and reconciliation([^·]*·)? 1 of \d+ tasks/);
 }
 
 /** In the old release. */
@@ -38,7 +39,7 @@ async function writeProfile(page: Page, url: string): Promise<void> {
   await passFirstTask(page);
   await shell(page, 'kubectl delete replicaset worker --ignore-not-found; echo original > shared.txt');
   await writeWork(page, 'main');
-  await checkProgress(page);
+  await checkProgress(page, 'Lessons');
 }
 
 /** Both releases edit the same file after the migration. */

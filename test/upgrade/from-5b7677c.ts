@@ -64,13 +64,14 @@ async function checkLearnerData(page: Page, { settings }: Written): Promise<void
   await setHash(page, '#lessons');
   for (const text of [
     /You are in a class as Ada/,
-    /Controllers and reconciliation[^·]*· 1 of \d+ tasks/,
-    /Assignment: a ReplicaSet controller[^·]*· 1 of \d+ tasks/,
-    /Week 1 homework[^·]*· 1 of 2 tasks/,
-    /paper marked \(imported tasks\) ?75%, passed/,
-    /paper unfinished \(imported tasks\) ?Not marked yet/,
+    /Controllers and reconciliation 1 of \d+ tasks/,
+    /Assignment: a ReplicaSet controller 1 of \d+ tasks/,
+    /Week 1 homework 1 of 2 tasks/,
   ])
     await shows(page, text);
+  await setHash(page, '#exams');
+  await shows(page, /paper marked \(imported tasks\) ?75%, passed/);
+  await shows(page, /paper unfinished \(imported tasks\) ?Not marked yet/);
   await click(page, 'Practise one CKAD task');
   await shows(page, /Create a ConfigMap imported, last score 75%/);
   await closeDialog(page);

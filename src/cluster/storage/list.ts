@@ -138,7 +138,8 @@ const requested = (!query.has('window') && query.get('cluster')) || '';
 /** The slot that the sandboxes of all lessons and exams share. */
 export const lessonSlot = 'lesson';
 /** In that slot, the fragment says what to open, and the page offers to create its sandbox. */
-const fragment = (requested === lessonSlot && /^#((?:lessons?|exam)\b.*)/.exec(location.hash)?.[1]) || '';
+const fragment =
+  (requested === lessonSlot && /^#((?:lessons?|exams?|assignments|teaching)\b.*)/.exec(location.hash)?.[1]) || '';
 
 function findRequested(): Sandbox | undefined {
   if (fragment.startsWith('exam/')) return listSandboxes().find(({ owner }) => owner === fragment);

@@ -101,7 +101,7 @@ export function selectTasks(bank: readonly TaskTemplate[], id: PaperId): TaskTem
     ? source.filter((each) => each.id === selection && each.domains[exam])
     : drawTasks(source, exam, seed);
   if (tasks.length > 0) return tasks;
-  const advice = selection.startsWith(importedTasks) ? ' Import the tasks under Lessons first.' : '';
+  const advice = selection.startsWith(importedTasks) ? ' Import the tasks under Learn first.' : '';
   throw new Error(`There is no ${curricula[exam].title} task${isPractice(id) ? ` ${selection}` : ''}.${advice}`);
 }
 

@@ -31,7 +31,7 @@ function candidatesFor(imports: List, paper: PaperId): List {
     sets.find((each) => each.selection === selection) ??
     sets.findLast((each) => each.selection.split('.')[0] === selection.split('.')[0]);
   if (set) return set.records;
-  throw new Error('None of your imports has exactly the tasks of this paper. Import the tasks under Lessons first.');
+  throw new Error('None of your imports has exactly the tasks of this paper. Import the tasks under Learn first.');
 }
 
 /** A paper's tasks on Linux and hollow nodes, and the origins of the imported ones by ID. Throws if there are none. */

@@ -93,7 +93,7 @@
     {#await import('../sandboxes/RestoreDialog.svelte') then { default: RestoreDialog }}<RestoreDialog />{/await}
   {/if}
   {#if session.overview}
-    {#await import('../learn/overview/CourseDialog.svelte') then { default: CourseDialog }}<CourseDialog {session} />{/await}
+    {#await import('../learn/overview/Home.svelte') then { default: Home }}<Home {session} />{/await}
   {/if}
 </div>
 

@@ -8,8 +8,11 @@
     title: string;
     /** In pixels, limited by the viewport. */
     width?: number;
-    /** 'prompt' has no close button. 'page' has a fixed height, and its content provides the heading and padding. */
-    variant?: 'standard' | 'prompt' | 'page';
+    /**
+     * 'prompt' has no close button. 'page' has a fixed height, and its content provides the heading and padding.
+     * 'window' fills the viewport, and its content also provides the close button.
+     */
+    variant?: 'standard' | 'prompt' | 'page' | 'window';
     onclose: () => void;
     oncancel?: (event: Event) => void;
     children: Snippet;
@@ -24,11 +27,13 @@
   }
 </script>
 
-<dialog class="sized" class:full={variant === 'page'} style:width="{width}px" aria-label={title} {onclose} {oncancel} bind:this={dialog} {@attach (element) => element.showModal()}>
-  <header>
-    {#if variant !== 'page'}<h2>{title}</h2>{/if}
-    {#if variant !== 'prompt'}<button type="button" class="icon-btn" aria-label="Close" onclick={close}><Icon name="close" /></button>{/if}
-  </header>
+<dialog class="sized" class:full={variant === 'page'} class:window={variant === 'window'} style:width={variant === 'window' ? 'auto' : `${width}px`} aria-label={title} {onclose} {oncancel} bind:this={dialog} {@attach (element) => element.showModal()}>
+  {#if variant !== 'window'}
+    <header>
+      {#if variant !== 'page'}<h2>{title}</h2>{/if}
+      {#if variant !== 'prompt'}<button type="button" class="icon-btn" aria-label="Close" onclick={close}><Icon name="close" /></button>{/if}
+    </header>
+  {/if}
   <LoadFailureBanner />
   {@render children()}
 </dialog>
@@ -62,6 +67,18 @@
     font-weight: 650;
     line-height: 1.25;
     letter-spacing: -0.01em;
+  }
+
+  .window[open] {
+    display: flex;
+    flex-direction: column;
+    max-width: none;
+    height: auto;
+    max-height: none;
+    padding: 0;
+    border: 0;
+    border-radius: 0;
+    background: var(--sunken);
   }
 
   .full {

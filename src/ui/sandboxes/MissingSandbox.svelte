@@ -12,7 +12,7 @@
   <Dialog title="Sandbox not found" variant="prompt" width={480} onclose={() => (isOpen = false)}>
     <div>
       {#if missingSandbox === lessonSlot}
-        <p>This URL is from the sandbox of a lesson or exam, but does not say which. Ask for a URL copied while it is open, or choose it under <em>Lessons</em>.</p>
+        <p>This URL is from the sandbox of a lesson or exam, but does not say which. Ask for a URL copied while it is open, or choose it under <em>Learn</em>.</p>
       {:else if /^((sandbox|separate)-|(fork|drydock)$)/.test(missingSandbox)}
         <p>The sandbox in this URL is stored in another browser, or was deleted. Its owner can send it with <em>Share this cluster</em> or <em>Save to a file</em>.</p>
       {:else}

@@ -12,6 +12,7 @@
   import { debounced, pageNow } from '../../state/page-time.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { studentId } from '../session/student-id.ts';
+  import { handIn } from './hand-in.svelte.ts';
   import ReplayDialog from './ReplayDialog.svelte';
   import { AssignmentTests } from './tests.svelte.ts';
   import VersionsDialog from './VersionsDialog.svelte';
@@ -42,6 +43,12 @@
       editorState.tests = undefined;
     };
   });
+
+  function focusOnRequest(field: HTMLElement) {
+    if (handIn.lesson !== session.id) return;
+    handIn.lesson = '';
+    field.focus();
+  }
 
   async function open() {
     problem = '';
@@ -84,7 +91,7 @@
 
 <form class="wrap-row" aria-label="Submission" onsubmit={save}>
   <p class="text-secondary">To hand in <code>{tests.file}</code>, save it as a submission file.</p>
-  <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" />
+  <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" {@attach focusOnRequest} />
   <button type="submit" class="btn">Save submission</button>
   <button type="button" class="btn" onclick={open}>Open a submission or .ts file</button>
   <button type="button" class="btn" onclick={downloadProject}>Download for your editor</button>

@@ -5,19 +5,13 @@
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';
+  import Panel from '../content/Panel.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
   import { classRun as run } from './class-run.svelte.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   const assignments = $derived(lessons.flatMap(({ assignment }) => assignment ?? []));
   const total = $derived(run.entries.length);
-
-  async function drop(event: DragEvent) {
-    if (!event.dataTransfer?.types.includes('Files')) return;
-    event.preventDefault();
-    event.stopPropagation();
-    await run.add((await droppedFiles(event.dataTransfer.items)).filter(isFile), assignments);
-  }
 
   function changeSeed(field: HTMLInputElement) {
     const isConfirmed = () => !run.entries.some(({ grades }) => grades) || confirm('Discard the results and test all submissions with this seed?');
@@ -26,12 +20,10 @@
   }
 </script>
 
-<section aria-label="Assignment submissions" data-drops ondragover={(event) => event.preventDefault()} ondrop={drop}>
-  <h3>Assignment submissions</h3>
-  <p>Teachers: open or drop your students' submissions or <code>.ts</code> files here. Every stage is tested again, with the same new seeds for all. To repeat a run, enter its first seed.</p>
-  <p>Reference solutions are public in Drydock's source code, so a pass does not show who wrote a program. For an autograder, use <code>drydock grade</code>.</p>
+<Panel title="Grade submissions" ondrop={async (items) => run.add((await droppedFiles(items)).filter(isFile), assignments)}>
+  <p>Open or drop your students' assignment submissions or <code>.ts</code> files. Every stage is tested again, with the same new seeds for all.</p>
   <div class="wrap-row">
-    <button type="button" class="btn" onclick={async () => run.add(await chosenFiles(false), assignments)}>Open submissions</button>
+    <button type="button" class="btn primary" onclick={async () => run.add(await chosenFiles(false), assignments)}>Open submissions</button>
     <label class="hstack">First seed <input class="field" type="number" required min="0" max={maxSeed} value={run.firstSeed} onchange={(event) => changeSeed(event.currentTarget)} /></label>
     {#if run.current}
       <button type="button" class="btn" onclick={() => run.cancel()}>Cancel</button>
@@ -43,6 +35,7 @@
       <button type="button" class="btn" onclick={() => run.clear()}>Clear</button>
     {/if}
   </div>
+  <p class="text-muted">To repeat a run, enter its first seed. Reference solutions are public in Drydock's source code, so a pass does not show who wrote a program. For an autograder, use <code>drydock grade</code>.</p>
   {#if run.problem}<p class="text-error" role="alert">{run.problem}</p>{/if}
   {#if total > 0}
     <p class="wrap-row" role="status">
@@ -75,27 +68,10 @@
       </table>
     </div>
   {/if}
-</section>
+</Panel>
 
 <style>
-  section {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 10px;
-    margin-top: 28px;
-    padding-top: 18px;
-    border-top: 1px solid var(--line);
-  }
-
-  h3 {
-    color: var(--ink);
-    font-size: var(--t-l);
-    font-weight: 650;
-  }
-
-  .wrap-row,
   label {
-    align-items: center;
     gap: 8px;
   }
 

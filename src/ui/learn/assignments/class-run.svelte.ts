@@ -1,4 +1,4 @@
-// The teacher's run over a class's submissions. It continues while the course overview is closed.
+// The teacher's run over a class's submissions. It continues while Learn is closed.
 
 import { systemRandom } from '../../../env/system-random.ts';
 import { type Entry, isIgnored, readEntries } from '../../../lessons/grading/entries.ts';

@@ -28,7 +28,7 @@
     {#each board.links as link (link)}<p class="link">{link}</p>{/each}
   {/if}
   {#if students.length > 0}
-    {#if started.length === 0}<p>A lesson appears here once a student has started it. To track your own lessons, import them under Lessons in this browser, then reload this page.</p>{/if}
+    {#if started.length === 0}<p>A lesson appears here once a student has started it. To track your own lessons, import them under Learn in this browser, then reload this page.</p>{/if}
     <ClassTable {students} lessons={started} onremove={(id) => board.remove(id)} />
   {:else if board.links.length > 0}
     <p>Students appear here when they join, and their progress updates live.</p>

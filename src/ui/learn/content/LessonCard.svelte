@@ -1,22 +1,29 @@
-<!-- A lesson in the overview: summary, duration, progress, and the key terms that match the search. -->
+<!-- A button that opens a lesson, with its duration or progress, its summary and the key terms that match the search. -->
 <script lang="ts">
   import { counted } from '../../common/counted.ts';
+  import Icon from '../../common/Icon.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
-  import { isDone, passedOf, tasksOf } from '../session/progress.ts';
+  import { isDone, isPending, passedOf, tasksOf } from '../session/progress.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
 
   interface Props {
+    session: LessonSession;
     lesson: LessonSummary;
-    /** Its position in the whole course. */
-    number?: number;
-    /** The numbers of its unfinished prerequisites. */
-    prerequisites?: readonly number[];
+    /** Numbers the lesson and its prerequisites. */
+    course?: readonly LessonSummary[];
     search?: string;
-    onopen: () => void;
+    /** Moves the summary into a tooltip. */
+    compact?: boolean;
   }
-  let { lesson, number, prerequisites = [], search = '', onopen }: Props = $props();
-  const tasks = $derived(tasksOf(lesson).length);
+  let { session, lesson, course = [], search = '', compact = false }: Props = $props();
+  const number = $derived(course.indexOf(lesson) + 1);
   const passed = $derived(passedOf(lesson));
   const done = $derived(isDone(lesson));
+  const isOpen = $derived(session.id === lesson.id);
+  const summary = $derived.by(() => {
+    const before = course.flatMap((each, i) => (!done && lesson.after.includes(each.id) && isPending(each) ? [i + 1] : []));
+    return before.length > 0 ? `${lesson.summary} Builds on ${before.length > 1 ? 'lessons' : 'lesson'} ${before.join(', ')}.` : lesson.summary;
+  });
   const terms = $derived.by(() => {
     const words: string[] = search.toLowerCase().match(/\S+/g) ?? [];
     const hits = (term: string) => words.filter((word) => term.toLowerCase().includes(word)).length;
@@ -25,45 +32,68 @@
   });
 </script>
 
-<button type="button" class="card" class:done onclick={onopen}>
-  <strong>{number ? `${number}. ` : ''}{lesson.title}</strong>
-  <span>{lesson.summary}</span>
-  {#if terms.length > 0}<small class="terms text-muted wrap-row">Key terms: {#each terms as term (term)}<mark>{term}</mark>{/each}</small>{/if}
-  <small class="text-muted">
-    {lesson.minutes ? counted(lesson.minutes, 'minute') : counted(lesson.tasks.length, 'step')}{#if done}<b>&nbsp;· completed</b>{:else if passed > 0}<b>&nbsp;· {passed} of {tasks} tasks</b>{/if}
-    {#if prerequisites.length > 0 && !done}· builds on {prerequisites.length > 1 ? 'lessons' : 'lesson'} {prerequisites.join(', ')}{/if}
+<button type="button" class:compact aria-current={isOpen || undefined} title={compact ? summary : undefined} onclick={() => session.open(lesson.id)}>
+  {#if number}<span class="number text-muted">{number}.</span>{/if}
+  <strong>{lesson.title}</strong>
+  <small class="status text-muted">
+    {#if done}<b class="hstack"><Icon name="check" size={12} />completed</b>
+    {:else if passed > 0}<b>{passed} of {tasksOf(lesson).length} tasks</b>
+    {:else if !isOpen}{lesson.minutes ? `${lesson.minutes} min` : counted(lesson.tasks.length, 'step')}{/if}
+    {#if isOpen}<b class="open">open now</b>{/if}
   </small>
-  {#if passed > 0}<progress value={passed} max={tasks} aria-label="Tasks passed"></progress>{/if}
+  {#if !compact}<span class="detail">{summary}</span>{/if}
+  {#if terms.length > 0}<small class="detail text-muted wrap-row">Key terms: {#each terms as term (term)}<mark>{term}</mark>{/each}</small>{/if}
 </button>
 
 <style>
-  .card {
+  button {
     display: grid;
-    grid-template-rows: auto 1fr auto;
-    align-content: start;
-    gap: 5px;
-    padding: 14px 16px;
-    border: 1px solid var(--line-2);
+    grid-template-columns: auto minmax(0, 1fr) auto;
+    align-items: baseline;
+    width: 100%;
+    padding: 8px;
     border-radius: var(--r-m);
-    background: var(--surface);
+    line-height: 1.4;
     text-align: left;
   }
 
-  .card:hover {
-    border-color: var(--accent);
+  button:hover {
+    background: var(--sunken);
   }
 
-  .card.done {
-    border-color: var(--ready);
+  button[aria-current] {
+    background: var(--accent-soft);
   }
 
-  .card strong {
+  .compact {
+    padding-block: 5px;
+  }
+
+  .number {
+    min-width: 26px;
+  }
+
+  strong {
+    grid-column: 2;
     color: var(--ink);
-    font-size: 14px;
+    font-weight: 600;
   }
 
-  .terms {
+  .compact strong {
+    font-weight: 450;
+  }
+
+  .status {
+    display: grid;
+    align-self: start;
+    justify-items: end;
+    margin: 1px 0 0 10px;
+  }
+
+  .detail {
+    grid-column: 2 / -1;
     gap: 4px;
+    margin-top: 3px;
   }
 
   mark {
@@ -74,32 +104,18 @@
   }
 
   b {
+    gap: 3px;
     color: var(--ready);
     font-weight: 600;
   }
 
-  progress {
-    appearance: none;
-    width: 100%;
-    height: 4px;
-    border: 0;
-    border-radius: 2px;
-    background: var(--line);
+  .open {
+    color: var(--accent);
   }
 
-  progress::-webkit-progress-bar {
-    border-radius: 2px;
-    background: var(--line);
-  }
-
-  /* a browser drops a rule that lists another vendor's pseudo-element */
-  progress::-webkit-progress-value {
-    border-radius: 2px;
-    background: var(--ready);
-  }
-
-  progress::-moz-progress-bar {
-    border-radius: 2px;
-    background: var(--ready);
+  @media (max-width: 820px) {
+    .compact {
+      padding-block: 11px;
+    }
   }
 </style>

@@ -36,7 +36,7 @@
         {#if session.exam.startsWith('exam/result/')}This result is not in this browser. Results are stored where the paper was taken, and move only in a sandbox file or a backup.
         {:else}This link names no paper. A paper's link ends like <code>#exam/ckad/week-3</code>.{/if}
       </p>
-      {#snippet footer()}<button type="button" class="btn" onclick={() => session.showOverview()}>All exams and lessons</button>{/snippet}
+      {#snippet footer()}<button type="button" class="btn" onclick={() => session.showOverview('exams')}>All exams</button>{/snippet}
     </ExamFrame>
   {/if}
 {/key}

@@ -1,26 +1,21 @@
-<!-- The overview section that starts papers and practice tasks, and lists results. -->
+<!-- Starts papers and practice tasks, and lists results. -->
 <script lang="ts">
   import { removeResult } from '../../../cluster/storage/learner/exam-results.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
-  import { curricula, type ExamName, examNames, passMark } from '../../../lessons/exams/curricula.ts';
+  import { curricula, type ExamName, passMark } from '../../../lessons/exams/curricula.ts';
   import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../../lessons/exams/result.ts';
-  import { taskSets } from '../../../lessons/exams/task-sets.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { groupBy } from '../../../lib/group-by.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
+  import Panel from '../content/Panel.svelte';
   import type { LessonSession } from '../session/session.svelte.ts';
-  import { loadBank, newPaper, unfinishedPapers } from './papers.ts';
+  import { examOffers, loadBank, newPaper, unfinishedPapers } from './papers.ts';
   import { type ListedResult, listResults } from './results.ts';
 
   let { session, course }: { session: LessonSession; course: PublishedCourse } = $props();
-  /** The course's exams, and any other for which the learner has imported tasks. */
-  const offers = $derived(
-    [...new Set([...course.exams, ...examNames])]
-      .map((exam) => ({ exam, inCourse: course.exams.includes(exam), sets: taskSets(session.imports.all, exam) }))
-      .filter(({ inCourse, sets }) => inCourse || sets.length > 0),
-  );
+  const offers = $derived(examOffers(course, session.imports.all));
   let results = $state.raw(listResults());
   const papers = $derived(results.filter(({ paper }) => !isPractice(paper)));
   const practised = $derived(results.filter(({ paper }) => isPractice(paper)));
@@ -46,14 +41,15 @@
   </li>
 {/snippet}
 
-<section aria-label="Practice exams" hidden={offers.length + results.length + unfinished.length === 0}>
-  <h3>Practice exams</h3>
-  <p>Timed papers of hands-on tasks, marked with partial credit. They follow the public curricula; the tasks are our own, not those of the real exams.</p>
+<section aria-label="Practice exams">
+  <div>
+    <h2>Practice exams</h2>
+    <p>Take a timed paper, or practise one task without a timer. The tasks follow the public curricula and are not those of the real exams.</p>
+  </div>
   <div class="cards">
     {#each offers as { exam, inCourse, sets } (exam)}
       {@const { title } = curricula[exam]}
-      <div class="card">
-        <strong>{title}</strong>
+      <Panel {title}>
         <p>{audiences[exam]} {course.examTasks ? 'With tasks chosen for this course.' : '16 tasks in two hours.'}</p>
         <p class="wrap-row">
           {#if inCourse}<button type="button" class="btn primary" onclick={() => session.openExam(newPaper(exam))}>New {title} paper</button>{/if}
@@ -66,7 +62,7 @@
             Practise one {title} task<Icon name={listed === exam ? 'down' : 'chevron'} size={12} />
           </button>
         </p>
-      </div>
+      </Panel>
     {/each}
   </div>
   {#if listed}
@@ -75,10 +71,10 @@
       <p>Loading…</p>
     {:then bank}
       {@const tasks = groupBy(bank.filter(({ id }) => course.exams.includes(exam) || id.startsWith(importedTasks)), ({ domains }) => domains[exam] ?? '')}
+      <h3 {@attach (heading) => heading.scrollIntoView({ block: 'center' })}>Choose a {curricula[exam].title} task</h3>
       <div class="domains">
         {#each Object.entries(curricula[exam].domains).filter(([domain]) => tasks.has(domain)) as [domain, { title, weight }] (domain)}
-          <div>
-            <h4>{title} ({weight}%)</h4>
+          <Panel title="{title} ({weight}%)">
             <ul>
               {#each tasks.get(domain) as { id, title: name, summary } (id)}
                 {@const last = practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result}
@@ -88,7 +84,7 @@
                 </li>
               {/each}
             </ul>
-          </div>
+          </Panel>
         {/each}
       </div>
     {:catch error}
@@ -96,13 +92,14 @@
     {/await}
   {/if}
   {#if unfinished.length + papers.length > 0}
-    <h4>Your papers</h4>
-    <ul>
-      {#each unfinished as { sandbox, paper } (sandbox.id)}
-        <li class="paper wrap-row"><button type="button" class="link-btn" onclick={() => session.openExam(formatPaperId(paper))}>{paperTitle(paper)}</button>Not marked yet</li>
-      {/each}
-      {#each papers as each (each.id)}{@render row(each, paperTitle(each.paper))}{/each}
-    </ul>
+    <Panel title="Your papers">
+      <ul>
+        {#each unfinished as { sandbox, paper } (sandbox.id)}
+          <li class="paper wrap-row"><button type="button" class="link-btn" onclick={() => session.openExam(formatPaperId(paper))}>{paperTitle(paper)}</button>Not marked yet</li>
+        {/each}
+        {#each papers as each (each.id)}{@render row(each, paperTitle(each.paper))}{/each}
+      </ul>
+    </Panel>
   {/if}
   {#if practised.length > 0}
     <details>
@@ -113,53 +110,22 @@
 </section>
 
 <style>
-  section,
-  .card {
+  section {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    gap: 8px;
-  }
-
-  section {
-    margin-top: 24px;
-  }
-
-  section[hidden] {
-    display: none;
-  }
-
-  h3,
-  h4,
-  strong {
-    color: var(--ink);
-    font-weight: 650;
-  }
-
-  h3 {
-    font-size: var(--t-l);
+    gap: 16px;
   }
 
   .cards,
   .domains {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(100%, 280px), 1fr));
-    gap: 12px;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 310px), 1fr));
+    gap: 16px;
   }
 
-  .domains {
-    margin-top: 8px;
-  }
-
-  .card {
-    align-content: start;
-    padding: 14px 16px;
-    border: 1px solid var(--line-2);
-    border-radius: var(--r-m);
-    background: var(--surface);
-  }
-
-  .wrap-row {
-    gap: 8px;
+  .btn[aria-expanded="true"] {
+    border-color: var(--accent);
+    background: var(--accent-soft);
   }
 
   .btn {
@@ -169,7 +135,8 @@
   }
 
   .link-btn {
-    min-height: 24px;
+    min-height: 28px;
+    font-size: var(--t-m);
     text-align: left;
   }
 

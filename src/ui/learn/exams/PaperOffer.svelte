@@ -75,7 +75,7 @@
     {#await drawing then}
       <button type="button" class="btn" class:primary={!unfinished} disabled={isBusy} onclick={() => enter()}>Start in a new cluster</button>
     {:catch}
-      <button type="button" class="btn" onclick={() => session.showOverview()}>All exams and lessons</button>
+      <button type="button" class="btn" onclick={() => session.showOverview('exams')}>All exams</button>
     {/await}
     <button type="button" class="btn" onclick={() => session.close()}>Cancel</button>
   {/snippet}

@@ -89,7 +89,7 @@
   {#snippet footer()}
     {@render action?.()}
     <button type="button" class="btn" onclick={() => session.openExam(newPaper(paper.exam, paper.selection))}>{isPractice(paper) ? 'New variation' : 'New paper'}</button>
-    <button type="button" class="btn" onclick={() => session.showOverview()}>All exams and lessons</button>
+    <button type="button" class="btn" onclick={() => session.showOverview('exams')}>All exams</button>
   {/snippet}
 </ExamFrame>
 

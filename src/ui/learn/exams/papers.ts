@@ -13,9 +13,11 @@ import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { readOwnTasks } from '../../../lessons/courses/contents.ts';
 import { loadCourse } from '../../../lessons/courses/load.ts';
-import type { ExamName } from '../../../lessons/exams/curricula.ts';
+import type { PublishedCourse } from '../../../lessons/courses/published.ts';
+import { type ExamName, examNames } from '../../../lessons/exams/curricula.ts';
 import { clusterFor } from '../../../lessons/exams/paper.ts';
 import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../../lessons/exams/paper-id.ts';
+import { taskSets } from '../../../lessons/exams/task-sets.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
 import { type Imports, readImported } from '../../../lessons/format/imported.ts';
 import { attempt } from '../../../lib/errors.ts';
@@ -33,6 +35,12 @@ export async function loadBank(imports: Imports = []): Promise<TaskTemplate[]> {
   const chosen = examTasks?.flatMap((id) => all.filter((task) => task.id === id)) ?? all;
   return [...chosen, ...readImported(imports).examTasks];
 }
+
+/** The course's exams, and any other for which the learner has imported tasks. */
+export const examOffers = (course: PublishedCourse, imports: Imports) =>
+  [...new Set([...course.exams, ...examNames])]
+    .map((exam) => ({ exam, inCourse: course.exams.includes(exam), sets: taskSets(imports, exam) }))
+    .filter(({ inCourse, sets }) => inCourse || sets.length > 0);
 
 /** The ID of a paper with a random seed. */
 export const newPaper = (exam: ExamName, selection = ''): string =>
@@ -55,12 +63,12 @@ function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
   });
 }
 
-const isMarked = ({ id }: Sandbox) =>
-  attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '').isMarked);
+export const storedSitting = ({ id }: Sandbox): { isMarked?: boolean; current?: number; tasks?: string[] } =>
+  attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '')) ?? {};
 
 /** Papers that were started and have not been marked. */
 export const unfinishedPapers = () =>
-  examSandboxes().filter(({ sandbox, paper }) => !isPractice(paper) && !isMarked(sandbox));
+  examSandboxes().filter(({ sandbox, paper }) => !isPractice(paper) && !storedSitting(sandbox).isMarked);
 
 /** Deletes a sandbox if it is disposable and no other tab has it open. */
 export async function disposeOf(id: string): Promise<void> {

@@ -27,7 +27,7 @@
     <span>From <strong>{source}</strong></span>
     {#if records.length > 1}<button type="button" class="btn" aria-label="Remove all from {source}" onclick={() => onremove(records)}>Remove all</button>{/if}
   </p>
-  {#if examTasks > 0}<p>{examTasks === 1 ? '1 exam task is' : `${examTasks} exam tasks are`} listed under <em>Practice exams</em>.</p>{/if}
+  {#if examTasks > 0}<p>{examTasks === 1 ? '1 exam task is' : `${examTasks} exam tasks are`} listed under <a href="#exams">Exams</a>.</p>{/if}
   {#if errors.length > 0}
     <div class="errors" role="alert">
       <p>{counted(errors.length, 'problem')} for the author to fix:</p>
@@ -38,8 +38,8 @@
     {#each records as record (record.id)}
       {@const lesson = lessons.find(({ id }) => id === record.id)}
       <li>
-        <div id="imported-{record.id}">
-          {#if lesson}<LessonCard {lesson} onopen={() => session.open(lesson.id)} />{:else}<p class="other"><strong>{labelOf(record)}</strong></p>{/if}
+        <div class="fill-width" id="imported-{record.id}">
+          {#if lesson}<LessonCard {session} {lesson} />{:else}<p class="other"><strong>{labelOf(record)}</strong></p>{/if}
         </div>
         <button type="button" class="icon-btn" title="Remove" aria-label="Remove" aria-describedby="imported-{record.id}" onclick={() => onremove([record])}><Icon name="trash" size={14} /></button>
       </li>
@@ -55,39 +55,25 @@
     overflow-wrap: anywhere;
   }
 
-  .from {
-    align-items: center;
-    gap: 8px;
-    margin-top: 8px;
-  }
-
   .cards {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 280px), 1fr));
+    grid-template-columns: repeat(auto-fill, minmax(min(100%, 340px), 1fr));
     gap: 12px;
   }
 
-  .cards li,
-  .cards div {
-    position: relative;
-    display: grid;
-  }
-
-  .cards :global(strong) {
-    display: block;
-    padding-right: 28px;
+  .cards li {
+    display: flex;
+    padding: 4px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
   }
 
   .icon-btn {
-    position: absolute;
-    top: 8px;
-    right: 8px;
+    margin-top: 4px;
   }
 
   .other {
-    padding: 12px 14px;
-    border: 1px dashed var(--line-2);
-    border-radius: var(--r-s);
+    padding: 8px;
   }
 
   .errors {
@@ -99,15 +85,5 @@
 
   .errors li {
     margin-top: 4px;
-  }
-
-  @media (max-width: 820px) {
-    .btn,
-    .icon-btn {
-      top: 2px;
-      right: 2px;
-      min-width: 40px;
-      min-height: 40px;
-    }
   }
 </style>

@@ -1,13 +1,16 @@
 // The URL fragments of lessons:
 //
-//   #lessons                          the overview
-//   #lessons/https://...              the overview, with the URL of a teacher's lessons (lesson-imports.svelte.ts)
+//   #lessons                          the course in Learn; its other places are #assignments, #exams and #teaching
+//   #lessons/https://...              the course, with the URL of a teacher's lessons (lesson-imports.svelte.ts)
 //   #lesson/probes/recap              a step of a lesson, by name
 //   #lesson/probes/3                  a step by number
 
 import { currentSandbox } from '../../../cluster/storage/list.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { StepLink } from '../../../lessons/render/step-links.ts';
+
+export const places = ['lessons', 'assignments', 'exams', 'teaching'] as const;
+export type Place = (typeof places)[number];
 
 /** A typed URL may not be valid percent-encoding. */
 function decoded(text: string): string {

@@ -1,5 +1,5 @@
 // The open lesson: opens it in the right sandbox, runs it on the page's cluster and closes it.
-// Invariant: the URL names the step that is shown.
+// Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
 import { ownIdPrefix, siteCourse } from '../../../cluster/storage/course.ts';
 import { currentSandbox, findSandbox } from '../../../cluster/storage/list.ts';
@@ -15,7 +15,7 @@ import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
-import { findStep, isFromOtherSandbox, lessonHash, parseHash, setHash } from './lesson-url.ts';
+import { findStep, isFromOtherSandbox, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
 import type { Resumption } from './placement.ts';
 
 type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
@@ -41,14 +41,14 @@ export class LessonSession {
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
   revealed = $state(false);
-  /** The overview dialog is open. */
-  overview = $state(false);
+  /** The place that Learn shows, or '' if it is closed. */
+  overview = $state<Place | ''>('');
   /** The exam or result that the column shows in place of a lesson, as in the URL fragment. */
   exam = $state('');
   readonly #page: Dependencies;
   #run: LessonRun | undefined;
   #dispose: (() => void) | undefined;
-  #id = '';
+  #id = $state('');
   #requestedStep: string | undefined;
   /** Incremented to cancel a lesson that is still loading. */
   #generation = 0;
@@ -70,7 +70,18 @@ export class LessonSession {
   /** Opens a lesson, once the API server responds. */
   open(name: string, step?: string, intent: Intent = 'open'): void {
     const id = currentId(name);
-    if (intent !== 'restore') this.overview = false;
+    if (this.overview && this.view?.id === id && !step) {
+      this.showOverview(false);
+      this.#showColumn();
+      return;
+    }
+    if (this.overview || !location.hash) setHash(lessonHash(id, step), true);
+    this.overview = '';
+    this.#load(id, step, intent);
+  }
+
+  /** Unlike `open`, this leaves Learn open. */
+  #load(id: string, step: string | undefined, intent: Intent): void {
     this.close(false);
     this.#id = id;
     this.#requestedStep = step;
@@ -88,11 +99,11 @@ export class LessonSession {
   }
 
   openExam(exam: string): void {
-    this.overview = false;
+    setHash(`#${exam}`, this.overview !== '');
+    this.overview = '';
     this.close(false);
     this.exam = exam;
     this.#showColumn();
-    setHash(this.#stepHash());
   }
 
   #showColumn(): void {
@@ -105,11 +116,13 @@ export class LessonSession {
    * Opens the lesson in the URL, or else the one that was last open. Returns a function that stops tracking the URL.
    */
   connect(): () => void {
-    const follow = () => {
+    const follow = (event?: HashChangeEvent) => {
       if (parseHash(location.hash) && isFromOtherSandbox()) setHash(this.#stepHash());
       const at = parseHash(location.hash);
       const [, address] = /^#lessons(?:\/(.+))?$/.exec(location.hash) ?? [];
-      this.overview = location.hash.startsWith('#lessons');
+      this.overview = places.find((place) => location.hash.startsWith(`#${place}`)) ?? '';
+      // not `location.hash`, which is also empty once a class or sandbox link has been read
+      if (event && !event.newURL.includes('#') && (this.#id || this.exam)) this.close();
       if (address) this.imports.address = address;
       if (location.hash.startsWith('#exam/')) this.openExam(location.hash.slice(1));
       if (!at) return;
@@ -127,7 +140,7 @@ export class LessonSession {
       }
       // earlier releases stored this only in the layout, which all sandboxes share
       else if (isAvailable && readStored('lesson-shown', this.#page.layout.lessonOpen))
-        this.open(last, undefined, 'restore');
+        this.#load(currentId(last), undefined, 'restore');
       else this.#page.layout.lessonOpen = false;
     }
     addEventListener('hashchange', follow);
@@ -139,15 +152,15 @@ export class LessonSession {
     };
   }
 
-  showOverview(open = true): void {
-    this.overview = open;
-    const from = this.imports.all.at(-1)?.address;
-    setHash(open ? `#lessons${from ? `/${from}` : ''}` : this.#stepHash());
+  /** Opens Learn at a place, or closes it. `true` means the course. */
+  showOverview(place: Place | boolean = true): void {
+    this.overview = place === true ? 'lessons' : place || '';
+    setHash(this.overview ? `#${this.overview}` : this.#stepHash(), true);
   }
 
   #stepHash(): string {
     if (this.exam) return `#${this.exam}`;
-    return this.view ? lessonHash(this.view.id, this.#stepName) : '';
+    return this.#id ? lessonHash(this.#id, this.#stepName ?? this.#requestedStep) : '';
   }
 
   get #stepName(): string | undefined {
@@ -161,7 +174,7 @@ export class LessonSession {
     const { id, links, step: current } = this.#run.view;
     const index = findStep(links, step);
     // replaces the history entry, or the Back button would return to it and be redirected
-    setHash(lessonHash(id, (links[index] ?? links[current])?.name));
+    if (!this.overview) setHash(lessonHash(id, (links[index] ?? links[current])?.name));
     this.#run.goTo(index);
     this.unknownStep = index < 0 ? step : '';
   }
@@ -174,7 +187,7 @@ export class LessonSession {
       const imported = await this.imports.load();
       if (generation !== this.#generation) return;
       const record = this.imports.find(id);
-      if (record && record.id !== id) return this.open(record.id, this.#requestedStep, intent);
+      if (record && record.id !== id) return this.#load(record.id, this.#requestedStep, intent);
       const [plan, lessons, { placeLesson }, { createRunHost }] = await Promise.all([
         this.catalog.plan?.(id, imported),
         record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
@@ -216,13 +229,14 @@ export class LessonSession {
         if (view.step === shown) return;
         this.revealed = false;
         if (shown >= 0) this.unknownStep = '';
-        setHash(this.#stepHash(), shown >= 0);
+        if (!this.overview) setHash(this.#stepHash(), shown >= 0);
         shown = view.step;
         this.panes.prepareStep(view);
       });
       // reopen the lesson when the cluster moves between tabs
       const stop = repeat(1000, () => {
-        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster) this.open(id, this.#stepName);
+        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster)
+          this.#load(id, this.#stepName, 'open');
       });
       this.#dispose = () => {
         unsubscribe();
@@ -359,7 +373,7 @@ export class LessonSession {
       return;
     }
     removeStored('lesson-open');
-    setHash('');
+    if (!this.overview) setHash('', true);
     this.#page.layout.closed('lesson');
     this.#page.layout.lessonOpen = false;
     this.#page.layout.save();

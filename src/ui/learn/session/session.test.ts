@@ -274,6 +274,21 @@ test('a troubleshooting lesson disables automatic diagnoses until it is closed',
   expect(page.diagnostics.onlyAsked).toBe(false);
 });
 
+test('a lesson that loads, moves to another cluster or closes behind Learn leaves the URL alone', async () => {
+  const { session, page, runs } = open();
+  session.open('one', 'intro');
+  session.showOverview('exams');
+  for (const i of [0, 1]) {
+    page.connection.cluster = {};
+    await vi.advanceTimersByTimeAsync(1200);
+    runs[i]?.ready();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(session.view?.id).toBe('one');
+  }
+  session.close();
+  expect([runs.length, session.overview, location.hash]).toEqual([2, 'exams', '#exams']);
+});
+
 test('opening a sandbox without a lesson closes the lesson pane', () => {
   const { session, page } = open();
   page.layout.lessonOpen = true;

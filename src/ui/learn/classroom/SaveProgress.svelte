@@ -1,0 +1,36 @@
+<!-- Saves a student's progress as a file to hand in. -->
+<script lang="ts">
+  import { isPractice } from '../../../lessons/exams/paper-id.ts';
+  import { scoreOf } from '../../../lessons/exams/result.ts';
+  import { writeProgress } from '../../../lessons/progress/progress-file.ts';
+  import { download } from '../../common/download.ts';
+  import { readStored, writeStored } from '../../state/local-storage.ts';
+  import { pageNow } from '../../state/page-time.ts';
+  import Panel from '../content/Panel.svelte';
+  import { listResults } from '../exams/results.ts';
+  import type { LessonSummary } from '../session/catalog.ts';
+  import { progressOf } from '../session/progress.ts';
+  import { studentId } from '../session/student-id.ts';
+
+  let { lessons }: { lessons: readonly LessonSummary[] } = $props();
+  let name = $state(readStored('student-name', ''));
+
+  function save(event: SubmitEvent) {
+    event.preventDefault();
+    writeStored('student-name', name);
+    const exams = listResults().filter(({ paper }) => !isPractice(paper)).map(({ result }) => ({ paper: result.paper, score: scoreOf(result.tasks) }));
+    const text = writeProgress(name.trim(), new Date(pageNow()), lessons, progressOf, studentId(), exams);
+    download(`progress-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
+  }
+</script>
+
+<Panel title="Hand in your progress">
+  <p>
+    Save your passed tasks, answers and exam scores as a file, and send it to your teacher.
+    {#if lessons.some(({ assignment }) => assignment)}Hand in programs under <a href="#assignments">Assignments</a>.{/if}
+  </p>
+  <form class="wrap-row" onsubmit={save}>
+    <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" />
+    <button type="submit" class="btn primary">Save my progress</button>
+  </form>
+</Panel>

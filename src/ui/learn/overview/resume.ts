@@ -1,0 +1,65 @@
+// Chooses what "Continue where you left off" opens, from stored progress.
+
+import { currentSandbox } from '../../../cluster/storage/list.ts';
+import { currentId } from '../../../lessons/progress/former-ids.ts';
+import { examMode } from '../../state/exam-mode.svelte.ts';
+import { readStored } from '../../state/local-storage.ts';
+import { storedSitting, unfinishedPapers } from '../exams/papers.ts';
+import type { LessonSummary } from '../session/catalog.ts';
+import { isDone, isPending, passedOf, progressOf, tasksOf } from '../session/progress.ts';
+
+type Lessons = readonly LessonSummary[];
+
+export interface Target {
+  kind: 'lesson' | 'exam' | 'next' | 'first';
+  id: string;
+  title: string;
+  detail: string;
+  /** When the learner last worked on it, or on the lesson before it. Infinite if it is open. */
+  time: number;
+}
+
+/** This sandbox's unmarked paper or task, or else the unfinished paper that was opened last. */
+export function resumeExam(): Target | undefined {
+  const sandbox = examMode.on ? currentSandbox : unfinishedPapers()[0]?.sandbox;
+  if (!sandbox?.owner) return undefined;
+  const { current = 0, tasks } = storedSitting(sandbox);
+  return {
+    kind: 'exam',
+    id: sandbox.owner,
+    title: sandbox.title,
+    detail: tasks?.length ? `Task ${current + 1} of ${tasks.length} · not marked yet` : 'Not marked yet',
+    time: examMode.on ? Number.POSITIVE_INFINITY : sandbox.opened,
+  };
+}
+
+function lastWorkedOn(lessons: Lessons): { lesson: LessonSummary | undefined; time: number } {
+  const started = lessons
+    .map((lesson) => ({ lesson, ...progressOf(lesson.id, lesson.source) }))
+    .filter((each) => each.started)
+    .map(({ lesson, sandbox, began, ended }) => ({ lesson, sandbox, time: Math.max(began, ended) }))
+    .sort((a, b) => b.time - a.time);
+  const [latest] = started;
+  // Reopening a lesson stores no time, but each sandbox records its last lesson.
+  const lastId = latest?.sandbox === currentSandbox.id && currentId(String(readStored('lesson-last', '')));
+  return { lesson: (started.find(({ lesson }) => lesson.id === lastId) ?? latest)?.lesson, time: latest?.time ?? 0 };
+}
+
+/** The open or most recent lesson. If that is completed, the next pending one of `candidates`. */
+export function resumeLesson(lessons: Lessons, openId: string, candidates: Lessons): Target | undefined {
+  const open = lessons.find(({ id }) => id === openId);
+  const { lesson, time } = open ? { lesson: open, time: Number.POSITIVE_INFINITY } : lastWorkedOn(lessons);
+  if (lesson && (open ? !isDone(lesson) : isPending(lesson))) {
+    const steps = lesson.tasks.length;
+    const step = Math.min(progressOf(lesson.id, lesson.source).step + 1, steps);
+    const tasks = tasksOf(lesson).length;
+    const detail = `Step ${step} of ${steps}${tasks > 0 ? ` · ${passedOf(lesson)} of ${tasks} tasks passed` : ''}`;
+    return { kind: 'lesson', id: lesson.id, title: lesson.title, detail, time };
+  }
+  const pending = candidates.filter(isPending);
+  const next = pending.find((each) => lesson && lessons.indexOf(each) > lessons.indexOf(lesson)) ?? pending[0];
+  return next && { kind: lesson ? 'next' : 'first', id: next.id, title: next.title, detail: next.summary, time };
+}
+
+export const mostRecent = (a: Target | undefined, b: Target | undefined): Target | undefined =>
+  a && b && b.time > a.time ? b : (a ?? b);

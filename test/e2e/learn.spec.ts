@@ -1,0 +1,70 @@
+// Learn: its places, Continue, handing in, and the browser's history.
+
+import { patiently as expect, seriousProblems } from './drydock.ts';
+import { test } from './fixtures.ts';
+
+// 200% zoom on a laptop, which also gets hollow nodes
+test.use({ viewport: { width: 683, height: 340 } });
+
+test('places, lessons and exams are history entries, and Continue resumes the last lesson', async ({ page }) => {
+  const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+  const home = page.getByRole('dialog', { name: 'Learn' });
+  const link = (name: string) => home.getByRole('navigation').getByRole('link', { name });
+  const isAt = (name: string) => expect(link(name)).toHaveAttribute('aria-current', 'page');
+  const lesson = page.getByRole('region', { name: 'Lesson text' });
+  const card = button(/^2\. Your first Deployment/);
+
+  await page.goto('/');
+  await button('Learn').first().click();
+  await expect(button('Start the course')).toBeInViewport();
+  await card.click();
+  await expect(lesson).toBeVisible();
+  await page.goBack();
+  await expect(card).toContainText('open now');
+  await page.goBack();
+  await expect(home.or(lesson)).toHaveCount(0);
+  await page.goForward();
+  await isAt('Course');
+  await page.goForward();
+  await button('Next').click();
+  await expect(lesson.getByRole('heading', { name: /^2\. / })).toBeVisible();
+  await expect(page.getByText('The cluster is being prepared')).toBeHidden();
+  const step = page.url();
+
+  await page.goto('/#lessons');
+  for (const name of ['Course', 'Assignments', 'Teaching', 'Exams']) {
+    await expect(link(name)).toBeInViewport({ ratio: 1 });
+    await link(name).click();
+    await isAt(name);
+    expect(await seriousProblems(page)).toEqual([]);
+  }
+  await page.reload();
+  await expect(lesson).toBeAttached();
+  await expect(page).toHaveURL('/#exams');
+  await button('Back to the cluster').click();
+  await expect(page).toHaveURL(step);
+  await page.goBack();
+
+  await button('New CKA paper').click();
+  await expect(button('Start in a new cluster')).toBeVisible();
+  await page.goBack();
+  await isAt('Exams');
+  await page.goForward();
+  await expect(home).toBeHidden();
+  await page.goBack();
+  await page.goBack();
+  await isAt('Teaching');
+
+  await link('Course').click();
+  await expect(home.getByRole('region', { name: 'Continue where you left off' })).toContainText('Step 2 of');
+  await button('Continue').click();
+  await expect(page).toHaveURL(step);
+
+  // first it has to load, and then it is already open
+  for (let i = 0; i < 2; i++) {
+    await page.goto('/#assignments');
+    await button(/^Hand in .*ReplicaSet/).click();
+    await expect(page.getByLabel('Your name')).toBeFocused();
+    await expect(button('Save submission')).toBeInViewport();
+  }
+});
