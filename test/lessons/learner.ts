@@ -27,6 +27,20 @@ function timeoutOf(command: string, otherwise: number): number {
   return /^kubectl (wait|rollout) /.test(command) ? 300 : otherwise;
 }
 
+/** Clicks, and undoes the scrolling that Playwright needed to reach the element. */
+async function clickInPlace(locator: Locator): Promise<void> {
+  const positions = await locator.evaluateHandle((element) => {
+    const all = [];
+    for (let parent = element.parentElement; parent; parent = parent.parentElement)
+      all.push({ parent, left: parent.scrollLeft, top: parent.scrollTop });
+    return all;
+  });
+  await locator.click();
+  await positions.evaluate((all) => {
+    for (const { parent, left, top } of all) parent.scrollTo(left, top);
+  });
+}
+
 export class Learner {
   readonly page: Page;
   /** The actions taken and their output. */
@@ -147,7 +161,9 @@ export class Learner {
     await this.page.getByRole('button', { name: 'More views' }).click();
     await this.page.getByRole('menuitemradio', { name: /^Cluster/ }).click();
     if (process.startsWith('rack-')) return this.#chooseForRack(process, action);
-    await this.page.getByRole('region', { name: 'Cluster', exact: true }).getByRole('button', { name }).first().click();
+    await clickInPlace(
+      this.page.getByRole('region', { name: 'Cluster', exact: true }).getByRole('button', { name }).first(),
+    );
     const inspector = this.page.getByRole('complementary', { name: 'Inspector' });
     await inspector.getByRole('heading', { name: process === 'leader' ? /^etcd-/ : process }).waitFor();
     const button = inspector.getByRole('button', { name: action, exact: true });

@@ -4,6 +4,7 @@ import type { Action, Command } from '../../src/lessons/format/actions.ts';
 import type { Lesson, Step } from '../../src/lessons/format/format.ts';
 import { solutionOf } from '../../src/lessons/runner/show-me.ts';
 import { keysFor } from '../../src/ui/learn/session/commands.ts';
+import { hasCommands, textOf } from './in-view/targets.ts';
 import { eventually, type Learner } from './learner.ts';
 
 /** As long as "Show me" waits. */
@@ -138,6 +139,29 @@ async function act(
     !(await eventually(page, () => isPassed(learner, step, operation.wait), taskTimeoutSeconds))
   )
     throw new Error(await describeTasks(learner));
+}
+
+/** Solves the current step with "Show me", and fast-forwards through long waits. Returns whether its tasks passed. */
+export async function skimStep(learner: Learner, step: Step): Promise<boolean> {
+  const { page } = learner;
+  await answerQuestions(learner);
+  // The layout may depend on whether the terminal is in use.
+  if (hasCommands(textOf(step))) await learner.type('pwd');
+  if (await isPassed(learner, step)) return true;
+  const showMe = page.getByText('Show me', { exact: true }).and(page.locator('button'));
+  // An earlier step's solution may still be running.
+  if (!(await eventually(page, () => showMe.isVisible(), 10))) return false;
+  await showMe.dispatchEvent('click');
+  for (let poll = 1; poll <= 120; poll++) {
+    await page.waitForTimeout(500);
+    if (await isPassed(learner, step)) return true;
+    if (poll % 4 === 0)
+      await page.evaluate(() => {
+        const { cluster } = window.drydock;
+        if (!cluster?.conductor.state.paused) void cluster?.clock.fastForward(5000);
+      });
+  }
+  return false;
 }
 
 /** Takes the current step. Throws if its tasks do not pass. */

@@ -7,14 +7,19 @@ import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import type { Tally } from '../../scripts/lib/tally.ts';
 import { messageOf } from '../../src/lib/errors.ts';
 import { saveScreenshot } from '../support/screenshot.ts';
+import { InViewCheck, type InViewShares } from './in-view/check.ts';
 import { eventually, Learner } from './learner.ts';
-import { takeStep } from './step.ts';
+import { skimStep, takeStep } from './step.ts';
 
 interface WalkOptions {
   tally: Tally;
   /** The directory for screenshots and logs. */
   out: string;
   byMouse?: boolean;
+  /** Uses "Show me", takes no screenshots, and continues after an unsolved step. */
+  quick?: boolean;
+  /** Enables the in-view check. */
+  shares?: InViewShares;
 }
 
 export async function walkLesson(page: Page, id: string, options: WalkOptions): Promise<void> {
@@ -26,11 +31,17 @@ export async function walkLesson(page: Page, id: string, options: WalkOptions): 
   }
 }
 
-async function walk(page: Page, id: string, { tally, out, byMouse = false }: WalkOptions): Promise<void> {
+async function walk(
+  page: Page,
+  id: string,
+  { tally, out, byMouse = false, quick, shares }: WalkOptions,
+): Promise<void> {
   const { lesson } = await loadFolder(id);
   // An assignment has no solution to type. test/e2e/assignments.spec.ts covers its page.
   if (lesson.assignment) return tally.skip(id, 'not applicable: an assignment');
   const learner = new Learner(page);
+  const inView = shares && new InViewCheck(page, lesson, shares);
+  const unsolved: number[] = [];
   const failures: string[] = [];
   const folder = join(out, byMouse ? 'mouse' : 'kubectl');
   mkdirSync(folder, { recursive: true });
@@ -60,18 +71,24 @@ async function walk(page: Page, id: string, { tally, out, byMouse = false }: Wal
       learner.note(`Objects at the start: ${objects.stdout.trim().split('\n').join(' ')}`);
     }
     try {
-      await takeStep(learner, lesson, at, byMouse);
+      await inView?.check(step, 'opened');
+      if (!quick) await takeStep(learner, lesson, at, byMouse);
+      else if (!(await skimStep(learner, step))) unsolved.push(at + 1);
     } catch (error) {
       learner.note(messageOf(error));
       failures.push(`step ${at + 1}: ${messageOf(error).split('\n')[0]}`);
     }
-    await screenshot(`${at + 1}`);
+    if (!quick) await screenshot(`${at + 1}`);
     learner.note(`--- step ${at + 1}, ${step.title}: ${Math.round((Date.now() - since) / 1000)} s`);
     writeFileSync(join(folder, `${id}.txt`), `${learner.log.join('\n')}\n`);
     if (failures.length > 0) break;
-    if (at < lesson.steps.length - 1) await page.getByRole('button', { name: 'Next', exact: true }).click();
+    await inView?.check(step, 'done');
+    if (at < lesson.steps.length - 1)
+      await page.locator('[data-pane="lesson"]').getByRole('button', { name: 'Next', exact: true }).click();
   }
   await learner.removeCreatedFiles();
+  if (failures.length === 0 && unsolved.length > 0)
+    return tally.skip(id, `measured with unsolved steps: ${unsolved.join(', ')}`);
   if (failures.length === 0 && !(await eventually(page, () => page.getByText(/^Lesson completed/).isVisible(), 10)))
     failures.push('the completion message is missing');
   const seconds = Math.round((Date.now() - started) / 1000);
