@@ -104,7 +104,7 @@ test("stepping shows the autoscaler's pod and its arithmetic", async () => {
     .getByRole('region', { name: 'Pending steps' })
     .getByRole('listitem')
     .filter({ hasText: 'max-scale is 1' });
-  // Steps by ID: a click on Next could release the decision just as it arrives.
+  // Steps by ID: a click on Step could release the decision just as it arrives.
   await expect
     .poll(async () => {
       await page.evaluate(() => {

@@ -64,7 +64,7 @@ test('the text has a full-height column, and panes come forward without losing t
 
   await button(/^Run kubectl get deployment/).click();
   await seeOnScreen(page, /not found[\s\S]*\$$/);
-  expect((await sizeOf('Bottom panel')).height).toBeGreaterThan(280);
+  expect((await sizeOf('Bottom panel')).height).toBeGreaterThan(220);
   await page.keyboard.type('echo still-$topic\r');
   await seeOnScreen(page, /still-layout/);
   await button('greeter.yaml').first().click();

@@ -45,7 +45,7 @@ test('states that Linux is unavailable, and shows the cluster', async () => {
 });
 
 test('applies from the editor', async () => {
-  await page.getByRole('button', { name: 'Open editor' }).tap();
+  await page.getByRole('button', { name: 'Try an example' }).tap();
   await fits('editor');
   await page.getByRole('button', { name: 'File tree' }).tap();
   await page.getByRole('tree').getByTitle('web.yaml').tap();
@@ -67,7 +67,7 @@ test('pauses and steps in the timeline', async () => {
   await fits('stepping');
   expect.soft(await seriousProblems(page)).toEqual([]);
   for (let i = 0; i < 4; i++) {
-    await panel.getByRole('button', { name: 'Next n' }).tap();
+    await page.getByRole('button', { name: 'Step: run the next step' }).tap();
     await expect(panel.getByText(new RegExp(`${i + 1} completed`))).toBeVisible();
     await expect
       .poll(() => page.evaluate(() => window.drydock.cluster?.conductor.state.waiting.length))
@@ -112,7 +112,7 @@ test('terminal, preview and lesson fit', async () => {
   await page.getByRole('tab', { name: 'Preview' }).tap();
   await expect(page.frameLocator('iframe').getByText('How your request is routed')).toBeVisible();
   await fits('preview');
-  await pane(/^Lesson/).tap();
+  await pane(/^Learn/).tap();
   await page.getByRole('button', { name: /^2\. Your first Deployment/ }).tap();
   await expect(page.getByRole('heading', { name: /Declare the desired state/ })).toBeVisible();
   await fits('lesson');

@@ -10,7 +10,8 @@ test.use({ viewport: { width: 390, height: 844 } });
 test('?cluster=racks starts two racks, which can be broken and extended', async ({ page }) => {
   await page.goto('/?cluster=racks');
   await waitFor(page, 'get nodes', (stdout) => stdout.match(/\sReady\s/g)?.length === 3, 180_000);
-  await page.setViewportSize({ width: 1440, height: 900 });
+  await page.setViewportSize({ width: 1366, height: 680 });
+  await expect(page.getByRole('region', { name: 'Router' })).toBeInViewport({ ratio: 1 });
   const rackB = page.getByRole('region', { name: 'Rack rack-b' });
   const choose = async (item: RegExp) => {
     await rackB.getByRole('button', { name: 'Rack rack-b' }).click();

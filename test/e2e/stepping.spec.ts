@@ -76,7 +76,7 @@ test('each paused step shows its actor, observation, plan and reason; stepping l
         .catch(() => '')) ?? '',
     );
     await page
-      .getByRole('button', { name: 'Next n' })
+      .getByRole('button', { name: 'Step: run the next step' })
       .click({ timeout: 2000 })
       .catch(() => {});
   }

@@ -1,11 +1,9 @@
-<!-- The page: top bar, banners, panes and global keyboard shortcuts. -->
+<!-- The page: top bar, banners, panes and dialogs. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { showsOtherSite, siteCourse } from '../../cluster/storage/course.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
-  import { preserveFocus } from '../common/preserve-focus.ts';
-  import { TabEscape } from '../common/tab-escape.svelte.ts';
   import type { LessonCatalog } from '../learn/session/catalog.ts';
   import { LessonSession } from '../learn/session/session.svelte.ts';
   import { provideFeatures } from '../state/features.ts';
@@ -23,11 +21,9 @@
   }
   let { workspace, lessons, restart }: Props = $props();
   // svelte-ignore state_referenced_locally
-  const { connection, dialogs, files, layout, nodeRestart, selection, serviceLoad, stepping, ticker } = provideFeatures(workspace);
+  const { connection, dialogs, files, layout, nodeRestart, serviceLoad, ticker } = provideFeatures(workspace);
   // svelte-ignore state_referenced_locally
   const session = new LessonSession(lessons, workspace);
-
-  const tabEscape = new TabEscape();
 
   // the notice outlives the members' statuses: a failed recovery restarts them
   let sawDamage = $state(false);
@@ -37,31 +33,13 @@
   });
 
   onMount(() => {
-    const disposers = [preserveFocus(), layout.connect(), files.connect(), ...(layout.window ? [] : [session.connect()])];
+    const disposers = [layout.connect(), files.connect(), ...(layout.window ? [] : [session.connect()])];
     return () => {
       for (const dispose of disposers) dispose();
     };
   });
-
-  function onShortcut(event: KeyboardEvent) {
-    if (event.key === 'Escape' && !(event.target as HTMLElement).closest('.xterm, .monaco-editor, textarea, input, dialog')) {
-      if (layout.maximised) layout.maximised = undefined;
-      else selection.select(undefined);
-      return;
-    }
-    const typing = (event.target as HTMLElement).closest('input:not([type="checkbox"]), textarea, select, .monaco-editor, .xterm, [contenteditable]');
-    if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
-    if (event.key === 'p') stepping.togglePause();
-    else if (event.key === 'n' && stepping.steps.length > 0) connection.cluster?.conductor.step();
-    else if (event.key === '`') {
-      event.preventDefault();
-      layout.showBottomPanel('terminal');
-      layout.terminalFocus++;
-    }
-  }
 </script>
 
-<svelte:window onkeydown={onShortcut} onkeydowncapture={tabEscape.hear} onpointerdown={tabEscape.stay} />
 <svelte:document onpointermove={ticker.wake} onpointerdowncapture={ticker.wake} onkeydowncapture={ticker.wake} />
 
 <div class="page" class:narrow={layout.narrow}>
@@ -78,9 +56,8 @@
   {#if serviceLoad.current}{#await import('../inspector/LoadBanner.svelte') then { default: LoadBanner }}{#if serviceLoad.current}<LoadBanner load={serviceLoad.current} />{/if}{/await}{/if}
   {#if !layout.window}<IncomingLinks {session} />{/if}
   <PaneGrid {session} showGuide={!siteCourse && layout.whole && !layout.lessonOpen && !etcdIsDamaged} />
-  {#if tabEscape.from}
-    <p class="page-hint outlined" role="status"><kbd>Tab</kbd> leaves the {tabEscape.from}</p>
-  {:else if nodeRestart.isConfirmed}
+  {#await import('./Shortcuts.svelte') then { default: Shortcuts }}<Shortcuts onlearn={() => session.showOverview()} />{/await}
+  {#if nodeRestart.isConfirmed}
     <p class="page-hint outlined" role="status">A reload restarts the nodes. Pods show ContainerStatusUnknown, then one more restart.</p>
   {/if}
   {#if dialogs.sandboxOpen}
@@ -98,7 +75,7 @@
 </div>
 
 <style>
-  .page-hint {
+  .page :global(.page-hint) {
     position: fixed;
     bottom: 12px;
     left: 50%;
@@ -113,7 +90,7 @@
   }
 
   /* above the pane tabs */
-  .narrow .page-hint {
+  .narrow :global(.page-hint) {
     bottom: 62px;
   }
 
@@ -121,5 +98,10 @@
     display: flex;
     flex-direction: column;
     height: 100dvh;
+  }
+
+  /* One prompt at a time: a banner takes priority over the guide. */
+  .page > :global(.banner ~ main .guide) {
+    display: none;
   }
 </style>

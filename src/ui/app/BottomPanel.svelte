@@ -31,9 +31,9 @@
   }
 </script>
 
-<div class="panel vstack" class:gutter={!hasTabs && !layout.narrow && layout.tab !== 'terminal'}>
+<div class="panel" class:gutter={!hasTabs && !layout.narrow && layout.tab !== 'terminal'}>
   {#if hasTabs}
-    <div class="tabs sized" role="tablist" aria-label="Bottom panel" tabindex="-1" onkeydown={key}>
+    <div class="tabs sized" class:shared={layout.tab === 'terminal'} role="tablist" aria-label="Bottom panel" tabindex="-1" onkeydown={key}>
       {#each shown as tab (tab.id)}
         <button class="text-muted" type="button"
           id="bench-tab-{tab.id}"
@@ -69,12 +69,14 @@
   }
 
   .panel {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / auto minmax(0, 1fr);
     height: 100%;
     min-height: 0;
   }
 
   .tabs {
-    flex: none;
+    grid-area: 1 / 1 / 2 / 3;
     display: flex;
     padding: 0 8px;
     border-bottom: 1px solid var(--line);
@@ -85,7 +87,7 @@
     display: inline-flex;
     align-items: center;
     gap: 6px;
-    height: 34px;
+    height: 32px;
     padding: 0 12px;
     font-weight: 500;
     box-shadow: inset 0 0 transparent;
@@ -112,7 +114,8 @@
   }
 
   [role="tabpanel"] {
-    flex: 1;
+    grid-area: 2 / 1 / 3 / 3;
+    min-width: 0;
     min-height: 0;
     display: flex;
     flex-direction: column;
@@ -122,11 +125,22 @@
     display: none;
   }
 
+  /* The tabs of the terminals share a row with the panel's. */
+  #bench-terminal:not(.hidden) {
+    grid-row-start: 1;
+    display: grid;
+    grid-template: subgrid / subgrid;
+  }
+
+  .tabs.shared {
+    grid-column-end: 2;
+    z-index: 1;
+  }
+
   @media (max-width: 820px) {
     .tabs button {
-      flex: 1;
-      justify-content: center;
-      height: 44px;
+      height: var(--target);
+      padding: 0 6px;
     }
   }
 </style>

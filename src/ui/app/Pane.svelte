@@ -18,6 +18,12 @@
   const hasButton = $derived(!layout.narrow && layout.parts.filter((part) => part !== 'bar').length > 1);
   const name = $derived(id === 'panel' ? layout.tab : id === 'picture' ? 'cluster view' : id);
   const action = $derived(maximised ? 'Restore the layout' : `Maximise the ${name}`);
+
+  /** Resizing the terminal would move or clear the text that the user is selecting, so there only typing counts. */
+  function use(event: MouseEvent | KeyboardEvent) {
+    const types = 'key' in event && (event.key.length === 1 || event.key === 'Enter') && !event.ctrlKey && !event.metaKey;
+    if (types || (event.type === 'click' && !(event.target as Element).closest('.xterm'))) layout.use(id);
+  }
 </script>
 
 <svelte:element
@@ -29,12 +35,14 @@
   inert={!visible}
   style:grid-area={area}
   aria-label={label}
+  onclickcapture={use}
+  onkeydowncapture={use}
 >
   {#if hasButton}
     <button
       type="button"
       class="icon-btn maximise sized"
-      class:on-terminal={name === 'terminal' && (layout.inLesson || !layout.shows('timeline', 'preview'))}
+      class:on-terminal={name === 'terminal'}
       class:maximised
       class:always={layout.allControls}
       aria-label={action}

@@ -11,13 +11,14 @@
   import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import type { PaneId } from '../state/layout.svelte.ts';
+  import { panelHeight } from '../state/panel-height.ts';
   import ViewPane from '../views/ViewPane.svelte';
   import BottomPanel from './BottomPanel.svelte';
   import Pane from './Pane.svelte';
   import PaneNav from './PaneNav.svelte';
 
   let { session, showGuide }: { session: LessonSession; showGuide: boolean } = $props();
-  const { connection, layout, selection } = useFeatures();
+  const { connection, layout, selection, stepping } = useFeatures();
 
   // not needed for the first paint
   const scrubber = import('../rewind/Scrubber.svelte');
@@ -44,9 +45,21 @@
   const lessonScale = $derived(layout.scale * (layout.presenting ? 1.5 : 1));
   const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
   const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
-  /** On a low screen, a replay borrows height from the bottom panel. */
-  const lendsHeight = $derived(connection.past?.frame !== undefined && !selection.current);
-  const lowerHeight = $derived(clamp(layout.panelShare * height, 120, lendsHeight ? Math.max(120, height - 420 * layout.scale) : height - 200));
+  const replaying = $derived(connection.past?.frame !== undefined);
+  let rewindHeight = $state(0);
+  const automaticHeight = $derived.by(() => {
+    const showsEditor = layout.inLesson && layout.upper === 'editor';
+    const inspects = selection.current !== undefined && !(showsEditor && layout.inUse === 'editor');
+    const inUse = inspects || (layout.inUse === 'panel' && !replaying);
+    // the view keeps one size during a replay
+    const viewNeeds = ((!replaying && layout.viewHeight) || 460 * layout.scale) + rewindHeight;
+    return panelHeight(height, {
+      content: inspects && layout.tab !== 'preview' ? 'inspector' : layout.panelWasUsed || inspects ? layout.tab : 'unused',
+      inUse,
+      upperNeeds: showsEditor ? (inUse ? 0 : height) : viewNeeds,
+    });
+  });
+  const lowerHeight = $derived(clamp(layout.panelShare ? layout.panelShare * height : automaticHeight, 120, height - 200));
   const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
 
   function resizeSide(pixels: number) {
@@ -65,6 +78,7 @@
     return hasPanel ? id : 'panel';
   }
 
+  const onlearn = () => session.showOverview();
   const placed = (id: PaneId) => ({ id, area: areaOf(id), visible: isVisible(id) });
   const splitsLower = $derived(!single && hasPanel && selection.current !== undefined);
   const showsScrubber = $derived(layout.narrow ? layout.pane === 'picture' : isVisible('picture') || connection.past !== undefined);
@@ -83,35 +97,39 @@
   bind:clientWidth={width}
   bind:clientHeight={height}
   style:grid-template-columns="{hasSide ? sideWidth : 0}px auto auto minmax(0, 1fr) auto {splitsLower ? inspectorWidth : 0}px"
-  style:grid-template-rows="auto minmax(0, 1fr) auto auto {single || !hasLower ? '0' : hasUpper ? `${lowerHeight}px` : '100%'}"
+  style:grid-template-rows="auto minmax(0, 1fr) auto auto {single || !hasLower ? '0' : hasUpper ? `${lowerHeight}px` : '100%'} auto"
 >
-  {#if layout.inLesson || (layout.narrow && (layout.lessonOpen || layout.pane === 'lesson'))}
+  {#if layout.inLesson || (layout.narrow && layout.lessonOpen)}
     <Pane {...placed('lesson')} label="Lesson">
       {#await showsExam ? import('../learn/exams/ExamPane.svelte') : import('../learn/player/LessonPane.svelte') then { default: Content }}<Content {session} />{/await}
     </Pane>
   {/if}
-  {#if layout.inLesson && hasSide}<div style:grid-area="nav"><PaneNav /></div>{/if}
+  {#if layout.inLesson && hasSide}<div style:grid-area="nav"><PaneNav {onlearn} /></div>{/if}
+  {#if showGuide && layout.narrow}<div style:grid-area="guide" hidden={single !== 'picture' || replaying || stepping.conductor.paused}><FirstSteps oncourse={onlearn} /></div>{/if}
   {#if layout.shows('editor')}
     <!-- narrow windows use a plain text field instead of Monaco -->
-    <Pane {...placed('editor')} label="Editor">{#key layout.narrow}<EditorPane />{/key}</Pane>
+    <div class="editor" style:grid-area={areaOf('editor')} style:display={areaOf('editor') === 'side' && isVisible('editor') ? 'grid' : 'contents'}>
+      {#if showGuide && !layout.narrow}<div hidden={single !== undefined || stepping.conductor.paused}><FirstSteps oncourse={onlearn} /></div>{/if}
+      <Pane {...placed('editor')} label="Editor">{#key layout.narrow}<EditorPane />{/key}</Pane>
+    </div>
   {/if}
   {#if hasSide}
     <div style:grid-area="side-bar">
       <Splitter axis="x" label={layout.inLesson ? 'Lesson width' : 'Editor width'} value={(sideWidth / width) * 100} onmove={resizeSide} ondone={() => layout.save()} />
     </div>
   {/if}
-  {#if showGuide}<div style:grid-area="guide" hidden={!['cluster', 'objects', 'sequence'].includes(layout.view) || (layout.narrow ? layout.pane !== 'picture' : single !== undefined)}><FirstSteps /></div>{/if}
   {#if layout.shows('picture')}
     <Pane {...placed('picture')} label="Cluster"><ViewPane visible={isVisible('picture')} /></Pane>
-    {#if !layout.window && !examMode.on}<div class="rewind" hidden={!showsScrubber}>{#await scrubber then { default: Scrubber }}<Scrubber />{/await}</div>{/if}
+    {#if !layout.window && !examMode.on}<div class="rewind" hidden={!showsScrubber} bind:offsetHeight={rewindHeight}>{#await scrubber then { default: Scrubber }}<Scrubber />{/await}</div>{/if}
   {/if}
-  {#if !single && hasUpper && hasLower && !lendsHeight}
+  {#if !single && hasUpper && hasLower}
     <div style:grid-area="lower-bar">
       <Splitter
         axis="y"
         label="Bottom panel height"
-        value={layout.panelShare * 100}
+        value={(lowerHeight / height) * 100}
         onmove={(pixels) => (layout.panelShare = clamp((lowerHeight - pixels) / height, 0.12, 0.8))}
+        onreset={() => (layout.panelShare = undefined)}
         ondone={() => layout.save()}
       />
     </div>
@@ -131,8 +149,8 @@
   {#if selection.current}
     <Pane {...placed('inspector')} label="Inspector">{#await inspector then { default: Inspector }}<Inspector />{/await}</Pane>
   {/if}
+  {#if layout.narrow}<div class="tabs"><PaneNav {onlearn} /></div>{/if}
 </main>
-{#if layout.narrow}<PaneNav />{/if}
 
 <style>
   main {
@@ -142,10 +160,11 @@
       "side side-bar nav upper upper upper"
       "side side-bar nav rewind rewind rewind"
       "side side-bar nav lower-bar lower-bar lower-bar"
-      "side side-bar nav panel inspector-bar inspector";
+      "side side-bar nav panel inspector-bar inspector"
+      "tabs tabs tabs tabs tabs tabs";
   }
 
-  div:not([hidden], .rewind) {
+  div:not([hidden], .rewind, .editor) {
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
   }
@@ -153,5 +172,21 @@
   .rewind {
     grid-area: rewind;
     background: var(--surface);
+  }
+
+  /* The guide is above the editor, where it takes no height from the cluster view. */
+  .editor {
+    grid-template: "." auto "side" minmax(0, 1fr) / minmax(0, 1fr);
+    min-height: 0;
+  }
+
+  .tabs {
+    grid-area: tabs;
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .tabs {
+      grid-area: nav;
+    }
   }
 </style>

@@ -1,11 +1,14 @@
-<!-- Switches between panes: a bottom bar in a narrow window, and a rail beside the text of a lesson. -->
+<!-- Switches between panes: a bottom bar on a phone, and a rail in a low window or beside the text of a lesson. -->
 <script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { ownPaper } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import type { View } from '../state/layout.svelte.ts';
 
+  let { onlearn }: { onlearn: () => void } = $props();
   const { layout, stepping } = useFeatures();
+  const isLow = new MediaQuery('max-height: 480px');
   const buttons = {
     picture: { label: 'Cluster', icon: 'anchor' },
     editor: { label: 'Editor', icon: 'file' },
@@ -30,17 +33,18 @@
 
   function show(id: View) {
     const opensPreview = layout.narrow && id === 'terminal' && (layout.tab === 'preview' || !layout.shows('terminal'));
-    layout.show(opensPreview ? 'preview' : id);
+    if (id === 'lesson' && !layout.lessonOpen) onlearn();
+    else layout.show(opensPreview ? 'preview' : id);
   }
 </script>
 
 {#if panes.length > 1}
-<nav class={{ rail: !layout.narrow, sized: !layout.narrow }} aria-label="Panes">
+<nav class={{ rail: !layout.narrow || isLow.current, sized: !layout.narrow }} aria-label="Panes">
   {#each panes as pane (pane.id)}
     {#if !layout.narrow && pane.id === 'terminal'}<hr />{/if}
     <button type="button" aria-current={isVisible(pane.id) || undefined} onclick={() => show(pane.id)}>
       <Icon name={pane.icon} size={20} />
-      <span>{pane.label}</span>
+      <span>{pane.id === 'lesson' && !layout.lessonOpen ? 'Learn' : pane.label}</span>
       {#if pane.id === 'timeline' && stepping.conductor.waiting.length > 0}
         <b>{stepping.conductor.waiting.length}<span class="visually-hidden"> waiting</span></b>
       {/if}
@@ -89,7 +93,10 @@
   }
 
   .rail button {
-    padding-inline: 3px;
+    flex: 0 1 54px;
+    align-content: center;
+    min-height: 40px;
+    padding: 0 3px;
     border-radius: var(--r-m);
   }
 

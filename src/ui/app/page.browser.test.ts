@@ -174,7 +174,8 @@ describe('the page', () => {
     workspace.connection.persisted = false;
     cluster.takeOver = async () => void done.push('taken over');
     workspace.adopt(cluster);
-    await expect.element(screen.getByRole('button', { name: '12 min behind: catch up' })).toBeVisible();
+    await screen.getByRole('button', { name: 'Cluster clock' }).click();
+    await expect.element(screen.getByRole('menuitem', { name: 'Catch up 12 min behind' })).toBeEnabled();
 
     await choose('Menu', 'Sandboxes');
     await expect.element(screen.getByText(/Browser storage: .* used/)).toBeVisible();

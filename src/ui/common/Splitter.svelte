@@ -7,9 +7,11 @@
     /** 0..100, for assistive technology. */
     value: number;
     onmove: (pixels: number) => void;
+    /** Restores the automatic size, on a double click or Enter. */
+    onreset?: () => void;
     ondone?: () => void;
   }
-  let { axis, label, value, onmove, ondone }: Props = $props();
+  let { axis, label, value, onmove, onreset, ondone }: Props = $props();
   let dragging = $state(false);
   let last = 0;
 
@@ -24,7 +26,7 @@
   function move(event: PointerEvent) {
     if (!dragging) return;
     const position = at(event);
-    onmove(position - last);
+    if (position !== last) onmove(position - last);
     last = position;
   }
 
@@ -33,7 +35,13 @@
     ondone?.();
   }
 
+  function reset() {
+    onreset?.();
+    ondone?.();
+  }
+
   function key(event: KeyboardEvent) {
+    if (event.key === 'Enter') reset();
     const back = axis === 'x' ? 'ArrowLeft' : 'ArrowUp';
     const on = axis === 'x' ? 'ArrowRight' : 'ArrowDown';
     if (event.key !== back && event.key !== on) return;
@@ -60,6 +68,8 @@
   onpointerup={up}
   onpointercancel={up}
   onkeydown={key}
+  ondblclick={reset}
+  title={onreset && 'Drag to resize. Double-click for the automatic size.'}
 ></div>
 
 <style>

@@ -29,7 +29,7 @@ test('a briefly disabled button regains focus', async () => {
   const { screen, cluster } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   void cluster.roll(cluster.put('deployments', webDeployment(1)));
-  const next = screen.getByRole('button', { name: 'Next n' });
+  const next = screen.getByRole('button', { name: 'Step: run the next step' });
   await expect.element(next).toBeEnabled();
   for (const steps of [1, 2]) {
     await expect.element(next).toBeEnabled();
@@ -43,7 +43,7 @@ test('a briefly disabled button regains focus', async () => {
 test('after a button is removed, the next key goes to the page and types nothing', async () => {
   const { screen } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
-  await enter(screen.getByRole('button', { name: 'Resume', exact: true }));
+  await enter(screen.getByRole('button', { name: 'Run to next step' }));
   await expect.element(screen.getByRole('checkbox', { name: 'Follow' })).toHaveFocus();
   await userEvent.keyboard('p');
   await expect.element(screen.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
@@ -52,10 +52,10 @@ test('after a button is removed, the next key goes to the page and types nothing
 test('in a narrow window the focus goes along from pane to pane', async () => {
   await page.viewport(390, 844);
   const { screen, cluster } = await openReady();
-  await enter(screen.getByRole('button', { name: 'Open editor' }));
+  await enter(screen.getByRole('button', { name: 'Try an example' }));
   await expect.element(screen.getByRole('button', { name: 'File tree' })).toHaveFocus();
   await enter(screen.getByRole('button', { name: 'Cluster', exact: true }));
-  const server = screen.getByRole('button', { name: /^kube-apiserver-1/ });
+  const server = screen.getByRole('button', { name: /^apiserver-1/ });
   await enter(server);
   await expect.element(screen.getByRole('tab', { name: 'Summary' })).toHaveFocus();
   await enter(screen.getByRole('button', { name: 'Close the inspector' }));

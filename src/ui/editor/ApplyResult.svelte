@@ -165,7 +165,7 @@
     .fix {
       display: inline-flex;
       align-items: center;
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

@@ -392,16 +392,21 @@
     font-weight: 500;
   }
 
+  @media (max-width: 820px) and (pointer: coarse) {
+    textarea {
+      font-size: 16px;
+      line-height: 23px;
+    }
+  }
+
   @media (max-width: 820px) {
     textarea {
       padding: 10px 14px;
-      font-size: 16px;
-      line-height: 23px;
     }
 
     footer .btn {
       flex: 1;
-      height: 44px;
+      height: calc(var(--target) + 4px);
     }
 
     kbd {

@@ -6,6 +6,7 @@
   import { viewPod } from '../state/kube.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
 
+  let { oncourse }: { oncourse: () => void } = $props();
   const { connection, files, layout, lists } = useFeatures();
   let away = $state(readStored('guide-away', false));
   let looked = $state(false);
@@ -20,7 +21,9 @@
   const applied = $derived(web !== undefined);
   const running = $derived(applied && ready >= wanted && wanted > 0);
   const step = $derived(!applied ? 0 : !running ? 1 : !looked ? 2 : 3);
-  const done = $derived(step === 3);
+  const example = 'web.yaml';
+  const showsExample = $derived(!layout.narrow && files.openName === example);
+  const replaying = $derived(connection.past?.frame !== undefined);
 
   const progress = $derived.by(() => {
     if (!lists.serving) return 'The control plane is starting…';
@@ -47,125 +50,72 @@
   }
 
   function toEditor() {
-    layout.pane = 'editor';
-    files.show('web.yaml');
+    layout.show('editor');
+    files.show(example);
   }
 </script>
 
 {#if !away}
-  <section class="guide sized hstack" aria-label="First steps">
-    <ol>
-      {#each ['Apply', 'Watch it start', 'Preview'] as name, i (name)}
-        <li class="hstack" class:done={step > i} class:now={step === i} aria-current={step === i ? 'step' : undefined}>
-          <i>{#if step > i}<Icon name="check" size={12} />{:else}{i + 1}{/if}</i>
-          <span>{name}</span>
-        </li>
-      {/each}
-    </ol>
+  <section class="guide sized" aria-label="First steps">
     <p aria-live="polite">
       {#if step === 0}
-        {#if !lists.serving}A whole Kubernetes cluster is starting in this tab.{:else if layout.narrow}The editor has a web server Deployment and a Service.{:else}The manifest on the left defines a web server Deployment and a Service. Press <strong>Apply</strong> below it.{/if}
+        <strong>New to Kubernetes?</strong> Take the hands-on course{#if showsExample}, or press <strong>Apply</strong> below to run this example{/if}.
       {:else if step === 1}
         {progress}
       {:else if step === 2}
-        {readiness} {connection.past?.frame ? 'The replay shows how they got there.' : 'Open the page they serve.'}
+        {readiness} {replaying ? 'The replay shows how they got there.' : 'Open the page they serve.'}
       {:else}
-        It works. Next: click a pod and open <strong>Why?</strong>, kill the etcd leader, or start a lesson.
+        It works. Press <strong>Replay</strong> to see how, or select a pod and open <strong>Why?</strong>
       {/if}
     </p>
-    {#if step === 0 && layout.narrow}
-      <button type="button" class="btn primary" onclick={toEditor}>Open editor</button>
-    {:else if step === 2}
-      <button type="button" class="btn primary" onclick={look}>Open the page</button>
-    {:else if done}
-      <button type="button" class="btn" onclick={close}>Done</button>
-    {/if}
-    {#if !done}<button type="button" class="icon-btn" aria-label="Dismiss this guide" title="Dismiss" onclick={close}><Icon name="close" size={14} /></button>{/if}
+    <div class="wrap-row">
+      {#if step === 2}
+        <button type="button" class="btn" class:primary={!replaying} onclick={look}>Open the page</button>
+      {:else}
+        <button type="button" class="btn" onclick={oncourse}><Icon name="book" size={14} />Open the course</button>
+      {/if}
+      {#if step === 0 && !showsExample && files.get(example)}<button type="button" class="btn" onclick={toEditor}>Try an example</button>{/if}
+    </div>
+    <button type="button" class="icon-btn" aria-label="Dismiss this guide" title="Dismiss" onclick={close}><Icon name="close" size={14} /></button>
   </section>
 {/if}
 
 <style>
   .guide {
-    flex: none;
-    gap: 18px;
-    min-height: 44px;
-    padding: 6px 10px 6px 16px;
-    background: var(--surface);
+    display: grid;
+    grid-template-columns: 1fr auto;
+    gap: 6px;
+    padding: 8px 6px 10px 14px;
+    background: var(--accent-soft);
     border-bottom: 1px solid var(--line);
     font-size: var(--t-s);
   }
 
-  ol {
-    display: flex;
-    gap: 16px;
-  }
-
-  li {
-    gap: 6px;
-    color: var(--ink-3);
-    white-space: nowrap;
-  }
-
-  i {
-    display: grid;
-    place-items: center;
-    width: 18px;
-    height: 18px;
-    border: 1px solid var(--line-2);
-    border-radius: 50%;
-    font-style: normal;
-    font-size: 10.5px;
-    font-weight: 600;
-  }
-
-  .now {
-    color: var(--ink);
-    font-weight: 600;
-  }
-
-  .now i {
-    border-color: var(--accent);
-    background: var(--accent);
-    color: var(--accent-ink);
-  }
-
-  .done i {
-    border-color: var(--ready);
-    background: var(--ready-soft);
-    color: var(--ready);
-  }
-
+  /* The editor below must not move when the text changes. */
   p {
-    flex: 1;
-    min-width: 0;
-    padding-left: 18px;
-    border-left: 1px solid var(--line);
-    color: var(--ink-2);
+    min-height: 2lh;
+    align-content: center;
   }
 
-  @media (max-width: 820px) {
+  div {
+    grid-column: 1 / -1;
+    gap: 6px;
+  }
+
+  .icon-btn {
+    grid-area: 1 / -2;
+  }
+
+  @media (480px < width <= 820px) {
     .guide {
-      flex-wrap: wrap;
-      gap: 8px 12px;
-      padding: 10px 12px;
-      position: relative;
+      grid-template-columns: 1fr auto auto;
+      align-items: center;
+      padding-block: 1px;
+      line-height: 1.2;
     }
 
-    ol {
-      flex-basis: 100%;
-    }
-
-    p {
-      flex-basis: 100%;
-      padding: 0;
-      border: 0;
-      font-size: var(--t-m);
-    }
-
-    .icon-btn {
-      position: absolute;
-      top: 2px;
-      right: 2px;
+    div {
+      grid-column: auto;
     }
   }
 </style>

@@ -22,7 +22,13 @@
     ['Ctrl Enter', 'apply the open file'],
     ['p', 'pause or resume the cluster'],
     ['n', 'run the next step while paused'],
-    ['`', 'focus the terminal (Shift Tab leaves it)'],
+    ['F6', 'go to the next pane; from the terminal, back to your place in the lesson'],
+    ['Shift F6', 'go to the previous pane'],
+    ['l', 'go to the lesson, or open the course'],
+    ['c', 'go to the cluster view'],
+    ['e', 'go to the editor'],
+    ['t', 'go to the timeline'],
+    ['`', 'go to the terminal (Shift Tab leaves it)'],
     ['F2', 'rename the open file'],
     ['Esc', 'restore a maximised pane, or close the inspector'],
     ['Esc Tab', 'leave the editor or the terminal'],
@@ -48,7 +54,7 @@
   </p>
   <h3>Keyboard shortcuts</h3>
   <dl>
-    {#each keys.filter(([key]) => !layout.window || (key !== 'p' && key !== 'n')) as [key, what] (key)}
+    {#each keys.filter(([key]) => !layout.window || !['p', 'n', 'l', 't'].includes(key)) as [key, what] (key)}
       <dt>{#each key.split(' ') as each (each)}<kbd>{each}</kbd>{' '}{/each}</dt>
       <dd>{what}</dd>
     {/each}

@@ -60,7 +60,7 @@
 
   @media (max-width: 820px) {
     button {
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

@@ -145,7 +145,7 @@
     }
 
     .tabs button {
-      height: 44px;
+      height: calc(var(--target) + 4px);
       padding: 0 12px;
     }
   }

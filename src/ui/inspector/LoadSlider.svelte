@@ -54,7 +54,7 @@
 
   @media (max-width: 820px) {
     input {
-      height: 40px;
+      height: var(--target);
     }
   }
 </style>

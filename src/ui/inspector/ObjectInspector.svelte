@@ -267,7 +267,7 @@
 
   @media (max-width: 820px) {
     .scale .btn {
-      width: 40px;
+      width: var(--target);
     }
   }
 </style>

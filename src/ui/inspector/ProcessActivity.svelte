@@ -83,7 +83,7 @@
   @media (max-width: 820px) {
     button,
     summary {
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

@@ -109,7 +109,7 @@
 
   @media (max-width: 820px) {
     summary {
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

@@ -33,7 +33,7 @@
   @media (max-width: 820px) {
     button {
       min-width: 48px;
-      min-height: 40px;
+      min-height: var(--target);
       margin-block: -10px;
     }
   }

@@ -153,7 +153,7 @@
     }
 
     input {
-      height: 40px;
+      height: var(--target);
     }
 
     .panel {

@@ -244,7 +244,7 @@
     }
 
     summary {
-      min-height: 40px;
+      min-height: var(--target);
       padding: 10px 0;
     }
   }

@@ -123,8 +123,19 @@
     }
 
     .controls > * {
-      height: 40px;
-      min-width: 40px;
+      height: var(--target);
+      min-width: var(--target);
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    section {
+      flex-wrap: nowrap;
+    }
+
+    .text {
+      min-height: 3lh;
+      font-size: var(--t-s);
     }
   }
 </style>

@@ -5,8 +5,8 @@
   import { useFeatures } from '../state/features.ts';
   import Bookmarks from './Bookmarks.svelte';
   import Changes from './Changes.svelte';
+  import FirstReplay from './FirstReplay.svelte';
   import ReplayCard from './ReplayCard.svelte';
-  import ReplayPrompt from './ReplayPrompt.svelte';
   import { Replay } from './replay.svelte.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import Track from './Track.svelte';
@@ -20,6 +20,7 @@
   const past = $derived(connection.past);
   const replaying = $derived(replay.scenes.length > 0);
 
+  let firstReplay: FirstReplay | undefined = $state();
   let again: HTMLElement | undefined = $state();
   let wasAway = false;
 
@@ -39,6 +40,7 @@
   );
 </script>
 
+<FirstReplay bind:this={firstReplay} {replay} />
 {#if replaying}<ReplayCard {replay} error={rewind.errorMessage} />{/if}
 <section class="scrubber sized" hidden={replaying || !(layout.allControls || hasHistory())} class:past={past !== undefined} aria-label="Rewind">
   {#if comparing && !replaying}<Changes close={() => (comparing = false)} />{/if}
@@ -48,22 +50,20 @@
     <div class="line"><Track /></div>
     <button type="button" class="icon-btn" disabled={!past} aria-label="Next change" title="Next change (→)" onclick={() => rewind.step(1)}><Icon name="chevron" /></button>
   </div>
-  <ReplayPrompt {replay}>
-    <p role="status">
-      {#if rewind.errorMessage}
-        <span class="trouble">{rewind.errorMessage}</span>
-      {:else if past}
-        Viewing <strong>{clockTime(past.time)}</strong><span class="more">; the live cluster is unaffected</span>.
-      {:else}
-        <strong>Live</strong>
-      {/if}
-    </p>
-  </ReplayPrompt>
+  <p role="status">
+    {#if rewind.errorMessage}
+      <span class="trouble">{rewind.errorMessage}</span>
+    {:else if past}
+      Viewing <strong>{clockTime(past.time)}</strong><span class="more">; the live cluster is unaffected</span>.
+    {:else}
+      <strong>Live</strong>
+    {/if}
+  </p>
   <div class="tools">
     {#if past && !replaying && connection.cluster?.storage}
       <button type="button" class="btn" disabled={rewind.opening} title="Create a sandbox from the objects at this time. The current one is kept" onclick={() => rewind.open()}><Icon name="anchor" size={14} />Fork from here</button>
     {:else}
-      <button type="button" class="btn" title="Replay the last minute of activity at reading speed" bind:this={again} onclick={() => replay.start()}><Icon name="reload" size={14} />Replay</button>
+      <button type="button" class="btn" title="Replay the last minute of activity at reading speed" bind:this={again} onclick={() => firstReplay?.start()}><Icon name="reload" size={14} />Replay</button>
     {/if}
     <button type="button" class="btn" aria-expanded={comparing} title="Objects created, changed and deleted between two points in time" onclick={() => (comparing = !comparing)}><Icon name="branch" size={14} />Changes</button>
     <Bookmarks />
@@ -80,7 +80,7 @@
     display: flex;
     align-items: center;
     gap: 12px;
-    height: 40px;
+    height: 34px;
     padding: 0 14px;
     border-top: 1px solid var(--line);
     background: var(--surface);
@@ -139,11 +139,6 @@
     gap: 6px;
   }
 
-  /* The offer already has a replay button, and the track needs the space. */
-  :global(section) + .tools > .btn:first-child {
-    display: none;
-  }
-
   @media (min-width: 821px) and (max-width: 1600px) {
     .more {
       display: none;
@@ -179,13 +174,8 @@
     }
 
     .scrubber :global(:is(.btn, .icon-btn)) {
-      height: 40px;
-      min-width: 40px;
-    }
-
-    /* Hidden until the offer is answered. */
-    :global(section) + .tools {
-      display: none;
+      height: var(--target);
+      min-width: var(--target);
     }
 
     .tools {
@@ -198,6 +188,20 @@
 
     .tools :global(.btn svg) {
       display: none;
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .scrubber {
+      padding: 1px 6px;
+    }
+
+    .way {
+      flex: 0 0 45%;
+    }
+
+    p {
+      flex-basis: 30px;
     }
   }
 </style>

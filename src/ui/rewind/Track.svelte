@@ -171,7 +171,7 @@
     background: var(--accent);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .track {
       height: 40px;
     }

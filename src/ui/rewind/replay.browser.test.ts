@@ -5,6 +5,7 @@ import { page } from 'vitest/browser';
 import type { Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../testing/real-cluster.ts';
+import { rewindOf } from './rewind.svelte.ts';
 
 let real: RealPage;
 beforeAll(async () => {
@@ -81,7 +82,9 @@ test('each frame draws its revision, and its caption names everything that chang
   // The trace arrives in batches, later than the watch that kubectl uses.
   const latest = await real.shell('kubectl get deployment web -o jsonpath={.metadata.resourceVersion}');
   await expect.poll(() => real.cluster.trace.commitOf(latest), slowly).toBeDefined();
-  await button('Replay step by step').click(slowly);
+  await expect.element(page.getByText('2 of 2 pods are ready'), slowly).toBeVisible();
+  await expect.poll(() => rewindOf(real.workspace).marks.some(({ kind }) => kind === 'you'), slowly).toBe(true);
+  await button('Replay').click(slowly);
   await button('Pause replay').click();
   while (!button('Step back').element().matches(':disabled')) await button('Step back').click();
 

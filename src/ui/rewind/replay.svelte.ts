@@ -32,8 +32,8 @@ export class Replay {
   at = $state(0);
   playing = $state(false);
   speed = $state(readStored('replay-speed', 1));
-  /** The user's first action is offered once. */
-  offered = $state(readStored('replay-known', false));
+  /** The user has seen a replay, so none starts automatically. */
+  known = $state(readStored('replay-known', false));
   /** Started automatically: takes no focus, and closes when done or when the user does something else. */
   automatic = $state(false);
   readonly #page: Dependencies;
@@ -69,7 +69,8 @@ export class Replay {
   start(from?: number, automatic = false): void {
     const log = this.#page.connection.cluster?.trace;
     if (!log) return;
-    this.decline();
+    this.known = true;
+    writeStored('replay-known', true);
     this.automatic = automatic;
     const until = this.#page.connection.past?.time ?? Number.POSITIVE_INFINITY;
     const all = scenesOf(
@@ -158,12 +159,5 @@ export class Replay {
     if (this.#viewBefore && layout.view === 'objects') layout.view = this.#viewBefore;
     this.#viewBefore = undefined;
     this.#rewind.now();
-  }
-
-  /** Stops offering the replay. */
-  decline(): void {
-    if (this.offered) return;
-    this.offered = true;
-    writeStored('replay-known', true);
   }
 }

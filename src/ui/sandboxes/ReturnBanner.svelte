@@ -10,8 +10,8 @@
 
   let { inBar }: { inBar: boolean } = $props();
   const { files, layout } = useFeatures();
-  const isWide = new MediaQuery('min-width: 1280px');
-  const fitsInBar = $derived(isWide.current && layout.shows('bar') && layout.size !== 'projector');
+  const prefersBar = new MediaQuery('(min-width: 1280px), (640px <= width <= 820px)');
+  const fitsInBar = $derived(prefersBar.current && layout.shows('bar') && layout.size !== 'projector');
   const current = $derived(sandboxes.all[0]);
 
   // Rejects only if the user chooses to stay.

@@ -30,7 +30,8 @@ export interface PreviewTarget {
 
 interface Stored {
   left: number;
-  bench: number;
+  bench: number | undefined;
+  lessonBench: number | undefined;
   lessonWidth: number;
   inspector: number;
   tab: BottomPanelTab;
@@ -42,7 +43,8 @@ interface Stored {
 
 const initial: Stored = {
   left: 0.3,
-  bench: 0.4,
+  bench: undefined,
+  lessonBench: undefined,
   lessonWidth: 400,
   inspector: 420,
   tab: 'terminal',
@@ -52,23 +54,17 @@ const initial: Stored = {
   allControls: false,
 };
 
-/** The bottom panel's share of the height in a lesson, by the view that was last brought forward. */
-const lessonPanelShares = {
-  editor: 0.26,
-  picture: 0.37,
-  terminal: 0.46,
-  inspector: 0.46,
-  preview: 0.56,
-  timeline: 0.48,
-};
+/** Earlier releases stored this `bench` even if the user had not chosen a height. */
+const formerDefaultBench = 0.4;
 
 const isTab = (view: View): view is BottomPanelTab => view === 'terminal' || view === 'timeline' || view === 'preview';
 
 export class Layout {
   /** The editor's share of the width, outside lessons. */
   left = $state(initial.left);
-  /** The bottom panel's share of the height, outside lessons. */
+  /** `panelShare` outside and inside lessons. */
   bench = $state(initial.bench);
+  lessonBench = $state(initial.lessonBench);
   /** Width of the lesson column in pixels, before scaling. */
   lessonWidth = $state(initial.lessonWidth);
   inspector = $state(initial.inspector);
@@ -90,9 +86,11 @@ export class Layout {
   maximised = $state<PaneId | undefined>();
   /** Presenter mode widens the lesson column. */
   presenting = $state(false);
-  #front = $state<keyof typeof lessonPanelShares>('picture');
-  /** A height set with the splitter overrides `lessonPanelShares` until the lesson is closed. */
-  #draggedShare = $state<number | undefined>();
+  /** The pane that was last used or brought forward. It has priority when the height does not suffice. */
+  inUse = $state<Exclude<PaneId, 'lesson'>>('picture');
+  panelWasUsed = $state(false);
+  /** Pixels that the cluster pane needs for its content, or 0 if its view does not report that. */
+  viewHeight = $state(0);
   previewTarget = $state.raw<PreviewTarget | undefined>();
   /** The view in the cluster pane. */
   view = $state<ViewId>('cluster');
@@ -115,6 +113,7 @@ export class Layout {
 
   constructor(query = location.search) {
     Object.assign(this, { ...initial, ...readStored<Partial<Stored>>('layout', {}) });
+    if (this.bench === formerDefaultBench) this.bench = undefined;
     this.window = !isFigure && new URLSearchParams(query).has('window');
     this.parts = partsIn(query).filter((part) => !this.window || part !== 'timeline');
     this.view = viewIn(query);
@@ -134,6 +133,8 @@ export class Layout {
   connect(): () => void {
     const query = matchMedia('(max-width: 820px)');
     const read = () => {
+      // the panel's tab may have changed while the window was wide
+      if (isTab(this.pane)) this.pane = this.tab === 'timeline' ? 'timeline' : 'terminal';
       this.narrow = query.matches;
       this.#readScale();
     };
@@ -148,10 +149,11 @@ export class Layout {
 
   save(): void {
     if (!this.whole) return;
-    const { left, bench, lessonWidth, inspector, tab, theme, size, lessonOpen, allControls } = this;
+    const { left, bench, lessonBench, lessonWidth, inspector, tab, theme, size, lessonOpen, allControls } = this;
     writeStored('layout', {
       left,
       bench,
+      lessonBench,
       lessonWidth,
       inspector,
       tab,
@@ -167,13 +169,19 @@ export class Layout {
     return this.lessonOpen && !this.narrow && this.shows('editor');
   }
 
-  get panelShare(): number {
-    return this.inLesson ? (this.#draggedShare ?? lessonPanelShares[this.#front]) : this.bench;
+  /** The bottom panel's share of the height, if the user has chosen one. */
+  get panelShare(): number | undefined {
+    return this.inLesson ? this.lessonBench : this.bench;
   }
 
-  set panelShare(share: number) {
-    if (this.inLesson) this.#draggedShare = share;
+  set panelShare(share: number | undefined) {
+    if (this.inLesson) this.lessonBench = share;
     else this.bench = share;
+  }
+
+  use(pane: PaneId): void {
+    if (pane !== 'lesson') this.inUse = pane;
+    if (pane === 'panel') this.panelWasUsed = true;
   }
 
   /** Brings a view forward, restoring the layout if another pane is maximised. */
@@ -210,7 +218,7 @@ export class Layout {
   }
 
   #raise(view: Exclude<View, 'lesson'>): void {
-    this.#front = view;
+    this.use(isTab(view) ? 'panel' : view);
     if (isTab(view)) this.tab = view;
     else if (view !== 'inspector') this.upper = view;
   }
@@ -218,8 +226,8 @@ export class Layout {
   /** Frees the space of a pane that was closed. */
   closed(pane: 'lesson' | 'inspector'): void {
     if (pane === 'lesson' || this.maximised === pane) this.maximised = undefined;
-    if (pane === 'lesson') this.#draggedShare = undefined;
-    if (this.#front === pane) this.#front = this.upper;
+    if (this.pane === pane) this.pane = 'picture';
+    if (this.inUse === pane) this.inUse = this.upper;
   }
 
   setTheme(theme: Theme): void {

@@ -75,7 +75,9 @@
 <style>
   .terminal {
     position: relative;
-    padding: 8px 0 4px 12px;
+    grid-column: 1 / -1;
+    min-width: 0;
+    padding: 4px 0 4px 12px;
     background: var(--term-bg);
   }
 

@@ -3,6 +3,7 @@
   import { untrack } from 'svelte';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
+  import { ownPaper } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import type { TerminalRequest } from '../state/terminal-requests.svelte.ts';
   import type { Screen } from './command.ts';
@@ -155,7 +156,7 @@
   <Menu
     label="New terminal"
     class="icon-btn"
-    align="left"
+    align={layout.narrow ? 'right' : 'left'}
     items={[
       { label: 'kubectl', note: 'A new shell session', action: () => add(kubectlTab()) },
       ...connection.processesNow
@@ -173,6 +174,7 @@
   >
     <Icon name="plus" size={14} />
   </Menu>
+  {#if layout.lessonOpen}<p class="truncate"><kbd>F6</kbd> back to the {ownPaper ? 'exam' : 'lesson'}</p>{/if}
 </div>
 {#each tabs as tab (tab.id)}
   <TerminalView label="Terminal {tab.title}" active={shown === tab.id} scale={layout.scale} summon={shown === tab.id ? focus : 0} open={tab.open} />
@@ -180,9 +182,10 @@
 
 <style>
   .bar {
+    grid-column: 2;
     flex: none;
     gap: 4px;
-    padding: 4px 8px 0;
+    padding: 2px 36px 0 8px;
     background: var(--term-bg);
     color: #a3b7c9;
   }
@@ -225,11 +228,40 @@
     outline-color: #8cc7f6;
   }
 
+  p {
+    flex: 1;
+    font-size: var(--t-xs);
+    text-align: right;
+  }
+
+  kbd {
+    background: none;
+    color: inherit;
+  }
+
+  :global(:not(:focus-within)) > .bar p {
+    visibility: hidden;
+  }
+
+  @media (pointer: coarse), (max-width: 560px) {
+    p {
+      display: none;
+    }
+  }
+
   @media (max-width: 820px) {
+    .bar {
+      padding: 0 4px;
+    }
+
+    .tabs {
+      margin-right: auto;
+    }
+
     .tab button,
     .bar :global(.icon-btn) {
-      height: 40px;
-      min-width: 40px;
+      height: var(--target);
+      min-width: var(--target);
     }
   }
 </style>

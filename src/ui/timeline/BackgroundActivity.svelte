@@ -45,7 +45,7 @@
     }
 
     summary {
-      min-height: 40px;
+      min-height: var(--target);
       padding: 12px 0;
     }
   }

@@ -144,12 +144,12 @@
 
     .field,
     form .btn {
-      height: 40px;
+      height: var(--target);
     }
 
     li .icon-btn {
-      width: 40px;
-      height: 40px;
+      width: var(--target);
+      height: var(--target);
     }
   }
 </style>

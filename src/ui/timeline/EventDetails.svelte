@@ -39,7 +39,7 @@
 
   @media (max-width: 820px) {
     summary {
-      min-height: 40px;
+      min-height: var(--target);
       padding: 10px 0;
     }
   }

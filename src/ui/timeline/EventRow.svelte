@@ -262,7 +262,7 @@
     .line {
       grid-template-columns: 54px 8px 1fr;
       gap: 8px;
-      min-height: 44px;
+      min-height: calc(var(--target) + 4px);
       padding: 8px 12px;
     }
 
@@ -271,7 +271,7 @@
     }
 
     li button {
-      min-height: 40px;
+      min-height: var(--target);
     }
 
     .chain::before {

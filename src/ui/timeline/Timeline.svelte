@@ -212,8 +212,8 @@
     display: flex;
   }
 
-  /* Beside the inspector, either the pending steps or a chain fits, not both. */
-  @media (min-width: 821px) {
+  /* Beside the inspector or in a low window, either the pending steps or a chain fits, not both. */
+  @media (min-width: 821px), (max-height: 480px) {
     @container (max-width: 720px) {
       .paused > .log,
       .query > :global(section) {
@@ -311,7 +311,7 @@
     max-width: 46ch;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .timeline {
       flex-direction: column;
     }

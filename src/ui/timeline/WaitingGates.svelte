@@ -13,7 +13,7 @@
   import EventDetails from './EventDetails.svelte';
   import Predict from './Predict.svelte';
 
-  const { breakpoints, connection, lists, namespaceFilter, stepping, timeline } = useFeatures();
+  const { breakpoints, connection, layout, lists, namespaceFilter, stepping, timeline } = useFeatures();
   const waiting = $derived(stepping.conductor.waiting);
   let predicting = $state(readStored('predict', false));
   /** The next step is hidden until the user has made a prediction. */
@@ -52,15 +52,14 @@
         {#if waiting.length === 0}
           No steps are pending.
         {:else}
-          {waiting.length === 1 ? '1 step pending' : `${waiting.length} steps pending`}{stepping.conductor.steps ? `, ${stepping.conductor.steps} completed` : ''}
+          {waiting.length} pending{stepping.conductor.steps ? `, ${stepping.conductor.steps} completed` : ''}
         {/if}
       </p>
     </div>
-    <button type="button" class="btn primary" disabled={waiting.length === 0 || hidden || connection.readOnly} onclick={() => connection.cluster?.conductor.step()}>
-      <Icon name="step" size={14} />Next <kbd>n</kbd>
-    </button>
-    <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.conductor.resume()}><Icon name="play" size={14} />Resume</button>
-    <div class="ways fill-width">
+    {#if !layout.shows('bar')}
+      <button type="button" class="btn" disabled={connection.readOnly} onclick={() => connection.cluster?.conductor.resume()}><Icon name="play" size={14} />Resume</button>
+    {/if}
+    <div class="ways">
       <label class="every" title="Predict which component acts next before it is shown">
         <input type="checkbox" bind:checked={predicting} onchange={() => writeStored('predict', predicting)} />Predict first
       </label>
@@ -85,7 +84,7 @@
           <span class="gate">{gate.event.gate}</span>
           <span class="will">{withDisplayNames(narrate(gate.event))}</span>
         </button>
-        <button type="button" class="btn" aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => connection.cluster?.conductor.step(gate.id)}>
+        <button type="button" class="btn" class:primary={i === 0} aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => connection.cluster?.conductor.step(gate.id)}>
           Step
         </button>
         {#if current === gate.id}
@@ -127,7 +126,7 @@
   header {
     flex-wrap: wrap;
     gap: 6px 8px;
-    padding: 8px 12px;
+    padding: 3px 12px;
     border-bottom: 1px solid var(--line);
     background: var(--surface);
     position: sticky;
@@ -136,9 +135,8 @@
   }
 
   header .ways {
-    flex: 1 0 100%;
     display: flex;
-    gap: 14px;
+    gap: 6px;
   }
 
   h3 {
@@ -152,13 +150,6 @@
     font-size: var(--t-xs);
     color: var(--ink-2);
     white-space: nowrap;
-  }
-
-  kbd {
-    background: none;
-    color: inherit;
-    border-color: currentColor;
-    opacity: 0.8;
   }
 
   .due {
@@ -176,7 +167,7 @@
   li {
     display: grid;
     grid-template-columns: 1fr auto;
-    align-items: center;
+    align-items: start;
     gap: 4px 8px;
     padding: 6px 8px;
     border-radius: var(--r-m);
@@ -251,7 +242,7 @@
 
   @media (max-width: 820px) {
     .what {
-      min-height: 40px;
+      min-height: var(--target);
       align-content: center;
     }
 
@@ -261,6 +252,13 @@
       max-height: 55%;
       border: 0;
       border-bottom: 1px solid var(--line);
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    section {
+      flex: 1;
+      max-height: none;
     }
   }
 </style>

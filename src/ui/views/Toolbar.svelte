@@ -86,8 +86,8 @@
     flex-wrap: wrap;
     justify-content: flex-end;
     gap: 4px 8px;
-    min-height: 38px;
-    padding: 3px 16px 3px 8px;
+    min-height: 36px;
+    padding: 2px 16px 2px 8px;
   }
 
   .tools :global([role="menu"]) {
@@ -207,12 +207,25 @@
     .search input,
     .tools :global(.btn),
     select {
-      min-width: 40px;
-      height: 40px;
+      min-width: var(--target);
+      height: var(--target);
     }
 
     select {
-      max-width: 27vw;
+      max-width: 30vw;
+      padding: 0 2px;
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .tools {
+      min-height: 0;
+      padding-block: 2px;
+    }
+
+    .search {
+      order: 0;
+      flex-basis: 90px;
     }
   }
 </style>

@@ -62,7 +62,7 @@
 
   @media (max-width: 820px) {
     fieldset :global(.view) {
-      height: 40px;
+      height: var(--target);
     }
   }
 </style>

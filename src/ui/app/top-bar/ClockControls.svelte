@@ -1,5 +1,5 @@
 <!--
-  Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` and `wide` styles.
+  Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` style.
 -->
 <script lang="ts">
   import { manualUrl } from '../../../lib/manual.ts';
@@ -22,38 +22,37 @@
   const canJump = $derived(connection.cluster !== undefined && !clock.forwarding && !stepping.conductor.paused && !connection.readOnly);
   /** Lessons and faults involve waiting for timeouts. */
   const needsJumps = latch(() => layout.lessonOpen || faults.faulty.length + faults.networkAndProcessFaults > 0);
-  const slowed = $derived(clock.slowdown > 1 ? `Slowed ${clock.slowdown.toFixed(1)}×` : '');
+  const slowed = $derived(clock.slowdown > 1 && !stepping.conductor.paused ? `Slowed ${clock.slowdown.toFixed(1)}×` : '');
   const slowedReason = 'This computer is busy, so cluster time runs slower to prevent timeouts. It recovers by itself.';
   const slowedUrl = manualUrl('time.md#a-busy-computer');
   const time = $derived(clock.timeNow ? new Date(clock.timeNow).toISOString().slice(11, 19) : '--:--:--');
 </script>
 
 {#if !layout.window}
-  <div class="clock hstack">
+  <div class="clock hstack" class:paused={stepping.conductor.paused}>
     <!-- These appear on the left, so that Pause and Resume stay under the pointer. -->
     {#if slowed}<a class="control slowed" href={slowedUrl} target="_blank" rel="noopener" title={slowedReason}>{slowed}</a>{/if}
     {#if stepping.conductor.paused || layout.allControls}
       <button type="button"
-        class="control"
+        class="control step"
         disabled={stepping.steps.length === 0}
-        aria-label={`Step${stepping.steps.length > 0 ? ` · ${stepping.steps.length}` : ''}: run the next step`}
-        title="Step (n)"
+        aria-label="Step: run the next step"
+        title={stepping.steps.length > 0 ? 'Run the next step (n)' : stepping.predicting ? 'Make your prediction first' : 'No step is pending'}
         onclick={() => connection.cluster?.conductor.step()}
       >
         <Icon name="step" />
-        <span class="wide">Step{stepping.steps.length > 0 ? ` · ${stepping.steps.length}` : ''}</span>
+        Step
       </button>
     {/if}
     <button type="button"
       class="control"
-      class:on={stepping.conductor.paused}
       disabled={!connection.cluster || connection.readOnly}
       aria-label={stepping.conductor.paused ? 'Resume the cluster' : 'Pause the cluster'}
       title="{stepping.conductor.paused ? 'Resume' : 'Pause'} (p)"
       onclick={() => stepping.togglePause()}
     >
       <Icon name={stepping.conductor.paused ? 'play' : 'pause'} />
-      <span class="wide">{stepping.conductor.paused ? 'Resume' : 'Pause'}</span>
+      {stepping.conductor.paused ? 'Resume' : 'Pause'}
     </button>
     <time class="mono" datetime={clock.timeNow ? new Date(clock.timeNow).toISOString() : undefined} title="Cluster time (UTC)">
       {time.slice(0, 5)}<span style:visibility={ticker.isIdle ? 'hidden' : undefined}>{time.slice(5)}</span>
@@ -64,7 +63,7 @@
       class="control speed"
       items={[
         ...(slowed ? [{ label: 'Why is time slowed?', note: `${slowedReason} Opens the manual.`, action: () => window.open(slowedUrl, '_blank', 'noopener') }] : []),
-        ...(layout.narrow && clock.behind >= 60_000
+        ...(clock.behind >= 60_000
           ? [{ label: 'Catch up', note: `${lagName(clock.behind)} behind`, disabled: !canJump, action: () => void clock.fastForward(clock.behind) }]
           : []),
         ...jumps.map((minutes) => ({
@@ -101,16 +100,6 @@
     {/if}
   </div>
 {/if}
-{#if clock.behind >= 60_000 && !clock.forwarding && !connection.readOnly}
-  <button type="button"
-    class="control behind"
-    disabled={!canJump}
-    title="The cluster clock fell behind while it was paused or slowed, this tab was hidden or the computer slept. Fast-forward to the current time."
-    onclick={() => clock.fastForward(clock.behind)}
-  >
-    {lagName(clock.behind)} behind{canJump ? ': catch up' : ''}
-  </button>
-{/if}
 {#if clock.forwarding}<div class="progress" role="progressbar" aria-label="Fast-forwarding"></div>{/if}
 
 <style>
@@ -120,6 +109,15 @@
     padding: 2px;
     border: 1px solid var(--bar-line);
     border-radius: 8px;
+  }
+
+  .paused {
+    border-color: #e6b450;
+  }
+
+  .clock.paused .control.step:enabled {
+    background: #e6b450;
+    color: #1d1503;
   }
 
   time {
@@ -140,8 +138,7 @@
     font-variant-numeric: tabular-nums;
   }
 
-  .clock .slowed,
-  .behind:not(:disabled) {
+  .clock .slowed {
     color: #e6b450;
   }
 
@@ -158,9 +155,8 @@
     line-height: 1;
   }
 
-  /* on phones these are in the clock menu */
-  @media (max-width: 560px) {
-    .control.behind,
+  /* in narrow windows this is in the clock menu */
+  @media (max-width: 820px) {
     .clock a.slowed {
       display: none;
     }
@@ -194,6 +190,22 @@
     .jumps,
     time {
       display: none;
+    }
+  }
+
+  @media (max-width: 440px) {
+    .paused :global(svg) {
+      display: none;
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .clock {
+      padding: 0;
+    }
+
+    small.slowed {
+      position: static;
     }
   }
 </style>

@@ -7,7 +7,7 @@
   import { useFeatures } from '../../state/features.ts';
   import type { Theme } from '../../state/layout.svelte.ts';
 
-  let { onhelp }: { onhelp: () => void } = $props();
+  let { onhelp, onlearn }: { onhelp: () => void; onlearn: () => void } = $props();
   const { connection, dialogs, faults, layout, lists } = useFeatures();
 
   const themes: { id: Theme; label: string }[] = [
@@ -22,7 +22,7 @@
       note: connection.persisted === false ? 'The browser may delete your work. Use “Back up everything”.' : 'Switch, save to a file or open one',
       action: () => (dialogs.sandboxOpen = true),
     },
-    { label: 'Back up everything', action: () => (dialogs.backupOpen = true) },
+    { label: 'Back up everything', note: 'Also to move your work to another computer', action: () => (dialogs.backupOpen = true) },
     { label: 'Restore a backup…', action: () => (dialogs.restore = {}) },
     { label: 'Add-ons', note: uiAddons.map(({ title }) => title).join(', '), action: () => (dialogs.addonsOpen = true) },
     { label: 'kubeadm cluster', note: 'Control-plane nodes with static pods', action: () => (dialogs.kubeadmOpen = true) },
@@ -32,6 +32,7 @@
       : []),
   ]);
   const menu: MenuItem[] = $derived([
+    ...(layout.narrow && layout.whole ? [{ label: 'Learn', note: 'The course, assignments, exams and teaching', action: onlearn }] : []),
     { label: 'Help', action: onhelp },
     { label: 'Manual', note: 'Opens in a new tab', action: () => window.open(manualUrl('README.md'), '_blank', 'noopener') },
     ...(layout.window ? [] : sandboxItems),

@@ -38,9 +38,9 @@
   <div class="end hstack">
     {#if connection.cluster?.bridge}{#await import('./ExternalClientsMenu.svelte') then { default: ExternalClientsMenu }}<ExternalClientsMenu />{/await}{/if}
     {#if !layout.narrow && !layout.window}
-      <button type="button" class="control" onclick={() => session.showOverview()}><Icon name="book" /><span>Lessons</span></button>
+      <button type="button" class="control learn" title="The course, assignments, exams and teaching" onclick={() => session.showOverview()}><Icon name="book" /><span>Learn</span></button>
     {/if}
-    <MainMenu onhelp={() => (help = true)} />
+    <MainMenu onlearn={() => session.showOverview()} onhelp={() => (help = true)} />
   </div>
 </header>
 <!-- loaded when first opened -->
@@ -125,10 +125,10 @@
     cursor: default;
   }
 
-  header :global(.control.on),
-  header :global(.control.on:hover:not(:disabled)) {
-    background: #e6b450;
-    color: #1d1503;
+  header .control.learn {
+    background: var(--bar-raised);
+    box-shadow: inset 0 0 0 1px #8cc7f6;
+    color: var(--bar-ink);
   }
 
   .end {
@@ -147,8 +147,8 @@
 
   @media (max-width: 820px) {
     .brand {
-      min-width: 40px;
-      min-height: 40px;
+      min-width: var(--target);
+      min-height: var(--target);
       justify-content: center;
     }
 
@@ -173,17 +173,40 @@
     }
 
     header .control.sandbox {
-      min-width: 40px;
+      min-width: var(--target);
       max-width: 100%;
-      height: 40px;
+      height: var(--target);
       /* The touch target extends over the status. */
       margin: 0 0 -20px;
       padding: 0 0 20px;
     }
 
     header :global(.control) {
-      height: 40px;
-      min-width: 40px;
+      height: var(--target);
+      min-width: var(--target);
+    }
+  }
+
+  @media (max-width: 440px) {
+    .brand {
+      display: none;
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    header {
+      height: 34px;
+    }
+
+    .identity {
+      flex-direction: row;
+      align-items: center;
+      gap: 10px;
+    }
+
+    header .control.sandbox {
+      margin: 0;
+      padding: 0;
     }
   }
 </style>

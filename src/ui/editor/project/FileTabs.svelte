@@ -162,7 +162,7 @@
     visibility: hidden;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .close {
       padding: 12px 7px;
     }

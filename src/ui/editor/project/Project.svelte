@@ -176,7 +176,7 @@
     }
 
     .toggle {
-      min-width: 40px;
+      min-width: var(--target);
     }
   }
 </style>

@@ -167,7 +167,7 @@
 
   @media (max-width: 820px) {
     label {
-      min-height: 40px;
+      min-height: var(--target);
       align-items: center;
     }
 

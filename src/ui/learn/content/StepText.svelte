@@ -257,7 +257,7 @@
     background: #0a5ea6;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .text {
       font-size: calc(15px * var(--lesson-size, 1));
     }

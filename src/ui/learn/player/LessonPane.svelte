@@ -37,12 +37,21 @@
   const complete = $derived(step ? tasksPassed(step) : false);
   // a reset cancels its test and discards its results
   const assignment = $derived(session.busy === 'reset' ? undefined : view?.assignment);
+  /** A task may ask about the paused state, which is gone once the learner resumes. */
+  const pinsTasks = $derived(stepping.conductor.paused && !assignment);
   // a primitive, so that a new view of the same step does not reset the scroll position
   const position = $derived(`${view?.id}/${view?.step}`);
 
   $effect(() => {
     void [position, session.sandboxError, session.unknownStep];
     if (body) body.scrollTop = 0;
+  });
+
+  // A step starts with the focus on its text, unless the learner is working elsewhere or choosing among the steps.
+  $effect(() => {
+    void position;
+    const isBusy = document.activeElement?.closest('[data-pane]:not([data-pane="lesson"]), nav, [role="menu"]');
+    if (document.hasFocus() && !isBusy) body?.focus({ preventScroll: true });
   });
 
   function goToTasks() {
@@ -96,14 +105,12 @@
     {#if session.problem}
       <p class="problem" role="alert">The lesson could not be opened. {session.problem}</p>
       <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
-    {:else if session.waiting}
-      <p>The lesson opens as soon as the API server is ready.</p>
     {:else}
-      {#await import('../overview/Overview.svelte') then { default: Overview }}<Overview {session} />{/await}
+      <p>The lesson opens as soon as the API server is ready.</p>
     {/if}
   </div>
 {:else}
-  <div class="lesson sized" class:large={presenter.on}>
+  <div class="lesson sized" class:large={presenter.on} class:pins={pinsTasks}>
     <header>
       <h2 class="fill-width">{view.title}</h2>
       <button
@@ -146,7 +153,7 @@
         </div>
       {/each}
       {#if nodes !== 2 && !session.plan && connection.cluster?.nodePool}
-        <p class="notice">The lessons assume two nodes, but this cluster has {nodes}. Use <em>Nodes</em> in the cluster view to add or remove nodes.</p>
+        <p class="notice">The lessons assume two nodes, but this cluster has {nodes}. Use <em>Options</em> in the cluster view to add or remove nodes.</p>
       {/if}
       {#if view.cleared}
         <p class="notice">You have completed this lesson, and its objects are not in this cluster. Press <em>Reset</em> to take it again.</p>
@@ -188,7 +195,7 @@
     {/if}
     <footer class="hstack">
       <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
-      <button type="button" class="btn" class:primary={complete} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
+      <button type="button" class="btn" class:primary={complete && !stepping.conductor.paused} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
       {#if step && step.tasks.length > 0}
         <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
           <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {step.tasks.filter(({ state }) => state === 'passed').length}/{step.tasks.length}
@@ -294,6 +301,26 @@
     outline: none;
   }
 
+  .pins .task-list {
+    position: sticky;
+    bottom: -18px;
+    max-height: 55%;
+    margin: 0 -18px;
+    padding: 0 18px 14px;
+    overflow: auto;
+    border-top: 2px solid var(--waiting);
+    background: var(--surface);
+  }
+
+  .pins h4 {
+    margin-top: 6px;
+  }
+
+  /* Keeps a focused control above the pinned tasks. */
+  .pins :global(.text :is(a, button, input, summary)) {
+    scroll-margin-bottom: 40vh;
+  }
+
   h4 {
     margin: 16px 0 6px;
     font-size: calc(var(--t-m) * var(--lesson-size, 1));
@@ -367,7 +394,7 @@
 
   @media (max-width: 820px) {
     nav button {
-      height: 40px;
+      height: var(--target);
     }
 
     nav button::after {
@@ -375,11 +402,54 @@
     }
 
     footer .btn {
-      min-height: 40px;
+      min-height: var(--target);
     }
 
     .link-btn {
-      min-width: 40px;
+      min-width: var(--target);
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    header {
+      padding-top: 2px;
+    }
+
+    h2 {
+      margin-right: 38%;
+      overflow: hidden;
+      text-overflow: ellipsis;
+      white-space: nowrap;
+    }
+
+    nav {
+      position: absolute;
+      top: 2px;
+      right: 72px;
+      width: 35%;
+      padding: 0;
+      border: 0;
+    }
+
+    nav button::after {
+      inset-block: 11px;
+    }
+
+    .body {
+      padding-top: 6px;
+      border-top: 1px solid var(--line);
+    }
+
+    .pins h4 {
+      display: none;
+    }
+
+    .pins .task-list {
+      padding-top: 4px;
+    }
+
+    footer {
+      padding-block: 3px;
     }
   }
 </style>

@@ -50,7 +50,7 @@
 
   @media (max-width: 820px) {
     .btn {
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

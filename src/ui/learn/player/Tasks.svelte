@@ -153,7 +153,7 @@
 
   @media (max-width: 820px) {
     .link-btn {
-      min-width: 40px;
+      min-width: var(--target);
     }
   }
 </style>

@@ -4,6 +4,7 @@
   import { isolatedPairs } from '../../../explain/diagnose/network/isolation.ts';
   import type { Chip } from '../../common/chip.ts';
   import { useFeatures } from '../../state/features.ts';
+  import { requestHeight } from '../request-height.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
   import { createPodAnimation } from './animation.ts';
   import ControlPlane from './ControlPlane.svelte';
@@ -116,12 +117,14 @@
     controls.matches = search && { count: (foundPods?.length ?? 0) + (foundChips?.length ?? 0), selectFirst };
   });
 
+  let spareHeight = $state(0);
   const leader = $derived(connection.etcdLeader);
   $effect(() => {
-    void [places, resourceGroups, selection.current, faults.faulty, leader, controls.zoom, asText];
+    void [places, resourceGroups, selection.current, faults.faulty, leader, controls.zoom, asText, spareHeight];
     geometry.settle();
   });
 
+  const isLoading = $derived(connection.processes.length === 0 && !(layout.window && lists.serving));
   const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
   /** A row holds all racks, or up to four nodes. */
   const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / 4) || 1);
@@ -145,20 +148,22 @@
 {/if}
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="canvas scroll fill-height" hidden={asText} tabindex="-1" onwheel={wheel}>
-  <div class="drawing vstack" style:--zoom={controls.zoom} {@attach geometry.root}>
+  <div class="drawing vstack" style:--zoom={controls.zoom} {@attach geometry.root} {@attach !isLoading && requestHeight(layout)}>
     <Links {geometry} services={threaded} {apart} {focus} />
-    {#if connection.processes.length === 0 && !(layout.window && lists.serving)}
+    {#if isLoading}
       <div class="loading">
         <p>{connection.failure || (layout.window && lists.nodes.error) ? 'There is no cluster to show.' : layout.window ? 'Loading the cluster…' : 'Starting the control plane…'}</p>
       </div>
     {:else}
+      <div class="spacer top"></div>
       {#if !layout.window}<ControlPlane {geometry} />{/if}
+      <div class="spacer"></div>
       <div class="docks" style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
         <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
           <h3 class="text-caption">Unscheduled</h3>
           <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
             <PodField place={waiting} most={6} detail={places.detail} namespaces={places.manyNamespaces} {geometry} {animation} {focus} />
-            {#if waiting.blocks.length === 0}<p class="text-muted">Pods wait here until the scheduler assigns them to a node.</p>{/if}
+            {#if waiting.blocks.length === 0}<p class="text-caption">Pods wait here for a node.</p>{/if}
           </div>
         </div>
         {#if hasRacks}
@@ -166,7 +171,9 @@
         {/if}
         {#each unracked as name (name)}{@render card(name)}{/each}
       </div>
+      <div class="spacer"></div>
       <ResourceGroups {resourceGroups} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
+      <div class="spacer rest" bind:offsetHeight={spareHeight}></div>
     {/if}
   </div>
 </div>
@@ -179,10 +186,24 @@
   .drawing {
     container-type: inline-size;
     position: relative;
-    gap: 26px;
     min-height: 100%;
-    padding: 4px 18px 14px;
+    padding: 2px 14px 8px;
     zoom: calc(var(--size) * var(--zoom));
+  }
+
+  /* Spare height separates the rows. */
+  .spacer {
+    flex: 2;
+    max-height: 44px;
+  }
+
+  .top {
+    flex: 1;
+    max-height: 16px;
+  }
+
+  .rest {
+    max-height: none;
   }
 
   h3 {
@@ -191,11 +212,11 @@
   }
 
   .docks {
-    flex: 1;
     display: grid;
-    grid-template-columns: minmax(132px, 168px) repeat(var(--nodes), minmax(0, 1fr));
-    gap: 20px;
-    min-height: 130px;
+    grid-template-columns: 124px repeat(var(--nodes), minmax(0, 1fr));
+    gap: 10px;
+    min-height: calc(45vh / var(--size) - 190px);
+    margin: 18px 0 9px;
   }
 
   .queue {
@@ -204,14 +225,15 @@
   }
 
   .queue h3 {
-    line-height: 30px;
+    line-height: 24px;
   }
 
   .berths {
     flex: 1;
+    min-width: 0;
     align-content: flex-end;
     gap: 6px;
-    padding: 9px;
+    padding: 5px;
     border: 1px dashed var(--line-2);
     border-radius: var(--r-s);
   }
@@ -223,10 +245,6 @@
   .busy .berths {
     border-color: var(--waiting);
     background: color-mix(in srgb, var(--waiting-soft) 50%, transparent);
-  }
-
-  .berths :global(.pod) {
-    width: 128px;
   }
 
   .berths p {
@@ -242,34 +260,19 @@
 
   @container (max-width: 800px) {
     .docks {
-      grid-template-columns: 116px repeat(var(--nodes), minmax(0, 1fr));
-      gap: 10px;
-    }
-
-    .berths :global(.pod) {
-      width: 96px;
+      grid-template-columns: 104px repeat(var(--nodes), minmax(0, 1fr));
     }
   }
 
   @container (max-width: 520px) {
     .docks {
-      grid-template-columns: 1fr;
+      grid-template-columns: minmax(0, 1fr);
     }
 
     .queue {
       grid-row: auto;
-    }
-
-    .berths {
-      min-height: 52px;
-      align-content: center;
-    }
-  }
-
-  @media (max-width: 820px) {
-    .drawing {
-      gap: 18px;
-      padding: 4px 12px 20px;
+      flex-direction: row;
+      gap: 10px;
     }
   }
 </style>

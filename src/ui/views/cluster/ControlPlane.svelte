@@ -10,11 +10,17 @@
   const of = (role: ProcessRole) => connection.processes.filter((process) => process.role === role);
   const etcdLeader = $derived(connection.etcdLeader);
 
+  /** Matches the 800 px container query below, with the diagram's padding. */
+  const isNarrow = $derived(geometry.width <= 828);
+  $effect(() => {
+    void isNarrow;
+    geometry.settle();
+  });
+
   function etcdNote(name: string): string {
     const view = connection.etcd[name];
     if (!view?.role) return connection.usesExternalEtcd ? 'unreachable' : 'joining';
-    const word = view.role === 'leader' ? 'leader' : view.role;
-    return `${word}${view.term === undefined ? '' : ` · term ${view.term}`}`;
+    return `${view.role}${view.term === undefined || isNarrow ? '' : ` · term ${view.term}`}`;
   }
 
   function loopNote(component: string, name: string): string {
@@ -44,7 +50,7 @@
     <h3 class="text-caption">{@render term('API server')}</h3>
     {#each of('kube-apiserver') as process (process.name)}
       {@const thin = of('kube-apiserver').length > 1}
-      <ProcessCard {process} {geometry} {thin} note={thin ? '' : 'all reads and writes'} />
+      <ProcessCard {process} {geometry} {thin} label={isNarrow ? process.name.replace('kube-', '') : process.name} note={thin || isNarrow ? '' : 'all reads and writes'} />
     {/each}
   </div>
   <div class="group loops vstack">
@@ -72,13 +78,12 @@
   }
 
   .group {
-    gap: 6px;
+    gap: 3px;
     min-width: 0;
   }
 
   h3 {
     font-weight: 600;
-    margin-bottom: 8px;
     white-space: nowrap;
   }
 
@@ -97,29 +102,40 @@
     gap: 12px;
   }
 
+  .row,
   .server :global(.card:not(.thin)) {
-    min-height: 62px;
+    margin-top: 8px;
   }
 
   @container (max-width: 800px) {
     .plane {
-      grid-template-columns: auto minmax(0, 1fr) minmax(0, 1fr);
-      gap: 16px 34px;
+      grid-template-columns: repeat(4, auto);
+      column-gap: 16px;
     }
 
-    .etcd {
-      grid-column: 1 / -1;
+    .row {
+      gap: 5px;
     }
   }
 
-  @container (max-width: 520px) {
+  @container (max-width: 580px) {
     .plane {
-      grid-template-columns: 1fr 1fr;
+      display: flex;
+      flex-wrap: wrap;
       gap: 16px 14px;
     }
 
-    .server {
-      grid-column: 1 / -1;
+    .group {
+      flex: 1 1 auto;
+    }
+
+    .etcd {
+      flex-basis: 60%;
+      min-width: fit-content;
+    }
+
+    .loops {
+      flex-basis: 45%;
     }
 
     /* Links run between the rows here, so titles are drawn above them. */
@@ -129,16 +145,6 @@
       width: fit-content;
       padding-right: 6px;
       background: var(--bg);
-    }
-
-    .server :global(.card:not(.thin)) {
-      min-height: 44px;
-    }
-  }
-
-  @container (max-width: 420px) {
-    .row {
-      gap: 8px;
     }
   }
 </style>

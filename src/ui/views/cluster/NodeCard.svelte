@@ -59,7 +59,7 @@
     {#if held > 0}<span class="held">{held}<span class="visually-hidden"> {held === 1 ? 'pending step' : 'pending steps'}</span></span>{/if}
     <span class="extras">
       {#if process?.runtime}
-        <span class="kind" class:linux={process.runtime !== 'hollow'}>{kinds[process.runtime]}</span>
+        <span class="kind" class:linux={process.runtime !== 'hollow'} title={process.runtime === 'hollow' ? 'Containers are simulated' : undefined}>{kinds[process.runtime]}</span>
       {/if}
       <span class="meters" title="Pod requests: {Math.round(cpu * 100)}% of allocatable CPU, {Math.round(memory * 100)}% of allocatable memory">
         <span class="hstack">cpu<b style:--share={cpu}></b></span>
@@ -94,7 +94,6 @@
     display: flex;
     flex-direction: column;
     min-width: 0;
-    min-height: 124px;
   }
 
   .head {
@@ -105,7 +104,7 @@
     align-items: center;
     gap: 0 7px;
     contain: inline-size;
-    min-height: 30px;
+    min-height: 24px;
     padding: 2px 6px;
     margin: 0 8px;
     text-align: left;
@@ -209,8 +208,8 @@
     flex-wrap: wrap;
     align-content: flex-end;
     gap: 6px;
-    min-height: 66px;
-    padding: 10px 8px 8px;
+    min-height: 50px;
+    padding: 5px 6px 6px;
     border: solid var(--wall);
     border-width: 0 2px 3px;
     border-radius: 0 0 4px 4px;
@@ -292,14 +291,20 @@
 
   .foot {
     width: fit-content;
-    padding: 5px 10px 0;
+    padding: 1px 10px 0;
     font-size: var(--t-xs);
     color: var(--ink-3);
   }
 
   @media (max-width: 820px) {
     .head {
-      min-height: 40px;
+      min-height: var(--target);
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .foot {
+      display: none;
     }
   }
 </style>

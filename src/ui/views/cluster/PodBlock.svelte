@@ -58,9 +58,10 @@ ${message}` : ''}"
     flex-direction: column;
     align-items: stretch;
     justify-content: center;
-    width: 148px;
-    height: 44px;
-    padding: 3px 10px 3px 12px;
+    min-width: 92px;
+    max-width: 240px;
+    height: 36px;
+    padding: 0 6px 0 9px;
     border: 1px solid var(--tone);
     border-radius: 3px;
     background:
@@ -86,7 +87,7 @@ ${message}` : ''}"
   .names {
     display: flex;
     align-items: baseline;
-    gap: 6px;
+    gap: 4px;
   }
 
   .owner {
@@ -98,7 +99,8 @@ ${message}` : ''}"
   }
 
   .rest {
-    flex: 1 1 0;
+    flex: none;
+    max-width: 12ch;
     font-size: var(--t-xs);
     color: var(--ink-2);
     overflow: hidden;
@@ -190,18 +192,9 @@ ${message}` : ''}"
     outline-offset: 2px;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .pod {
-      width: auto;
-      max-width: 200px;
-      height: 48px;
-    }
-  }
-
-  /* Two pods per row beside a lesson on a laptop. */
-  @container (850px < width < 920px) {
-    .pod {
-      width: 140px;
+      height: 44px;
     }
   }
 </style>

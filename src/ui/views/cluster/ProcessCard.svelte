@@ -53,8 +53,8 @@
     align-items: center;
     align-content: center;
     column-gap: 6px;
-    min-height: 46px;
-    padding: 5px 9px;
+    min-height: 43px;
+    padding: 4px 9px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-m);
     background: var(--surface);
@@ -86,7 +86,7 @@
   }
 
   .thin {
-    min-height: 28px;
+    min-height: 24px;
     padding: 3px 7px;
     column-gap: 3px;
     grid-template-columns: auto auto 1fr;
@@ -162,7 +162,21 @@
     outline-offset: 1px;
   }
 
-  @media (max-width: 820px) {
+  @container (max-width: 800px) {
+    .card {
+      column-gap: 2px;
+      padding-inline: 5px;
+    }
+  }
+
+  /* The flag and the border show the state where the text does not fit. */
+  @container (580px < width < 700px) {
+    .thin .note {
+      width: 0;
+    }
+  }
+
+  @media (max-width: 820px) and (min-height: 481px) {
     .thin {
       min-height: 40px;
     }

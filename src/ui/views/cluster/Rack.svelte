@@ -85,10 +85,6 @@
     grid-template: 1fr auto / minmax(0, 1fr);
   }
 
-  .node :global(.dock) {
-    min-height: 0;
-  }
-
   .node :global(.head) {
     background: none;
   }
@@ -104,7 +100,7 @@
     margin-left: calc(50% - 1px);
     padding-left: 5px;
     border-left: 2px solid var(--cable);
-    line-height: 17px;
+    line-height: 14px;
     white-space: nowrap;
   }
 
@@ -114,7 +110,7 @@
     border-radius: var(--r-s);
     background: var(--surface);
     font-size: var(--t-s);
-    line-height: 20px;
+    line-height: 17px;
     text-align: center;
     white-space: nowrap;
   }

@@ -41,7 +41,7 @@
   .router {
     display: flex;
     justify-content: center;
-    padding: 3px 10px;
+    padding: 1px 10px;
     border: 1.5px solid var(--cable);
     border-radius: 14px;
     background: var(--surface);

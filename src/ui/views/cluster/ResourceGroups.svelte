@@ -68,15 +68,15 @@
 
 <style>
   .quay {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
-    gap: 12px 20px;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px 24px;
   }
 
   section {
     flex-wrap: wrap;
-    align-content: flex-start;
-    gap: 8px;
+    align-content: center;
+    gap: 6px;
     min-width: 0;
   }
 
@@ -91,10 +91,10 @@
     z-index: 2;
     display: inline-flex;
     align-items: center;
-    gap: 7px;
-    height: 28px;
+    gap: 5px;
+    height: 24px;
     max-width: 100%;
-    padding: 0 10px;
+    padding: 0 8px;
     border: 1px solid var(--line-2);
     border-radius: 14px;
     background: var(--surface);
@@ -145,15 +145,9 @@
     outline-offset: 1px;
   }
 
-  @container (max-width: 620px) {
-    .quay {
-      grid-template-columns: minmax(0, 1fr);
-    }
-  }
-
   @media (max-width: 820px) {
     .chip {
-      height: 40px;
+      height: var(--target);
       border-radius: 20px;
     }
   }

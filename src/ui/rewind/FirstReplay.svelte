@@ -1,16 +1,13 @@
-<!-- Replays the user's first action step by step. It starts automatically if the user has been idle since Apply.
-     Otherwise, in a lesson or with reduced motion, it is offered in place of `children`. -->
+<!-- Replays the user's first Apply on the object graph: on request, or automatically if they have been idle since. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
   import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-  import { ownPaper } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
   import { later } from '../state/page-time.ts';
   import type { Replay } from './replay.svelte.ts';
   import { rewindOf } from './rewind.svelte.ts';
 
-  let { replay, children }: { replay: Replay; children: Snippet } = $props();
+  let { replay }: { replay: Replay } = $props();
   const features = useFeatures();
   const { clock, connection, layout, lists, stepping } = features;
   const rewind = rewindOf(features);
@@ -18,7 +15,7 @@
   const first = $derived(rewind.marks.find(({ kind, text, time }) => kind === 'you' && text.startsWith('You created ') && time >= rewind.traceStart));
   // Wait until its pods are running.
   const tones = $derived(lists.pods.allNow.filter((pod) => !isSystemNamespace(pod.metadata.namespace)).map((pod) => viewPod(pod).tone));
-  const due = $derived(first !== undefined && clock.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.offered && !connection.past);
+  const due = $derived(first !== undefined && clock.timeNow - first.time < 5 * 60_000 && tones.includes('ready') && !replay.known && !connection.past);
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
   /** Cluster ms of the user's last key or click, if that was in the editor, as Apply is. */
   let touched = 0;
@@ -35,6 +32,12 @@
     });
   });
 
+  /** Starts that replay if it is still due, or else an ordinary one. */
+  export function start(): void {
+    if (first && due && !layout.lessonOpen && layout.view === 'cluster') replay.introduce(first.time - 1);
+    else replay.start();
+  }
+
   function touch({ target }: Event) {
     const isInEditor = target instanceof Element && target.closest('[aria-label="Editor"]');
     touched = isInEditor ? (connection.cluster?.clock.now() ?? 0) : 0;
@@ -42,32 +45,3 @@
 </script>
 
 <svelte:window onpointerdowncapture={touch} onkeydowncapture={touch} />
-
-{#if first && due && !ownPaper}
-  <section class="hstack" aria-label="Offer">
-    <p>That was quick.</p>
-    <button type="button" class="btn primary" onclick={() => replay.introduce(first.time - 1)}>Replay step by step</button>
-    <button type="button" class="btn quiet" onclick={() => replay.decline()}>No, thanks</button>
-  </section>
-{:else}
-  {@render children()}
-{/if}
-
-<style>
-  section {
-    gap: 8px;
-    white-space: nowrap;
-  }
-
-  @media (max-width: 1300px) {
-    p {
-      display: none;
-    }
-  }
-
-  @media (max-width: 820px) {
-    section {
-      flex-basis: 100%;
-    }
-  }
-</style>

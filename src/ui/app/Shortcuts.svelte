@@ -1,0 +1,50 @@
+<!-- The page's keyboard shortcuts, and the hint that says how to leave the editor or the terminal. -->
+<script lang="ts">
+  import { onMount } from 'svelte';
+  import { preserveFocus } from '../common/preserve-focus.ts';
+  import { TabEscape } from '../common/tab-escape.svelte.ts';
+  import { useFeatures } from '../state/features.ts';
+  import type { View } from '../state/layout.svelte.ts';
+  import { PaneFocus } from './pane-focus.ts';
+
+  let { onlearn }: { onlearn: () => void } = $props();
+  const { connection, layout, selection, stepping } = useFeatures();
+  const tabEscape = new TabEscape();
+  const panes = new PaneFocus(layout);
+  const paneKeys: Record<string, View> = { l: 'lesson', c: 'picture', e: 'editor', t: 'timeline', '`': 'terminal' };
+  onMount(preserveFocus);
+
+  /** Runs before the editor and the terminal, which would consume the key. */
+  function onKeyCapture(event: KeyboardEvent) {
+    tabEscape.hear(event);
+    if (event.key !== 'F6' || event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog:modal')) return;
+    event.preventDefault();
+    event.stopPropagation();
+    panes.cycle(event.shiftKey ? -1 : 1);
+  }
+
+  function onKey(event: KeyboardEvent) {
+    const target = event.target as HTMLElement;
+    if (event.key === 'Escape' && !target.closest('.xterm, .monaco-editor, textarea, input, dialog')) {
+      if (layout.maximised) layout.maximised = undefined;
+      else selection.select(undefined);
+      return;
+    }
+    const typing = target.closest('input:not([type="checkbox"], [type="radio"]), textarea, select, .monaco-editor, .xterm, [contenteditable]');
+    if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
+    const view = paneKeys[event.key];
+    if (event.key === 'p') stepping.togglePause();
+    else if (event.key === 'n' && stepping.steps.length > 0) connection.cluster?.conductor.step();
+    else if (view && !event.defaultPrevented && !document.querySelector('dialog:modal, [role="menu"]')) {
+      event.preventDefault();
+      if (view !== 'lesson' || layout.lessonOpen) void panes.focus(view);
+      else if (layout.whole) onlearn();
+    }
+  }
+</script>
+
+<svelte:window onkeydown={onKey} onkeydowncapture={onKeyCapture} onpointerdown={tabEscape.stay} onfocusout={panes.onFocusOut} />
+
+{#if tabEscape.from}
+  <p class="page-hint outlined" role="status"><kbd>Tab</kbd> leaves the {tabEscape.from}</p>
+{/if}
