@@ -49,3 +49,23 @@ test('vi and kubectl edit use Vim keys, on a buffer that survives a reload', asy
   await expect.poll(() => read('a.yaml')).toBe('      x: 1\n');
   await expect(terminal.locator('textarea')).toBeFocused();
 });
+
+test('a search that passes through a long line leaves the first columns in view', async ({ page }) => {
+  const text = page.locator('.monaco-editor .lines-content').first();
+  await openPage(page);
+  await ok(page, `create configmap c --from-literal=a=${'x'.repeat(200)}needle --from-literal=second-key=needle`);
+  await page.locator('section.terminal:not(.hidden) .xterm').click();
+  await page.keyboard.type('kubectl edit cm c\r');
+  await expect(page.getByRole('status', { name: 'Editor status' })).toContainText('NORMAL');
+  await page.keyboard.type('/needle\r');
+  await expect(text.locator('.findMatch').first()).toBeInViewport();
+  await expect(text).toHaveCSS('left', '0px');
+
+  await page.keyboard.type(':set nowrap\r');
+  for (const keys of [['Escape'], ['Enter', 'n']]) {
+    await page.keyboard.type('gg/needle');
+    await expect(text).not.toHaveCSS('left', '0px');
+    for (const key of keys) await page.keyboard.press(key, { delay: 100 });
+    await expect(text).toHaveCSS('left', '0px');
+  }
+});

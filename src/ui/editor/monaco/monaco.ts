@@ -9,6 +9,7 @@ import TypescriptWorker from 'monaco-editor/languages/features/typescript/ts.wor
 import type { Place } from '../../../kubectl/advice/locate.ts';
 import { Models } from './models.ts';
 import { addProblemKeys } from './navigation.ts';
+import { preferLineStart } from './scroll.ts';
 import { themeName } from './themes.ts';
 import { editorLabel } from './user-code.ts';
 
@@ -121,7 +122,8 @@ export function openEditor(
       models.get(name)?.dispose();
     },
     reveal({ line, column }) {
-      editor.revealLineInCenterIfOutsideViewport(line);
+      preferLineStart(editor, column);
+      editor.revealPositionInCenterIfOutsideViewport({ lineNumber: line, column });
       editor.setPosition({ lineNumber: line, column });
       editor.focus();
     },
@@ -132,6 +134,7 @@ export function openEditor(
       pointed.set([
         { range, options: { isWholeLine: true, className: 'pointed', linesDecorationsClassName: 'pointer' } },
       ]);
+      editor.setScrollLeft(0);
       editor.revealLinesInCenterIfOutsideViewport(place.line, place.endLine);
     },
     compile: (name) => models.compile(name),

@@ -1,6 +1,7 @@
 // F8 and Shift-F8. Monaco's own actions include the markers of other files, and their widget does not wrap a message.
 
 import * as monaco from './monaco-api.ts';
+import { preferLineStart } from './scroll.ts';
 
 const { KeyCode, KeyMod, Position, Range } = monaco;
 
@@ -21,6 +22,7 @@ export function addProblemKeys(editor: monaco.editor.IStandaloneCodeEditor): voi
         const next = starts.find((start) => step * Position.compare(start, cursor) > 0) ?? starts[0];
         if (!next) return;
         editor.setPosition(next);
+        preferLineStart(editor, next.column);
         editor.revealPositionInCenterIfOutsideViewport(next, monaco.editor.ScrollType.Immediate);
         editor.trigger('drydock', 'editor.action.showHover', { focus: 'noAutoFocus' });
       },

@@ -146,7 +146,7 @@
     font-family: var(--mono);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .btn {
       flex: 1;
       height: 44px;

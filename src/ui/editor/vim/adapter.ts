@@ -4,6 +4,7 @@ import type { CM5RangeInterface, Pos, vimState } from '@replit/codemirror-vim-co
 import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
 import { listItemIndents } from '../monaco/language.ts';
 import * as monaco from '../monaco/monaco-api.ts';
+import { preferLineStart } from '../monaco/scroll.ts';
 import type { CommandLine } from './command-line.ts';
 import { posOf, VimDocument } from './document.ts';
 
@@ -198,13 +199,19 @@ export class Adapter extends VimDocument {
   removeOverlay = () => this.#matches.clear();
   defaultTextHeight = () => this.editor.getOption(monaco.editor.EditorOption.lineHeight);
   getScrollInfo = () => ({
-    left: 0,
+    left: this.editor.getScrollLeft(),
     top: this.editor.getScrollTop(),
     clientHeight: this.editor.getLayoutInfo().height,
   });
-  scrollTo = (_left: unknown, top: number) => this.editor.setScrollTop(top);
-  scrollIntoView = (pos?: Pos) =>
-    pos && this.editor.revealPosition(this.positionOf(pos), monaco.editor.ScrollType.Immediate);
+  scrollTo = (left: number | null, scrollTop: number) =>
+    this.editor.setScrollPosition({ scrollLeft: left ?? this.editor.getScrollLeft(), scrollTop });
+
+  scrollIntoView(pos?: Pos): void {
+    if (!pos) return;
+    const position = this.positionOf(pos);
+    preferLineStart(this.editor, position.column);
+    this.editor.revealPosition(position, monaco.editor.ScrollType.Immediate);
+  }
 
   /** Horizontal coordinates are columns. */
   charCoords({ line, ch }: Pos) {

@@ -108,7 +108,12 @@ export function attachVim(
   for (const element of [container, promptHost]) element.addEventListener('keydown', onKeyDown, listening);
   for (const type of ['keyup', 'focusout']) container.addEventListener(type, protectText, listening);
   container.addEventListener('paste', onPaste, listening);
-  editor.updateOptions({ renderFinalNewline: 'off', readOnlyMessage: { value: 'Press i to insert text' } });
+  // Lines wrap, as in Vim. A search often matches far to the right, in the last-applied-configuration annotation.
+  editor.updateOptions({
+    wordWrap: 'on',
+    renderFinalNewline: 'off',
+    readOnlyMessage: { value: 'Press i to insert text' },
+  });
   adapter.model.updateOptions({ tabSize: 2, indentSize: 2, insertSpaces: true, trimAutoWhitespace: false });
   adapter.ensureFinalNewline();
   adapter.on('vim-mode-change', () =>
