@@ -8,6 +8,7 @@
   import { tracePacketPath } from '../../../explain/packet-path/index.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { download } from '../../common/download.ts';
+  import { viewZoom } from '../../common/graph/view-zoom.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { isFigure } from '../../state/figure-mode.ts';
@@ -38,7 +39,7 @@
   const pods = $derived(lists.pods.allNow.filter((pod) => hasPodNetwork(pod) && (isShown(pod) || keyOf(pod) === podKey)));
   const pod = $derived(pods.find((each) => keyOf(each) === podKey) ?? pods[0]);
   const destinations = $derived(pod ? destinationsFor(pod, lists.services.allNow.filter(isShown), pods) : []);
-  const zoom = $derived(Math.max(1, Math.min(width / 960, height / 330, 1.5)));
+  const zoom = $derived(viewZoom({ width, height }, { width: 960, height: 330 }, 1.5));
 
   async function trace() {
     if (!pod) return;
@@ -70,7 +71,7 @@
 </script>
 
 <section class="vstack fill-height" aria-label="Network" bind:clientWidth={width} bind:clientHeight={height}>
-  <div class="view vstack fill-height" style:zoom>
+  <div class="view scroll vstack fill-height" style:zoom>
     <header class="hstack">
       {#if !isFigure}
         <form class="hstack" onsubmit={submit}>
@@ -89,16 +90,16 @@
           <button type={running ? 'button' : 'submit'} class="btn" class:primary={!running} disabled={!pod && !running} onclick={running && cancel}>{running ? 'Cancel' : 'Trace'}</button>
         </form>
       {/if}
-      <p class="summary hstack fill-width" class:failed={!running && !path?.succeeded} role="status">
+      {#if path && !error && !isFigure}
+        <button type="button" class="btn" aria-label="Download pcap" title="Download the captured packets, for Wireshark or tshark" onclick={() => download(`${path.request.pod}.pcap`, path.pcap.slice(), 'application/vnd.tcpdump.pcap')}><Icon name="save" size={14} /><span class="format">pcap</span></button>
+      {/if}
+      <p class="summary hstack" class:failed={!running && !path?.succeeded} role="status">
         {#if running}
           Tracing the connection…
         {:else if path && !error}
-          <Icon name={path.succeeded ? 'check' : 'error'} /><span title={path.summary}>{path.summary}</span>
+          <Icon name={path.succeeded ? 'check' : 'error'} /><span>{path.summary}</span>
         {/if}
       </p>
-      {#if path && !error && !isFigure}
-        <button type="button" class="btn" aria-label="Download pcap" title="Download the captured packets, for Wireshark or tshark" onclick={() => download(`${path.request.pod}.pcap`, path.pcap.slice(), 'application/vnd.tcpdump.pcap')}><Icon name="save" size={14} />pcap</button>
-      {/if}
     </header>
     {#if error}
       <div class="error scroll" role="alert"><h3>The connection could not be traced</h3><p>{error}</p></div>
@@ -121,13 +122,15 @@
 
   header {
     flex: none;
-    gap: 4px 10px;
+    flex-wrap: wrap;
+    gap: 3px 8px;
     min-height: 32px;
     padding: 0 12px 3px;
   }
 
   form {
-    flex: 0 1 400px;
+    flex: 1 1 330px;
+    max-width: 400px;
     gap: 5px;
     min-width: 0;
   }
@@ -142,21 +145,12 @@
     min-width: 60px;
   }
 
+  /* A verdict that does not fit beside the form gets its own lines. */
   .summary {
     gap: 5px;
-    flex-basis: 200px;
     font-weight: 600;
     line-height: 14px;
     overflow-wrap: anywhere;
-  }
-
-  /* A failure's summary ends with the description of its hop, which is also shown there. */
-  .summary span {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
-    overflow: hidden;
   }
 
   .summary :global(svg) {
@@ -177,13 +171,13 @@
     overflow-wrap: anywhere;
   }
 
-  @container (max-width: 640px) {
-    header {
-      flex-wrap: wrap;
+  @container (max-width: 460px) {
+    form {
+      flex-basis: 70%;
     }
 
-    form {
-      flex-basis: 100%;
+    .format {
+      display: none;
     }
   }
 </style>

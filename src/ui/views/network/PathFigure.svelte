@@ -1,5 +1,6 @@
 <!-- Draws the racks, nodes and hops of one phase. The wires that the packet has passed are solid. -->
 <script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
   import { allNodes } from '../../../cluster/config/config.ts';
   import type { Hop } from '../../../explain/packet-path/model.ts';
   import { useFeatures } from '../../state/features.ts';
@@ -19,13 +20,15 @@
   const config = connection.cluster?.config;
   const id = $props.id();
 
-  const figure = $derived(layOutPath(steps, client, { width, height, boxHeight: layout.narrow ? 40 : 19 }));
+  const isShort = new MediaQuery('max-height: 480px');
+  const tall = $derived(layout.narrow && !isShort.current);
+  const figure = $derived(layOutPath(steps, client, { width, height, boxHeight: tall ? 40 : 19 }));
   const place = (rect: Rect) => `left: ${rect.x}px; top: ${rect.y}px; width: ${rect.width}px; height: ${rect.height}px`;
   const subnetOf = (rack: string) => config?.racks?.find(({ name }) => name === rack)?.subnet;
   const ipOf = (node: string) => config && allNodes(config).find(({ name }) => name === node)?.ip;
 </script>
 
-<div class="path" class:tall={layout.narrow} style:width="{figure.width}px" style:height="{figure.height}px">
+<div class="path" class:tall style:width="{figure.width}px" style:height="{figure.height}px">
   {#each figure.racks as rack}
     <p class="frame rack" style={place(rack)}><b>{rack.name}</b> <span>{subnetOf(rack.name)}</span></p>
   {/each}

@@ -80,6 +80,7 @@
     display: grid;
     grid-template: "figure controls" auto "figure details" minmax(0, 1fr) / minmax(0, 1fr) clamp(290px, 38%, 480px);
     gap: 0 4px;
+    min-height: 130px;
     padding: 0 12px 4px 6px;
   }
 
@@ -153,7 +154,7 @@
     }
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .controls {
       padding-block: 3px;
     }
