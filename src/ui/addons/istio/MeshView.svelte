@@ -208,7 +208,7 @@
     line-height: 2;
   }
 
-  @media (max-width: 600px), (max-width: 820px) and (pointer: coarse) {
+  @media (max-width: 600px), (max-width: 820px) and (min-height: 481px) and (pointer: coarse) {
     .bar {
       padding-block: 4px;
     }

@@ -119,9 +119,10 @@
   }
 
   h3 {
-    flex: 1 1 22em;
+    flex: 1 1 17em;
     font-size: 1.3em;
     font-weight: 650;
+    line-height: 1.15;
   }
 
   select {
@@ -144,7 +145,7 @@
     overflow-wrap: anywhere;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     select {
       height: 40px;
       margin-bottom: 6px;

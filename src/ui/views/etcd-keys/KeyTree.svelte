@@ -119,7 +119,7 @@
     white-space: nowrap;
   }
 
-  @media (max-width: 600px), (max-width: 820px) and (pointer: coarse) {
+  @media (max-width: 600px), (max-width: 820px) and (min-height: 481px) and (pointer: coarse) {
     .row {
       min-height: 34px;
     }

@@ -111,7 +111,7 @@
     flex-wrap: wrap;
     gap: 2px 12px;
     min-height: 26px;
-    padding: 2px 12px;
+    padding: 1px 12px;
   }
 
   .caption {

@@ -5,7 +5,7 @@ import { groupBy } from '../../../lib/group-by.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import { buildGraph } from './graph.ts';
 import { applicationsOf } from './grouping.ts';
-import { layOut } from './layout.ts';
+import { fitLayout, layOut } from './layout.ts';
 import { assignSlots } from './members.ts';
 import { describeSummary, summarize } from './summary.ts';
 import type { ObjectGraph } from './types.ts';
@@ -167,4 +167,42 @@ test('a shared Secret appears in each application and does not join them', () =>
   expect(applicationsOf(graph).map(({ nodes }) => nodes.map(({ name }) => name))).toEqual(
     times(8, (i) => [`app-${i}`, 'db']),
   );
+});
+
+describe('fitting the pane', () => {
+  const [old, next] = [replicaSet(1, 0), replicaSet(2, 3)];
+  const rollout = [deployment, old, next, ...pods(3, next, { labels })];
+  const client = make('Pod', 'client', { spec: { containers } });
+  const set = make('StatefulSet', 'db', workload(3));
+  const members = times(3, (i) => [
+    make(
+      'Pod',
+      `db-${i}`,
+      { spec: { containers, volumes: [{ persistentVolumeClaim: { claimName: `data-${i}` } }] } },
+      [set],
+      { labels },
+    ),
+    make('PersistentVolumeClaim', `data-${i}`, { spec: { volumeName: `pv-${i}` } }),
+    make('PersistentVolume', `pv-${i}`, {}, [], { namespace: undefined }),
+  ]).flat();
+
+  test.each([
+    ['a rollout and a client', [...rollout, service, slice, client], 888, 304, 1],
+    ['a StatefulSet with volumes', [set, ...members, service, slice], 888, 304, 0.85],
+    ['a rollout in a short pane', rollout, 608, 204, 0.85],
+  ])('shows all of %s', (_, objects, width, height, expectedScale) => {
+    const { layout, scale } = fitLayout(graphOf(objects), width, height);
+    expect(scale).toBe(expectedScale);
+    const boxes = [...layout.boxes.values()];
+    for (const box of boxes) {
+      expect((box.x + box.width) * scale).toBeLessThan(width);
+      expect((box.y + box.height) * scale).toBeLessThan(height);
+      expect(boxes.filter(({ x, y }) => y === box.y && x >= box.x && x < box.x + box.width)).toEqual([box]);
+    }
+  });
+
+  test('does not shrink a graph that would scroll anyway', () => {
+    const graph = graphOf(times(6, (i) => make('Deployment', `app-${i}`, workload(1))));
+    expect(fitLayout(graph, 888, 304).scale).toBe(1);
+  });
 });

@@ -77,11 +77,19 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
 }
 
 /** The boxes of one component, relative to its corner. */
-function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean): [GraphNode, Box][] {
+function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean, compact: boolean): [GraphNode, Box][] {
   const columnCount = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ column }) => column)) + 1;
+  const lastRow = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ row }) => row));
   const widthFor = (columns: number) => Math.floor((contentWidth - podsExtra - (columns - 1) * gap.column) / columns);
   let cells = assignCells(part, true);
-  if (!vertical && widthFor(columnCount(cells)) < card.minWidth) cells = assignCells(part, false);
+  const fits = (cells: Map<string, Cell>) => widthFor(columnCount(cells)) >= card.minWidth;
+  if (!vertical && (compact || !fits(cells))) {
+    const other = assignCells(part, false);
+    const isBetter = fits(cells)
+      ? fits(other) && lastRow(other) < lastRow(cells)
+      : columnCount(other) <= columnCount(cells);
+    if (isBetter) cells = other;
+  }
   // Sizing for five columns where they fit aligns workloads with and without a Service.
   const columns = Math.max(columnCount(cells), widthFor(5) < card.minWidth ? 3 : 5);
   const width = vertical
@@ -102,18 +110,54 @@ function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean): [G
   });
 }
 
-export function layOut(graph: ObjectGraph, available: number): Layout {
+const overlaps = (a: Box, b: Box) =>
+  a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+
+/** The lowest place for a card in the existing rows that is clear of other cards and of edges. */
+function freePlace(
+  width: number,
+  boxes: ReadonlyMap<string, Box>,
+  edges: readonly GraphEdge[],
+  maxRight: number,
+): Box | undefined {
+  const cards = [...boxes.values()];
+  const corridors = edges.map(({ from, to }) => {
+    const [a, b] = [boxes.get(from)!, boxes.get(to)!];
+    const x = Math.min(a.x + a.width, b.x + b.width);
+    return {
+      x,
+      y: Math.min(a.y, b.y),
+      width: Math.max(gap.column, a.x - x, b.x - x),
+      height: Math.abs(a.y - b.y) + card.height,
+    };
+  });
+  const taken = [...cards, ...corridors];
+  return cards
+    .flatMap((box) => [margin.x, box.x + box.width + gap.column].map((x) => ({ ...box, x, width })))
+    .sort((a, b) => b.y - a.y)
+    .find((place) => place.x + width <= maxRight && !taken.some((box) => overlaps(place, box)));
+}
+
+const isVertical = (available: number) => available - 2 * margin.x < 3 * card.minWidth + podsExtra + 2 * gap.column;
+
+/** A `compact` layout saves rows, but its cards may move as the graph grows. */
+export function layOut(graph: ObjectGraph, available: number, compact = false): Layout {
   const contentWidth = available - 2 * margin.x;
-  const vertical = contentWidth < 3 * card.minWidth + podsExtra + 2 * gap.column;
+  const vertical = isVertical(available);
   const boxes = new Map<string, Box>();
   const isLoose = ({ nodes, edges }: ObjectGraph) =>
     edges.length === 0 && !indirectPodOwnerKinds.includes(nodes[0]!.kind);
   let [left, top, right, bottom] = [0, 0, 0, -gap.row];
   for (const part of components(graph).sort((a, b) => Number(isLoose(a)) - Number(isLoose(b)))) {
-    const arranged = arrange(part, contentWidth, vertical);
-    const { width } = arranged[0]![1];
+    const arranged = arrange(part, contentWidth, vertical, compact);
+    const [first, { width }] = arranged[0]!;
+    const place = compact && isLoose(part) && freePlace(width, boxes, graph.edges, available - margin.x);
+    if (place) {
+      boxes.set(first.id, place);
+      continue;
+    }
     // Objects without edges share rows at the end.
-    if (left === 0 || left + width > contentWidth) [left, top] = [0, bottom + gap.row];
+    if (compact || left === 0 || left + width > contentWidth) [left, top] = [0, bottom + gap.row];
     for (const [{ id }, box] of arranged) {
       boxes.set(id, { ...box, x: margin.x + left + box.x, y: margin.y + top + box.y });
       right = Math.max(right, left + box.x + box.width);
@@ -128,11 +172,28 @@ export function layOut(graph: ObjectGraph, available: number): Layout {
 /** The pane size at which one application fills the view at scale 1. */
 const basePane = { width: 940, height: 330 };
 
-/** Enlarges a graph that has room to spare, in coarse steps so that the scale rarely changes. It never shrinks text. */
+/** Text is hard to read below this scale. */
+const minScale = 0.8;
+const twoRows = 2 * (card.height + margin.y) + gap.row;
+
+/**
+ * Scales a graph to the pane, in coarse steps so that the scale rarely changes. One that cannot fit scrolls at its
+ * normal size, or at the size that shows two rows.
+ */
 export function fitLayout(graph: ObjectGraph, width: number, height: number): { layout: Layout; scale: number } {
-  for (let scale = Math.min(width / basePane.width, height / basePane.height, 1.8); scale > 1.1; scale -= 0.25) {
-    const layout = layOut(graph, Math.floor(width / scale));
-    if (layout.width * scale <= width && layout.height * scale <= height) return { layout, scale };
+  const at = (scale: number, compact = false) => ({ layout: layOut(graph, Math.floor(width / scale), compact), scale });
+  function fit(scale: number, compact = false) {
+    if (graph.nodes.length * card.minWidth * card.height * scale ** 2 > width * height) return undefined;
+    const { layout } = at(scale, compact);
+    return Math.floor(layout.width * scale) <= width && layout.height * scale <= height ? { layout, scale } : undefined;
   }
-  return { layout: layOut(graph, width), scale: 1 };
+  for (let scale = Math.min(width / basePane.width, height / basePane.height, 1.8); scale > 1.1; scale -= 0.25) {
+    const enlarged = fit(scale);
+    if (enlarged) return enlarged;
+  }
+  for (const scale of [1, 0.92, 0.85, minScale]) {
+    const fitted = !isVertical(Math.floor(width / scale)) && (fit(scale) ?? fit(scale, true));
+    if (fitted) return fitted;
+  }
+  return at(isVertical(width) ? 1 : Math.max(minScale, Math.min(1, height / twoRows)));
 }

@@ -34,7 +34,7 @@
     font-size: var(--t-xs);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     .btn {
       height: 32px;
     }

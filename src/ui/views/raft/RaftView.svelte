@@ -3,6 +3,7 @@
   import { onMount } from 'svelte';
   import { qualifiedKind } from '../../../api/qualified-kind.ts';
   import type { Cluster, EntrySummary } from '../../../cluster/cluster.ts';
+  import { viewZoom } from '../../common/graph/view-zoom.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { isFigure } from '../../state/figure-mode.ts';
@@ -50,7 +51,7 @@
   const columns = $derived(
     chooseColumns(frame, { room: asText ? 14 : room, until, summaryOf: history.summaryOf, isSelected, inNamespace: (name) => namespaceFilter.includes(name) }),
   );
-  const zoom = $derived(Math.max(1, Math.min(width / 1050, height / (90 + 70 * frame.members.length), 1.4)));
+  const zoom = $derived(viewZoom({ width, height }, { width: 1050, height: 90 + 70 * frame.members.length }, 1.4));
   /** In a small figure, the ring would push the logs and their controls out of sight. */
   const hasRing = $derived(!isFigure || width > 540 || height > 560);
   const prompt = $derived.by(() => {
@@ -98,7 +99,7 @@
 {#snippet actions(member: Member)}<MemberActions {member} {session} {disabled} />{/snippet}
 
 <section class="vstack fill-height" aria-label="Raft" aria-busy={session.pending > 0} bind:clientWidth={width} bind:clientHeight={height}>
-  <div class="controls">
+  <div class="controls" style:zoom={Math.min(zoom, 1)}>
     <button type="button" class="btn" aria-label="Previous Raft step" title="Show the previous step" disabled={!paused || !!connection.past} onclick={() => browse(-1)}><Icon name="back" size={14} /></button>
     <button type="button" class="btn primary" aria-label="Step Raft" disabled={disabled && !earlier} onclick={() => (earlier ? browse(1) : session.step(chosen))}><Icon name="step" size={14} />Step</button>
     <button type="button" class="btn" disabled={disabled || !next} onclick={() => next && session.drop(next.serial)}>Drop</button>
@@ -119,9 +120,9 @@
         <Logs dense={height < 80 + 62 * frame.members.length} {frame} {columns} {next} summaryOf={history.summaryOf} {isSelected} {actions} {showRange} onroom={(entries) => (room = entries)} />
       </div>
     {/if}
-    <footer style:zoom>
+    <footer class:short={zoom < 1} style:zoom>
       <p role="status">{frame.caption}</p>
-      {#if !asText}<Legend />{/if}
+      {#if !asText && (zoom >= 1 || !frame.caption)}<Legend />{/if}
     </footer>
   {/if}
 </section>
@@ -188,7 +189,7 @@
       flex-wrap: wrap;
     }
 
-    footer p {
+    footer:not(.short) p {
       flex-basis: 100%;
     }
   }

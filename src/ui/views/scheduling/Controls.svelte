@@ -102,7 +102,7 @@
     font-weight: 650;
   }
 
-  @media (min-width: 821px) {
+  @media (min-width: 821px), (max-height: 480px) {
     .btn,
     .field {
       height: 24px;

@@ -177,6 +177,13 @@
     }
   }
 
+  @container (max-height: 280px) {
+    .body {
+      --row-padding: 1px;
+      gap: 2px;
+    }
+  }
+
   header {
     align-items: baseline;
     justify-content: space-between;

@@ -137,7 +137,7 @@
     font-weight: 600;
   }
 
-  @media (max-width: 600px), (max-width: 820px) and (pointer: coarse) {
+  @media (max-width: 600px), (max-width: 820px) and (min-height: 481px) and (pointer: coarse) {
     .controls {
       flex-wrap: wrap;
       justify-content: space-between;
