@@ -26,14 +26,14 @@ test('the terminal grows when it is used, and yields to a view that needs the he
   await page.locator('.xterm').click();
   await page.keyboard.type('kubectl apply -f web.yaml\r');
   await expect(button(/^Pod web .*Running/)).toHaveCount(2);
-  for (const object of ['Deployment web', 'Service web']) await expect(page.getByTitle(object)).toBeInViewport(whole);
+  for (const object of [/^deploy web/, /^svc web/]) await expect(button(object)).toBeInViewport(whole);
   const used = await panelHeight();
   expect(used).toBeGreaterThan(unused);
 
   await button('Cluster').click();
   await ok(page, 'scale deployment web --replicas=22');
   await expect(button(/^Pod web .*Running/)).toHaveCount(22);
-  await expect(page.getByTitle('Service web')).toBeInViewport(whole);
+  await expect(button(/^svc web/)).toBeInViewport(whole);
   expect(await panelHeight()).toBeLessThan(used);
   await ok(page, 'delete -f web.yaml');
   await expect.poll(panelHeight).toBe(used);

@@ -126,21 +126,24 @@
   }
 
   /* The tabs of the terminals share a row with the panel's. */
-  #bench-terminal:not(.hidden) {
-    grid-row-start: 1;
-    display: grid;
-    grid-template: subgrid / subgrid;
-  }
+  @media (min-width: 561px) {
+    #bench-terminal:not(.hidden) {
+      grid-row-start: 1;
+      display: grid;
+      grid-template: subgrid / subgrid;
+    }
 
-  .tabs.shared {
-    grid-column-end: 2;
-    z-index: 1;
+    .tabs.shared {
+      grid-column-end: 2;
+      z-index: 1;
+    }
   }
 
   @media (max-width: 820px) {
     .tabs button {
+      flex: 1;
+      justify-content: center;
       height: var(--target);
-      padding: 0 6px;
     }
   }
 </style>

@@ -81,7 +81,7 @@
   const onlearn = () => session.showOverview();
   const placed = (id: PaneId) => ({ id, area: areaOf(id), visible: isVisible(id) });
   const splitsLower = $derived(!single && hasPanel && selection.current !== undefined);
-  const showsScrubber = $derived(layout.narrow ? layout.pane === 'picture' : isVisible('picture') || connection.past !== undefined);
+  const showsScrubber = $derived(isVisible('picture') || (connection.past !== undefined && (!layout.narrow || single === 'inspector')));
 
   $effect.pre(() => {
     const selected = selection.current;

@@ -60,7 +60,7 @@
     overflow-wrap: anywhere;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     ul {
       gap: 20px;
     }

@@ -39,7 +39,7 @@
     grid-column: 1 / -1;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     dl {
       row-gap: 20px;
     }

@@ -30,7 +30,7 @@
     color: var(--accent);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     button {
       min-width: 48px;
       min-height: var(--target);

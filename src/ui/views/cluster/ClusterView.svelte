@@ -247,8 +247,9 @@
     background: color-mix(in srgb, var(--waiting-soft) 50%, transparent);
   }
 
-  .berths p {
-    align-self: center;
+  .berths:has(> p) {
+    place-content: center;
+    text-align: center;
   }
 
   .loading {

@@ -5,7 +5,6 @@
   import { useFeatures } from '../../state/features.ts';
   import type { PodAnimation } from './animation.ts';
   import type { Geometry } from './geometry.svelte.ts';
-  import HeatMap from './HeatMap.svelte';
   import PodBlock from './PodBlock.svelte';
   import type { Detail, Place } from './pod-groups.ts';
 
@@ -55,7 +54,9 @@
     </div>
   {/each}
 {:else if dense === 'heat'}
-  <HeatMap blocks={place.blocks} {focus} {selected} onpick={(pod) => selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name)} />
+  {#await import('./HeatMap.svelte') then { default: HeatMap }}
+    <HeatMap blocks={place.blocks} {focus} {selected} onpick={(pod) => selection.selectObject('Pod', pod.metadata.namespace, pod.metadata.name)} />
+  {/await}
 {:else}
   {#each place.groups as group (group.key)}
     <div class="group">
