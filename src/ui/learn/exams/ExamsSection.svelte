@@ -91,16 +91,18 @@
       <p class="text-error" role="alert">The tasks could not be loaded: {messageOf(error)}</p>
     {/await}
   {/if}
-  {#if unfinished.length + papers.length > 0}
-    <Panel title="Your papers">
+  <Panel title="Your papers">
+    {#if unfinished.length + papers.length > 0}
       <ul>
         {#each unfinished as { sandbox, paper } (sandbox.id)}
           <li class="paper wrap-row"><button type="button" class="link-btn" onclick={() => session.openExam(formatPaperId(paper))}>{paperTitle(paper)}</button>Not marked yet</li>
         {/each}
         {#each papers as each (each.id)}{@render row(each, paperTitle(each.paper))}{/each}
       </ul>
-    </Panel>
-  {/if}
+    {:else}
+      <p>None yet. Papers are marked with partial credit, and the pass mark is {passMark}%.</p>
+    {/if}
+  </Panel>
   {#if practised.length > 0}
     <details>
       <summary class="text-link">{counted(practised.length, 'practice result')}</summary>
@@ -129,8 +131,9 @@
   }
 
   .btn {
+    flex: auto;
     height: auto;
-    min-height: 28px;
+    min-height: 36px;
     white-space: normal;
   }
 

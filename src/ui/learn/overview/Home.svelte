@@ -171,7 +171,7 @@
 
   @media (max-width: 820px) {
     .bar {
-      padding-inline: 5px;
+      padding-inline: 0;
     }
 
     .place {
@@ -194,8 +194,10 @@
 
     .back {
       order: -1;
-      height: 40px;
+      height: 44px;
       margin-right: 4px;
+      border-width: 0 1px 0 0;
+      border-radius: 0;
     }
   }
 </style>

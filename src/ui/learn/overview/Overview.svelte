@@ -34,6 +34,7 @@
   const path = $derived(names.find((name) => name === chosen));
   const onPath = $derived(lessons.filter((lesson) => !path || lesson.paths.includes(path)));
   const found = $derived(onPath.filter((lesson) => matches(lesson, search)));
+  const compact = $derived(!search && found.length > maxSummaries);
   const findsExams = $derived(hasExams && /\bexams?\b|\bcka/i.test(search));
   const done = $derived(onPath.filter(isDone).length);
   const left = $derived(onPath.filter(isPending).reduce((sum, { minutes }) => sum + minutes, 0));
@@ -60,7 +61,7 @@
     {#if path}<p>{paths[path].note}</p>{/if}
   </div>
   <div class="filters hstack">
-    <input class="field fill-width" type="search" bind:value={search} placeholder="Search: quorum, probe, PVC…" aria-label="Search the lessons" />
+    <input class="field fill-width" type="search" bind:value={search} placeholder="Search, e.g. quorum" aria-label="Search the lessons" />
     {#if names.length > 0}
       <select class="field" aria-label="Learning path" bind:value={() => path ?? '', choose}>
         <option value="">All topics</option>
@@ -70,19 +71,19 @@
   </div>
 </div>
 {#if findsExams}<ExamsSection {session} {course} />{/if}
-<div class="parts">
+<div class:compact>
   {#each groupBy(found, ({ part }) => part) as [part, members] (part)}
     <div class="part">
       <Panel title={part || 'More lessons'}>
         <ul>
           {#each members as lesson (lesson.id)}
-            <li><LessonCard {session} {lesson} {search} course={lessons} compact={!search && found.length > maxSummaries} /></li>
+            <li><LessonCard {session} {lesson} {search} course={lessons} {compact} /></li>
           {/each}
         </ul>
       </Panel>
     </div>
   {:else}
-    {#if !findsExams}<p class="part" role="status">{#if lessons.length > 0}No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.{:else}This course has no lessons yet.{/if}</p>{/if}
+    {#if !findsExams}<p role="status">{#if lessons.length > 0}No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.{:else}This course has no lessons yet.{/if}</p>{/if}
   {/each}
 </div>
 
@@ -110,11 +111,15 @@
     text-overflow: ellipsis;
   }
 
+  input::placeholder {
+    color: var(--ink-3);
+  }
+
   select {
     max-width: 42%;
   }
 
-  .parts {
+  .compact {
     columns: 310px 3;
     gap: 16px;
   }

@@ -17,6 +17,11 @@
     { id: 'move', icon: 'disk', label: 'Move my work to another computer' },
   ] as const;
   let expanded = $state<(typeof tools)[number]['id']>();
+  let top: HTMLElement;
+
+  $effect(() => {
+    if (expanded) top.nextElementSibling?.querySelector('button')?.scrollIntoView({ block: 'nearest' });
+  });
 
   // A teacher's link fills in the URL.
   $effect(() => {
@@ -24,7 +29,7 @@
   });
 </script>
 
-<div class="top wrap-row">
+<div class="top wrap-row" bind:this={top}>
   {@render children()}
   <div class="tools">
     {#each tools as { id, icon, label } (id)}
