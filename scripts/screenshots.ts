@@ -88,10 +88,15 @@ async function overview(page: Page): Promise<void> {
   await page.locator('#bench-terminal').click();
   await page.keyboard.type('kubectl get deployments,pods,services\n');
   await seeOnScreen(page, /service\/web/);
-  // Declines the offer of a replay.
-  await page.locator('.scrubber button.quiet').click();
-  await page.addStyleTag({ content: 'header p.optional { display: none }' });
+  await page.addStyleTag({ content: 'header :is(p.optional, .slowed) { display: none !important }' });
   save('overview.png', await capture(page));
+}
+
+async function learn(page: Page): Promise<void> {
+  await page.locator('header button.learn').click();
+  await page.getByRole('searchbox').waitFor();
+  save('learn.png', await capture(page));
+  await page.goBack();
 }
 
 async function views(page: Page): Promise<void> {
@@ -156,7 +161,7 @@ try {
   const page = await browser.newPage({ baseURL: site.url, viewport, colorScheme: 'light', reducedMotion: 'reduce' });
   mkdirSync(directory, { recursive: true });
   await openPage(page);
-  for (const scene of [overview, views, rollout, faults, diagnosis, network]) await scene(page);
+  for (const scene of [overview, learn, views, rollout, faults, diagnosis, network]) await scene(page);
 } finally {
   await browser.close();
   await site.close();

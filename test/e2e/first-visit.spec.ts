@@ -32,7 +32,7 @@ test('while nodes boot, the page shows progress and the file is readable', { tag
   await expect(page.getByRole('status').first()).toHaveText(
     /Loading the cluster|Starting the control plane|nodes ready/,
   );
-  await expect(page.getByText(/A whole Kubernetes cluster is starting in this tab|Press Apply below it/)).toBeVisible();
+  await expect(page.getByText('New to Kubernetes?')).toBeVisible();
   await expect(page.getByRole('tab', { name: 'web.yaml' })).toHaveAttribute('aria-selected', 'true');
   await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
   await expect(editor()).toBeVisible();

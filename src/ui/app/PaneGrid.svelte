@@ -46,13 +46,16 @@
   const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
   const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
   const replaying = $derived(connection.past?.frame !== undefined);
+  /** With a pixel for rounding. */
+  const dividerHeight = 2;
   let rewindHeight = $state(0);
   const automaticHeight = $derived.by(() => {
     const showsEditor = layout.inLesson && layout.upper === 'editor';
     const inspects = selection.current !== undefined && !(showsEditor && layout.inUse === 'editor');
-    const inUse = inspects || (layout.inUse === 'panel' && !replaying);
+    const showsSteps = stepping.conductor.paused && layout.tab === 'timeline';
+    const inUse = inspects || ((showsSteps || layout.inUse === 'panel') && !replaying);
     // the view keeps one size during a replay
-    const viewNeeds = ((!replaying && layout.viewHeight) || 460 * layout.scale) + rewindHeight;
+    const viewNeeds = ((!replaying && layout.viewHeight) || 460 * layout.scale) + rewindHeight + dividerHeight;
     return panelHeight(height, {
       content: inspects && layout.tab !== 'preview' ? 'inspector' : layout.panelWasUsed || inspects ? layout.tab : 'unused',
       inUse,
@@ -92,6 +95,9 @@
   });
 </script>
 
+<!-- Events in the preview's frame do not reach its pane. -->
+<svelte:window onblur={() => document.activeElement?.matches('[data-pane="panel"] iframe') && layout.use('panel')} />
+
 <main
   class="fill-height"
   bind:clientWidth={width}
@@ -109,7 +115,7 @@
   {#if layout.shows('editor')}
     <!-- narrow windows use a plain text field instead of Monaco -->
     <div class="editor" style:grid-area={areaOf('editor')} style:display={areaOf('editor') === 'side' && isVisible('editor') ? 'grid' : 'contents'}>
-      {#if showGuide && !layout.narrow}<div hidden={single !== undefined || stepping.conductor.paused}><FirstSteps oncourse={onlearn} /></div>{/if}
+      {#if showGuide && !layout.narrow}<div hidden={single !== undefined}><FirstSteps oncourse={onlearn} /></div>{/if}
       <Pane {...placed('editor')} label="Editor">{#key layout.narrow}<EditorPane />{/key}</Pane>
     </div>
   {/if}

@@ -17,7 +17,7 @@
   /** Runs before the editor and the terminal, which would consume the key. */
   function onKeyCapture(event: KeyboardEvent) {
     tabEscape.hear(event);
-    if (event.key !== 'F6' || event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog:modal')) return;
+    if (event.key !== 'F6' || layout.parts.length === 1 || event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog:modal')) return;
     event.preventDefault();
     event.stopPropagation();
     panes.cycle(event.shiftKey ? -1 : 1);

@@ -48,7 +48,7 @@ describe('the page', () => {
 
   test('shows pods as they change, and the first steps follow', async () => {
     const { screen, cluster, workspace } = await openPage();
-    await expect.element(screen.getByText(/Press Apply/)).toBeVisible();
+    await expect.element(screen.getByText(/press Apply below/)).toBeVisible();
     const deployment = cluster.put('deployments', webDeployment(2));
     await cluster.roll(deployment);
     await expect.element(screen.getByRole('button', { name: 'Pod web x7k2p Running 1/1' })).toBeVisible();

@@ -48,7 +48,8 @@ export class PaneFocus {
       const pane = this.#pane(view);
       return pane && (narrow || isShown(pane));
     });
-    const current = views.findIndex((view) => this.#pane(view) === paneOf(document.activeElement));
+    const from = narrow ? document.querySelector('[data-pane]:not([inert])') : paneOf(document.activeElement);
+    const current = views.findIndex((view) => this.#pane(view) === from);
     const next = views.at(current < 0 ? Math.min(0, direction) : (current + direction) % views.length);
     if (next) void this.focus(next);
   }

@@ -7,7 +7,7 @@
   import { readStored, writeStored } from '../state/local-storage.ts';
 
   let { oncourse }: { oncourse: () => void } = $props();
-  const { connection, files, layout, lists } = useFeatures();
+  const { connection, files, layout, lists, stepping } = useFeatures();
   let away = $state(readStored('guide-away', false));
   let looked = $state(false);
 
@@ -70,7 +70,7 @@
     </p>
     <div class="wrap-row">
       {#if step === 2}
-        <button type="button" class="btn" class:primary={!replaying} onclick={look}>Open the page</button>
+        <button type="button" class="btn" class:primary={!replaying && !stepping.conductor.paused} onclick={look}>Open the page</button>
       {:else}
         <button type="button" class="btn" onclick={oncourse}><Icon name="book" size={14} />Open the course</button>
       {/if}

@@ -226,8 +226,13 @@ export class Adapter extends VimDocument {
   }
 
   findPosV(start: Pos, amount: number, unit: 'line' | 'page', column = start.ch) {
-    const lines = unit === 'page' ? Math.floor(this.getScrollInfo().clientHeight / this.defaultTextHeight()) : 1;
-    const line = start.line + amount * lines;
+    let line = start.line + amount;
+    if (unit === 'page') {
+      // By pixels, since lines wrap, but always past a line that is taller than the page.
+      const page = this.getScrollInfo().clientHeight;
+      const top = this.charCoords(start).top + amount * (page - (page % this.defaultTextHeight()));
+      line = (amount > 0 ? Math.max : Math.min)(line, this.coordsChar({ left: column, top }).line);
+    }
     return { ...this.clipPos({ line, ch: column }), hitSide: line < 0 || line > this.lastLine() };
   }
 }

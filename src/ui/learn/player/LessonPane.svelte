@@ -1,6 +1,6 @@
 <!-- The lesson column. Text and tasks scroll together, and the footer shows the progress of the tasks. -->
 <script lang="ts">
-  import { flushSync, onDestroy } from 'svelte';
+  import { flushSync, onDestroy, untrack } from 'svelte';
   import { on } from 'svelte/events';
   import Icon from '../../common/Icon.svelte';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
@@ -37,8 +37,13 @@
   const complete = $derived(step ? tasksPassed(step) : false);
   // a reset cancels its test and discards its results
   const assignment = $derived(session.busy === 'reset' ? undefined : view?.assignment);
+  const paused = $derived(stepping.conductor.paused);
   /** A task may ask about the paused state, which is gone once the learner resumes. */
-  const pinsTasks = $derived(stepping.conductor.paused && !assignment);
+  const pinsTasks = $derived.by(() => {
+    void position;
+    // a task that passes during the pause stays, to show its verdict
+    return paused && untrack(() => !assignment && !complete);
+  });
   // a primitive, so that a new view of the same step does not reset the scroll position
   const position = $derived(`${view?.id}/${view?.step}`);
 
@@ -189,13 +194,13 @@
     </section>
     {#if presenter.notesHere}<section class="pinned scroll" aria-label="Notes"><PresenterNotes {session} /></section>{/if}
     {#if view.state === 'loading'}
-      <p class="preparing text-secondary" role="status">{stepping.conductor.paused ? 'The cluster is paused. Resume it to set up this lesson.' : 'The cluster is being prepared for this lesson.'}</p>
+      <p class="preparing text-secondary" role="status">{paused ? 'The cluster is paused. Resume it to set up this lesson.' : 'The cluster is being prepared for this lesson.'}</p>
     {:else if view.scripts?.running}
       <p class="preparing text-secondary" role="status">Setting up: {view.scripts.running}. <button type="button" class="link-btn" onclick={() => session.stopScript()}>Stop set-up</button></p>
     {/if}
     <footer class="hstack">
       <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
-      <button type="button" class="btn" class:primary={complete && !stepping.conductor.paused} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
+      <button type="button" class="btn" class:primary={complete && !paused} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
       {#if step && step.tasks.length > 0}
         <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
           <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {step.tasks.filter(({ state }) => state === 'passed').length}/{step.tasks.length}

@@ -181,13 +181,15 @@
 <style>
   .canvas {
     outline: none;
+    /* a scrollbar must not change the diagram's height by making its rows wrap */
+    scrollbar-gutter: stable;
   }
 
   .drawing {
     container-type: inline-size;
     position: relative;
     min-height: 100%;
-    padding: 2px 14px 8px;
+    padding: 2px 10px 8px 14px;
     zoom: calc(var(--size) * var(--zoom));
   }
 

@@ -11,7 +11,7 @@
   const etcdLeader = $derived(connection.etcdLeader);
 
   /** Matches the 800 px container query below, with the diagram's padding. */
-  const isNarrow = $derived(geometry.width <= 828);
+  const isNarrow = $derived((geometry.width || innerWidth) <= 824);
   $effect(() => {
     void isNarrow;
     geometry.settle();
@@ -118,7 +118,7 @@
     }
   }
 
-  @container (max-width: 580px) {
+  @container (max-width: 560px) {
     .plane {
       display: flex;
       flex-wrap: wrap;

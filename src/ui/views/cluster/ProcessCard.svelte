@@ -170,7 +170,7 @@
   }
 
   /* The flag and the border show the state where the text does not fit. */
-  @container (580px < width < 700px) {
+  @container (560px < width < 700px) {
     .thin .note {
       width: 0;
     }
