@@ -1,5 +1,6 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
+import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
 import {
   currentSandbox,
   findSandbox,
@@ -37,7 +38,7 @@ export async function loadBank(imports: Imports = []): Promise<TaskTemplate[]> {
 }
 
 /** The course's exams, and any other for which the learner has imported tasks. */
-export const examOffers = (course: PublishedCourse, imports: Imports) =>
+export const examOffers = (course: PublishedCourse, imports: readonly ImportedLesson[]) =>
   [...new Set([...course.exams, ...examNames])]
     .map((exam) => ({ exam, inCourse: course.exams.includes(exam), sets: taskSets(imports, exam) }))
     .filter(({ inCourse, sets }) => inCourse || sets.length > 0);
