@@ -50,8 +50,7 @@
   }
 
   ul {
-    margin: 14px 0;
-    border-bottom: 1px solid var(--line);
+    margin-top: 14px;
   }
 
   /* A short window can cut the list between two rows, where it looks complete. */
@@ -59,7 +58,8 @@
     position: sticky;
     bottom: -20px;
     margin-bottom: -20px;
-    padding-bottom: 20px;
+    padding-block: 8px;
+    border-top: 1px solid var(--line);
     background: var(--surface);
   }
 

@@ -79,6 +79,8 @@
     grid-area: 1 / 1 / 2 / 3;
     display: flex;
     padding: 0 8px;
+    overflow-x: auto;
+    scrollbar-width: none;
     border-bottom: 1px solid var(--line);
     background: var(--raised);
   }
@@ -90,7 +92,7 @@
     height: 32px;
     padding: 0 12px;
     font-weight: 500;
-    box-shadow: inset 0 0 transparent;
+    outline-offset: -2px;
   }
 
   .tabs button:hover {

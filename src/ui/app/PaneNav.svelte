@@ -84,12 +84,12 @@
   .rail {
     display: flex;
     flex-direction: column;
-    gap: 2px;
     padding: 3px;
     border-top: 0;
     border-right: 1px solid var(--line);
     background: var(--raised);
     overflow-y: auto;
+    scrollbar-width: none;
   }
 
   .rail button {

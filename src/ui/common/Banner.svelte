@@ -24,8 +24,9 @@
 <style>
   .line {
     gap: 8px;
-    min-height: 38px;
-    padding: 4px 8px 4px 14px;
+    min-height: 30px;
+    padding: 0.4vh 8px 0.4vh 14px;
+    line-height: 1.25;
     color: var(--ink);
   }
 

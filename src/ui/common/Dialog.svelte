@@ -41,7 +41,7 @@
 <style>
   dialog {
     max-width: calc(100vw / var(--size) - 32px);
-    max-height: calc(100dvh / var(--size) - 32px);
+    max-height: calc(96dvh / var(--size));
     padding: 20px 24px;
     border: 1px solid var(--line);
     border-radius: var(--r-l);

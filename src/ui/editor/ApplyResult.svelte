@@ -168,4 +168,14 @@
       min-height: var(--target);
     }
   }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    .answer:not(.bad) .lines {
+      display: flex;
+      flex-wrap: wrap;
+      align-items: center;
+      gap: 0 10px;
+      padding-block: 0;
+    }
+  }
 </style>

@@ -404,9 +404,13 @@
       padding: 10px 14px;
     }
 
+    footer {
+      padding-block: 0.6vh;
+    }
+
     footer .btn {
       flex: 1;
-      height: calc(var(--target) + 4px);
+      height: var(--target);
     }
 
     kbd {

@@ -1,5 +1,6 @@
 <!-- Active faults, with their impact, the next expected event, and buttons to fast-forward or recover. -->
 <script lang="ts">
+  import { MediaQuery } from 'svelte/reactivity';
   import type { Lease } from '../../api/generated/types.ts';
   import { type FaultImpact, type FaultKind, type FaultyProcess, faultImpact } from '../../explain/diagnose/fault-impact.ts';
   import { rackImpact, routerImpacts } from '../../explain/diagnose/network-fault-impact.ts';
@@ -21,7 +22,9 @@
   let whole = $state(false);
   /** The latest first. */
   const all = $derived([...faults.faulty].sort((a, b) => b.since - a.since));
-  const most = $derived(layout.narrow ? 1 : 2);
+  /** A low window shows two lines of one fault until the list is expanded. */
+  const isLow = new MediaQuery('(min-width: 640px) and (max-height: 480px)');
+  const most = $derived(layout.narrow || isLow.current ? 1 : 2);
 
   const words: Readonly<Record<FaultKind, string>> = {
     off: 'is stopped',
@@ -102,7 +105,7 @@
   const shown = $derived(whole ? rows : rows.slice(0, most));
 </script>
 
-<ul class="sized" hidden={rows.length === 0} aria-label="Active faults">
+<ul class="sized" class:compact={isLow.current && !whole} hidden={rows.length === 0} aria-label="Active faults">
   {#each shown as { title, sentence, next, button, fix }, i (title)}
     {@const left = next ? next.at - clock.timeNow : 0}
     <li class="hstack">
@@ -115,8 +118,8 @@
         {/if}
       {/if}
       <button type="button" class="btn" disabled={connection.readOnly} onclick={fix}>{withDisplayNames(button)}</button>
-      {#if i === shown.length - 1 && rows.length > most}
-        <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>{whole ? 'Show less' : `${rows.length - most} more`}</button>
+      {#if i === shown.length - 1 && (rows.length > most || isLow.current)}
+        <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>{whole ? 'Show less' : rows.length > most ? `${rows.length - most} more` : 'More'}</button>
       {/if}
     </li>
   {/each}
@@ -148,5 +151,36 @@
     font-weight: 600;
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
+  }
+
+  .compact li {
+    flex-wrap: nowrap;
+    min-height: 0;
+    padding-block: 1px;
+    line-height: 1.2;
+  }
+
+  .compact p {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+  }
+
+  .compact .next {
+    flex: none;
+    max-width: 12em;
+    white-space: normal;
+  }
+
+  .compact .btn {
+    padding: 0 6px;
+    font-size: inherit;
+  }
+
+  /* Like a banner, a fault takes priority over the guide. */
+  ul:not([hidden]) ~ :global(main .guide) {
+    display: none;
   }
 </style>

@@ -95,7 +95,7 @@
     flex: none;
     flex-wrap: wrap;
     gap: 6px;
-    padding: 0 16px 6px;
+    padding: 0 16px 4px;
   }
 
   .tabs {
@@ -145,7 +145,7 @@
     }
 
     .tabs button {
-      height: calc(var(--target) + 4px);
+      height: var(--target);
       padding: 0 12px;
     }
   }

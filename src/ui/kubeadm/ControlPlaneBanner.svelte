@@ -75,7 +75,7 @@
     gap: 4px 8px;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 560px) {
     .actions {
       flex-direction: column;
     }

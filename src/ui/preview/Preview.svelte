@@ -310,10 +310,11 @@
   .empty {
     flex: 1;
     display: grid;
-    place-content: center;
+    place-content: safe center;
     justify-items: center;
-    gap: 12px;
-    padding: 20px;
+    gap: 8px;
+    padding: 4px 20px;
+    overflow: auto;
     color: var(--ink-3);
     text-align: center;
   }
@@ -322,7 +323,7 @@
     max-width: 44ch;
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 640px) {
     .bar {
       flex-wrap: wrap;
     }

@@ -79,7 +79,7 @@
   .panel {
     position: absolute;
     right: 14px;
-    top: calc(100% + 8px);
+    bottom: calc(100% + 8px);
     z-index: 40;
     width: min(440px, calc(100% - 24px));
     max-height: min(360px, 36vh);
@@ -147,19 +147,15 @@
     --tone: var(--flag);
   }
 
-  @media (max-width: 820px) {
+  @media (max-width: 820px) and (min-height: 481px) {
     li button:first-child {
       padding: 11px 8px;
     }
+  }
 
-    input {
-      height: var(--target);
-    }
-
+  @media (max-width: 820px) and (max-height: 480px) {
     .panel {
-      top: auto;
-      right: 12px;
-      bottom: calc(100% + 8px);
+      max-height: calc(100dvh / var(--size) - 80px);
     }
   }
 </style>

@@ -145,8 +145,8 @@
 <style>
   section {
     position: absolute;
-    left: 14px;
-    top: calc(100% + 46px);
+    right: 14px;
+    bottom: calc(100% + 8px);
     z-index: 30;
     width: min(520px, calc(100% - 28px));
     max-height: min(420px, 36vh);
@@ -224,12 +224,7 @@
     color: var(--failed);
   }
 
-  @media (max-width: 820px) {
-    section {
-      top: auto;
-      bottom: calc(100% + 8px);
-    }
-
+  @media (max-width: 820px) and (min-height: 481px) {
     header {
       flex-wrap: wrap;
     }
@@ -246,6 +241,16 @@
     summary {
       min-height: var(--target);
       padding: 10px 0;
+    }
+  }
+
+  @media (max-width: 820px) and (max-height: 480px) {
+    section {
+      max-height: calc(100dvh / var(--size) - 80px);
+    }
+
+    header {
+      padding-block: 4px;
     }
   }
 </style>

@@ -180,10 +180,12 @@
 
     .tools {
       flex-wrap: wrap;
+      gap: 4px;
     }
 
     .tools :global(.btn) {
-      padding: 0 9px;
+      padding: 0 5px;
+      font-size: inherit;
     }
 
     .tools :global(.btn svg) {

@@ -41,7 +41,7 @@
   }
 </script>
 
-<Dialog {title} {onclose}>
+<Dialog {title} width={640} {onclose}>
   <form onsubmit={open}>
     <p>{@render children()}</p>
     <fieldset aria-label={choice}>

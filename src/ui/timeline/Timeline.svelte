@@ -212,8 +212,8 @@
     display: flex;
   }
 
-  /* Beside the inspector or in a low window, either the pending steps or a chain fits, not both. */
-  @media (min-width: 821px), (max-height: 480px) {
+  /* Beside the inspector, either the pending steps or a chain fits, not both. */
+  @media (min-width: 821px) {
     @container (max-width: 720px) {
       .paused > .log,
       .query > :global(section) {
@@ -358,6 +358,23 @@
 
     select {
       width: 100%;
+    }
+  }
+
+  /* The log follows the pending steps, and the whole pane scrolls. */
+  @media (max-width: 820px) and (max-height: 480px) {
+    .timeline {
+      flex-direction: column;
+      overflow-y: auto;
+    }
+
+    .log {
+      flex: 0 0 100%;
+    }
+
+    .count,
+    .query > :global(section) {
+      display: none;
     }
   }
 </style>

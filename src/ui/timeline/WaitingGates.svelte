@@ -257,8 +257,7 @@
 
   @media (max-width: 820px) and (max-height: 480px) {
     section {
-      flex: 1;
-      max-height: none;
+      max-height: 85%;
     }
   }
 </style>

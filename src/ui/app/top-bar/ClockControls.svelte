@@ -155,9 +155,11 @@
     line-height: 1;
   }
 
-  /* in narrow windows this is in the clock menu */
+  /* in narrow windows the link and the jumps are in the clock menu */
   @media (max-width: 820px) {
-    .clock a.slowed {
+    .clock a.slowed,
+    .jumps,
+    time {
       display: none;
     }
 
@@ -183,13 +185,6 @@
 
     to {
       background-position: 170% 0;
-    }
-  }
-
-  @media (max-width: 820px) {
-    .jumps,
-    time {
-      display: none;
     }
   }
 

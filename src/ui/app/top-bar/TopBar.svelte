@@ -21,7 +21,7 @@
   <h1 class="visually-hidden">Drydock</h1>
   <a class="brand hstack" href="./" aria-label="Drydock">
     <Logo />
-    <span>Drydock</span>
+    <span class="wide">Drydock</span>
   </a>
   <div class="identity hstack">
     {#if !layout.window}
@@ -94,7 +94,8 @@
   }
 
   header .control.sandbox {
-    flex-shrink: 8;
+    /* The name is truncated before the status. */
+    flex-shrink: 99999;
     min-width: 64px;
     max-width: 260px;
     margin-left: -9px;
@@ -139,6 +140,10 @@
     margin-left: auto;
   }
 
+  :global([data-size="projector"]) header :global(.wide) {
+    display: none;
+  }
+
   @media (max-width: 1080px) {
     header :global(.wide) {
       display: none;
@@ -156,10 +161,6 @@
       height: 52px;
       gap: 8px;
       padding: 0 6px 0 12px;
-    }
-
-    .brand span {
-      display: none;
     }
 
     .identity {

@@ -172,7 +172,7 @@
 
   @media (max-width: 820px) {
     .files {
-      height: 48px;
+      height: calc(var(--target) + 2px);
     }
 
     .toggle {

@@ -36,7 +36,7 @@
   header {
     flex: none;
     gap: 10px;
-    min-height: 40px;
+    min-height: var(--target);
     /* leaves room for the pane's Maximise button */
     padding: 4px max(36px, var(--margin)) 4px var(--margin);
     border-bottom: 1px solid var(--line);
@@ -65,9 +65,14 @@
     border-top: 1px solid var(--line);
   }
 
-  @media (max-width: 820px) {
-    footer :global(.btn) {
-      min-height: 40px;
+  @media (max-height: 480px) {
+    header,
+    footer {
+      padding-block: 2px;
+    }
+
+    .body {
+      padding-top: 6px;
     }
   }
 </style>

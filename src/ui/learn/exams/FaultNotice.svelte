@@ -35,10 +35,4 @@
     border: 1px solid var(--line-2);
     border-radius: var(--r-s);
   }
-
-  @media (max-width: 820px) {
-    .btn {
-      min-height: 40px;
-    }
-  }
 </style>

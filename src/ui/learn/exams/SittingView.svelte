@@ -184,9 +184,10 @@
     margin-top: 12px;
   }
 
-  @media (max-width: 820px) {
-    .btn {
-      min-height: 40px;
+  @media (640px <= width <= 820px) and (max-height: 480px) {
+    nav {
+      grid-template-columns: repeat(16, 1fr);
+      gap: 2px;
     }
   }
 </style>
