@@ -79,6 +79,7 @@ test('while paused, Step and the question are in view, and a typed answer surviv
 
 test('at 200 % zoom, the content of each pane has 60 % of the height', async () => {
   await page.setViewportSize({ width: 683, height: 340 });
+  await expect(region('Lesson text')).toBeVisible();
   const contents = {
     Lesson: region('Lesson text'),
     Cluster: region('Cluster').locator('.scroll').first(),
@@ -93,4 +94,13 @@ test('at 200 % zoom, the content of each pane has 60 % of the height', async () 
   await page.locator('.xterm').click();
   await page.keyboard.press('F6');
   await expect(page.getByLabel('Number of pods')).toBeFocused();
+});
+
+test('arrow keys move between the options of a prediction without submitting one', async () => {
+  await button('Next').click();
+  const options = region('Lesson text').getByRole('radio');
+  await options.first().focus();
+  for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
+  await expect(options.nth(2)).toBeChecked();
+  await expect(options.nth(1)).toBeDisabled();
 });

@@ -20,7 +20,7 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   await card.click();
   await expect(lesson).toBeVisible();
   await page.goBack();
-  await expect(card).toContainText('open now');
+  await expect(card).toContainText('current');
   await page.goBack();
   await expect(home.or(lesson)).toHaveCount(0);
   await page.goForward();

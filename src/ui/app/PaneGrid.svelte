@@ -62,7 +62,7 @@
       upperNeeds: showsEditor ? (inUse ? 0 : height) : viewNeeds,
     });
   });
-  const lowerHeight = $derived(clamp(layout.panelShare ? layout.panelShare * height : automaticHeight, 120, height - 200));
+  const lowerHeight = $derived(clamp(layout.bench ? layout.bench * height : automaticHeight, 120, height - 200));
   const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
 
   function resizeSide(pixels: number) {
@@ -134,8 +134,8 @@
         axis="y"
         label="Bottom panel height"
         value={(lowerHeight / height) * 100}
-        onmove={(pixels) => (layout.panelShare = clamp((lowerHeight - pixels) / height, 0.12, 0.8))}
-        onreset={() => (layout.panelShare = undefined)}
+        onmove={(pixels) => (layout.bench = clamp((lowerHeight - pixels) / height, 0.12, 0.8))}
+        onreset={() => (layout.bench = undefined)}
         ondone={() => layout.save()}
       />
     </div>

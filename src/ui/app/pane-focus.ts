@@ -34,7 +34,8 @@ export class PaneFocus {
     const last = pane.contains(document.activeElement) ? (document.activeElement as HTMLElement) : this.#last.get(pane);
     const start = pane.querySelector<HTMLElement>('.scroll[tabindex="0"]');
     for (const target of [last, start, ...pane.querySelectorAll<HTMLElement>('button:not(.maximise)')]) {
-      target?.focus({ preventScroll: true });
+      // a hidden pane's content may have grown, whereas a visible one is where the user scrolled it
+      target?.focus({ preventScroll: !layout.narrow });
       if (target === document.activeElement) break;
     }
     if (view === 'terminal') layout.terminalFocus++;

@@ -123,7 +123,7 @@
     position: absolute;
     top: calc(100% + 6px);
     min-width: 176px;
-    max-height: min(calc(var(--room) / var(--size)), 480px);
+    max-height: min(calc(var(--room) / var(--size)), 640px);
     overflow: auto;
     padding: 5px;
     background: var(--surface);

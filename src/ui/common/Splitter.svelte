@@ -98,6 +98,14 @@
     cursor: row-resize;
   }
 
+  .y::before {
+    content: "";
+    position: absolute;
+    inset: -2px calc(50% - 18px);
+    border-radius: 3px;
+    background: var(--ink-3);
+  }
+
   .splitter:hover,
   .dragging,
   .splitter:focus-visible {

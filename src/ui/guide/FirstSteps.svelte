@@ -8,7 +8,7 @@
 
   let { oncourse }: { oncourse: () => void } = $props();
   const { connection, files, layout, lists, stepping } = useFeatures();
-  let away = $state(readStored('guide-away', false));
+  let away = $state(readStored('guide-away', false) || readStored<string>('lesson-last', '') !== '');
   let looked = $state(false);
 
   const web = $derived(lists.deployments.now.get('default/web'));

@@ -31,7 +31,6 @@ export interface PreviewTarget {
 interface Stored {
   left: number;
   bench: number | undefined;
-  lessonBench: number | undefined;
   lessonWidth: number;
   inspector: number;
   tab: BottomPanelTab;
@@ -44,7 +43,6 @@ interface Stored {
 const initial: Stored = {
   left: 0.3,
   bench: undefined,
-  lessonBench: undefined,
   lessonWidth: 400,
   inspector: 420,
   tab: 'terminal',
@@ -62,9 +60,8 @@ const isTab = (view: View): view is BottomPanelTab => view === 'terminal' || vie
 export class Layout {
   /** The editor's share of the width, outside lessons. */
   left = $state(initial.left);
-  /** `panelShare` outside and inside lessons. */
+  /** The bottom panel's share of the height, if the user has chosen one. */
   bench = $state(initial.bench);
-  lessonBench = $state(initial.lessonBench);
   /** Width of the lesson column in pixels, before scaling. */
   lessonWidth = $state(initial.lessonWidth);
   inspector = $state(initial.inspector);
@@ -132,9 +129,11 @@ export class Layout {
   /** Tracks the window's width. Returns a function that stops tracking. */
   connect(): () => void {
     const query = matchMedia('(max-width: 820px)');
-    const read = () => {
+    const read = (event?: Event) => {
       // the panel's tab may have changed while the window was wide
       if (isTab(this.pane)) this.pane = this.tab === 'timeline' ? 'timeline' : 'terminal';
+      // zooming in must not hide the lesson
+      if (event && query.matches && this.inLesson) this.pane = 'lesson';
       this.narrow = query.matches;
       this.#readScale();
     };
@@ -149,11 +148,10 @@ export class Layout {
 
   save(): void {
     if (!this.whole) return;
-    const { left, bench, lessonBench, lessonWidth, inspector, tab, theme, size, lessonOpen, allControls } = this;
+    const { left, bench, lessonWidth, inspector, tab, theme, size, lessonOpen, allControls } = this;
     writeStored('layout', {
       left,
       bench,
-      lessonBench,
       lessonWidth,
       inspector,
       tab,
@@ -167,16 +165,6 @@ export class Layout {
   /** Whether the lesson has a column of its own. */
   get inLesson(): boolean {
     return this.lessonOpen && !this.narrow && this.shows('editor');
-  }
-
-  /** The bottom panel's share of the height, if the user has chosen one. */
-  get panelShare(): number | undefined {
-    return this.inLesson ? this.lessonBench : this.bench;
-  }
-
-  set panelShare(share: number | undefined) {
-    if (this.inLesson) this.lessonBench = share;
-    else this.bench = share;
   }
 
   use(pane: PaneId): void {

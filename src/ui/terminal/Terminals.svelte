@@ -231,6 +231,7 @@
   p {
     flex: 1;
     font-size: var(--t-xs);
+    line-height: 24px;
     text-align: right;
   }
 

@@ -40,6 +40,7 @@
     'process',
   ];
 
+  let listHeight = $state(0);
   let list: HTMLElement | undefined = $state();
 
   $effect(() => {
@@ -55,16 +56,18 @@
   });
 
   $effect(() => {
-    void view.rows;
+    void [view.rows, listHeight];
     if (timeline.follow && !timeline.query && list) list.scrollTop = list.scrollHeight;
   });
 
   let top = 0;
+  let range = 0;
   function scrolled() {
     if (!list || timeline.query) return;
     if (list.scrollHeight - list.scrollTop - list.clientHeight < 24) timeline.follow = true;
-    // New or wrapping rows also move the end, but only the user scrolls up.
-    else if (list.scrollTop < top) timeline.follow = false;
+    // New or wrapping rows also move the end, and a resize can shorten the range, but only the user scrolls up.
+    else if (list.scrollTop < top && list.scrollHeight - list.clientHeight >= range) timeline.follow = false;
+    range = list.scrollHeight - list.clientHeight;
     top = list.scrollTop;
   }
 
@@ -178,7 +181,7 @@
         {@render saving()}
       </div>
     {/if}
-    <div class="list scroll fill-height" bind:this={list} onscroll={scrolled} role="log" aria-label="Cluster events" aria-live="off">
+    <div class="list scroll fill-height" bind:this={list} bind:clientHeight={listHeight} onscroll={scrolled} role="log" aria-label="Cluster events" aria-live="off">
       {#if timeline.query}
         {#each view.chain as event (event.seq)}
           {@render row(event.seq, [event], 1, sentenceOf(event))}

@@ -84,7 +84,7 @@
           <span class="gate">{gate.event.gate}</span>
           <span class="will">{withDisplayNames(narrate(gate.event))}</span>
         </button>
-        <button type="button" class="btn" class:primary={i === 0} aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => connection.cluster?.conductor.step(gate.id)}>
+        <button type="button" class="btn" class:primary={i === 0 && !layout.shows('bar')} aria-label="Step: {sourceName(gate.event)} {gate.event.gate}" onclick={() => connection.cluster?.conductor.step(gate.id)}>
           Step
         </button>
         {#if current === gate.id}

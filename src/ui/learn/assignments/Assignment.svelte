@@ -26,6 +26,7 @@
   const syncSoon = debounced(300, () => void program.sync());
   let name = $state(readStored('student-name', ''));
   let problem = $state('');
+  let saved = $state.raw<{ file: string; source: string }>();
   let opened = $state.raw<{ file: string; source: string }>();
 
   $effect(() => untrack(() => program.connect()));
@@ -81,8 +82,11 @@
     writeStored('student-name', name);
     problem = '';
     try {
-      const text = writeSubmission({ name: name.trim(), studentId: studentId(), sources: { [assignment]: await program.read() } }, new Date(pageNow()));
-      download(`${assignment}-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
+      const source = await program.read();
+      const text = writeSubmission({ name: name.trim(), studentId: studentId(), sources: { [assignment]: source } }, new Date(pageNow()));
+      const file = `${assignment}-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`;
+      download(file, text, 'application/json');
+      saved = { file, source };
     } catch (error) {
       problem = messageOf(error);
     }
@@ -93,8 +97,9 @@
   <p class="text-secondary">To hand in <code>{tests.file}</code>, save it as a submission file.</p>
   <input class="field" required maxlength="80" pattern=".*\S.*" bind:value={name} placeholder="Your name" aria-label="Your name" autocomplete="name" {@attach focusOnRequest} />
   <button type="submit" class="btn">Save submission</button>
-  <button type="button" class="btn" onclick={open}>Open a submission or .ts file</button>
-  <button type="button" class="btn" onclick={downloadProject}>Download for your editor</button>
+  <p aria-live="polite">{#if saved && saved.source === source}Send the downloaded file, {saved.file}, to your teacher.{/if}</p>
+  <button type="button" class="link-btn" onclick={open}>Open a submission or .ts file</button>
+  <button type="button" class="link-btn" onclick={downloadProject}>Download for your editor</button>
   {#if opened && opened.source === source}<p role="status">Your program is now the one from {opened.file}.</p>{/if}
   {#if program.others.length > 0}
     <p class="text-secondary">This program has <button type="button" class="link-btn" onclick={() => tests.showVersions()}>{counted(program.others.length, 'other version')}</button>. {#if program.hasNewer}<b>You are not using the newest.</b>{/if}</p>
@@ -108,7 +113,7 @@
 <style>
   form {
     align-items: center;
-    gap: 6px 8px;
+    gap: 6px 14px;
     margin-top: 18px;
     padding-top: 12px;
     border-top: 1px solid var(--line);

@@ -56,8 +56,8 @@
               <td class="count" class:done={grades && stagesPassed(grades) === grades.length}>{grades ? `${stagesPassed(grades)} of ${grades.length}` : ''}</td>
               <td class="details">
                 {#each grades ?? [] as { stage, failure, scores } (stage)}
-                  {#if failure}<p><code>{stage}</code> {failure}</p>{/if}
-                  {#if scores.length > 0}<p><code>{stage}</code> {formatScores(scores)}</p>{/if}
+                  {#if failure}<p><b><code>{stage}</code></b> {failure}</p>{/if}
+                  {#if scores.length > 0}<p><b><code>{stage}</code></b> {formatScores(scores)}</p>{/if}
                 {:else}
                   <p class:text-error={problem}>{problem || (run.current?.entry === entry ? run.current.progress : 'Not tested yet.')}</p>
                 {/each}

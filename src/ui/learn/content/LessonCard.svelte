@@ -39,7 +39,7 @@
     {#if done}<b class="hstack"><Icon name="check" size={12} />completed</b>
     {:else if passed > 0}<b>{passed} of {tasksOf(lesson).length} tasks</b>
     {:else if !isOpen}{lesson.minutes ? `${lesson.minutes} min` : counted(lesson.tasks.length, 'step')}{/if}
-    {#if isOpen}<b class="open">open now</b>{/if}
+    {#if isOpen}<b class="open">current</b>{/if}
   </small>
   {#if !compact}<span class="detail">{summary}</span>{/if}
   {#if terms.length > 0}<small class="detail text-muted wrap-row">Key terms: {#each terms as term (term)}<mark>{term}</mark>{/each}</small>{/if}

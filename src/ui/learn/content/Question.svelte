@@ -41,6 +41,18 @@
     draft = { of: identity, checked: [...choices.keys()].filter((i) => checked.includes(i) !== (i === index)) };
   }
 
+  /** Arrow keys would submit each radio button on the way, so they only move the focus. Space or Enter chooses. */
+  function onKey(event: KeyboardEvent & { currentTarget: HTMLInputElement }) {
+    if (isMultiple || event.altKey || event.metaKey) return;
+    const input = event.currentTarget;
+    if (event.key === 'Enter') input.click();
+    const step = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key];
+    if (!step) return;
+    event.preventDefault();
+    const inputs = [...document.getElementsByName(group)];
+    inputs.at((inputs.indexOf(input) + step) % inputs.length)?.focus();
+  }
+
   function submit() {
     onanswer(checked);
     draft = undefined;
@@ -59,6 +71,7 @@
         checked={checked.includes(i)}
         disabled={locked && (isMultiple || chosen !== i)}
         onchange={() => choose(i)}
+        onkeydown={onKey}
       />
       <span>{@html choices[i]?.html}</span>
     </label>
@@ -148,7 +161,7 @@
 
   .verdict {
     gap: 6px;
-    margin-top: 8px;
+    padding-top: 6px;
     color: var(--ink-2);
     font-weight: 600;
   }

@@ -27,8 +27,8 @@
     return element;
   }
 
-  /** Makes code wrap between arguments, not at their hyphens. */
-  const wordsOf = (code: Node) => (code.textContent ?? '').split(/(\s+)/).map((word) => (word.trim() ? span('word', word) : word));
+  /** Makes code wrap between arguments, not at their hyphens, unless one is about as long as a line. */
+  const wordsOf = (code: Node) => (code.textContent ?? '').split(/(\s+)/).map((word) => (word.trim() && word.length <= 40 ? span('word', word) : word));
 
   /** Gives each command a row with its labelled run button. */
   function layOutCommands(node: HTMLElement) {

@@ -78,7 +78,9 @@ export class LessonPanes {
     );
     if (file) this.#openFile(file);
     this.#setView(showLinks(step)[0]);
-    this.#page.layout.arrange(this.#lesson.plan?.scenario ? ['terminal'] : view.assignment ? ['editor'] : panes);
+    this.#page.layout.arrange(
+      this.#lesson.plan?.scenario ? ['terminal'] : view.assignment ? ['editor', 'terminal'] : panes,
+    );
   }
 
   /** Switches to the view that a link names, or else to the cluster diagram. */

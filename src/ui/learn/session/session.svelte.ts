@@ -132,7 +132,7 @@ export class LessonSession {
     follow();
     const last = readStored<string>('lesson-open', '');
     // a course's sandbox can be opened without the course
-    const isAvailable = last && (siteCourse || !last.startsWith(ownIdPrefix));
+    const isAvailable = last && this.#page.layout.whole && (siteCourse || !last.startsWith(ownIdPrefix));
     if (!parseHash(location.hash) && !this.exam) {
       if (ownPaper) {
         this.exam = ownPaper;

@@ -36,7 +36,7 @@ function open(files = new EditorFiles()) {
     lists: { serving: true },
     connection: { cluster: {} },
     editorState: {},
-    layout: { lessonOpen: false, narrow: false, save() {}, show() {}, arrange() {}, closed() {} },
+    layout: { lessonOpen: false, narrow: false, whole: true, save() {}, show() {}, arrange() {}, closed() {} },
     diagnostics: { onlyAsked: false },
     faults: { seen: 0, read: () => void page.faults.seen++ },
     files,

@@ -46,7 +46,7 @@
             <span class="note">{chip.note}</span>
           </button>
         {:else}
-          <p class="text-muted">{found && resourceGroup.chips.length > 0 ? 'No matches.' : lists.serving && lists.nodes.state === 'loading' ? 'Unknown without an API server.' : resourceGroup.empty}</p>
+          <p class="text-muted">{found && resourceGroup.chips.length > 0 ? 'No matches.' : lists.serving && lists.nodes.state === 'loading' ? 'Unknown without an API server.' : lists.deployments.loaded ? resourceGroup.empty : 'Loading…'}</p>
         {/each}
         {#if !found && resourceGroup.chips.length > most}
           <button type="button"

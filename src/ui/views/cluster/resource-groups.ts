@@ -32,7 +32,7 @@ export function groupResources(objects: ViewObjects, inView: InView): GroupedRes
   return {
     services,
     resourceGroups: [
-      { title: 'Workloads', chips: workloads(objects, seen), empty: 'None yet. Apply a Deployment.' },
+      { title: 'Workloads', chips: workloads(objects, seen), empty: 'None' },
       {
         title: 'Network',
         chips: network(objects, seen, services),
