@@ -302,6 +302,13 @@
     outline-offset: -2px;
   }
 
+  /* Each step starts with the focus here, where a full ring would distract. */
+  .body:focus-visible {
+    border-radius: 0;
+    outline-color: transparent;
+    box-shadow: inset 3px 0 var(--accent);
+  }
+
   .task-list {
     outline: none;
   }

@@ -62,6 +62,9 @@
   });
   const resourceGroups = $derived(builtInGroups.map((group) => ({ ...group, chips: [...(addonObjects?.chips(group.title, pods) ?? []), ...group.chips] })));
 
+  /** Many objects need the space of long notes and of empty nodes. */
+  const crowded = $derived(resourceGroups.flatMap(({ chips }) => chips).length > 10);
+
   const search = $derived(searchFor(controls.text));
   const foundPods = $derived(search && pods.filter(search.pod));
   const foundChips = $derived(search && resourceGroups.flatMap(({ chips }) => chips.filter(search.chip)));
@@ -158,7 +161,7 @@
       <div class="spacer top"></div>
       {#if !layout.window}<ControlPlane {geometry} />{/if}
       <div class="spacer"></div>
-      <div class="docks" style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
+      <div class="docks" style:min-height={crowded ? 'auto' : undefined} style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
         <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
           <h3 class="text-caption">Unscheduled</h3>
           <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
@@ -172,7 +175,7 @@
         {#each unracked as name (name)}{@render card(name)}{/each}
       </div>
       <div class="spacer"></div>
-      <ResourceGroups {resourceGroups} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
+      <ResourceGroups {resourceGroups} {crowded} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
       <div class="spacer rest" bind:offsetHeight={spareHeight}></div>
     {/if}
   </div>

@@ -7,12 +7,13 @@
 
   interface Props {
     resourceGroups: readonly ResourceGroup[];
+    crowded: boolean;
     geometry: Geometry;
     /** Whether a chip matches the search; undefined without a search. */
     found: ((chip: Chip) => boolean) | undefined;
     onpoint: (chip: Chip | undefined) => void;
   }
-  let { resourceGroups, geometry, found, onpoint }: Props = $props();
+  let { resourceGroups, crowded, geometry, found, onpoint }: Props = $props();
   const { lists, selection } = useFeatures();
   const most = 14;
   let whole = $state.raw<ReadonlySet<string>>(new Set());
@@ -43,7 +44,7 @@
           >
             <small>{chip.short}</small>
             <span class="name">{chip.name}</span>
-            <span class="note">{chip.note}</span>
+            <span class="note" style:max-width={crowded ? '16ch' : undefined} title={crowded ? chip.note : undefined}>{chip.note}</span>
           </button>
         {:else}
           <p class="text-muted">{found && resourceGroup.chips.length > 0 ? 'No matches.' : lists.serving && lists.nodes.state === 'loading' ? 'Unknown without an API server.' : lists.deployments.loaded ? resourceGroup.empty : 'Loading…'}</p>
