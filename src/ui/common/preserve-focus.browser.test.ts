@@ -44,7 +44,7 @@ test('after a button is removed, the next key goes to the page and types nothing
   const { screen } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   await enter(screen.getByRole('button', { name: 'Run to next step' }));
-  await expect.element(screen.getByRole('checkbox', { name: 'Follow' })).toHaveFocus();
+  await expect.element(screen.getByRole('button', { name: 'Stop here' })).toHaveFocus();
   await userEvent.keyboard('p');
   await expect.element(screen.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
 });

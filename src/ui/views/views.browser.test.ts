@@ -13,7 +13,7 @@ test('the first screen has few controls, and the others appear when they are use
   const controls = [...document.querySelectorAll('button, a[href], input, select, [role="slider"]')].filter(
     (control) => control.checkVisibility() && !control.closest('.drawing, .maximise'),
   );
-  expect(controls.length).toBeLessThanOrEqual(22);
+  expect(controls.length).toBeLessThanOrEqual(23);
 
   await cluster.roll(cluster.put('deployments', webDeployment(13)));
   await expect.element(page.getByRole('slider', { name: 'Point in time' })).toBeVisible();

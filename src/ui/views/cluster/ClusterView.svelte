@@ -160,7 +160,7 @@
     {:else}
       <div class="spacer top"></div>
       {#if !layout.window}<ControlPlane {geometry} />{/if}
-      <div class="spacer"></div>
+      <div class="spacer" bind:offsetHeight={spareHeight}></div>
       <div class="docks" style:min-height={crowded ? 'auto' : undefined} style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)} style:--rows={rows}>
         <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
           <h3 class="text-caption">Unscheduled</h3>
@@ -176,7 +176,7 @@
       </div>
       <div class="spacer"></div>
       <ResourceGroups {resourceGroups} {crowded} {geometry} found={search?.chip} onpoint={(chip) => (pointed = chip)} />
-      <div class="spacer rest" bind:offsetHeight={spareHeight}></div>
+      <div class="spacer rest"></div>
     {/if}
   </div>
 </div>
@@ -196,18 +196,18 @@
     zoom: calc(var(--size) * var(--zoom));
   }
 
-  /* Spare height separates the rows. */
+  /* Spare height separates the rows, but by so little that they stay in place when the inspector opens. */
   .spacer {
-    flex: 2;
-    max-height: 44px;
+    flex: 1000;
+    max-height: min(8vh - 42px, 36px);
   }
 
   .top {
-    flex: 1;
-    max-height: 16px;
+    max-height: 6px;
   }
 
   .rest {
+    flex: 1;
     max-height: none;
   }
 
