@@ -62,7 +62,7 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
     .click();
   const viewport = page.viewportSize()!;
   await page.setViewportSize({ width: 390, height: 800 });
-  await page.locator('.tabs nav button', { hasText: 'Cluster' }).dispatchEvent('click');
+  await page.locator('.tabs nav button', { hasText: 'Editor' }).dispatchEvent('click');
   await expect(page.locator('[data-pane=lesson]')).toBeHidden();
   // A modal dialog escapes its pane's inertness, which Playwright's check overlooks.
   await page

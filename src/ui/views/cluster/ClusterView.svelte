@@ -4,7 +4,6 @@
   import { isolatedPairs } from '../../../explain/diagnose/network/isolation.ts';
   import type { Chip } from '../../common/chip.ts';
   import { useFeatures } from '../../state/features.ts';
-  import { requestHeight } from '../request-height.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
   import { createPodAnimation } from './animation.ts';
   import ControlPlane from './ControlPlane.svelte';
@@ -17,6 +16,7 @@
   import PodField from './PodField.svelte';
   import { Places } from './pod-groups.ts';
   import ResourceGroups from './ResourceGroups.svelte';
+  import { requestHeight } from './request-height.ts';
   import { groupResources } from './resource-groups.ts';
   import { searchFor } from './search.ts';
 

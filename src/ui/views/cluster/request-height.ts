@@ -1,6 +1,6 @@
 import type { Attachment } from 'svelte/attachments';
-import type { Layout } from '../state/layout.svelte.ts';
-import { later } from '../state/page-time.ts';
+import type { Layout } from '../../state/layout.svelte.ts';
+import { later } from '../../state/page-time.ts';
 
 /** Pods come and go during a rollout, so space is returned only after this many milliseconds. */
 const shrinkDelay = 4000;
