@@ -1,6 +1,5 @@
 <!-- Switches between panes: a bottom bar on a phone, and a rail in a low window or beside the text of a lesson. -->
 <script lang="ts">
-  import { MediaQuery } from 'svelte/reactivity';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { ownPaper } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
@@ -8,7 +7,6 @@
 
   let { onlearn }: { onlearn: () => void } = $props();
   const { layout, stepping } = useFeatures();
-  const isLow = new MediaQuery('max-height: 480px');
   const buttons = {
     picture: { label: 'Cluster', icon: 'anchor' },
     editor: { label: 'Editor', icon: 'file' },
@@ -39,7 +37,7 @@
 </script>
 
 {#if panes.length > 1}
-<nav class={{ rail: !layout.narrow || isLow.current, sized: !layout.narrow }} aria-label="Panes">
+<nav class={{ rail: !layout.narrow || layout.low.current, sized: !layout.narrow }} aria-label="Panes">
   {#each panes as pane (pane.id)}
     {#if !layout.narrow && pane.id === 'terminal'}<hr />{/if}
     <button type="button" aria-current={isVisible(pane.id) || undefined} onclick={() => show(pane.id)}>

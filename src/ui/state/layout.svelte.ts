@@ -97,6 +97,8 @@ export class Layout {
   terminalFocus = $state(0);
   /** Incremented to focus the editor. */
   editorFocus = $state(0);
+  /** A laptop at 200 % zoom, or a phone in landscape. */
+  readonly low = new MediaQuery('max-height: 480px');
   readonly #systemIsDark = new MediaQuery('prefers-color-scheme: dark');
 
   /** The parts selected by `?show=`. Others are not rendered. */

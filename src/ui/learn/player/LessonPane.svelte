@@ -2,15 +2,16 @@
 <script lang="ts">
   import { flushSync, onDestroy, untrack } from 'svelte';
   import { on } from 'svelte/events';
-  import Icon from '../../common/Icon.svelte';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { later } from '../../state/page-time.ts';
   import StepText from '../content/StepText.svelte';
   import type { LessonSession } from '../session/session.svelte.ts';
-  import { isSpoiler, isStepDone, tasksPassed } from '../session/steps.ts';
+  import { isSpoiler, tasksPassed } from '../session/steps.ts';
   import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
+  import LessonFooter from './LessonFooter.svelte';
+  import LessonHeader from './LessonHeader.svelte';
   import PresenterNotes from './PresenterNotes.svelte';
   import PrintableLesson from './PrintableLesson.svelte';
   import { Presenter } from './presenter.svelte.ts';
@@ -91,11 +92,6 @@
     body?.focus();
     session.replace();
   }
-
-  function reset() {
-    const effect = session.plan ? 'starts it in a new sandbox, keeps this one' : view?.assignment ? 'restores the starter code, keeps a copy of your program' : 'deletes its objects from the cluster, restores its files';
-    if (confirm(`Reset this lesson? This ${effect} and clears your progress.`)) void session.reset();
-  }
 </script>
 
 <!-- the browser lays out the printed page as soon as beforeprint returns -->
@@ -116,29 +112,7 @@
   </div>
 {:else}
   <div class="lesson sized" class:large={presenter.on} class:pins={pinsTasks}>
-    <header>
-      <h2 class="fill-width">{view.title}</h2>
-      <button
-        type="button"
-        class="icon-btn"
-        aria-label="Presenter mode: large text, with notes in a separate window"
-        title="Presenter mode: large text, with notes in a separate window"
-        aria-pressed={presenter.on}
-        onclick={() => (presenter.on ? presenter.stop() : presenter.start(session))}
-      ><Icon name="external" size={14} /></button>
-      <button type="button" class="icon-btn" aria-label="Close the lesson" title="Close the lesson" onclick={() => session.close()}><Icon name="close" size={14} /></button>
-    </header>
-    <nav aria-label="Lesson steps">
-      {#each view.steps as each, i (i)}
-        <button type="button"
-          class:done={isStepDone(view, i)}
-          aria-current={view.step === i ? 'step' : undefined}
-          aria-label="Step {i + 1}: {each.title}{isStepDone(view, i) ? ' (done)' : ''}"
-          title={each.title}
-          onclick={() => session.goTo(i)}
-        ></button>
-      {/each}
-    </nav>
+    <LessonHeader {session} {view} {presenter} />
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
     <section class="body scroll fill-height" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
@@ -198,19 +172,7 @@
     {:else if view.scripts?.running}
       <p class="preparing text-secondary" role="status">Setting up: {view.scripts.running}. <button type="button" class="link-btn" onclick={() => session.stopScript()}>Stop set-up</button></p>
     {/if}
-    <footer class="hstack">
-      <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
-      <button type="button" class="btn" class:primary={complete && !paused} disabled={view.step === view.steps.length - 1} onclick={() => session.goTo(view.step + 1)}>Next</button>
-      {#if step && step.tasks.length > 0}
-        <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" aria-live="polite" onclick={goToTasks}>
-          <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {step.tasks.filter(({ state }) => state === 'passed').length}/{step.tasks.length}
-        </button>
-      {/if}
-      <span class="more">
-        {#if view.solvable && step?.tasks.length}<button type="button" class="link-btn" disabled={session.isBusy || complete} title="Solve this step and list the commands used" onclick={showMe}>{session.busy === 'show' ? 'Working…' : 'Show me'}</button>{/if}
-        <button type="button" class="link-btn" disabled={session.isBusy && !session.plan} onclick={reset}>{session.busy === 'reset' ? 'Resetting…' : 'Reset'}</button>
-      </span>
-    </footer>
+    <LessonFooter {session} {view} {complete} {paused} {goToTasks} {showMe} />
   </div>
   {#if printing}<PrintableLesson {session} {view} />{/if}
 {/if}
@@ -247,51 +209,6 @@
 
   .placeholder > .btn {
     margin: 0 16px;
-  }
-
-  header {
-    flex: none;
-    display: flex;
-    align-items: flex-start;
-    gap: 2px;
-    padding: 6px 8px 0 var(--margin);
-  }
-
-  h2 {
-    align-self: center;
-    font-size: var(--t-m);
-    font-weight: 650;
-    line-height: 1.3;
-  }
-
-  nav {
-    flex: none;
-    display: flex;
-    padding: 0 calc(var(--margin) - 3px);
-    border-bottom: 1px solid var(--line);
-  }
-
-  nav button {
-    position: relative;
-    flex: 1;
-    height: 24px;
-  }
-
-  nav button::after {
-    content: "";
-    position: absolute;
-    inset: 9px 3px;
-    border-radius: 3px;
-    background: var(--line-2);
-  }
-
-  nav button.done::after {
-    background: var(--ready);
-  }
-
-  nav button[aria-current]::after {
-    outline: 2px solid var(--accent);
-    outline-offset: 1px;
   }
 
   .body {
@@ -377,76 +294,18 @@
     margin-top: 14px;
   }
 
-  .count {
-    gap: 3px;
-  }
-
-  .count.complete {
-    color: var(--ready);
-  }
-
   .notice {
     margin-bottom: 10px;
     color: var(--ink-2);
   }
 
-  footer {
-    flex: none;
-    gap: 8px;
-    flex-wrap: wrap;
-    padding: 8px var(--margin);
-    border-top: 1px solid var(--line);
-  }
-
-  .more {
-    display: flex;
-    gap: 14px;
-    margin-left: auto;
-  }
-
   @media (max-width: 820px) {
-    nav button {
-      height: var(--target);
-    }
-
-    nav button::after {
-      inset: 17px 3px;
-    }
-
-    footer .btn {
-      min-height: var(--target);
-    }
-
     .link-btn {
       min-width: var(--target);
     }
   }
 
   @media (max-width: 820px) and (max-height: 480px) {
-    header {
-      padding-top: 2px;
-    }
-
-    h2 {
-      margin-right: 38%;
-      overflow: hidden;
-      text-overflow: ellipsis;
-      white-space: nowrap;
-    }
-
-    nav {
-      position: absolute;
-      top: 2px;
-      right: 72px;
-      width: 35%;
-      padding: 0;
-      border: 0;
-    }
-
-    nav button::after {
-      inset-block: 11px;
-    }
-
     .body {
       padding-top: 6px;
       border-top: 1px solid var(--line);
@@ -458,10 +317,6 @@
 
     .pins .task-list {
       padding-top: 4px;
-    }
-
-    footer {
-      padding-block: 3px;
     }
   }
 </style>

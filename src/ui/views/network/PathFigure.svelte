@@ -1,6 +1,5 @@
 <!-- Draws the racks, nodes and hops of one phase. The wires that the packet has passed are solid. -->
 <script lang="ts">
-  import { MediaQuery } from 'svelte/reactivity';
   import { allNodes } from '../../../cluster/config/config.ts';
   import type { Hop } from '../../../explain/packet-path/model.ts';
   import { useFeatures } from '../../state/features.ts';
@@ -20,8 +19,7 @@
   const config = connection.cluster?.config;
   const id = $props.id();
 
-  const isShort = new MediaQuery('max-height: 480px');
-  const tall = $derived(layout.narrow && !isShort.current);
+  const tall = $derived(layout.narrow && !layout.low.current);
   const figure = $derived(layOutPath(steps, client, { width, height, boxHeight: tall ? 40 : 19 }));
   const place = (rect: Rect) => `left: ${rect.x}px; top: ${rect.y}px; width: ${rect.width}px; height: ${rect.height}px`;
   const subnetOf = (rack: string) => config?.racks?.find(({ name }) => name === rack)?.subnet;
