@@ -5,6 +5,7 @@ import { type Browser, chromium, type Page } from '@playwright/test';
 import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { eventually } from '../support/eventually.ts';
 import { saveScreenshot } from '../support/screenshot.ts';
 
 /** Runs a script in the page's shell and returns stdout and stderr combined. Times out after `seconds`. */
@@ -27,13 +28,13 @@ export async function until(
   isRight: (output: string) => boolean,
   seconds = 300,
 ): Promise<string> {
-  const end = Date.now() + seconds * 1000;
-  for (;;) {
-    const output = await shell(page, text);
-    if (isRight(output)) return output;
-    if (Date.now() > end) throw new Error(`not within ${seconds} s: ${text}\n${output}`);
-    await page.waitForTimeout(1000);
-  }
+  let output = '';
+  const matches = async () => {
+    output = await shell(page, text);
+    return isRight(output);
+  };
+  if (await eventually(page, matches, seconds, 1000)) return output;
+  throw new Error(`not within ${seconds} s: ${text}\n${output}`);
 }
 
 const dist = process.env.DOCS_DIST ?? 'dist';

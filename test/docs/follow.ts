@@ -1,6 +1,6 @@
 // Runs a docs page and checks its output. Pages use the format of test/corpus/snippets.ts, and a title may end in:
 //
-//   (until)      retries until the output matches, for up to 100 seconds
+//   (until)      retries until the output matches, for up to 100 seconds of cluster time
 //   (until 600)  the same, for 600 seconds
 //   (clean up)   runs even after an earlier snippet has failed
 //
@@ -8,6 +8,7 @@
 
 import type { Page } from '@playwright/test';
 import { parseSnippets, type Snippet, unseen } from '../corpus/snippets.ts';
+import { eventually } from '../support/eventually.ts';
 import { shell } from './cluster.ts';
 
 const indented = (text: string) => text.trimEnd().replace(/^/gm, '      ');
@@ -16,21 +17,18 @@ const indented = (text: string) => text.trimEnd().replace(/^/gm, '      ');
 export async function attempt(page: Page, snippet: Snippet): Promise<string | undefined> {
   const until = /\(until(?: (\d+))?\)$/.exec(snippet.title);
   const seconds = Number(until?.[1] ?? (until ? 100 : 400));
-  const end = Date.now() + seconds * 1000;
-  for (;;) {
-    const screen = await shell(page, snippet.text, Math.max(60, (end - Date.now()) / 1000));
-    const missing = unseen(snippet, screen);
-    if (missing === undefined) return undefined;
-    if (!until || Date.now() > end) {
-      const state = await shell(
-        page,
-        'kubectl get pods -o wide; kubectl get events --sort-by=.lastTimestamp | tail -12',
-        60,
-      );
-      return `${snippet.title}\n    wanted: ${missing}\n    seen:\n${indented(screen)}\n    then:\n${indented(state)}`;
-    }
-    await page.waitForTimeout(500);
-  }
+  let screen = '';
+  const matches = async () => {
+    screen = await shell(page, snippet.text, Math.max(60, seconds));
+    return unseen(snippet, screen) === undefined;
+  };
+  if (await (until ? eventually(page, matches, seconds, 500) : matches())) return undefined;
+  const state = await shell(
+    page,
+    'kubectl get pods -o wide; kubectl get events --sort-by=.lastTimestamp | tail -12',
+    60,
+  );
+  return `${snippet.title}\n    wanted: ${unseen(snippet, screen)}\n    seen:\n${indented(screen)}\n    then:\n${indented(state)}`;
 }
 
 /** Runs `work` with a namespace as the shell's default, then deletes it. */

@@ -4,20 +4,9 @@
 import type { Locator, Page } from '@playwright/test';
 import type {} from '../../src/ui/app/automation.ts';
 import { openFile, screenOf } from '../e2e/drydock.ts';
+import { eventually } from '../support/eventually.ts';
 
 const activeTerminal = 'section.terminal:not(.hidden)';
-
-/** Waits until `test` holds; false if it does not within `seconds`, which stretch while the cluster's time is slowed. */
-export async function eventually(page: Page, test: () => Promise<boolean>, seconds: number): Promise<boolean> {
-  for (let remaining = seconds * 1000; remaining > 0; ) {
-    const began = Date.now();
-    if (await test()) return true;
-    await page.waitForTimeout(100);
-    const slowdown = await page.evaluate(() => window.drydock?.cluster?.clock.slowdown).catch(() => undefined);
-    remaining -= (Date.now() - began) / (slowdown ?? 1);
-  }
-  return false;
-}
 
 const atPrompt = async (page: Page, prompt: RegExp) => prompt.test(await screenOf(page));
 

@@ -4,8 +4,9 @@ import type { Action, Command } from '../../src/lessons/format/actions.ts';
 import type { Lesson, Step } from '../../src/lessons/format/format.ts';
 import { solutionOf } from '../../src/lessons/runner/show-me.ts';
 import { keysFor } from '../../src/ui/learn/session/commands.ts';
+import { eventually } from '../support/eventually.ts';
 import { hasCommands, textOf } from './in-view/targets.ts';
-import { eventually, type Learner } from './learner.ts';
+import type { Learner } from './learner.ts';
 
 /** As long as "Show me" waits. */
 const taskTimeoutSeconds = 240;

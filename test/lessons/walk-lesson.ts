@@ -6,9 +6,10 @@ import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import type { Tally } from '../../scripts/lib/tally.ts';
 import { messageOf } from '../../src/lib/errors.ts';
+import { eventually } from '../support/eventually.ts';
 import { saveScreenshot } from '../support/screenshot.ts';
 import { InViewCheck, type InViewShares } from './in-view/check.ts';
-import { eventually, Learner } from './learner.ts';
+import { Learner } from './learner.ts';
 import { skimStep, takeStep } from './step.ts';
 
 interface WalkOptions {

@@ -14,9 +14,9 @@ import { type Plugin, preview } from 'vite';
 import { chromiumArgs, chromiumPath, headlessChromiumPath } from '../../scripts/lib/browsers.ts';
 import { lessonFolders, selectLessons } from '../../scripts/lib/lesson-folders.ts';
 import { Tally } from '../../scripts/lib/tally.ts';
+import { eventually } from '../support/eventually.ts';
 import { outputFolder } from '../support/screenshot.ts';
 import { InViewShares } from './in-view/check.ts';
-import { eventually } from './learner.ts';
 import { walkLesson } from './walk-lesson.ts';
 
 const words = process.argv.slice(2).filter((arg) => !arg.startsWith('--'));
