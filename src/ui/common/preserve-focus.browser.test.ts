@@ -47,6 +47,8 @@ test('after a button is removed, the next key goes to the page and types nothing
   await expect.element(screen.getByRole('button', { name: 'Stop here' })).toHaveFocus();
   await userEvent.keyboard('p');
   await expect.element(screen.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
+  // "Stop here" is removed in turn, and the focus skips the search field and the menus that follow it.
+  await expect.element(screen.getByRole('checkbox', { name: 'Follow' })).toHaveFocus();
 });
 
 test('in a narrow window the focus goes along from pane to pane', async () => {

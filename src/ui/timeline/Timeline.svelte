@@ -226,6 +226,11 @@
       .count {
         display: none;
       }
+
+      .bar .search {
+        flex-basis: 90px;
+        min-width: 90px;
+      }
     }
   }
 

@@ -155,7 +155,7 @@
   @media (max-width: 820px) {
     .btn,
     .link-btn {
-      min-height: 40px;
+      min-height: var(--target);
     }
   }
 </style>

@@ -113,8 +113,7 @@
   }
 
   a {
-    padding: 0 14px;
-    border-block: 3px solid transparent;
+    padding: 3px 14px;
     color: var(--bar-ink-2);
     font-size: 14px;
     font-weight: 500;
@@ -127,7 +126,8 @@
   }
 
   a[aria-current] {
-    border-bottom-color: var(--flag-bar);
+    padding-bottom: 0;
+    border-bottom: 3px solid var(--flag-bar);
   }
 
   .back {
@@ -188,7 +188,7 @@
     }
 
     a {
-      padding: 0 1.8vw;
+      padding-inline: 1.8vw;
       font-size: var(--t-m);
     }
 

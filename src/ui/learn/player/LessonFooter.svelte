@@ -64,10 +64,6 @@
   }
 
   @media (max-width: 820px) {
-    footer .btn {
-      min-height: var(--target);
-    }
-
     .link-btn {
       min-width: var(--target);
     }

@@ -267,7 +267,7 @@
   .pinned {
     flex: none;
     max-height: 35%;
-    padding: 10px 18px;
+    padding: 10px var(--margin);
     border-top: 1px solid var(--line);
     background: var(--raised);
   }
