@@ -163,7 +163,7 @@ export class Learner {
 
   async #chooseForRack(rack: string, action: string): Promise<void> {
     const item = { Kill: 'Power off', Start: 'Power on', 'Cut network': 'Cut off' }[action] ?? action;
-    await this.page.getByRole('button', { name: `Rack ${rack}`, exact: true }).click();
+    await this.page.getByRole('button', { name: `Rack ${rack}` }).click();
     await this.page.getByRole('menuitem', { name: item }).click();
   }
 
