@@ -114,7 +114,7 @@ describe('a custom resource', () => {
     await api.call('DELETE', `${crds}/crontabs.stable.example.com`);
     const late = async () =>
       api.call('POST', `${crons}?dryRun=All`, cron('late', { cronSpec: '* * * * */5', image: 'a' }));
-    for (let i = 0; i < 200 && (await late()).code === 201; i++) await new Promise((resolve) => setTimeout(resolve, 5));
+    await expect.poll(async () => (await late()).code).not.toBe(201);
     expect((await late()).body).toMatchObject({
       code: 405,
       reason: 'MethodNotAllowed',
@@ -133,14 +133,11 @@ describe('CRD names', () => {
     await until(api, '/apis/example.com/v1/namespaces/default/apples', true);
     await api.call('POST', crds, named('appels', 'Apple', schema));
     await api.call('POST', crds, named('apes', 'Ape', schema, {}, { shortNames: ['ap'] }));
-    const condition = async (name: string, type: string) => {
-      for (let i = 0; i < 100; i++) {
+    const condition = (name: string, type: string) =>
+      vi.waitUntil(async () => {
         const { body } = await api.call('GET', `${crds}/${name}.example.com`);
-        const found = body.status?.conditions?.find((each: { type: string }) => each.type === type);
-        if (found) return found;
-        await new Promise((resolve) => setTimeout(resolve, 5));
-      }
-    };
+        return body.status?.conditions?.find((each: { type: string }) => each.type === type);
+      }, 30_000);
     expect(await condition('appels', 'NamesAccepted')).toMatchObject({
       status: 'False',
       reason: 'ListKindConflict',

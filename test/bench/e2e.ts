@@ -13,6 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { Node } from '../../src/api/generated/types.ts';
 import { openSite } from '../../src/bridge/site/site.ts';
+import { poll } from '../../src/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import { measureFirstVisit } from './first-visit.ts';
@@ -34,12 +35,12 @@ async function until(
   limit = 90_000,
 ): Promise<number> {
   const startTime = Date.now();
-  for (;;) {
-    const { stdout } = await kubectl(page, line).catch(() => ({ stdout: '' }));
-    if (test(stdout)) return Date.now() - startTime;
-    if (Date.now() - startTime > limit) throw new Error(`waited ${limit} ms for: ${line}\n${stdout}`);
-    await sleep(25);
-  }
+  const check = async () => {
+    const { stdout } = await kubectl(page, line);
+    if (!test(stdout)) throw new Error(`waited ${limit} ms for: ${line}\n${stdout}`);
+  };
+  await poll(check, { timeout: limit, interval: 25 });
+  return Date.now() - startTime;
 }
 
 /**

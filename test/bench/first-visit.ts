@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from 'srvx';
 import { staticMiddleware } from 'srvx/static';
+import { poll } from '../../src/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { openBareBrowser } from './bare-browser.ts';
 
@@ -80,12 +81,11 @@ export async function measureFirstVisit(directory: string): Promise<void> {
   const page = await openBareBrowser();
   const startTime = Date.now();
   const elapsed = () => (Date.now() - startTime) / 1000;
-  const until = async (what: string, test: () => Promise<boolean>) => {
-    while (!(await test().catch(() => false))) {
-      if (elapsed() > 300) throw new Error(`timed out: ${what}`);
-      await sleep(250);
-    }
-  };
+  const until = (what: string, test: () => Promise<boolean>) =>
+    poll(async () => (await test()) || Promise.reject(new Error(`timed out: ${what}`)), {
+      timeout: 300_000,
+      interval: 250,
+    });
   const kubectl = (line: string) =>
     until(line, async () => (await page.evaluate((text) => window.drydock.kubectl(text), line)).exitCode === 0);
   try {

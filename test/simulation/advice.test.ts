@@ -9,6 +9,7 @@ import type { AdviceCase } from '../../src/explain/testing/advice-case.ts';
 import { clusterAdvice, podNetworkAdvice } from '../../src/explain/testing/cluster-advice.ts';
 import { fixingCommands, fixingCommandsIn, isFixing } from '../../src/explain/testing/suggested-commands.ts';
 import { workloadAdvice } from '../../src/explain/testing/workload-advice.ts';
+import { poll } from '../../src/lib/testing/poll.ts';
 import { readerOf } from '../addons/support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../addons/support/index.ts';
 import { openTerminal } from '../addons/support/terminal.ts';
@@ -20,15 +21,8 @@ const executed: { source: string | undefined; command: string }[] = [];
 let c: AddonCluster;
 
 /** Polls less often than `c.eventually`, since dozens of cases poll at once. */
-async function eventually<T>(check: () => Promise<T>): Promise<T> {
-  for (let attempt = 1; ; attempt++)
-    try {
-      return await check();
-    } catch (error) {
-      if (attempt === 20) throw error;
-      await c.sleep(6000);
-    }
-}
+const eventually = <T>(check: () => Promise<T>) =>
+  poll(check, { clock: { now: c.now, run: c.sleep }, timeout: 120_000, interval: 6000 });
 
 async function follow(each: AdviceCase): Promise<void> {
   const { given, ask, says, source, steps = 1, works, listeners, pullError, restore, kill } = each;

@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
+import { poll } from '../../lib/testing/poll.ts';
 import { createApiServer } from '../index.ts';
 import { adminToken, type Harness, startHarness } from '../testing/harness.ts';
 
@@ -12,10 +13,6 @@ beforeAll(async () => {
 
 const names = async (): Promise<string[]> =>
   (await api.call('GET', path)).body.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
-/** Polls the condition while advancing simulated time, so that the server's controllers run. */
-async function until(question: () => Promise<boolean>): Promise<void> {
-  while (!(await question())) await api.simulation.run(100);
-}
 
 test('every served group version has an available APIService', async () => {
   const groups = (await api.call('GET', '/apis')).body.groups as { versions: { groupVersion: string }[] }[];
@@ -54,12 +51,12 @@ test('APIServices for custom resources follow their CRD, and are recreated if de
   };
   await api.call('POST', definitions, { metadata: { name: 'widgets.example.com' }, spec });
   const ours = async () => (await names()).filter((name) => name.endsWith('.example.com'));
-  await until(async () => (await ours()).length === 2);
+  await poll(async () => expect(await ours()).toHaveLength(2), { clock: api.simulation });
   expect(await ours()).toEqual(['v1.example.com', 'v2.example.com']);
   await api.call('DELETE', `${path}/v2.example.com`);
-  await until(async () => (await ours()).length === 2);
+  await poll(async () => expect(await ours()).toHaveLength(2), { clock: api.simulation });
   await api.call('DELETE', `${definitions}/widgets.example.com`);
-  await until(async () => (await ours()).length === 0);
+  await poll(async () => expect(await ours()).toHaveLength(0), { clock: api.simulation });
 });
 
 test('APIServices for built-in groups are recreated at startup', async () => {

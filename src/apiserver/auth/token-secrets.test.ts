@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
+import { poll } from '../../lib/testing/poll.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 
 const core = '/api/v1/namespaces/default';
@@ -15,15 +16,15 @@ const secretOf = (name: string, account: string) => ({
   type: 'kubernetes.io/service-account-token',
 });
 const read = (name: string) => api.call('GET', `${core}/secrets/${name}`);
+const eventually = <T>(check: () => Promise<T>) => poll(check, { clock: api.simulation, timeout: 5000, interval: 100 });
 /** Creates a token Secret and waits until the server populates or deletes it. */
 async function settled(name: string, account: string) {
   expect((await api.call('POST', `${core}/secrets`, secretOf(name, account))).code).toBe(201);
-  for (let i = 0; i < 50; i++) {
-    await api.simulation.run(100);
+  return eventually(async () => {
     const { code, body } = await read(name);
-    if (code === 404 || body.data?.token) return { code, body };
-  }
-  throw new Error('nothing happened');
+    if (code !== 404) expect(body.data?.token).toBeTruthy();
+    return { code, body };
+  });
 }
 const whoIs = async (token: string) =>
   (await api.call('POST', '/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token } })).body.status;
@@ -50,8 +51,7 @@ test('a removed key is restored without replacing the token', async () => {
   const { body } = await settled('kept', 'build-robot');
   const patch = { data: { 'ca.crt': null } };
   await api.call('PATCH', `${core}/secrets/kept`, patch, { 'content-type': 'application/merge-patch+json' });
-  for (let i = 0; i < 50 && !(await read('kept')).body.data['ca.crt']; i++) await api.simulation.run(100);
-  expect((await read('kept')).body.data).toEqual(body.data);
+  await eventually(async () => expect((await read('kept')).body.data).toEqual(body.data));
 });
 
 test('a token is invalid once its Secret is deleted or its signature is altered', async () => {
@@ -68,6 +68,5 @@ test('the token Secrets of missing and deleted service accounts are deleted', as
   const token = atob((await settled('of-leaver', 'leaver')).body.data.token);
   await api.call('DELETE', `${core}/serviceaccounts/leaver`);
   expect((await whoIs(token)).authenticated).toBeUndefined();
-  for (let i = 0; i < 50 && (await read('of-leaver')).code !== 404; i++) await api.simulation.run(100);
-  expect((await read('of-leaver')).code).toBe(404);
+  await eventually(async () => expect((await read('of-leaver')).code).toBe(404));
 });

@@ -1,4 +1,5 @@
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { until } from '../testing/definitions.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 
 // Hosts are stored as v1 { spec: { host, port } } and also served as v2 { spec: { address: "host:port" } }.
@@ -93,8 +94,7 @@ beforeAll(async () => {
     },
   });
   expect((await api.call('POST', crds, definition)).code).toBe(201);
-  for (let i = 0; i < 200 && (await api.call('GET', at('v2'))).code !== 200; i++)
-    await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(api, at('v2'), true);
 });
 beforeEach(() => {
   calls = [];
@@ -338,13 +338,8 @@ describe('a conversion webhook', () => {
       JSON.parse((await api.etcd.client.range({ key: `/registry/${group}/hosts/default/s` })).kvs[0]!.value).apiVersion;
     const served = () => api.call('GET', at('v1', '/s'));
     expect(await storedAs()).toBe(`${group}/v1`);
-    for (let i = 0; i < 200; i++) {
-      const now = (await served()).body;
-      await api.call('PUT', at('v1', '/s'), now);
-      if ((await storedAs()) === `${group}/v2`) break;
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-    expect(await storedAs()).toBe(`${group}/v2`);
+    const rewrite = async () => api.call('PUT', at('v1', '/s'), (await served()).body);
+    await expect.poll(() => rewrite().then(storedAs)).toBe(`${group}/v2`);
     expect((await served()).body.spec).toMatchObject({ host: 'sigma', port: 9 });
     expect(await ended).toContain('"sigma"');
   });

@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
+import { until } from '../testing/definitions.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 
 let api: Harness;
@@ -145,13 +146,9 @@ test('follows the creation and deletion of CRDs', async () => {
       ],
     },
   });
-  let pear: { properties: { spec: { properties: { n: object } } } } | undefined;
-  for (let i = 0; i < 100 && !pear; i++) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-    if ((await api.call('GET', '/apis/example.com/v1')).code === 200)
-      pear = (await api.call('GET', '/openapi/v2')).body.definitions['com.example.v1.Pear'];
-  }
-  expect(pear?.properties.spec.properties.n).toEqual({});
+  await until(api, '/apis/example.com/v1', true);
+  const pear = async () => (await api.call('GET', '/openapi/v2')).body.definitions['com.example.v1.Pear'];
+  await expect.poll(async () => (await pear())?.properties.spec.properties.n).toEqual({});
   const { paths } = (await api.call('GET', '/openapi/v3/apis/example.com/v1')).body;
   expect(Object.keys(paths)).toEqual([
     '/apis/example.com/v1/namespaces/{namespace}/pears',

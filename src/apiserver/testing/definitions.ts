@@ -1,6 +1,7 @@
 // CustomResourceDefinitions for tests.
 
 import { expect } from 'vitest';
+import { poll } from '../../lib/testing/poll.ts';
 import type { Harness } from './harness.ts';
 
 export const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -23,11 +24,8 @@ export const withSpec = (spec: object) => object({ spec });
 
 /** Waits until `path` is served (or, with false, is not). */
 export async function until(api: Harness, path: string, served: boolean): Promise<void> {
-  for (let i = 0; i < 200; i++) {
-    if (((await api.call('GET', path)).code === 200) === served) return;
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  throw new Error(`${path} is ${served ? 'not ' : ''}served`);
+  const isServed = async () => (await api.call('GET', path)).code === 200;
+  await poll(async () => expect(await isServed(), `${path} is served`).toBe(served), { interval: 5 });
 }
 
 /** Expects the CRD to be rejected, and returns the error message. */

@@ -7,6 +7,7 @@ import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts
 import { createNodeHost } from '../../cluster/in-process/node-host.ts';
 import { nullDisk } from '../../env/null-disk.ts';
 import { createEtcdClient } from '../../etcd/client/index.ts';
+import { poll } from '../../lib/testing/poll.ts';
 import { checkMemberCount, startLocalEtcd } from './etcd.ts';
 import { headlessPlan } from './plan.ts';
 
@@ -21,17 +22,6 @@ async function localEtcd(count: number, quotaBytes?: number) {
   return { cluster, client: connect(env, etcd) };
 }
 
-/** Retries until it succeeds, because writes fail while there is no leader. */
-async function retry<T>(work: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await work();
-    } catch {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
-}
-
 test('calls and watches fail over when any of three members dies', async () => {
   const { client, cluster } = await localEtcd(3);
   const stop = new AbortController();
@@ -40,11 +30,12 @@ test('calls and watches fail over when any of three members dies', async () => {
     const request = { key: 'a', rangeEnd: 'b', startRevision: 1 };
     for await (const { events } of client.watch(request, stop.signal)) for (const { kv } of events) seen.push(kv.value);
   };
-  await retry(() => client.put('a', 'before'));
+  // Writes fail while there is no leader.
+  await poll(() => client.put('a', 'before'));
   cluster.faults.kill('etcd-1');
-  const watching = retry(follow);
-  await retry(() => client.put('a', 'after'));
-  while (!seen.includes('after')) await new Promise((resolve) => setTimeout(resolve, 10));
+  const watching = poll(follow);
+  await poll(() => client.put('a', 'after'));
+  await expect.poll(() => seen).toContain('after');
   expect(seen[0]).toBe('before');
   expect((await client.range({ key: 'a' })).kvs[0]?.value).toBe('after');
   stop.abort();

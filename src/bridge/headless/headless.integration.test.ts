@@ -14,7 +14,6 @@ vi.setConfig({ testTimeout: 60_000 });
 const pods = '/api/v1/namespaces/default/pods';
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const coreDns = '/apis/apps/v1/namespaces/kube-system/deployments/coredns';
-const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
 const isPending = (promise: Promise<unknown>) => Promise.race([promise.then(() => false), sleep(300, true)]);
 
 function temporaryDirectory(): string {
@@ -39,7 +38,7 @@ async function start(options: Partial<ServeOptions>) {
     create,
     get: async (path: string) => (await send(path)).json(),
     createPod: (name: string) =>
-      eventually(() => create(pods, name, { containers: [{ name, image: 'nginx' }] })).toBe(201),
+      expect.poll(() => create(pods, name, { containers: [{ name, image: 'nginx' }] })).toBe(201),
     state: (name: string) => cluster.processes().find((process) => process.name === name)?.state,
   };
 }
@@ -48,7 +47,7 @@ test('a killed, partitioned or frozen node starts no pods until it is back', asy
   const { cluster, faults, createPod, get, status } = await start({ hollowNodes: 1 });
   const phase = async (name: string) => (await get(`${pods}/${name}`)).status.phase;
   await createPod('first');
-  await eventually(() => phase('first')).toBe('Running');
+  await expect.poll(() => phase('first')).toBe('Running');
   const cases: [string, () => void, () => void][] = [
     ['frozen', () => faults.setTrouble?.('node-1', { frozen: true }), () => faults.setTrouble?.('node-1', {})],
     ['cut', () => faults.cut('node-1', '*'), () => faults.heal('node-1', '*')],
@@ -57,11 +56,11 @@ test('a killed, partitioned or frozen node starts no pods until it is back', asy
   for (const [name, inject, repair] of cases) {
     inject();
     await createPod(name);
-    await eventually(async () => (await get(`${pods}/${name}`)).spec.nodeName).toBe('node-1');
+    await expect.poll(async () => (await get(`${pods}/${name}`)).spec.nodeName).toBe('node-1');
     await sleep(300);
     expect((await get(`${pods}/${name}`)).status.startTime, name).toBeUndefined();
     repair();
-    await eventually(() => phase(name)).toBe('Running');
+    await expect.poll(() => phase(name)).toBe('Running');
   }
   // By default only process events are traced, and no add-ons are installed.
   expect(new Set(cluster.trace.events().map(({ gate }) => gate))).toEqual(new Set(['process']));
@@ -73,24 +72,24 @@ test('a hosted container is reachable from another hollow node through a Service
   const labels = { app: 'hello' };
   const spec = { nodeName: 'node-2', containers: [{ name: 'hello', image: 'ghcr.io/knative/helloworld-go' }] };
   const body = JSON.stringify({ metadata: { name: 'hello', labels }, spec });
-  await eventually(() => status(pods, { method: 'POST', body })).toBe(201);
+  await expect.poll(() => status(pods, { method: 'POST', body })).toBe(201);
   const ports = [{ port: 8080 }];
   await create('/api/v1/namespaces/default/services', 'hello', { clusterIP: '10.96.0.50', selector: labels, ports });
   const dial = '/api/v1/nodes/node-1/proxy/dial?host=10.96.0.50&port=8080';
   const request = encodeFrame(channels.stdin, 'GET / HTTP/1.1\r\nHost: hello\r\nConnection: close\r\n\r\n');
-  await eventually(async () => (await cluster.fetch(dial, { method: 'POST', body: request })).text()).toContain(
-    'Hello World!',
-  );
+  await expect
+    .poll(async () => (await cluster.fetch(dial, { method: 'POST', body: request })).text())
+    .toContain('Hello World!');
 });
 
 test('acknowledged writes survive killing etcd and the API server', async () => {
   const { faults, create, status } = await start({ controllers: false, dataDir: temporaryDirectory() });
   expect(await create(configMaps, 'before')).toBe(201);
   faults.kill('kube-apiserver-1');
-  await eventually(() => status(configMaps)).toBe(503);
+  await expect.poll(() => status(configMaps)).toBe(503);
   for (const name of ['etcd-1', 'etcd-2', 'etcd-3']) faults.kill(name);
   for (const name of ['etcd-2', 'etcd-3', 'kube-apiserver-1']) faults.start(name);
-  await eventually(() => status(`${configMaps}/before`)).toBe(200);
+  await expect.poll(() => status(`${configMaps}/before`)).toBe(200);
   expect(await create(configMaps, 'after')).toBe(201);
 });
 
@@ -117,18 +116,18 @@ test('the conductor stops before a binding, and the trace explains it', async ()
   cluster.conductor.select(() => false);
   cluster.conductor.stopAt(({ gate }) => gate === 'bind');
   await createPod('web');
-  await eventually(() => cluster.clock.paused).toBe(true);
+  await expect.poll(() => cluster.clock.paused).toBe(true);
   expect((await get(`${pods}/web`)).spec.nodeName).toBeUndefined();
   cluster.conductor.step();
-  await eventually(async () => (await get(`${pods}/web`)).spec.nodeName).toBe('node-1');
+  await expect.poll(async () => (await get(`${pods}/web`)).spec.nodeName).toBe('node-1');
   const causes = cluster.trace.events({ gates: ['bind'] }).flatMap((event) => cluster.trace.why(event));
   expect(causes).toContainEqual(expect.objectContaining({ gate: 'committed', component: 'kube-apiserver-1' }));
 });
 
 test("the page's add-ons are installed on request", async () => {
   const { status } = await start({ addons: true });
-  await eventually(() => status(coreDns)).toBe(200);
-  await eventually(() => status('/apis/networking.k8s.io/v1/ingressclasses/nginx')).toBe(200);
+  await expect.poll(() => status(coreDns)).toBe(200);
+  await expect.poll(() => status('/apis/networking.k8s.io/v1/ingressclasses/nginx')).toBe(200);
 });
 
 test('a failed start releases the data directory', async () => {

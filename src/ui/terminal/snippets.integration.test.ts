@@ -9,6 +9,7 @@ import { FileTree } from '../../files/file-tree.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
 import { textOf, userObjects } from '../../kubectl/export/objects.ts';
 import * as kubectl from '../../kubectl/index.ts';
+import { poll } from '../../lib/testing/poll.ts';
 import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
 
@@ -41,7 +42,7 @@ beforeAll(async () => {
         .length === 2
     );
   };
-  while (!(await ready())) await new Promise((resolve) => setTimeout(resolve, 50));
+  await poll(ready, { timeout: 120_000 });
 }, 120_000);
 const counted = { right: 0, all: 0 };
 afterAll(async () => {

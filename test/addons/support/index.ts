@@ -14,6 +14,7 @@ import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
 import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { fetchPublic } from '../../../src/machine/testing/image.ts';
 import { openTerminal } from './terminal.ts';
 import { realTime, type Time, virtualTime } from './time.ts';
@@ -127,20 +128,6 @@ function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollo
     return { status: response.status, headers: Object.fromEntries(response.headers), body: await response.text() };
   }
 
-  async function poll<T>(check: () => T | Promise<T>, timeout: number): Promise<T> {
-    const deadline = clock.now() + timeout;
-    for (;;) {
-      try {
-        const result = await check();
-        if (result === false) throw new Error(`still false after ${timeout} ms: ${check}`);
-        return result;
-      } catch (error) {
-        if (clock.now() >= deadline) throw error;
-      }
-      await sleep(clock, 250);
-    }
-  }
-
   return {
     cluster,
     nodes,
@@ -160,7 +147,8 @@ function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollo
     get: async <T>(what: string): Promise<T> =>
       JSON.parse(await (what.startsWith('/') ? run(fetchText(what)) : ok(`kubectl get ${what} -o json`))),
     /** Retries while `check` throws or returns false. */
-    eventually: <T>(check: () => T | Promise<T>, timeout = 120_000) => run(poll(check, timeout)),
+    eventually: <T>(check: () => T | Promise<T>, timeout = 120_000) =>
+      run(poll(check, { clock, timeout, interval: 250 })),
     sleep: (milliseconds: number) => run(sleep(clock, milliseconds)),
     now: () => clock.now(),
     /** Sends one request from a node, on a new connection. */

@@ -1,6 +1,6 @@
 // What the sections of the add-on benchmark share.
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import type {} from '../../../src/ui/app/automation.ts';
 import type { BareBrowser } from '../bare-browser.ts';
 
@@ -27,15 +27,8 @@ export async function run(page: BareBrowser, ...commands: string[]): Promise<str
 }
 
 /** Repeats a command until it succeeds. */
-export async function until(page: BareBrowser, command: string, intervalMs = 500): Promise<string> {
-  for (const deadline = Date.now() + 180_000; ; await sleep(intervalMs)) {
-    try {
-      return await run(page, command);
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-    }
-  }
-}
+export const until = (page: BareBrowser, command: string, interval = 500) =>
+  poll(() => run(page, command), { timeout: 180_000, interval });
 
 export const apply = (page: BareBrowser, manifest: string) => run(page, `kubectl apply -f - <<'EOF'\n${manifest}\nEOF`);
 

@@ -1,6 +1,7 @@
 // Conformance: kind-specific and API-wide behaviour. Named after the official tests.
 
 import { describe, expect, test } from 'vitest';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { applyPatch, jsonPatch, mergePatch, strategicPatch, useCluster, type Watching } from '../support/cluster.ts';
 
 const cluster = useCluster();
@@ -616,12 +617,8 @@ describe('admission policies', () => {
     matchResources: { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } } },
   });
   /** Asks with dry runs until the policy is in force. */
-  async function inForce(path: string, body: object, holds: (response: { code: number; body: Any }) => boolean) {
-    for (let i = 0; i < 100; i++) {
-      if (holds(await call('POST', `${path}?dryRun=All`, body))) return;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  }
+  const inForce = (path: string, body: object, holds: (response: { code: number; body: Any }) => boolean) =>
+    poll(async () => holds(await call('POST', `${path}?dryRun=All`, body)));
 
   test('ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should validate against a Deployment', async () => {
     const namespace = await cluster.namespace();

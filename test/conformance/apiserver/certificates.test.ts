@@ -7,6 +7,7 @@ import { request as httpsRequest } from 'node:https';
 import * as x509 from '@peculiar/x509';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 let cluster: Headless;
@@ -73,14 +74,12 @@ async function signed(name: string, signerName: string, pem: string, usages: str
   expect(created.code, JSON.stringify(created.body)).toBe(201);
   const condition = { type: 'Approved', status: 'True', reason: 'Test', message: 'it may' };
   await call('PATCH', `${path}/${name}/approval`, { status: { conditions: [condition] } });
-  for (let i = 0; i < 200; i++) {
+  return poll(async () => {
     const { body } = await call('GET', `${path}/${name}`);
     const failed = body.status.conditions?.find(({ type }: { type: string }) => type === 'Failed');
-    if (body.status.certificate || failed)
-      return { certificate: body.status.certificate && atob(body.status.certificate), failed };
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-  throw new Error(`${name} was neither signed nor refused`);
+    if (!body.status.certificate && !failed) throw new Error(`${name} was neither signed nor refused`);
+    return { certificate: body.status.certificate && atob(body.status.certificate), failed };
+  });
 }
 
 describe('the signers', () => {

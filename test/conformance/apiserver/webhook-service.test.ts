@@ -16,6 +16,7 @@ import { ScaledClock } from '../../../src/env/scaled-clock.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
 import { startKubelet } from '../../../src/kubelet/index.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { startScheduler } from '../../../src/scheduler/index.ts';
 
 const clock = new ScaledClock();
@@ -162,14 +163,6 @@ async function call(method: string, path: string, body?: object, type = 'applica
   return { ...result, warning: response.headers.get('warning') };
 }
 
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (let i = 0; i < 600; i++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-  throw new Error('it did not come about');
-}
-
 const group = '/apis/admissionregistration.k8s.io/v1';
 const configmaps = '/api/v1/namespaces/default/configmaps';
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
@@ -188,7 +181,7 @@ const webhook = (name: string, path: string) => ({
 
 async function scale(replicas: number): Promise<void> {
   await call('PATCH', `${deployments}/hook`, { spec: { replicas } }, merge);
-  await until(async () => {
+  await poll(async () => {
     const { body } = await call('GET', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices');
     const slices = body.items.filter(
       (slice: { metadata: { labels: Record<string, string> } }) =>
@@ -231,7 +224,7 @@ test('mutates and validates', { timeout: 60_000 }, async () => {
     webhooks: [webhook('validating', '/validate')],
   });
   let attempt = 0;
-  await until(async () => (await create(`probe-${attempt++}`)).body.data?.seen !== undefined);
+  await poll(async () => (await create(`probe-${attempt++}`)).body.data?.seen !== undefined);
   requests.length = 0;
   dialled.length = 0;
   const good = await create('good');
@@ -278,7 +271,7 @@ test('follows the pods: none, then others', { timeout: 60_000 }, async () => {
     { spec: { ports: [{ port: 8443, targetPort: 'hooks' }] } },
     merge,
   );
-  await until(async () => (await create('port-again')).code === 201);
+  await poll(async () => (await create('port-again')).code === 201);
 });
 
 test('converts objects of a custom resource', { timeout: 60_000 }, async () => {
@@ -309,7 +302,7 @@ test('converts objects of a custom resource', { timeout: 60_000 }, async () => {
   expect(crd.code).toBe(201);
   const ropes = (name: string) => `/apis/sea.example.com/${name}/namespaces/default/ropes`;
   const rope = { apiVersion: 'sea.example.com/v1', kind: 'Rope', metadata: { name: 'long' }, spec: { size: 7 } };
-  await until(async () => (await call('POST', ropes('v1'), rope)).code === 201);
+  await poll(async () => (await call('POST', ropes('v1'), rope)).code === 201);
   expect((await call('GET', `${ropes('v2')}/long`)).body.spec).toEqual({ length: 7 });
   expect(requests.at(-1)).toBe('hook.default.svc/convert?timeout=30s');
 });
@@ -326,9 +319,9 @@ extenders: [{urlPrefix: 'http://hook.default.svc:8443/scheduler', filterVerb: fi
   const read = async (name: string) => (await call('GET', `${pods}/${name}`)).body;
   let attempt = 0;
   // The extender is not called until the configuration takes effect.
-  await until(async () => {
+  await poll(async () => {
     await run(`bad-${attempt}`);
-    await until(async () => {
+    await poll(async () => {
       const { spec, status } = await read(`bad-${attempt}`);
       return spec.nodeName !== undefined || status.conditions !== undefined;
     });
@@ -338,5 +331,5 @@ extenders: [{urlPrefix: 'http://hook.default.svc:8443/scheduler', filterVerb: fi
   expect(scheduled).toMatchObject({ type: 'PodScheduled', reason: 'Unschedulable' });
   expect(scheduled.message).toMatch(/^0\/1 nodes are available: 1 not for this pod\./);
   await run('good');
-  await until(async () => (await read('good')).spec.nodeName === 'node-1');
+  await poll(async () => (await read('good')).spec.nodeName === 'node-1');
 });

@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import WebSocket from 'ws';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 let cluster: Headless;
@@ -11,10 +12,10 @@ const namespace = '/api/v1/namespaces/default';
 
 beforeAll(async () => {
   cluster = await startHeadless(plainCluster);
-  await until(async () => (await call('GET', `${namespace}/serviceaccounts/default`)).status === 200);
+  await poll(async () => (await call('GET', `${namespace}/serviceaccounts/default`)).status === 200);
   const container = { name: 'main', image: 'busybox', command: ['sh', '-c', 'echo hello; sleep 3600'] };
   await call('POST', `${namespace}/pods`, { metadata: { name: 'talker' }, spec: { containers: [container] } });
-  await until(async () => (await (await call('GET', `${namespace}/pods/talker`)).json()).status.phase === 'Running');
+  await poll(async () => (await (await call('GET', `${namespace}/pods/talker`)).json()).status.phase === 'Running');
 }, 60_000);
 
 afterAll(() => cluster?.stop());
@@ -23,14 +24,6 @@ function call(method: string, path: string, body?: object): Promise<Response> {
   const headers = { authorization: `Bearer ${cluster.adminToken}`, 'content-type': 'application/json' };
   const init = { method, headers, ...(body && { body: JSON.stringify(body) }) };
   return cluster.handle(new Request(`http://kube-apiserver:6443${path}`, init));
-}
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (let i = 0; i < 400; i++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-  throw new Error('it did not come about');
 }
 
 interface Opened {
@@ -135,7 +128,7 @@ describe('watches', () => {
     const watch = await open(`${namespace}/configmaps?watch=true&fieldSelector=metadata.name%3Dseen`);
     await call('POST', `${namespace}/configmaps`, { metadata: { name: 'seen' }, data: { ship: 'Größe' } });
     await call('DELETE', `${namespace}/configmaps/seen`);
-    await until(async () => watch.messages.length >= 2);
+    await poll(async () => watch.messages.length >= 2);
     const events = watch.messages.map((text) => JSON.parse(Buffer.from(text, 'latin1').toString()));
     expect(events.map(({ type, object }) => [type, object.metadata.name, object.data.ship])).toEqual([
       ['ADDED', 'seen', 'Größe'],

@@ -61,15 +61,8 @@ function kubectl(...args: string[]): Promise<{ code: number; output: string }> {
   });
 }
 
-async function eventually(args: string[], expected: RegExp): Promise<void> {
-  let last = '';
-  for (let i = 0; i < 60; i++) {
-    last = (await kubectl(...args)).output;
-    if (expected.test(last)) return;
-    await new Promise((resolve) => setTimeout(resolve, 250));
-  }
-  throw new Error(`kubectl ${args.join(' ')}: ${last}`);
-}
+const eventually = (args: string[], expected: RegExp) =>
+  expect.poll(async () => (await kubectl(...args)).output, { timeout: 60_000, interval: 250 }).toMatch(expected);
 
 skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
   beforeAll(() => {
@@ -167,11 +160,7 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     );
     running.add(etcd);
     try {
-      for (let i = 0; i < 100; i++) {
-        const response = await fetch(`${url}/health`).catch(() => undefined);
-        if (response?.ok) break;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
+      await expect.poll(async () => (await fetch(`${url}/health`)).ok).toBe(true);
       const { child, exit } = await serve(`--etcd-servers=${url}`, '--hollow-nodes=1');
       await eventually(['get', 'nodes'], /node-1 +Ready/);
       await kubectl('create', 'deployment', 'web', '--image=nginx');

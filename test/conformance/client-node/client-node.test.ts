@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
 import * as k8s from '@kubernetes/client-node';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { openListeningPods } from '../support/listening-pods.ts';
-import { eventually, useOfficialClient } from './client-node.ts';
+import { useOfficialClient } from './client-node.ts';
 
 const container = { name: 'main', image: 'busybox', command: ['sh', '-c', 'echo hello; sleep 3600'] };
 const labels = { app: 'x' };
@@ -45,16 +46,16 @@ describe('typed calls in each group', () => {
     });
     expect(created.spec?.strategy?.rollingUpdate?.maxSurge).toBe('25%');
     // The Deployment controller writes status concurrently, so conflicts are retried.
-    const scaled = await eventually(async () => {
+    const scaled = await vi.waitUntil(async () => {
       const scale = await apps.readNamespacedDeploymentScale({ name: 'x', namespace });
       scale.spec = { replicas: 2 };
       return apps.replaceNamespacedDeploymentScale({ name: 'x', namespace, body: scale }).catch((error) => {
         expect(error.code).toBe(409);
         return undefined;
       });
-    });
+    }, 30_000);
     expect(scaled.spec?.replicas).toBe(2);
-    await eventually(
+    await poll(
       async () => (await apps.readNamespacedDeploymentStatus({ name: 'x', namespace })).status?.readyReplicas === 2,
     );
     const job = await api(k8s.BatchV1Api).createNamespacedJob({
@@ -132,7 +133,7 @@ describe('typed calls in each group', () => {
       api(k8s.AuthorizationV1Api).createSubjectAccessReview({
         body: { spec: { user: 'jane', resourceAttributes: { namespace, verb, resource: 'pods' } } },
       });
-    await eventually(async () => (await review('get')).status?.allowed);
+    await expect.poll(async () => (await review('get')).status?.allowed).toBe(true);
     expect((await review('delete')).status?.allowed).toBe(false);
     const who = await api(k8s.AuthenticationV1Api).createSelfSubjectReview({ body: {} });
     expect(who.status?.userInfo?.username).toBe('kubernetes-admin');
@@ -168,13 +169,11 @@ describe('typed calls in each group', () => {
       },
     });
     const boats = { group: 'example.com', version: 'v1', plural: 'boats', namespace };
-    const boat = await eventually(() =>
-      api(k8s.CustomObjectsApi)
-        .createNamespacedCustomObject({
-          ...boats,
-          body: { apiVersion: 'example.com/v1', kind: 'Boat', metadata },
-        })
-        .catch(() => undefined),
+    const boat = await poll(() =>
+      api(k8s.CustomObjectsApi).createNamespacedCustomObject({
+        ...boats,
+        body: { apiVersion: 'example.com/v1', kind: 'Boat', metadata },
+      }),
     );
     expect(boat).toMatchObject({ kind: 'Boat' });
     await api(k8s.ApiextensionsV1Api).deleteCustomResourceDefinition({ name: 'boats.example.com' });
@@ -226,12 +225,12 @@ describe('streams', () => {
 
   beforeAll(async () => {
     const core = api(k8s.CoreV1Api);
-    await eventually(() => core.readNamespacedServiceAccount({ name: 'default', namespace }).catch(() => undefined));
+    await poll(() => core.readNamespacedServiceAccount({ name: 'default', namespace }));
     await core.createNamespacedPod({
       namespace,
       body: { metadata: { name: 'talker' }, spec: { containers: [container] } },
     });
-    await eventually(
+    await poll(
       async () => (await core.readNamespacedPodStatus({ name: 'talker', namespace })).status?.phase === 'Running',
     );
   });
@@ -243,7 +242,7 @@ describe('streams', () => {
       text += String(chunk);
     });
     await new k8s.Log(config).log(namespace, 'talker', 'main', out, { follow: false });
-    await eventually(async () => text.includes('hello'));
+    await expect.poll(() => text).toContain('hello');
   });
 
   test('exec answers with the status of the command', async () => {
@@ -290,10 +289,10 @@ describe('streams', () => {
     };
     try {
       const listening = await forward(join(folder, 'listening'), 80);
-      await eventually(async () => listening.output === 'HELLO');
+      await expect.poll(() => listening.output).toBe('HELLO');
       expect(listening.error).toBe('');
       const silent = await forward(undefined, 81);
-      await eventually(async () => silent.error.includes('error forwarding port 81 to pod talker'));
+      await expect.poll(() => silent.error).toContain('error forwarding port 81 to pod talker');
       expect(silent.output).toBe('');
     } finally {
       await door.close();

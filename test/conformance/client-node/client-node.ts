@@ -32,15 +32,3 @@ export function useOfficialClient(): OfficialClient {
     api: (type) => config.makeApiClient(type),
   };
 }
-
-const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
-
-/** Polls for a result for up to 15 seconds. */
-export async function eventually<T>(condition: () => Promise<T | undefined | false>): Promise<T> {
-  for (let i = 0; i < 300; i++) {
-    const response = await condition();
-    if (response) return response;
-    await sleep(50);
-  }
-  throw new Error('it did not come about');
-}

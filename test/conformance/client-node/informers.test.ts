@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import * as k8s from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
 import { startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { eventually, plain, useOfficialClient } from './client-node.ts';
+import { plain, useOfficialClient } from './client-node.ts';
 
 const client = useOfficialClient();
 const { api, config } = client;
@@ -35,14 +35,14 @@ describe('an informer', () => {
     const create = (name: string) =>
       core.createNamespacedConfigMap({ namespace, body: { metadata: { name, labels: { kept: 'yes' } } } });
     await create('one');
-    await eventually(async () => seen.includes('add one'));
+    await expect.poll(() => seen).toContain('add one');
     // Every connection to the server breaks.
     client.cluster.disconnect();
-    await eventually(async () => broken > 0);
+    await expect.poll(() => broken).toBeGreaterThan(0);
     await create('two');
-    await eventually(async () => seen.includes('add two'));
+    await expect.poll(() => seen).toContain('add two');
     await core.deleteNamespacedConfigMap({ name: 'one', namespace });
-    await eventually(async () => seen.includes('delete one'));
+    await expect.poll(() => seen).toContain('delete one');
     expect(informer.list().map((object) => object.metadata?.name)).toEqual(['two']);
     await informer.stop();
   });
@@ -74,22 +74,22 @@ describe('an informer across a server restart', () => {
       expect(lists).toBe(1);
       // Makes the informer's revision stale before the server stops.
       await create('last');
-      await eventually(async () => seen.includes('add last'));
+      await expect.poll(() => seen).toContain('add last');
       await core.createNamespacedSecret({ namespace, body: { metadata: { name: 'unseen' } } });
       await server.stop();
       server = await startHeadless({ ...options, port: server.port });
       await core.deleteNamespacedConfigMap({ name: 'goes', namespace });
       await create('new');
-      await eventually(async () => broken > 0 || lists > 1);
+      await expect.poll(() => broken > 0 || lists > 1).toBe(true);
       seen.length = 0;
       if (lists === 1) await informer.start();
-      await eventually(async () => seen.includes('add new') && seen.includes('delete goes'));
+      await expect.poll(() => seen).toEqual(expect.arrayContaining(['add new', 'delete goes']));
       expect(lists).toBe(2);
       expect(informer.list().map((object) => object.metadata?.name)).toEqual(
         expect.arrayContaining(['last', 'new', 'stays']),
       );
       await create('later');
-      await eventually(async () => seen.includes('add later'));
+      await expect.poll(() => seen).toContain('add later');
       expect(lists).toBe(2);
       await informer.stop();
     } finally {

@@ -2,7 +2,7 @@
 
 import * as k8s from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
-import { eventually, useOfficialClient } from './client-node.ts';
+import { useOfficialClient } from './client-node.ts';
 
 const { api, config } = useOfficialClient();
 
@@ -99,7 +99,7 @@ describe('leader election over a Lease', () => {
     );
     const seen = await read();
     await replace(claim('eve', Date.now(), seen));
-    await eventually(async () => holders.at(-1) === 'eve');
+    await expect.poll(() => holders.at(-1)).toBe('eve');
     request.abort();
   });
 });

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ManagedFieldsEntry } from '../../../src/api/generated/types.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { type Call, show } from '../apiserver/pair.ts';
 
 export type Send = (call: Call) => Promise<Response>;
@@ -108,12 +109,13 @@ export class Comparison {
   async waitFor(path: string, text = ''): Promise<void> {
     const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
     for (const send of this.#servers)
-      for (let attempt = 0; ; attempt++) {
-        const response = await send({ method: 'GET', path, headers });
-        if ((await response.text()).includes(text) && response.ok) break;
-        if (attempt === 600) throw new Error(`${path} is not served`);
-        await new Promise((resolve) => setTimeout(resolve, 50));
-      }
+      await poll(
+        async () => {
+          const response = await send({ method: 'GET', path, headers });
+          if (!(await response.text()).includes(text) || !response.ok) throw new Error(`${path} is not served`);
+        },
+        { timeout: 60_000 },
+      );
   }
 }
 

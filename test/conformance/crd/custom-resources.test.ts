@@ -188,11 +188,10 @@ describe('discovery', () => {
   ])
     test(title, async () => {
       const { group, plural, definition } = await define([version('v1', bars)]);
-      for (let i = 0; i < 100 && !(await inGroup(group)); i++) await new Promise((resolve) => setTimeout(resolve, 50));
+      await expect.poll(() => inGroup(group)).toBeDefined();
       expect((await inGroup(group)).versions[0].resources.map(({ resource }: Any) => resource)).toContain(plural);
       await must(200, 'DELETE', definition);
-      for (let i = 0; i < 100 && (await inGroup(group)); i++) await new Promise((resolve) => setTimeout(resolve, 50));
-      expect(await inGroup(group)).toBeUndefined();
+      await expect.poll(() => inGroup(group)).toBeUndefined();
     });
 
   test('CustomResourceDefinition resources [Privileged:ClusterAdmin] should include custom resource definition resources in discovery documents', async () => {

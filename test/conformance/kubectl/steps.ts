@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
@@ -122,27 +123,24 @@ export function useKubectl(binary: string): Kubectl {
 /** Splits at spaces, except in single quotes. */
 const words = (line: string) => [...line.matchAll(/'([^']*)'|(\S+)/g)].map((match) => match[1] ?? (match[2] as string));
 
-const passes = (step: Step, { code, output }: Ran) =>
-  code === (step.code ?? 0) &&
-  step.expect.every((part) => (typeof part === 'string' ? output.includes(part) : part.test(output)));
-
 /** One test for each step, in their order: each builds on those before. */
 export function walkThrough(kubectl: Kubectl, chapters: Record<string, Step[]>, skip: string | undefined): void {
   for (const [chapter, steps] of Object.entries(chapters))
     skipIf(skip).describe(chapter, () => {
       for (const step of steps)
         test(`kubectl ${step.command.slice(0, 100)}`, { timeout: 120_000 }, async () => {
-          const run = () => kubectl.run(words(step.command), step.stdin === undefined ? {} : { stdin: step.stdin });
-          let result = await run();
-          for (let i = 0; step.eventually && i < 160 && !passes(step, result); i++) {
-            await new Promise((resolve) => setTimeout(resolve, 250));
-            result = await run();
-          }
-          for (const part of step.expect) {
-            if (typeof part === 'string') expect(result.output).toContain(part);
-            else expect(result.output).toMatch(part);
-          }
-          expect(result.code, result.output).toBe(step.code ?? 0);
+          const check = async () => {
+            const result = await kubectl.run(
+              words(step.command),
+              step.stdin === undefined ? {} : { stdin: step.stdin },
+            );
+            for (const part of step.expect) {
+              if (typeof part === 'string') expect(result.output).toContain(part);
+              else expect(result.output).toMatch(part);
+            }
+            expect(result.code, result.output).toBe(step.code ?? 0);
+          };
+          await (step.eventually ? poll(check, { timeout: 90_000, interval: 250 }) : check());
         });
     });
 }

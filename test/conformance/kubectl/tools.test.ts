@@ -89,7 +89,7 @@ spec:
   test('proxy --unix-socket (Kubectl client Proxy server should support --unix-socket=/path)', () => {
     const socketPath = join(kubectl.home, 'proxy.sock');
     return background(['proxy', `--unix-socket=${socketPath}`], /Starting to serve on/, async () => {
-      for (let i = 0; i < 50 && !existsSync(socketPath); i++) await new Promise((resolve) => setTimeout(resolve, 50));
+      await expect.poll(() => existsSync(socketPath)).toBe(true);
       expect(JSON.parse(await get({ socketPath, path: '/api/' }))).toMatchObject({ kind: 'APIVersions' });
     });
   });

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect } from 'vitest';
 import { type Answer, type Call, callOver } from '../../../src/api/testing/call.ts';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
 import type { ServeOptions } from '../../../src/bridge/headless/options.ts';
+import { poll } from '../../../src/lib/testing/poll.ts';
 import { httpsFetch, type Send } from './https-fetch.ts';
 import { plainCluster } from './plain-cluster.ts';
 
@@ -110,13 +111,13 @@ export function useCluster(options: ServeOptions = plainCluster): Cluster {
       await cluster.until(`/api/v1/namespaces/${name}/serviceaccounts/default`, ({ code }) => code === 200);
       return name;
     },
-    async until(path, holds) {
-      for (let i = 0; ; i++) {
+    until(path, holds) {
+      const check = async () => {
         const response = await cluster.call('GET', path);
         if (holds(response)) return response;
-        if (i > 800) throw new Error(`${path} stayed ${response.code} ${JSON.stringify(response.body).slice(0, 600)}`);
-        await sleep(50);
-      }
+        throw new Error(`${path} stayed ${response.code} ${JSON.stringify(response.body).slice(0, 600)}`);
+      };
+      return poll(check, { timeout: 55_000 });
     },
   };
   return cluster;

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { resources } from '../../../api/resources.ts';
 import { findType, type Shape, typeSchema } from '../../../api/schema/schema.ts';
+import { until } from '../../testing/definitions.ts';
 import { type Harness, startHarness } from '../../testing/harness.ts';
 import { decodeProtobuf } from './decode.ts';
 import { encodeProtobuf } from './encode.ts';
@@ -138,8 +139,7 @@ describe('over HTTP', () => {
       },
     });
     const figs = '/apis/example.com/v1/namespaces/default/figs';
-    for (let i = 0; i < 100 && (await api.call('GET', figs)).code !== 200; i++)
-      await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(api, figs, true);
     const refused = await api.call('GET', figs, undefined, { accept: protobuf });
     expect([refused.code, refused.body.message]).toEqual([
       406,

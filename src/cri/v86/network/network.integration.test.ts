@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openAuthority } from '../../../controllers/certificates/authority.ts';
+import { poll } from '../../../lib/testing/poll.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import { noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
@@ -34,18 +35,9 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     const server = await two.runtime.createContainer(serverPod, plainContainer('nginx:1.22', []));
     await two.runtime.startContainer(server);
     serverIp = (await two.runtime.listPodSandboxes())[0]?.ip ?? '';
-    for (let tries = 0; tries < 100; tries++) {
-      const probe = await two.os.probeHttp({
-        scheme: 'http',
-        host: serverIp,
-        port: 80,
-        path: '/',
-        headers: [],
-        timeoutSeconds: 5,
-      });
-      if (probe.success) break;
-      await new Promise((resolve) => setTimeout(resolve, 200));
-    }
+    const probe = () =>
+      two.os.probeHttp({ scheme: 'http', host: serverIp, port: 80, path: '/', headers: [], timeoutSeconds: 5 });
+    await poll(async () => expect(await probe()).toMatchObject({ success: true }), { timeout: 120_000, interval: 200 });
     const { stdout } = await two.runtime.execSync(server, ['cat', '/proc/1/cmdline'], 10);
     expect(decoder.decode(stdout)).toContain('nginx: master process');
   }, 180_000);
@@ -138,12 +130,7 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     const host = (await two.runtime.listPodSandboxes()).find((each) => each.id === id)?.ip ?? '';
     const get = (path: string, port = 443) =>
       two.os.probeHttp({ scheme: 'https', host, port, path, headers: [], timeoutSeconds: 10 });
-    let first = await get('/');
-    for (let tries = 0; tries < 50 && !first.success; tries++) {
-      await new Promise((resolve) => setTimeout(resolve, 200));
-      first = await get('/');
-    }
-    expect(first).toEqual({ success: true, message: '' });
+    await expect.poll(() => get('/'), { timeout: 90_000, interval: 200 }).toEqual({ success: true, message: '' });
     expect((await get('/no')).message).toBe('HTTP probe failed with statuscode: 500');
     expect((await get('/away')).success).toBe(true);
     expect((await get('/', 444)).message).toContain('connect: connection refused');
