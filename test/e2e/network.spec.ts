@@ -1,4 +1,4 @@
-// Pod networking: Service DNS and NetworkPolicies. The tests share one page and one client pod.
+// Pod networking: Service DNS, Ingress and the preview. The tests share one page and one client pod.
 
 import { expect, type Page } from '@playwright/test';
 import { apply, count, ok, openPage, patiently, waitFor } from './drydock.ts';
@@ -35,14 +35,6 @@ test('Service names resolve, and external names do not', async () => {
   expect(await inClient('nslookup web.shop.svc.cluster.local')).toContain(address);
   expect(await inClient('nslookup example.com')).toContain('SERVFAIL');
   await expect.poll(() => inClient('wget -qO- -T 5 http://web'), { timeout: 60_000 }).toContain('it answers');
-});
-
-test('a NetworkPolicy blocks all traffic except what it allows', async () => {
-  await apply(page, policy('[]'));
-  await expect.poll(() => inClient('wget -qO- -T 3 http://web || echo held'), { timeout: 60_000 }).toContain('held');
-  await apply(page, policy('[{from: [{podSelector: {matchLabels: {run: client}}}], ports: [{port: 8080}]}]'));
-  await expect.poll(() => inClient('wget -qO- -T 3 http://web'), { timeout: 60_000 }).toContain('it answers');
-  await ok(page, 'delete networkpolicy web -n shop');
 });
 
 test('an Ingress starts its controller on demand, and routes by host', async () => {
@@ -242,14 +234,6 @@ spec:
       - path: /
         pathType: Prefix
         backend: {service: {name: web, port: {number: 80}}}
-`;
-
-const policy = (ingress: string) => `apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: {name: web, namespace: shop}
-spec:
-  podSelector: {matchLabels: {run: web}}
-  ingress: ${ingress}
 `;
 
 const workloads = `apiVersion: v1

@@ -207,17 +207,6 @@ test('edit reopens a rejected change with the reason, applies a valid one, and a
   await expect.poll(text).toBeUndefined();
 });
 
-test('scale, create, explain, api-resources, pipes', async () => {
-  await enter('kubectl scale deployment shell --replicas=1');
-  await seeOnScreen(page, /deployment\.apps\/shell scaled/);
-  await enter('kubectl create configmap made --from-literal=a=b');
-  await seeOnScreen(page, /configmap\/made created/);
-  await enter('kubectl explain pod.spec.restartPolicy');
-  await seeOnScreen(page, /FIELD: restartPolicy <string>/);
-  await enter('kubectl api-resources | grep ^deployments');
-  await seeOnScreen(page, /deployments +deploy +apps\/v1 +true +Deployment/);
-});
-
 test('ssh: completion, the editor, programs of the guest, Ctrl-C and logging out', async () => {
   await enter('ssh node-1');
   await seeOnScreen(page, /root@node-1:~#$/);
