@@ -59,6 +59,7 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await ok(first, `exec db -- sh -c 'echo new > /pvc/note; echo node > /host/note'`);
   const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Save to a file').click()]);
   await expect(first.getByRole('dialog')).toContainText(/Saved [\d.]+ [kM]B/);
+  expect(download.suggestedFilename()).toMatch(/^my-sandbox-[\d-]+\.sandbox$/);
   const file = info.outputPath('saved.sandbox');
   await download.saveAs(file);
   await first.close();
@@ -67,6 +68,9 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await openPage(second, { readyNodes: 0 });
   await waitFor(second, 'get namespace default', (text) => text.includes('Active'));
   await ok(second, 'create configmap mine');
+  await chooseFile(second, { name: 'text.sandbox', mimeType: '', buffer: Buffer.from('some text') });
+  await expect(second.getByText('This is not a Drydock sandbox file')).toBeVisible();
+  await second.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   await chooseFile(second, { name: 'cut.sandbox', mimeType: '', buffer: readFileSync(file).subarray(0, -100) });
   await button(second, 'Open cluster').click();
   await expect(second.getByRole('dialog')).toContainText('The file is truncated or damaged');
@@ -78,6 +82,7 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await expect(second.getByRole('list', { name: 'Not included' })).not.toContainText('PersistentVolumes');
   await Promise.all([second.waitForEvent('load'), button(second, 'Open cluster').click()]);
   await prints(second, 'exec db -- cat /pvc/note /host/note /static/web.yaml', `new\nnode\n${staticPod}\n`);
+  expect(await second.evaluate(() => window.drydock.files.read('e2e.yaml'))).toBe(snapshot);
   await apply(
     second,
     podWithVolumes('restored', '{apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: backup}'),

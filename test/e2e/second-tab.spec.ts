@@ -1,7 +1,7 @@
-// The cluster and the browser: multiple tabs, hidden tabs, cleared storage, another browser and plain HTTP.
+// The cluster and the browser: multiple tabs, hidden tabs, cleared storage and plain HTTP.
 
-import type { BrowserContext, Locator, Page } from '@playwright/test';
-import { apply, choose, patiently as expect, kubectl, ok, openPage, seriousProblems, waitFor } from './drydock.ts';
+import type { BrowserContext, Page } from '@playwright/test';
+import { apply, patiently as expect, kubectl, ok, openPage, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -90,40 +90,6 @@ test('storage that is cleared under the running cluster is written again', async
     .toBe(0);
   await first.reload();
   await waitFor(first, 'get configmaps -o name', (stdout) => /after.*kept.*mine/s.test(stdout), 240_000);
-});
-
-test('the whole sandbox is saved to one file and restored in another browser', async ({ browser }) => {
-  await apply(first, 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: filed\n');
-  await first.setViewportSize({ width: 1280, height: 900 });
-  await choose(first, 'Menu', 'Sandboxes');
-  expect(await seriousProblems(first)).toEqual([]);
-  const [download] = await Promise.all([
-    first.waitForEvent('download'),
-    first.getByRole('button', { name: 'Save to a file' }).click(),
-  ]);
-  expect(download.suggestedFilename()).toMatch(/^my-sandbox-[\d-]+\.sandbox$/);
-  const file = await download.path();
-
-  const elsewhere = await browser.newContext(small);
-  const page = await elsewhere.newPage();
-  await openPage(page, { readyNodes: 0 });
-  const open = async (sandbox: Parameters<Locator['setInputFiles']>[0]) => {
-    await choose(page, 'Menu', 'Sandboxes');
-    await page.getByLabel('Sandbox to open').setInputFiles(sandbox);
-  };
-  await open({ name: 'x.sandbox', mimeType: '', buffer: Buffer.from('no such thing') });
-  await expect(page.getByText('This is not a Drydock sandbox file')).toBeVisible();
-  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
-  await open(file);
-  await Promise.all([
-    page.waitForEvent('load'),
-    page.getByRole('dialog').getByRole('button', { name: 'Open cluster' }).click(),
-  ]);
-  await page.waitForFunction(() => 'drydock' in window);
-  expect(await page.evaluate(() => window.drydock.files.read('e2e.yaml'))).toContain('name: filed');
-  await waitFor(page, 'get configmaps -o name', (stdout) => /after.*filed.*kept.*mine/s.test(stdout), 240_000);
-  await waitFor(page, 'get deployment seen', (stdout) => /\s1\/1\s/.test(stdout), 240_000);
-  await elsewhere.close();
 });
 
 test('over plain HTTP from another machine the page says what is wrong and what to do', async ({
