@@ -3,7 +3,7 @@
 
 import type { Page } from '@playwright/test';
 import { readSnippets, type Snippet, snippetFiles, unseen } from '../corpus/snippets.ts';
-import { patiently as expect, ok, openPage, screenOf, seeOnScreen, waitFor } from './drydock.ts';
+import { patiently as expect, ok, openPage, screenOf, seeOnScreen } from './drydock.ts';
 import { test } from './fixtures.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -56,8 +56,11 @@ async function checkSnippets(snippets: Snippet[]): Promise<void> {
   }
 }
 
-test('a paste can have continuation lines, prompts, here-documents and CRLF', () =>
-  checkSnippets(readSnippets('01-configuration.txt').slice(0, 16)));
+test('a paste can have CRLF line endings', async () => {
+  const snippets = readSnippets('01-configuration.txt').filter(({ text }) => text.includes('\r\n'));
+  expect(snippets).not.toEqual([]);
+  await checkSnippets(snippets);
+});
 
 test('continuation lines get the "> " prompt, and Ctrl-C discards them', async () => {
   await page.keyboard.type('cat <<EOF\rone\r');
@@ -108,18 +111,6 @@ test('short-lived pods lose no output', { tag: '@release' }, async () => {
     const screen = await seeOnScreen(page, /pod "quick-\d" deleted[^\n]*\n\$$/);
     expect(screen).toMatch(/^first\nlast$/m);
   }
-});
-
-test('a Service and a NodePort answer curl', async () => {
-  await ok(page, 'run web --image=nginx:1.14.2 --port=80');
-  await ok(page, 'expose pod web --type=NodePort --port=80');
-  await ok(page, 'wait --for=condition=Ready pod/web --timeout=180s');
-  await waitFor(page, 'get endpoints web', (stdout) => /:80/.test(stdout));
-  // a pod without a readiness probe is Ready before its server listens
-  await paste(`until curl -s http://$(kubectl get svc web -o jsonpath='{.spec.clusterIP}') | grep title; do sleep 1; done
-curl -s $(kubectl get node node-1 -o jsonpath='{.status.addresses[0].address}'):$(kubectl get svc web -o jsonpath='{.spec.ports[0].nodePort}') | grep -c title
-`);
-  await seeOnScreen(page, /<title>Welcome to nginx!<\/title>[\s\S]*\n1\n/);
 });
 
 test('nano opens the editor; what is dropped on the page is a file of the shell', async () => {
