@@ -1,16 +1,15 @@
 // Checks the add-on with the real Prometheus on Linux nodes: its targets, its rules, and edits that it rejects.
-//
-//   npm run test:prometheus
+// Each test continues from the previous one. `npm run test:prometheus` runs this file.
 
-import assert from 'node:assert/strict';
-import { inspect } from 'node:util';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checks } from '../../../lessons/metrics-and-alerts/checks.ts';
-import { Tally } from '../../../scripts/lib/tally.ts';
 import type { ConfigMap } from '../../../src/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { startAddonCluster } from '../support/index.ts';
+import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
+import { noImage } from '../../../src/machine/testing/image.ts';
+import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
-const c = await startAddonCluster({ addons: ['prometheus'], nodes: 'linux' });
+let c: AddonCluster;
 
 const api = '/api/v1/namespaces/monitoring/services/prometheus:http/proxy/api/v1';
 async function values(query: string): Promise<number[]> {
@@ -19,22 +18,28 @@ async function values(query: string): Promise<number[]> {
   return data.result.map(({ value }) => Number(value[1]));
 }
 const expectValues = (query: string, expected: number[]) =>
-  c.eventually(async () => assert.deepEqual(await values(query), expected, query));
+  c.eventually(async () => expect(await values(query), query).toEqual(expected));
 const setFiles = (data: Record<string, string | undefined>) =>
   c.ok('kubectl patch configmap prometheus -n monitoring --patch-file=/dev/stdin', JSON.stringify({ data }));
 const expectWhy = (object: string, pattern: RegExp, namespace = 'monitoring') =>
-  c.eventually(async () => assert.match((await c.sh(`why ${object} -n ${namespace}`)).stdout, pattern));
+  c.eventually(async () => expect((await c.sh(`why ${object} -n ${namespace}`)).stdout).toMatch(pattern));
 const rule = (expr: string) => JSON.stringify({ groups: [{ name: 'test', rules: [{ record: 'test:value', expr }] }] });
 
-const steps: Record<string, () => Promise<unknown>> = {
-  async 'scrapes the API server, the kubelets and kube-state-metrics'() {
+skipIf(releaseOnly ?? noImage).describe('Prometheus on Linux nodes', { timeout: 900_000 }, () => {
+  beforeAll(async () => {
+    c = await startAddonCluster({ addons: ['prometheus'], nodes: 'linux' });
+  }, 900_000);
+  afterAll(() => c?.stop());
+
+  test('scrapes the API server, the kubelets and kube-state-metrics', async () => {
     await expectValues('sum(up)', [7]);
     await expectValues('count(kubelet_running_pods * on (node) kube_node_info)', [2]);
     await expectValues('kube_deployment_spec_replicas{deployment="prometheus"}', [1]);
     await expectValues('count(container_memory_working_set_bytes{container="prometheus"} > 0)', [1]);
     await expectValues('sum(apiserver_request_total) > bool 0', [1]);
-  },
-  async 'scrapes a pod once if its Service is annotated too'() {
+  });
+
+  test('scrapes a pod once if its Service is annotated too', async () => {
     await c.ok(`kubectl run shop --image=drydock.dev/shop:1.0 --port=8080 --expose -- inventory
       kubectl annotate service shop prometheus.io/scrape=true`);
     await expectValues('up{job="kubernetes-service-endpoints",service="shop"}', [1]);
@@ -42,15 +47,17 @@ const steps: Record<string, () => Promise<unknown>> = {
       kubectl run shop --image=drydock.dev/shop:1.0 --port=8080 --annotations=prometheus.io/scrape=true -- inventory`);
     await expectValues('up{job="kubernetes-pods",pod="shop"}', [1]);
     await expectValues('count(http_requests_total{namespace="default"})', [1]);
-  },
-  async 'explains a target that is down'() {
+  });
+
+  test('explains a target that is down', async () => {
     await c.ok('kubectl annotate pod shop prometheus.io/path=/stats');
     await expectWhy('pod/shop', /cannot scrape.*404.*prometheus\.io\/path/, 'default');
     await c.ok('kubectl annotate pod shop prometheus.io/path- prometheus.io/port=8000');
     await expectWhy('pod/shop', /cannot scrape.*refused.*prometheus\.io\/port/, 'default');
     await c.ok('kubectl delete pod,service shop');
-  },
-  async "the lesson's check accepts only a rule that can fire"() {
+  });
+
+  test("the lesson's check accepts only a rule that can fire", async () => {
     await c.ok(`kubectl create namespace shop-metrics
       kubectl run catalog -n shop-metrics --image=drydock.dev/shop:1.0 --port=8080 -l app=catalog \
         --annotations=prometheus.io/scrape=true -- inventory`);
@@ -70,15 +77,17 @@ const steps: Record<string, () => Promise<unknown>> = {
       await c.eventually(async () => {
         // The check needs some traffic.
         await c.sh('kubectl get --raw /api/v1/namespaces/shop-metrics/pods/catalog:8080/proxy/');
-        assert.match(String(await checks['loaded']?.(context)), verdict);
+        expect(String(await checks['loaded']?.(context))).toMatch(verdict);
       });
     }
-  },
-  async 'loads a new rule file'() {
+  });
+
+  test('loads a new rule file', async () => {
     await setFiles({ 'test.rules.yml': rule('vector(7)') });
     await expectValues('test:value', [7]);
-  },
-  async 'reports a broken rule and a broken configuration, and restarts with the accepted files and its data'() {
+  });
+
+  test('reports a broken rule and a broken configuration, and restarts with the accepted files and its data', async () => {
     const { data } = await c.get<ConfigMap>('configmap prometheus -n monitoring');
     await setFiles({ 'test.rules.yml': rule('rate(up[1m) > 0') });
     await expectWhy('configmap/prometheus', /test\.rules\.yml.*parse error/);
@@ -91,29 +100,19 @@ const steps: Record<string, () => Promise<unknown>> = {
     await expectWhy('configmap/prometheus', /field scrape_config not found/);
     await setFiles({ ...data, 'test.rules.yml': rule('vector(8)') });
     await expectValues('test:value', [8]);
-    assert.doesNotMatch((await c.sh('why configmap/prometheus -n monitoring')).stdout, /rejected/);
+    expect((await c.sh('why configmap/prometheus -n monitoring')).stdout).not.toMatch(/rejected/);
     const { stdout } = await c.sh('why deployment/prometheus -n monitoring');
-    assert.doesNotMatch(stdout, /not found|rollout restart|IP addresses change/);
-  },
-  async 'keeps its samples while it is disabled'() {
+    expect(stdout).not.toMatch(/not found|rollout restart|IP addresses change/);
+  });
+
+  test('keeps its samples while it is disabled', async () => {
     const [before] = await values('timestamp(test:value)');
     await c.ok('addons disable prometheus && addons enable prometheus');
     await expectValues(`test:value @ ${before}`, [8]);
-  },
-  async 'leaves nothing behind with --delete-resources'() {
-    await c.ok('addons disable prometheus --delete-resources');
-    assert.equal((await c.sh('kubectl get namespace monitoring')).code, 1);
-  },
-};
+  });
 
-const tally = new Tally();
-for (const [title, step] of Object.entries(steps)) {
-  if (tally.failed > 0) tally.skip(title, 'an earlier case failed');
-  else
-    await step().then(
-      () => tally.record(true, title),
-      (error) => tally.record(false, `${title}\n${inspect(error)}`),
-    );
-}
-await c.stop();
-process.exit(tally.finish());
+  test('leaves nothing behind with --delete-resources', async () => {
+    await c.ok('addons disable prometheus --delete-resources');
+    expect((await c.sh('kubectl get namespace monitoring')).code).toBe(1);
+  });
+});
