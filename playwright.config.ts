@@ -39,7 +39,7 @@ export default defineConfig({
   },
   webServer: {
     command: dist
-      ? `node scripts/drydock.mjs --port=${port} --directory=${dist} --offline`
+      ? `node scripts/drydock.mjs --port=${port} --directory="${dist}" --offline`
       : `node test/e2e/serve-package.mjs ${process.env.E2E_PACKAGE} ${port}`,
     url: `http://127.0.0.1:${port}`,
     // it starts before the global setup

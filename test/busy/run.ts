@@ -6,20 +6,27 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import type { Browser, Page } from '@playwright/test';
+import { type Browser, chromium, type Page } from '@playwright/test';
+import { preview } from 'vite';
+import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
+import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { Tally } from '../../scripts/lib/tally.ts';
 import type { CoreV1Event, Lease, Pod } from '../../src/api/generated/types.ts';
 import { messageOf } from '../../src/lib/errors.ts';
 import { parseSnippets } from '../corpus/snippets.ts';
-import { notBuilt, shell, withCluster } from '../docs/cluster.ts';
+import { openCluster, requireBuild, shell } from '../docs/cluster.ts';
 import { attempt, inNamespace } from '../docs/follow.ts';
 import { walkLesson } from '../lessons/walk-lesson.ts';
-import { outputFolder } from '../support/screenshot.ts';
+import { outputFolder, saveScreenshot } from '../support/screenshot.ts';
 
 const lessons = ['first-deployment', 'rolling-updates', 'services-and-dns', 'probes', 'requests-and-limits'];
 const scenario = parseSnippets(readFileSync(new URL('scenario.txt', import.meta.url), 'utf8'));
 const loads = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [0, 1, 4];
 const tally = new Tally();
+const outDir = process.env.DOCS_DIST ?? 'dist';
+requireBuild(outDir);
+const port = Number(process.env.DOCS_PORT ?? 0);
+const server = await preview({ logLevel: 'error', build: { outDir }, preview: { port, host: '127.0.0.1' } });
 
 const list = <T>(page: Page, path: string): Promise<T[]> =>
   page.evaluate(async (url) => (await (await window.drydock.fetch(url)).json()).items, path);
@@ -57,7 +64,11 @@ async function work(page: Page, label: string): Promise<object> {
   });
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   page.on('dialog', (dialog) => void dialog.accept());
-  for (const id of lessons) await walkLesson(page, id, { tally, out: join(outputFolder, label.replaceAll(' ', '-')) });
+  for (const id of lessons)
+    await walkLesson(page, (await loadFolder(id)).lesson, { out: join(outputFolder, label.replaceAll(' ', '-')) }).then(
+      () => tally.record(true, `${label}: ${id}`),
+      (error) => tally.record(false, `${label}: ${id}: ${messageOf(error)}`),
+    );
   const leases = await list<Lease>(page, '/apis/coordination.k8s.io/v1/leases');
   const events = await list<CoreV1Event>(page, '/api/v1/events');
   return {
@@ -82,38 +93,40 @@ async function startLoops(browser: Browser, count: number): Promise<void> {
 async function run(loopsPerCore: number): Promise<string> {
   const label = `${loopsPerCore} per core`;
   const began = Date.now();
-  let outcome = '';
+  const browser = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
+  const page = await browser.newPage({
+    baseURL: server.resolvedUrls?.local[0],
+    viewport: { width: 1440, height: 900 },
+  });
   try {
-    await withCluster(
-      async (page) => {
-        const slowdowns = await page.evaluateHandle(() => {
-          const { clock } = window.drydock.cluster!;
-          const seen = [clock.slowdown];
-          setInterval(() => seen.push(clock.slowdown), 1000);
-          return seen;
-        });
-        outcome = JSON.stringify(await work(page, label));
-        const seen = await slowdowns.jsonValue();
-        const share = Math.round((100 * seen.filter((each) => each > 1).length) / seen.length);
-        const seconds = Math.round((Date.now() - began) / 1000);
-        console.log(
-          `     ${label}: ${seconds} s, ${share}% of them slowed, by at most ${Math.max(...seen)}: ${outcome}`,
-        );
-      },
-      (browser) => startLoops(browser, loopsPerCore * availableParallelism()),
-    );
+    await startLoops(browser, loopsPerCore * availableParallelism());
+    await openCluster(page);
+    const slowdowns = await page.evaluateHandle(() => {
+      const { clock } = window.drydock.cluster!;
+      const seen = [clock.slowdown];
+      setInterval(() => seen.push(clock.slowdown), 1000);
+      return seen;
+    });
+    const outcome = JSON.stringify(await work(page, label));
+    const seen = await slowdowns.jsonValue();
+    const share = Math.round((100 * seen.filter((each) => each > 1).length) / seen.length);
+    const seconds = Math.round((Date.now() - began) / 1000);
+    console.log(`     ${label}: ${seconds} s, ${share}% of them slowed, by at most ${Math.max(...seen)}: ${outcome}`);
+    return outcome;
   } catch (error) {
     tally.record(false, `${label}: ${messageOf(error)}`);
+    await saveScreenshot(page, label);
+    return '';
+  } finally {
+    await browser.close();
   }
-  return outcome;
 }
 
-const missing = notBuilt();
-if (missing) throw new Error(missing);
 let reference: string | undefined;
 for (const load of loads) {
   const outcome = await run(load);
   if (reference === undefined) reference = outcome;
   else tally.record(outcome === reference, `${load} per core has the outcome of ${loads[0]} per core`);
 }
+await server.close();
 process.exitCode = tally.finish();

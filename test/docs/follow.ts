@@ -46,8 +46,8 @@ export async function inNamespace(page: Page, namespace: string, work: () => Pro
   );
 }
 
-/** Runs a docs page and resolves with its first failure. */
-export async function follow(page: Page, name: string, text: string): Promise<string | undefined> {
+/** Runs a docs page and rejects with its first failure. */
+export async function follow(page: Page, name: string, text: string): Promise<void> {
   let wrong: string | undefined;
   await inNamespace(page, name.split('/').at(-1) as string, async () => {
     for (const snippet of parseSnippets(text)) {
@@ -56,5 +56,5 @@ export async function follow(page: Page, name: string, text: string): Promise<st
       wrong ??= fault;
     }
   });
-  return wrong;
+  if (wrong) throw new Error(wrong);
 }

@@ -153,16 +153,17 @@ export async function skimStep(learner: Learner, step: Step): Promise<boolean> {
   // An earlier step's solution may still be running.
   if (!(await eventually(page, () => showMe.isVisible(), 10))) return false;
   await showMe.dispatchEvent('click');
-  for (let poll = 1; poll <= 120; poll++) {
-    await page.waitForTimeout(500);
+  let polls = 0;
+  const hurry = async () => {
     if (await isPassed(learner, step)) return true;
-    if (poll % 4 === 0)
+    if (++polls % 4 === 0)
       await page.evaluate(() => {
         const { cluster } = window.drydock;
         if (!cluster?.conductor.state.paused) void cluster?.clock.fastForward(5000);
       });
-  }
-  return false;
+    return false;
+  };
+  return eventually(page, hurry, 60, 500);
 }
 
 /** Takes the current step. Throws if its tasks do not pass. */

@@ -1,9 +1,11 @@
-// Reports whether what each step refers to is in view. The method is in docs/testing.md.
+// Measures whether what each step refers to is in view. The method is in docs/testing.md.
 // Clicks are dispatched as events, because Playwright's own would scroll.
 
 import type { Page } from '@playwright/test';
 import type { Lesson, Step } from '../../../src/lessons/format/format.ts';
+import { eventually } from '../../support/eventually.ts';
 import { measure, type Target } from './measure.ts';
+import { isUndrawn, type Measurement } from './shares.ts';
 import {
   type ClusterObject,
   collections,
@@ -23,36 +25,17 @@ import {
 const paneButtons = '[aria-label="Panes"] button';
 const settleMs = 200;
 
-export class InViewShares {
-  readonly #results: { lesson: string; category: string; inView: boolean }[] = [];
-
-  record(lesson: string, category: string, inView: boolean): void {
-    this.#results.push({ lesson, category, inView });
-  }
-
-  /** Prints the shares of one lesson, or of all. */
-  print(lesson?: string): void {
-    const shares = ['objects', 'controls', 'tasks', 'views'].flatMap((category) => {
-      const all = this.#results.filter((each) => each.category === category && (!lesson || each.lesson === lesson));
-      const seen = all.filter(({ inView }) => inView).length;
-      return all.length > 0 ? `${category} ${seen}/${all.length} (${Math.floor((100 * seen) / all.length)}%)` : [];
-    });
-    if (shares.length > 0) console.log(`in view, ${lesson ?? 'total'}: ${shares.join(', ')}`);
-  }
-}
-
 export class InViewCheck {
+  readonly measurements: Measurement[] = [];
   readonly #page: Page;
   readonly #lesson: Lesson;
-  readonly #shares: InViewShares;
   /** The latest list, which stands in while the API server is paused or down. */
   #stored: ClusterObject[] = [];
   #position = '';
 
-  constructor(page: Page, lesson: Lesson, shares: InViewShares) {
+  constructor(page: Page, lesson: Lesson) {
     this.#page = page;
     this.#lesson = lesson;
-    this.#shares = shares;
   }
 
   async check(step: Step, moment: 'opened' | 'done'): Promise<void> {
@@ -150,14 +133,15 @@ export class InViewCheck {
     await this.#page.locator('[data-pane="picture"] p').evaluateAll((all) => {
       for (const line of all) if (line.textContent?.startsWith('Hollow node:')) line.style.display = 'none';
     });
-    let problems = await this.#page.evaluate(measure, targets);
-    // Views load on demand.
-    for (let retry = 0; retry < 4 && problems.some((problem) => problem.startsWith('not drawn')); retry++) {
-      await this.#page.waitForTimeout(2 * settleMs);
+    let problems: string[] = [];
+    // Views load on demand, and a single control that is covered for a moment would fail the lesson.
+    const hasSettled = async () => {
       problems = await this.#page.evaluate(measure, targets);
-    }
+      return problems.every((problem, at) => !(targets[at]?.category === 'controls' ? problem : isUndrawn(problem)));
+    };
+    await eventually(this.#page, hasSettled, 2, 2 * settleMs);
     for (const [at, { category, label }] of targets.entries()) {
-      this.#shares.record(this.#lesson.id, category, !problems[at]);
+      this.measurements.push({ category, problem: problems[at] ?? '' });
       if (problems[at]) console.log(`miss ${this.#position} [${category}] ${label} (${place}): ${problems[at]}`);
     }
   }

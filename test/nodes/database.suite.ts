@@ -4,15 +4,14 @@
 //   npm run image && npm run build                         prerequisite
 //   npm run test:database -- --rounds=12 --seed=1
 
-import type { Page } from '@playwright/test';
-import { Tally } from '../../scripts/lib/tally.ts';
+import { expect, type Page, test } from '@playwright/test';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { pick, randomInt, seededRandom, shuffled } from '../../src/env/random.ts';
-import { nodesTakePods, notBuilt, shell, until, withCluster } from '../docs/cluster.ts';
-import { saveScreenshot } from '../support/screenshot.ts';
+import { nodesTakePods, openCluster, shell, until } from '../docs/cluster.ts';
+import { args } from '../support/suite-args.ts';
 
-const rounds = wholeOption(process.argv, 'rounds', 12);
-const random = seededRandom(wholeOption(process.argv, 'seed', 1));
+const rounds = wholeOption(args, 'rounds', 12);
+const random = seededRandom(wholeOption(args, 'seed', 1));
 const servers = ['db-0', 'db-1', 'db-2'];
 
 // below a shell, which passes no signal on: a server's end is always a SIGKILL
@@ -78,14 +77,11 @@ const faults: Record<string, (page: Page, server: string) => Promise<number>> = 
   },
 };
 
-const missing = notBuilt();
-if (missing) {
-  console.error(missing);
-  process.exit(1);
-}
+// A lost write depends on timing, so a rerun would hide it.
+test.describe.configure({ retries: 0 });
 
-const tally = new Tally();
-await withCluster(async (page) => {
+test(`no acknowledged write is lost in ${rounds} faults`, async ({ page }) => {
+  await openCluster(page);
   const acknowledged = new Map(servers.map((server) => [server, 0]));
   const stored = async (server: string) =>
     lastNumber(await until(page, `kubectl exec ${server} -- redis-cli incrby n 0`, (output) => /^\d+\n$/.test(output)));
@@ -95,15 +91,13 @@ await withCluster(async (page) => {
   for (let round = 0; round < rounds; round++) {
     const [[what, strike], victim] = [kinds[round % kinds.length]!, pick(random, servers)];
     const [before = 0, counted] = [acknowledged.get(victim), await strike(page, victim)];
-    const wrong = counted > before ? [] : [`${victim} had not counted`];
-    acknowledged.set(victim, Math.max(before, counted));
+    console.log(`${victim} at ${counted}: ${what}`);
+    expect(counted, `${victim} has counted`).toBeGreaterThan(before);
+    acknowledged.set(victim, counted);
     for (const [server, number] of acknowledged) {
       const there = await stored(server);
-      if (there < number) wrong.push(`${server} had acknowledged ${number} and has ${there}`);
+      expect(there, `${server} has kept its acknowledged writes`).toBeGreaterThanOrEqual(number);
       acknowledged.set(server, there);
     }
-    tally.record(wrong.length === 0, `${victim} at ${counted}: ${[what, ...wrong].join('; ')}`);
-    if (wrong.length > 0) await saveScreenshot(page, `round-${round}`);
   }
 });
-process.exitCode = tally.finish();

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { type Measurement, shortfalls } from './shares.ts';
+
+const measured = (category: Measurement['category'], inView: number, total: number, problem = '40 px below') =>
+  Array.from({ length: total }, (_, i) => ({ category, problem: i < inView ? '' : problem }));
+
+test.each([
+  ['probes', 'controls', 12, 12],
+  ['probes', 'objects', 34, 40],
+  ['probes', 'objects', 4, 6],
+  ['probes', 'objects', 1, 2],
+  ['service-mesh', 'objects', 18, 40],
+] as const)('the floor of %s for %s is %i of %i', (lesson, category, floor, total) => {
+  expect(shortfalls(lesson, measured(category, floor, total))).toEqual([]);
+  expect(shortfalls(lesson, measured(category, floor - 1, total))).toEqual([
+    expect.stringMatching(`^${category} ${floor - 1}/${total} .*the floor is ${floor}$`),
+  ]);
+});
+
+test.each(['tasks', 'views'] as const)('%s may be out of view, but one must be drawn', (category) => {
+  expect(shortfalls('probes', measured(category, 0, 5))).toEqual([]);
+  expect(shortfalls('probes', measured(category, 0, 5, 'not drawn; page is 680 px high'))).toEqual([
+    `${category} 0/5 (0%): none is drawn, so a selector may be stale`,
+  ]);
+});
+
+test('a lesson without measurements fails', () => {
+  expect(shortfalls('probes', [])).toEqual(['nothing was measured']);
+});
