@@ -183,6 +183,7 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
+    skipAnalysisNotInRules: true,
     tsConfig: { fileName: 'tsconfig.json' },
     exclude: { path: 'node_modules/(?!monaco-|svelte/)|src/api/generated' },
     enhancedResolveOptions: { extensions: ['.ts', '.svelte', '.mjs', '.js'] },
