@@ -11,7 +11,6 @@ import type { Env, Running } from '../../env/env.ts';
 import type { StampedRecord } from '../../env/process-trace.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { startStandaloneEtcd } from '../../etcd/standalone.ts';
-import { poll } from '../../lib/testing/poll.ts';
 import { type KubeletOptions, startKubelet } from '../index.ts';
 
 export interface StartedNode {
@@ -100,13 +99,15 @@ export class NodeWorld {
   }
 
   /** Runs until the pod satisfies the condition; resolves with it. */
-  until(name: string, condition: (pod: Pod) => boolean, limit = 120_000): Promise<Pod> {
-    const check = async () => {
+  async until(name: string, condition: (pod: Pod) => boolean, limit = 120_000): Promise<Pod> {
+    const end = this.simulation.now() + limit;
+    for (;;) {
       const pod = await this.pod(name);
       if (condition(pod)) return pod;
-      throw new Error(`not within ${limit} ms: ${JSON.stringify(pod.status, undefined, 1)}`);
-    };
-    return poll(check, { clock: this.simulation, timeout: limit, interval: 500 });
+      if (this.simulation.now() > end)
+        throw new Error(`not within ${limit} ms: ${JSON.stringify(pod.status, undefined, 1)}`);
+      await this.simulation.run(500);
+    }
   }
 
   /** "reason message" of the events about a pod, in order, each once. */
