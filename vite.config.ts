@@ -11,6 +11,7 @@ import { notices } from './scripts/lib/notices.mjs';
 import { offline } from './scripts/lib/offline.mjs';
 import { previewFrame } from './scripts/lib/preview-frame.mjs';
 import { ModuleResetsLast, uncachedGlobs } from './scripts/lib/vitest.ts';
+import { notUnitTests, testPatterns } from './scripts/test/test-files.ts';
 
 const licences = notices(manualPackages);
 
@@ -76,12 +77,11 @@ export default defineConfig({
     sequence: { sequencer: ModuleResetsLast },
     globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [
-      nodeProject('unit', ['{src,scripts,test/assignments,test/compatibility}/**/*.test.ts'], {
-        exclude: ['**/*.{browser,integration}.test.ts'],
-      }),
-      nodeProject('integration', ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts']),
-      nodeProject('simulation', ['{test/simulation,lessons}/**/*.test.ts']),
-      nodeProject('conformance', ['test/conformance/**/*.test.ts'], {
+      nodeProject('unit', testPatterns.unit, { exclude: notUnitTests }),
+      nodeProject('slow', testPatterns.slow),
+      nodeProject('integration', testPatterns.integration),
+      nodeProject('simulation', [...testPatterns.simulation, ...testPatterns.lessons]),
+      nodeProject('conformance', testPatterns.conformance, {
         setupFiles: ['test/conformance/support/setup.ts'],
         sequence: { groupOrder: 1 },
       }),
@@ -89,7 +89,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'browser',
-          include: ['src/**/*.browser.test.ts', 'test/browser/**/*.test.ts'],
+          include: testPatterns.browser,
           testTimeout: 60_000,
           fileParallelism: false,
           browser: {

@@ -1,0 +1,30 @@
+// Which test files each step runs. vite.config.ts defines its projects from the same patterns.
+
+import { globSync } from 'tinyglobby';
+import { root } from '../lib/run.mjs';
+
+export const testPatterns = {
+  unit: ['{src,scripts,test/assignments,test/compatibility,test/lessons,test/support}/**/*.test.ts'],
+  slow: ['{src,scripts}/**/*.slow.test.ts'],
+  integration: ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts'],
+  lessons: ['lessons/**/*.test.ts'],
+  simulation: ['test/simulation/**/*.test.ts'],
+  conformance: ['test/conformance/**/*.test.ts'],
+  browser: ['src/**/*.browser.test.ts', 'test/browser/**/*.test.ts'],
+  e2e: ['test/e2e/**/*.spec.ts'],
+};
+
+export const notUnitTests = ['**/*.{browser,integration,slow}.test.ts'];
+
+export type TestKind = keyof typeof testPatterns;
+
+export const isTestKind = (name: string): name is TestKind => Object.hasOwn(testPatterns, name);
+
+/** Sorted paths from the repository root. */
+export const testFiles = (kind: TestKind): string[] =>
+  globSync(testPatterns[kind], { cwd: root, ignore: kind === 'unit' ? notUnitTests : [] }).sort();
+
+export const fullTierFiles = (): string[] =>
+  Object.keys(testPatterns)
+    .filter(isTestKind)
+    .flatMap((kind) => (kind === 'unit' ? [] : testFiles(kind)));
