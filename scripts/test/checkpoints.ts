@@ -1,9 +1,9 @@
 // Stores each release step's result beside its log, so that an interrupted run resumes.
 
-import { execFileSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { git, untrackedFiles } from './git.ts';
 import { unexpectedSkips } from './report.ts';
 import { isReleaseStep, type Step } from './step.ts';
 import type { Result } from './summary.ts';
@@ -15,17 +15,15 @@ interface Sources {
 
 /** Identifies a checkout, including uncommitted and untracked files. Without Git, no two calls match. */
 export function identifySources(cwd: string): Sources {
-  const git = (...args: string[]) =>
-    execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 28 });
   try {
-    const diff = git('diff-index', '--patch', '--full-index', 'HEAD');
-    const untracked = git('ls-files', '-z', '--others', '--exclude-standard')
-      .split('\0')
-      .filter((path) => lstatSync(join(cwd, path)).isFile());
-    const hash = createHash('sha256').update(git('rev-parse', 'HEAD^{tree}')).update(diff);
+    const diff = git(cwd, 'diff-index', '--patch', '--full-index', 'HEAD');
+    const untracked = untrackedFiles(cwd).filter((path) => lstatSync(join(cwd, path)).isFile());
+    const hash = createHash('sha256')
+      .update(git(cwd, 'rev-parse', 'HEAD^{tree}'))
+      .update(diff);
     for (const path of untracked) hash.update(`\0${path}\0`).update(readFileSync(join(cwd, path)));
     const suffix = diff || untracked.length > 0 ? '+' : '';
-    return { commit: git('rev-parse', '--short', 'HEAD').trim() + suffix, hash: hash.digest('hex') };
+    return { commit: git(cwd, 'rev-parse', '--short', 'HEAD').trim() + suffix, hash: hash.digest('hex') };
   } catch {
     return { commit: 'unknown', hash: randomUUID() };
   }

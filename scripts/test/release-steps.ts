@@ -7,8 +7,9 @@ import { snippetFiles } from '../../test/corpus/snippets.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../lib/lesson-folders.ts';
 import { root } from '../lib/run.mjs';
 import { readSources, releaseOnlyFiles } from './release-only.ts';
+import { sample } from './sample.ts';
 import { type Step, vitest } from './step.ts';
-import { upgradeStep } from './upgrade-step.ts';
+import { lastRelease, releases, upgradeStep } from './upgrade-step.ts';
 
 type Definition = Omit<Step, 'name' | 'tiers'>;
 
@@ -27,20 +28,28 @@ const simulated = (...command: string[]): Definition => ({ command });
 const onLinux = (...command: string[]): Definition => ({ command, after: ['image'] });
 const inPage = (...command: string[]): Definition => ({ command, after: ['build'], needsBrowser: true });
 const playwright = (...args: string[]) => ({ ...inPage('playwright', 'test', ...args), env: { E2E_DIST: 'dist' } });
+// A retry, in a new cluster, would hide a lost write or what an earlier test left behind.
+const longSuite = (file: string, ...args: string[]) => ({
+  ...inPage('playwright', 'test', '--config=playwright.suites.config.ts', '--retries=0', `test/${file}.suite.ts`),
+  env: { E2E_DIST: 'dist', SUITE_ARGS: args.join(' ') },
+});
 
 const spec = (name: string) => `test/e2e/${name}.spec.ts`;
 const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const dockerSpecs = ['docker-hosts', 'own-kubectl'].map(spec);
 const imageTests = 'src/cri/v86/images/image-set.integration.test.ts';
+const prometheusTests = 'test/addons/prometheus/linux.integration.test.ts';
 const corpusTitle = 'pasted snippets of';
 const examsCheck = 'scripts/exams-check.ts';
 
 /** The release-only tests that no other step runs. Vitest files and serial specs share state, so they run whole. */
 function releaseOnlySteps(): Step[] {
-  // lessons-check runs the scenarios of lessons.test.ts, with its seed 7 and two more
-  const covered = [...packageSpecs, ...dockerSpecs, imageTests, 'lessons/lessons.test.ts'];
+  const covered = [...packageSpecs, ...dockerSpecs, imageTests, prometheusTests];
   const sources = readSources(root, ['src', 'test', 'lessons', 'scripts']);
-  const files = releaseOnlyFiles(sources).filter((file) => !covered.includes(file));
+  // lessons-check runs the lessons' scenarios
+  const files = releaseOnlyFiles(sources).filter(
+    (file) => !covered.includes(file) && !file.startsWith('lessons/scenarios/'),
+  );
   const ending = (suffix: string) => files.filter((file) => file.endsWith(suffix));
   const specStep = (file: string) => {
     const runsWhole = /mode: 'serial'|describe\.serial|isReleaseTier|linuxInRelease/.test(sources.get(file) ?? '');
@@ -57,56 +66,75 @@ function releaseOnlySteps(): Step[] {
   ];
 }
 
-/** In order of priority: steps in real time come first, and simulations, which tolerate any load, last. */
-export async function releaseSteps(): Promise<Step[]> {
-  const tasks = await Promise.all(taskFolders().map(loadTaskFolder));
+const releaseOnly = releaseOnlySteps();
+const tasks = await Promise.all(taskFolders().map(loadTaskFolder));
+
+/**
+ * A seed draws a sample of the longest suites. In order of priority: steps in real time come first, and
+ * simulations, which tolerate any load, last.
+ */
+export function releaseSteps(seed?: number): Step[] {
   const taskIds = (linux: boolean) => tasks.filter((task) => task.linux === linux).map(({ id }) => id);
   const lessons = lessonFolders();
   const assignments = lessons.flatMap((id) => /^assignment-(.+)/.exec(id)?.[1] ?? []);
   const walkable = lessons.filter((id) => !id.startsWith('assignment-'));
   const behaviours = readdirSync(join(root, 'test/nodes/behaviours'));
-  const upgrades: [release: string, browser: string][] = [
-    ['471e030', 'chromium'],
-    ['471e030', 'firefox'],
-    ['5b7677c', 'chromium'],
-    ['5b7677c', 'firefox'],
-  ];
+  const some = (count: number, steps: Step[]) => {
+    const drawn = sample(
+      steps.map(({ name }) => name),
+      count,
+      seed,
+    );
+    return steps.map((each) => ({ ...each, outsideSample: !drawn.includes(each.name) }));
+  };
+  const upgrades = (release: string) =>
+    suite(
+      'upgrades',
+      ['chromium', 'firefox'],
+      (browser) => upgradeStep(release, browser),
+      (browser) => `${release}-${browser}`,
+    );
+  // the full tier has seed 7
+  const lessonSeeds = seed === undefined ? ['--from=7'] : sample(['--seed=8', '--seed=9'], 1, seed);
   const docker = [
     inPage(...vitest('integration', 'src/cri/docker/')),
     inPage(...vitest('conformance', 'test/conformance/docker/')),
     playwright(...dockerSpecs),
   ];
+  const walks = suite('lessons-walk', chunks(walkable, 4), (ids) => longSuite('lessons/walk', ...ids));
+  const lessonChecks = suite('lessons-check', chunks(lessons, 6), (ids) =>
+    simulated('scripts/lessons-check.ts', '--jobs=1', ...lessonSeeds, ...ids),
+  );
+  const exams = suite('exams', chunks(taskIds(false), 9), (ids) => simulated(examsCheck, ...ids));
+  const programs = suite('assignments', assignments, (id) => simulated('test/assignments/check.ts', id), String);
   const paper = (exam: string) => [examsCheck, '--papers=1', `--exam=${exam}`];
-  return [
+  const steps = [
     step('package', { ...inPage('playwright', 'test', ...packageSpecs), env: { E2E_DIST: '' } }),
-    ...suite(
-      'upgrades',
-      upgrades,
-      (pair) => upgradeStep(...pair),
-      (pair) => pair.join('-'),
-    ),
+    ...some(1, releases.slice(0, -1).flatMap(upgrades)),
+    ...some(1, upgrades(lastRelease)),
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
-    step('database', inPage('test/nodes/database.ts')),
-    step('prometheus', onLinux('test/addons/prometheus/run.ts')),
+    step('database', longSuite('nodes/database')),
+    step('prometheus', onLinux(...vitest('integration', '--bail=1', prometheusTests))),
     ...suite('corpus', chunks(snippetFiles(), 3), (files) =>
       playwright(spec('paste'), `--grep=${corpusTitle} (${files.join('|')})`),
     ),
-    ...releaseOnlySteps(),
-    ...suite('nodes', behaviours, (file) => inPage('test/nodes/run.ts', file), stem),
-    ...suite('docs', parts(10), (part) => inPage('test/docs/run.ts', `--part=${part}`)),
+    ...releaseOnly,
+    ...suite('nodes', behaviours, (file) => longSuite('nodes/behaviours', file), stem),
+    ...suite('docs', parts(10), (part) => longSuite('docs/docs', `--part=${part}`)),
     ...suite('images', parts(4), (part) => ({
       ...onLinux(...vitest('integration', imageTests)),
       env: { IMAGES_PART: part },
     })),
-    ...suite('lessons-walk', chunks(walkable, 4), (ids) => inPage('test/lessons/walk.ts', ...ids)),
+    ...some(2, walks),
     ...suite('exams-linux', chunks(taskIds(true), 2), (ids) => onLinux(examsCheck, '--linux', ...ids)),
     ...suite('papers-linux', examNames, (exam) => onLinux(...paper(exam), '--linux'), String),
-    ...suite('lessons-check', chunks(lessons, 6), (ids) =>
-      simulated('scripts/lessons-check.ts', '--jobs=1', '--from=7', ...ids),
-    ),
-    ...suite('exams', chunks(taskIds(false), 9), (ids) => simulated(examsCheck, ...ids)),
-    ...suite('assignments', assignments, (id) => simulated('test/assignments/check.ts', id), String),
+    ...some(6, lessonChecks),
+    ...some(3, exams),
+    ...some(2, programs),
     ...suite('papers', examNames, (exam) => simulated(...paper(exam)), String),
-    step('busy', { ...inPage('test/busy/run.ts'), exclusive: true }),
+    step('busy', { ...inPage('test/busy/run.ts', ...(seed === undefined ? [] : ['0', '4'])), exclusive: true }),
   ];
+  if (seed === undefined) return steps;
+  // `busy` draws its lesson from it, and Vitest files skip by it: see src/lib/testing/skip.ts
+  return steps.map((each) => ({ ...each, env: { ...each.env, DRYDOCK_TEST_SEED: String(seed) } }));
 }

@@ -69,8 +69,10 @@ export function countLines(output: string): Counts | undefined {
   return counts;
 }
 
-/** The skips that --strict forbids: all except tests that do not apply, and those left to the release tier. */
+/** The skips that --strict forbids: all except tests that do not apply, and those left to another tier. */
 export function unexpectedSkips(counts: Counts | undefined, isRelease = false): string[] {
-  const exempt = isRelease ? /^not applicable:/ : /^(not applicable:|test:docker:|runs in npm run test:release)/;
+  const exempt = isRelease
+    ? /^(not applicable:|runs in npm run test:full|runs with --exhaustive)/
+    : /^(not applicable:|test:docker:|runs in npm run test:release)/;
   return Object.keys(counts?.skips ?? {}).filter((reason) => !exempt.test(reason));
 }

@@ -9,7 +9,8 @@ import { withPorts } from './ports.ts';
 import { runProcessTree } from './process-tree.ts';
 import { countLines } from './report.ts';
 import { type Attempt, type Outcome, runWithRerun } from './rerun.ts';
-import { isReleaseStep, type Step } from './step.ts';
+import { isReleaseStep, type Step, withFiles } from './step.ts';
+import type { Result } from './summary.ts';
 
 export interface StepOptions {
   /** Each step gets a folder in it. */
@@ -21,6 +22,10 @@ export interface StepOptions {
   onOutput?(text: string): void;
 }
 
+const durationReporter = './scripts/test/duration-reporter.ts';
+
+const readJson = (path: string) => (existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined);
+
 function nodeArguments(tool: string): string[] {
   if (tool.endsWith('.ts')) return [bin('tsx'), tool];
   return [tool.endsWith('.mjs') ? tool : bin(tool)];
@@ -28,14 +33,16 @@ function nodeArguments(tool: string): string[] {
 
 /** Runs a step's command, for all its test files or only `files`. */
 async function attempt(step: Step, options: StepOptions, files?: string[], port?: number): Promise<Attempt> {
-  let [tool = '', ...args] = step.command.map((word) => word.replace('{port}', String(port)));
-  // Vitest runs the union of its path filters
-  if (files) args = [...args.filter((arg) => !arg.includes('/')), ...files];
+  const command = files ? withFiles(step.command, files) : step.command;
+  const [tool = '', ...args] = command.map((word) => word.replace('{port}', String(port)));
   const folder = join(options.logs, step.name);
   const scratch = mkdtempSync(join(tmpdir(), 'drydock-test-'));
   const report = join(scratch, 'report.json');
-  if (tool === 'vitest') args.push('--reporter=default', '--reporter=json', `--outputFile.json=${report}`);
-  if (tool === 'playwright') args.push('--reporter=list,json', '--retries=1', `--output=${join(folder, 'results')}`);
+  if (tool === 'vitest')
+    args.push('--reporter=default', '--reporter=json', `--reporter=${durationReporter}`, `--outputFile.json=${report}`);
+  if (tool === 'playwright')
+    args.push(`--reporter=list,json,${durationReporter}`, `--output=${join(folder, 'results')}`);
+  if (tool === 'playwright' && !args.includes('--retries=0')) args.push('--retries=1');
   // its cache retains renamed and deleted components, and reports errors in them
   if (tool === 'svelte-check') rmSync(join(root, '.svelte-check'), { recursive: true, force: true });
 
@@ -52,6 +59,7 @@ async function attempt(step: Step, options: StepOptions, files?: string[], port?
     ...(port && { E2E_PORT: String(port) }),
     DRYDOCK_TEST_WORKERS: String(Math.ceil(availableParallelism() / options.jobs)),
     DRYDOCK_TEST_OUTPUT: folder,
+    DRYDOCK_TEST_DURATIONS: join(files ? scratch : folder, 'durations.json'),
     PLAYWRIGHT_JSON_OUTPUT_FILE: report,
     XDG_STATE_HOME: scratch,
     ...step.env,
@@ -59,15 +67,16 @@ async function attempt(step: Step, options: StepOptions, files?: string[], port?
   try {
     if (files) onOutput(`\n=== ${step.name} reruns ${files.join(', ')}\n`);
     const ok = await runProcessTree([...nodeArguments(tool), ...args], { env, signal: options.signal, onOutput });
-    const hasReport = !options.signal.aborted && existsSync(report);
-    return { ok, output, report: hasReport ? JSON.parse(readFileSync(report, 'utf8')) : undefined };
+    return { ok, output, report: options.signal.aborted ? undefined : readJson(report) };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-/** `error` explains a failure that is not a test's. */
-export async function runStep(step: Step, options: StepOptions): Promise<Outcome & { error?: string }> {
+export async function runStep(
+  step: Step,
+  options: StepOptions,
+): Promise<Outcome & Pick<Result, 'error' | 'durations'>> {
   const folder = join(options.logs, step.name);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -87,7 +96,7 @@ export async function runStep(step: Step, options: StepOptions): Promise<Outcome
   const outcome = { ...(await (needsPorts ? withPorts(run) : run())), output };
   if (!outcome.ok && limited.signal.aborted)
     return { ...outcome, error: timeout.aborted ? `timed out after ${minutes} min` : 'interrupted' };
-  if (!step.command[0]?.endsWith('.ts')) return outcome;
+  if (!step.command[0]?.endsWith('.ts')) return { ...outcome, durations: readJson(join(folder, 'durations.json')) };
   const counts = countLines(output);
   if (!counts) return { ok: false, output, counts, error: 'ended without its counts' };
   return { ok: outcome.ok && counts.failures.length === 0, output, counts };

@@ -13,6 +13,8 @@ import { formatSummary, hasFailed, type Result } from './summary.ts';
 export interface RunOptions extends Omit<StepOptions, 'onOutput'> {
   strict?: boolean;
   checkpoints?: Checkpoints;
+  /** What was selected. They are printed first, and again in the summary. */
+  notes?: string[];
   print(text: string): void;
 }
 
@@ -29,8 +31,9 @@ async function execute(step: Step, options: RunOptions): ReturnType<typeof runSt
 }
 
 export async function runSteps(steps: Step[], options: RunOptions): Promise<Result[]> {
-  const { checkpoints, jobs, logs, print, signal, strict } = options;
+  const { checkpoints, jobs, logs, notes = [], print, signal, strict } = options;
   const start = Date.now();
+  for (const note of notes) print(`=== ${note}\n`);
   const results = new Map(steps.flatMap((step) => checkpoints?.load(step) ?? []).map((each) => [each.name, each]));
   if (results.size > 0) print(`=== resuming: ${results.size} of ${steps.length} steps have passed\n`);
   const pending = steps.filter(({ name }) => !results.has(name));
@@ -45,8 +48,8 @@ export async function runSteps(steps: Step[], options: RunOptions): Promise<Resu
     }
     print(`=== ${name} started\n`);
     const stepStart = Date.now();
-    const { ok, output, counts, error } = await execute(step, options);
-    const result: Result = { name, status: 'FAIL', seconds: secondsSince(stepStart), counts, error };
+    const { ok, output, counts, error, durations } = await execute(step, options);
+    const result: Result = { name, status: 'FAIL', seconds: secondsSince(stepStart), counts, error, durations };
     const forbidden = strict ? unexpectedSkips(counts, isReleaseStep(step)) : [];
     if (ok && forbidden.length > 0) result.error = `--strict forbids these skips: ${forbidden.join('; ')}`;
     else if (ok) result.status = counts?.passed === 0 ? 'skip' : 'ok';
@@ -59,7 +62,7 @@ export async function runSteps(steps: Step[], options: RunOptions): Promise<Resu
   });
 
   const ordered = steps.flatMap(({ name }) => results.get(name) ?? []);
-  const summary = `=== summary (${secondsSince(start)} s)\n${formatSummary(ordered)}\n`;
+  const summary = `=== summary (${secondsSince(start)} s)\n${formatSummary(ordered, notes)}\n`;
   mkdirSync(logs, { recursive: true });
   writeFileSync(join(logs, 'summary.txt'), summary);
   print(`${tails.join('')}\n${summary}`);

@@ -26,6 +26,8 @@ export interface Step {
   skip?: () => string | undefined;
   /** Its tests run in virtual time with fixed seeds, so a failure is never rerun. */
   deterministic?: boolean;
+  /** The release tier's seed did not draw it, so it runs only if it is named. */
+  outsideSample?: boolean;
   /** Other steps use its output, so a resumed run repeats it. */
   builds?: boolean;
 }
@@ -33,3 +35,9 @@ export interface Step {
 export const isReleaseStep = ({ tiers }: Step): boolean => tiers.every((tier) => tier === 'release');
 
 export const vitest = (project: string, ...args: string[]) => ['vitest', 'run', '--project', project, ...args];
+
+/** Replaces the paths in a command. Vitest and Playwright would run the union of all their path filters. */
+export const withFiles = (command: string[], files: string[]) => [
+  ...command.filter((word) => word.startsWith('-') || !word.includes('/')),
+  ...files,
+];

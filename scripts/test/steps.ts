@@ -2,9 +2,11 @@
 
 import { availableParallelism } from 'node:os';
 import { type Step, type Tier, vitest } from './step.ts';
-import { upgradeStep } from './upgrade-step.ts';
+import { lastRelease, upgradeStep } from './upgrade-step.ts';
 
 const imageBuild = 'scripts/build-node-image.mjs';
+export const smokeSpec = 'test/e2e/first-visit.spec.ts';
+const allCores = { DRYDOCK_TEST_WORKERS: String(availableParallelism()) };
 
 /** In order of priority: the longest chain starts first, and short steps fill the end. */
 const steps: Step[] = [
@@ -17,7 +19,7 @@ const steps: Step[] = [
     after: ['node-image', 'image'],
     builds: true,
   },
-  { name: 'unit', tiers: ['quick'], command: vitest('unit') },
+  { name: 'unit', tiers: ['quick'], command: vitest('unit'), env: allCores },
   { name: 'e2e', tiers: ['full'], command: ['playwright', 'test'], after: ['build'], needsBrowser: true },
   { name: 'lint', tiers: ['quick'], command: ['biome', 'ci', '--error-on-warnings', '.'] },
   { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--tsgo', '--threshold', 'warning'] },
@@ -26,7 +28,7 @@ const steps: Step[] = [
   {
     name: 'smoke',
     tiers: ['quick'],
-    command: ['playwright', 'test', '--grep=@smoke'],
+    command: ['playwright', 'test', smokeSpec, '--grep=@smoke'],
     env: { E2E_DIST: 'dist' },
     after: ['build'],
     coveredBy: 'e2e',
@@ -41,14 +43,15 @@ const steps: Step[] = [
     deterministic: true,
   },
   { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image', 'build'] },
-  { name: 'upgrade', tiers: ['full'], ...upgradeStep('5b7677c', 'chromium', '--no-restore') },
+  { name: 'upgrade', tiers: ['full'], ...upgradeStep(lastRelease, 'chromium', '--no-restore') },
   { name: 'browser', tiers: ['full'], command: vitest('browser'), after: ['image'], needsBrowser: true },
+  { name: 'slow', tiers: ['full'], command: vitest('slow') },
   // The last long step uses every core: it has many short files, and virtual time is unaffected by load.
   {
     name: 'simulation',
     tiers: ['full'],
     command: vitest('simulation', 'test/simulation/'),
-    env: { DRYDOCK_TEST_WORKERS: String(availableParallelism()) },
+    env: allCores,
     deterministic: true,
   },
   { name: 'layers', tiers: ['quick'], command: ['depcruise', '--config', '.dependency-cruiser.cjs', 'src', 'workers'] },
@@ -59,14 +62,19 @@ const steps: Step[] = [
 /** Released names of steps that have since been renamed. */
 const aliases = new Map([['floors', 'layers']]);
 
-/** The named steps and suites of any tier, or all steps of `tiers` if none is named. */
-export async function selectSteps(tiers: Tier[], names: string[]): Promise<Step[]> {
+/** Every step that has a name, whichever run it is part of. */
+export const allSteps = async (seed?: number): Promise<Step[]> => [
+  ...steps,
+  ...(await import('./release-steps.ts')).releaseSteps(seed),
+];
+
+/** The named steps and suites of any tier, or all steps of `tiers` if none is named. `seed` samples the release tier. */
+export async function selectSteps(tiers: Tier[], names: string[], seed?: number): Promise<Step[]> {
   const wanted = names.map((name) => aliases.get(name) ?? name);
   const isRelease = tiers.includes('release');
-  const all = [...steps];
   // listing them loads the lessons, which the other tiers need not wait for
-  if (isRelease || wanted.some((name) => !steps.some((step) => step.name === name)))
-    all.push(...(await (await import('./release-steps.ts')).releaseSteps()));
+  const needsRelease = isRelease || wanted.some((name) => !steps.some((step) => step.name === name));
+  const all = needsRelease ? await allSteps(seed) : steps;
 
   const matches = (step: Step, name: string) => step.name === name || step.suite === name;
   const unknown = wanted.filter((name) => !all.some((step) => matches(step, name)));
@@ -76,7 +84,7 @@ export async function selectSteps(tiers: Tier[], names: string[]): Promise<Step[
   }
   const selected = all.filter((step) =>
     wanted.length === 0
-      ? tiers.some((tier) => step.tiers.includes(tier))
+      ? tiers.some((tier) => step.tiers.includes(tier)) && !step.outsideSample
       : // a stored result must come from a build of the same sources
         wanted.some((name) => matches(step, name)) || (isRelease && step.builds),
   );

@@ -9,6 +9,8 @@ export interface Result {
   counts?: Counts;
   /** Why the step failed or did not run, unless its tests say so. */
   error?: string;
+  /** The seconds that each test file took. */
+  durations?: Record<string, number>;
   /** In a release run, the commit tested. `+` marks uncommitted changes. */
   commit?: string;
 }
@@ -32,7 +34,16 @@ function details({ name, error, counts }: Result): string[] {
   return lines.map((line) => `${name}: ${line}`);
 }
 
-export function formatSummary(results: Result[]): string {
+function slowestFiles(results: Result[]): string[] {
+  const lines = results
+    .flatMap(({ durations }) => Object.entries(durations ?? {}))
+    .sort(([, a], [, b]) => b - a)
+    .slice(0, 10)
+    .map(([file, seconds]) => `${seconds.toFixed(1).padStart(7)} s  ${file}`);
+  return lines.length > 0 ? ['slowest files:', ...lines, ''] : [];
+}
+
+export function formatSummary(results: Result[], notes: string[]): string {
   const columns = ['seconds', 'passed', 'failed', 'flaky', 'skipped'];
   const width = Math.max(5, ...results.map(({ name }) => name.length));
   const row = (status: string, name: string, cells: (string | number)[], commit = '') =>
@@ -42,6 +53,8 @@ export function formatSummary(results: Result[]): string {
   const totals = columns.map((_, i) => sum(results.map((result) => numbersOf(result)[i] ?? 0)));
   const count = (...statuses: string[]) => results.filter(({ status }) => statuses.includes(status)).length;
   return [
+    ...slowestFiles(results),
+    ...notes,
     ...results.flatMap(details),
     '',
     row('result', 'step', columns, results.some(({ commit }) => commit) ? 'commit' : ''),

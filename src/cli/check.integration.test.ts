@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect } from 'vitest';
 import { buildCommand } from '../../scripts/lib/command.mjs';
-import { releaseOnly, skipIf } from '../lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../lib/testing/skip.ts';
 import { exampleCourse } from './course/example.ts';
 import { writeFiles } from './course/testing/workspace.ts';
 
@@ -42,14 +42,14 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     return () => rmSync(root, { recursive: true });
   }, slow.timeout);
 
-  test('the example course passes', () => {
+  skipIf(fullOnly).test('the example course passes', () => {
     expect(check('. --strict', example)).toEqual({
       status: 0,
       output: 'campus-web: passed (hollow nodes)\n1 passed, 0 failed, 0 unverified; 0 errors, 0 warnings\n',
     });
   });
 
-  test('reports all problems in the files, and runs nothing', () => {
+  skipIf(fullOnly).test('reports all problems in the files, and runs nothing', () => {
     const files = {
       'course.yaml': course('first-deploymnt, ./a'),
       'a/lesson.md': `${lesson('Pod/a')}\n[a](#lesson/probs)\n[b](notes.pdf)\n[c](#lesson/course.a/stp)\n`,
@@ -77,7 +77,7 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     expectReport(check('. --nodes=real', {}), 1, '--nodes must be');
   });
 
-  test('--static counts the problems of images and packages', () => {
+  skipIf(fullOnly).test('--static counts the problems of images and packages', () => {
     const files = {
       'k8s/course.yaml': 'title: C\nimages: {web: ./web, gone: ./gone}\npackages: {npm: [user/repo]}',
       'k8s/web/Dockerfile': 'FROM node\nCOPY . .',
@@ -87,7 +87,7 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     expectReport(check('k8s --static', files), 2, ...parts, '3 errors');
   });
 
-  test('reports faulty lessons and exam tasks', () => {
+  skipIf(fullOnly).test('reports faulty lessons and exam tasks', () => {
     const files = {
       'course.yaml': course('./free, ./command, ./lax', 'exams: [ckad]\nexamTasks: [./task]'),
       'free/lesson.md': lesson('Namespace/default'),
@@ -111,7 +111,7 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     );
   });
 
-  test("one lesson gets its course's charts, files and cluster, and nothing of the computer", () => {
+  skipIf(fullOnly).test("one lesson gets its course's charts, files and cluster, and nothing of the computer", () => {
     const files = {
       'course.yaml': course('./a, ./broken', 'charts: [./shop]\nfiles: ./starter\ncluster: kubeadm-1node'),
       'shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0',
@@ -133,11 +133,11 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     );
   });
 
-  test('a lesson without a solution is unverified', () => {
+  skipIf(fullOnly).test('a lesson without a solution is unverified', () => {
     expectReport(check('. --strict', { 'lesson.md': lesson('Pod/a') }), 3, /unverified .*no solution/);
   });
 
-  test('hollow nodes do not vouch for a pod that they cannot simulate', () => {
+  skipIf(fullOnly).test('hollow nodes do not vouch for a pod that they cannot simulate', () => {
     const files = { 'lesson.md': lesson('Pod/db'), 'solution/steps.txt': 'kubectl run db --image=postgres' };
     expectReport(check('. --nodes=hollow', files), 0, /unverified .*the container db runs postgres/);
   });

@@ -1,7 +1,7 @@
 // The real pip and npm on a Linux node, with the bundled packages and a registry on loopback.
 
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { root } from '../../scripts/lib/run.mjs';
 import { openSite, type Site } from '../../src/bridge/site/site.ts';
 import { tarballUrl } from '../../src/cri/v86/packages/npm-registry.ts';
@@ -12,12 +12,13 @@ import {
   tarball,
   wheel,
 } from '../../src/cri/v86/packages/testing/registry.ts';
-import { releaseOnly, skipIf } from '../../src/lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../src/lib/testing/skip.ts';
 import { noImage } from '../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 /** Any setting turns the shortcuts off. */
 const realNpm = 'npm_config_fund=false npm';
+const quick = skipIf(fullOnly);
 const slow = skipIf(releaseOnly);
 
 skipIf(noImage).describe('packages', { timeout: 1_800_000 }, () => {
@@ -78,7 +79,7 @@ skipIf(noImage).describe('packages', { timeout: 1_800_000 }, () => {
     registry?.close();
   });
 
-  test('the shortcuts install and run scripts without downloading npm, and forward SIGTERM', async () => {
+  quick.test('the shortcuts install and run scripts without downloading npm, and forward SIGTERM', async () => {
     const output = await run('--read-only app', 'npm start || echo "exit $?, tools: $(ls /dev/drydock/tools)."');
     expect(output).toMatch(/^\n> app@1.0.0 start\n.*\nhello a {2}b\n.*exit 3, tools: \.\n$/s);
     await c.ok('docker run -d --name server app npm run serve');
@@ -86,7 +87,7 @@ skipIf(noImage).describe('packages', { timeout: 1_800_000 }, () => {
     expect(await c.ok('docker stop -t 60 server; docker wait server')).toBe('server\n143\n');
   });
 
-  test('pip installs bundled and downloaded packages into a virtual environment', async () => {
+  quick.test('pip installs bundled and downloaded packages into a virtual environment', async () => {
     const dockerfile = `FROM python:3.9-slim
 RUN groupadd -r app && useradd -m -g app app
 USER app

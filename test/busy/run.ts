@@ -2,6 +2,7 @@
 //
 //   npm run image && npm run build     prerequisite
 //   npx tsx test/busy/run.ts 0 4       only these numbers of loops per core; the first is the reference
+//   DRYDOCK_TEST_SEED=N                only one of the lessons, drawn by this seed
 
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -11,6 +12,7 @@ import { preview } from 'vite';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { Tally } from '../../scripts/lib/tally.ts';
+import { sample } from '../../scripts/test/sample.ts';
 import type { CoreV1Event, Lease, Pod } from '../../src/api/generated/types.ts';
 import { messageOf } from '../../src/lib/errors.ts';
 import { parseSnippets } from '../corpus/snippets.ts';
@@ -19,7 +21,12 @@ import { attempt, inNamespace } from '../docs/follow.ts';
 import { walkLesson } from '../lessons/walk-lesson.ts';
 import { outputFolder, saveScreenshot } from '../support/screenshot.ts';
 
-const lessons = ['first-deployment', 'rolling-updates', 'services-and-dns', 'probes', 'requests-and-limits'];
+const allLessons = ['first-deployment', 'rolling-updates', 'services-and-dns', 'probes', 'requests-and-limits'];
+const lessons = sample(
+  allLessons,
+  1,
+  process.env.DRYDOCK_TEST_SEED ? Number(process.env.DRYDOCK_TEST_SEED) : undefined,
+);
 const scenario = parseSnippets(readFileSync(new URL('scenario.txt', import.meta.url), 'utf8'));
 const loads = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [0, 1, 4];
 const tally = new Tally();

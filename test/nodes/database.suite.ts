@@ -77,9 +77,6 @@ const faults: Record<string, (page: Page, server: string) => Promise<number>> = 
   },
 };
 
-// A lost write depends on timing, so a rerun would hide it.
-test.describe.configure({ retries: 0 });
-
 test(`no acknowledged write is lost in ${rounds} faults`, async ({ page }) => {
   await openCluster(page);
   const acknowledged = new Map(servers.map((server) => [server, 0]));

@@ -1,6 +1,15 @@
-import { releaseOnly, skipIf } from '../../src/lib/testing/skip.ts';
+import { fullOnly, releaseOnly, sampleSeed, skipIf } from '../../src/lib/testing/skip.ts';
 
 const seedsChosen = Boolean(process.env['DRYDOCK_SEEDS'] || process.env['DRYDOCK_FROM']);
 
-/** `test` for the batch of seeds with this index. All but the first two need the release tier or a choice of seeds. */
-export const testBatch = (index: number) => skipIf(index >= 2 && !seedsChosen && releaseOnly).test;
+function reasonToSkip(index: number): string | undefined {
+  if (seedsChosen) return undefined;
+  if (index < 2) return fullOnly;
+  return sampleSeed !== undefined && (index + sampleSeed) % 3 !== 0 ? 'runs with --exhaustive' : releaseOnly;
+}
+
+/**
+ * `test` for the batch of seeds with this index. The full tier runs the first two batches, and the release tier a
+ * third of the others. A choice of seeds runs them all.
+ */
+export const testBatch = (index: number) => skipIf(reasonToSkip(index)).test;

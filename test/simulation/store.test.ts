@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { fullOnly, skipIf } from '../../src/lib/testing/skip.ts';
 import { testBatch } from './seed-batch.ts';
 import { seedCount } from './seed-count.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
@@ -67,12 +68,12 @@ describe.each(Array.from({ length: 8 }, (_, i) => 1 + i * batch))('simulation, s
 });
 
 describe.each(['storm', 'duel', 'lease'] as const)('targeted simulation: %s', (mode) => {
-  test('no violation', { timeout }, () => {
+  skipIf(fullOnly).test('no violation', { timeout }, () => {
     for (let seed = 1; seed <= seedCount(40); seed++) runStore({ seed, mode });
   });
 });
 
-describe('a deliberately broken etcd is detected', () => {
+skipIf(fullOnly).describe('a deliberately broken etcd is detected', () => {
   // random seeds find each; the scripted figure 8 of src/etcd/raft/figure-8.test.ts shows the first one step by step
   const mutations: { mutation: Mutation; mode: 'faults' | 'storm' | 'duel' | 'lease' }[] = [
     { mutation: 'commit older term', mode: 'duel' },

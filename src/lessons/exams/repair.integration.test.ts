@@ -1,6 +1,6 @@
-import { expect, test, vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import { loadTaskFolder } from '../../../scripts/lib/lesson-folders.ts';
-import { releaseOnly, skipIf } from '../../lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../lib/testing/skip.ts';
 import { type Mark, markTask } from './marking.ts';
 import { createPaper } from './paper.ts';
 import { giveUp, isRepair, markWithRepairs, type Repair } from './repair.ts';
@@ -25,7 +25,7 @@ async function shell(host: ExamHost, line: string): Promise<string> {
   return stdout;
 }
 
-test('tasks that were solved without a controller manager earn full marks, also when marked again', () =>
+skipIf(fullOnly).test('tasks solved without a controller manager earn full marks, also when marked again', () =>
   sit('1', ['control-plane-failure', 'node-not-ready', 'priority-and-spread', 'etcd-snapshot'], async (host, tasks) => {
     expect(tasks[0]!.values['fault.component']).toBe('kube-controller-manager');
     for (const task of tasks.slice(2)) await runScript(task, solution, host);
@@ -40,7 +40,8 @@ test('tasks that were solved without a controller manager earn full marks, also 
     expect([...reloaded.values()].map(isRepair)).toEqual([true, true]);
     expect(await markWithRepairs(tasks, host, 8000, reloaded)).toEqual(marks);
     expect((await markTask(tasks[0]!, host))[1]?.found).toContain('repaired by Restore control plane');
-  }));
+  }),
+);
 
 skipIf(releaseOnly).test(
   'a node that was fixed under a wrecked control plane earns its marks, after an interrupted repair',

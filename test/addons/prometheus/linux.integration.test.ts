@@ -6,7 +6,6 @@ import { checks } from '../../../lessons/metrics-and-alerts/checks.ts';
 import type { ConfigMap } from '../../../src/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;
@@ -25,7 +24,7 @@ const expectWhy = (object: string, pattern: RegExp, namespace = 'monitoring') =>
   c.eventually(async () => expect((await c.sh(`why ${object} -n ${namespace}`)).stdout).toMatch(pattern));
 const rule = (expr: string) => JSON.stringify({ groups: [{ name: 'test', rules: [{ record: 'test:value', expr }] }] });
 
-skipIf(releaseOnly ?? noImage).describe('Prometheus on Linux nodes', { timeout: 900_000 }, () => {
+skipIf(releaseOnly).describe('Prometheus on Linux nodes', { timeout: 900_000 }, () => {
   beforeAll(async () => {
     c = await startAddonCluster({ addons: ['prometheus'], nodes: 'linux' });
   }, 900_000);

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect } from 'vitest';
 import { shard } from '../../../../scripts/lib/shard.ts';
-import { releaseOnly, skipIf } from '../../../lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../../lib/testing/skip.ts';
 import { noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
 import { courseImageCases } from '../testing/course-image-cases.ts';
@@ -72,5 +72,6 @@ skipIf(noImage).describe('images', () => {
     await node.runtime.removePodSandbox(podSandbox);
   }
 
-  for (const each of cases) skipIf(!each.quick && releaseOnly).test(each.image, () => checkImage(each), 900_000);
+  for (const each of cases)
+    skipIf(each.quick ? fullOnly : releaseOnly).test(each.image, () => checkImage(each), 900_000);
 });
