@@ -4,10 +4,18 @@ name: Tests on Debian
 on:
   workflow_call:
     inputs:
-      release:
-        description: Run the release tier instead of the quick and full tiers
-        type: boolean
-        default: false
+      flags:
+        description: The flags of .ci/run
+        type: string
+        required: true
+      cache:
+        description: Jobs that name the same cache share it
+        type: string
+        required: true
+      name:
+        description: The name of the job's logs, unique in its run
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -16,6 +24,8 @@ jobs:
   run:
     runs-on: ubuntu-latest
     timeout-minutes: 360
+    env:
+      RELEASE: ${{ contains(inputs.flags, '--release') }}
     container:
       image: node:26-bookworm
       # --init reaps the processes that tests kill; browsers need more than Docker's 64 MB of shared memory;
@@ -33,22 +43,29 @@ jobs:
           init-shell: none
       # Git and Firefox refuse directories that belong to the runner's user
       - run: chown root "$HOME" . .git
-      - name: Cache images, tools and earlier releases
-        uses: actions/cache@v4
+      - name: Restore images, tools and earlier releases
+        id: cache
+        uses: actions/cache/restore@v4
         with:
           path: ~/.cache/drydock
-          key: debian-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
-          restore-keys: debian-
+          key: debian-${{ inputs.cache }}-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
+          restore-keys: |
+            debian-${{ inputs.cache }}-
+            debian-
       - name: Resume from the previous attempt
-        if: inputs.release
+        if: env.RELEASE == 'true'
         uses: actions/cache/restore@v4
         with:
           path: test-logs/release/*/result.json
           key: results-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: results-${{ github.run_id }}-
-      - run: .ci/run ${{ inputs.release && '--release --jobs=4' || '' }}
-        timeout-minutes: ${{ inputs.release && 340 || 90 }}
-      - if: failure() && inputs.release
+      - run: .ci/run ${{ inputs.flags }}
+        timeout-minutes: ${{ env.RELEASE == 'true' && 340 || 60 }}
+      - if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+        uses: ./.github/actions/save-cache
+        with:
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+      - if: failure() && env.RELEASE == 'true'
         uses: actions/cache/save@v4
         with:
           path: test-logs/release/*/result.json
@@ -56,7 +73,7 @@ jobs:
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs-${{ github.run_attempt }}
+          name: test-logs-${{ inputs.name }}-${{ github.run_attempt }}
           path: test-logs
           if-no-files-found: ignore
           retention-days: 14

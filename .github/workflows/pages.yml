@@ -15,6 +15,8 @@ env:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+    with:
+      linux-only: true
 
   build:
     runs-on: ubuntu-latest
@@ -32,7 +34,8 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      - uses: actions/cache@v4
+      - id: cache
+        uses: actions/cache/restore@v4
         with:
           path: ~/.cache/drydock
           key: pages-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
@@ -55,6 +58,10 @@ jobs:
           npm run source -- "$RUNNER_TEMP/source" --site="$RUNNER_TEMP/site"
           # a release asset must be under 2 GiB
           tar -C "$RUNNER_TEMP" -c source | split -d -b 1900MB - source.tar.
+      - if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+        uses: ./.github/actions/save-cache
+        with:
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v4
         with:
           name: source

@@ -14,4 +14,6 @@ jobs:
   release:
     uses: ./.github/workflows/debian.yml
     with:
-      release: true
+      flags: --release --exhaustive
+      cache: release
+      name: release

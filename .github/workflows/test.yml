@@ -5,12 +5,18 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      linux-only:
+        description: Leave out the macOS job
+        type: boolean
+        default: false
 
 permissions:
   contents: read
 
+# Only the runs of one pull request replace each other.
 concurrency:
-  group: test-${{ github.workflow }}-${{ github.ref }}
+  group: test-${{ github.event_name == 'pull_request' && github.ref || github.run_id }}
   cancel-in-progress: true
 
 jobs:
@@ -19,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
+        os: ${{ fromJSON(inputs.linux-only && '["ubuntu-latest"]' || '["ubuntu-latest", "macos-latest"]') }}
         node: [26]
         include:
           # the oldest supported release
@@ -35,12 +41,21 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - uses: actions/cache@v4
+      - id: cache
+        uses: actions/cache/restore@v4
         with:
           path: ~/.cache/drydock
           key: quick-${{ runner.os }}-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
           restore-keys: quick-${{ runner.os }}-
       - run: npm test
+        timeout-minutes: 25
+      # some of these depend on the platform
+      - run: npm test -- slow
+        timeout-minutes: 10
+      - if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+        uses: ./.github/actions/save-cache
+        with:
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -48,6 +63,44 @@ jobs:
           path: test-logs
           retention-days: 14
 
-  full:
-    name: Quick and full tiers
+  core:
+    name: Quick tier and core
     uses: ./.github/workflows/debian.yml
+    with:
+      flags: --quick --core
+      cache: core
+      name: core
+
+  plan:
+    name: List the shards
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          cache: npm
+      - id: list
+        shell: bash # sets pipefail
+        run: |
+          # the lines before the last one come from installing the packages
+          shards=$(npm test -- --list-shards | tail -n 1)
+          echo "shards=$shards" >> "$GITHUB_OUTPUT"
+
+  shards:
+    name: Shard ${{ matrix.shard }}
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.plan.outputs.shards) }}
+    uses: ./.github/workflows/debian.yml
+    with:
+      flags: --shard=${{ matrix.shard }}
+      cache: shards
+      name: shard-${{ strategy.job-index }}
