@@ -18,13 +18,9 @@ const pod = (name: string, more = {}) => ({
 const refusal = (code: number, reason: string, details = {}) =>
   Response.json({ kind: 'Status', status: 'Failure', reason, code, message: reason, details }, { status: code });
 
-/** Drains a node with these pods. Getting any of them returns NotFound. */
-async function drain(pods: object[], evict: (name: string) => Response) {
-  const { io, seen } = podsTerminal(async (path) => {
-    if (path.includes('/nodes/')) return Response.json({ kind: 'Node', metadata: { name: 'n' }, spec: {} });
-    if (path.includes('/eviction')) return evict(path.split('/').at(-2) ?? '');
-    return path.includes('/pods/') ? refusal(404, 'NotFound') : Response.json({ items: pods });
-  });
+/** Runs kubectl against a server that has nodes and pods. */
+async function kubectl(line: string, respond: Parameters<typeof podsTerminal>[0]) {
+  const { io, seen } = podsTerminal(respond);
   const fetch: typeof io.fetch = async (path, init) =>
     path === '/api'
       ? Response.json({
@@ -48,8 +44,29 @@ async function drain(pods: object[], evict: (name: string) => Response) {
     const timer = setTimeout(then, 1);
     return () => clearTimeout(timer);
   };
-  return { code: await runKubectl('drain n', { ...io, fetch, clock: { now: () => 0, after } }), seen };
+  return { code: await runKubectl(line, { ...io, fetch, clock: { now: () => 0, after } }), seen };
 }
+
+/** Drains a node with these pods. Getting any of them returns NotFound. */
+const drain = (pods: object[], evict: (name: string) => Response) =>
+  kubectl('drain n', async (path) => {
+    if (path.includes('/nodes/')) return Response.json({ kind: 'Node', metadata: { name: 'n' }, spec: {} });
+    if (path.includes('/eviction')) return evict(path.split('/').at(-2) ?? '');
+    return path.includes('/pods/') ? refusal(404, 'NotFound') : Response.json({ items: pods });
+  });
+
+test.each([
+  ['cordon', false, [{ spec: { unschedulable: true } }], 'node/n cordoned\n'],
+  ['uncordon', true, [{ spec: { unschedulable: null } }], 'node/n uncordoned\n'],
+  ['uncordon', false, [], 'node/n already uncordoned\n'],
+])('%s, where unschedulable is %s, sends the patches %j', async (verb, unschedulable, expected, out) => {
+  const patches: unknown[] = [];
+  const { code, seen } = await kubectl(`${verb} n`, async (_, init) => {
+    if (init?.method === 'PATCH') patches.push(await new Response(init.body).json());
+    return Response.json({ kind: 'Node', metadata: { name: 'n' }, spec: { unschedulable } });
+  });
+  expect([code, patches, seen.out]).toEqual([0, expected, out]);
+});
 
 test('drain retries a blocked eviction and ends after the last pod', async () => {
   let tries = 0;

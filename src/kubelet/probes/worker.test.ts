@@ -60,3 +60,30 @@ test.each(['liveness', 'startup'] as const)(
     worker.stop();
   },
 );
+
+test.each(['liveness', 'startup'] as const)('a %s probe that failed resumes for the next container', async (kind) => {
+  const simulation = new Simulation();
+  const { clock } = simulation.env('node-1');
+  let id = 'a';
+  const probed: string[] = [];
+  const worker = new ProbeWorker({
+    kind,
+    pod: () => ({ metadata: {} }) as Pod,
+    container: { name: 'main' },
+    probe: { periodSeconds: 1, failureThreshold: 2 },
+    clock,
+    clusterClock: clock,
+    status: () => ({ id, state: 'running', startedAt: 0 }) as ContainerStatus,
+    started: () => kind === 'liveness',
+    probeOnce: async () => ({ verdict: 'failure', message: '' }),
+    onResult: (containerId) => probed.push(containerId),
+    onVerdict: () => {},
+  });
+  await simulation.run(10_000);
+  id = 'b';
+  worker.trigger();
+  await simulation.run(10_000);
+  expect(probed).toEqual(['a', 'a', 'b', 'b']);
+  expect(worker.verdictOf('b')).toBe('failure');
+  worker.stop();
+});

@@ -21,7 +21,7 @@ const timer: Clock = {
 };
 
 /** The task's pod starts slowly from time 0 until `slowUntil`. */
-async function mark(check: Check, slowUntil = 0): Promise<Mark[]> {
+async function mark(checks: Check | Check[], slowUntil = 0): Promise<Mark[]> {
   const pod = () => {
     const isSlow = Date.now() < slowUntil;
     const times = { lastProbeTime: new Date(0), lastTransitionTime: new Date(isSlow ? 0 : slowUntil) };
@@ -34,7 +34,8 @@ async function mark(check: Check, slowUntil = 0): Promise<Mark[]> {
     processes: () => [],
     fetch: async () => ({ ok: true, json: async () => JSON.parse(JSON.stringify({ items: [pod()] })) }),
   };
-  const task = { namespace: 'shop', criteria: [{ id: 'ready', title: 'Ready', points: 1, check }] };
+  const criteria = [checks].flat().map((check, i) => ({ id: `criterion-${i}`, title: 'Ready', points: 1, check }));
+  const task = { namespace: 'shop', criteria };
   const marking = markPaper([task as ExamTask], { cluster, timer } as unknown as ExamHost, 8000);
   await vi.runAllTimersAsync();
   return (await marking).flat();
@@ -42,6 +43,11 @@ async function mark(check: Check, slowUntil = 0): Promise<Mark[]> {
 
 test('a slow start extends the time for marking', async () => {
   expect(await mark(async () => Date.now() > 105_000 || 'Not ready.', 100_000)).toMatchObject([{ passed: true }]);
+});
+
+test('a criterion that passes does not end the wait for the others', async () => {
+  const marks = await mark([async () => true, async () => Date.now() > 5000 || 'Not ready.']);
+  expect(marks).toMatchObject([{ passed: true }, { passed: true }]);
 });
 
 test('a wrong answer fails as soon as the marks are stable', async () => {

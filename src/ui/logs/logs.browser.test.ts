@@ -21,3 +21,23 @@ test('a link to a log opens the object that covers its pod, or else the pod, wit
   await expect.element(screen.getByRole('searchbox', { name: 'Filter lines' })).toHaveValue('timeout');
   expect(selection.isSelected('Pod', 'default', log.pod)).toBe(true);
 });
+
+test('choosing a pod and a container narrows the command', async () => {
+  await page.viewport(1440, 900);
+  const { screen, cluster, workspace } = await openReady();
+  const { lists, selection } = workspace;
+  const labels = { app: 'web' };
+  const containers = ['nginx', 'sidecar'].map((name) => ({ name, image: 'nginx' }));
+  for (const name of ['web-0', 'web-1'])
+    cluster.put('pods', { metadata: { name, namespace: 'default', labels }, spec: { containers } });
+  cluster.put('services', { metadata: { name: 'web', namespace: 'default' }, spec: { selector: labels } });
+  await expect.poll(() => lists.pods.get('default', 'web-1') && lists.services.get('default', 'web')).toBeDefined();
+  selection.showLogs(
+    { namespace: 'default', pod: 'web-0', container: 'nginx' },
+    { kind: 'Service', namespace: 'default', name: 'web' },
+  );
+
+  await screen.getByRole('combobox', { name: 'Pod', exact: true }).selectOptions('web-1');
+  await screen.getByRole('combobox', { name: 'Container' }).selectOptions('sidecar');
+  await expect.element(screen.getByTitle('Prints these logs')).toHaveTextContent(/web-1.*sidecar/);
+});
