@@ -15,14 +15,16 @@ const isConfiguration = (path: string) => /^(lint\/|[^/]+$)/.test(path) && !path
 /** Drops the build and the steps that need it. `changed` holds paths from the repository root. */
 export function limitToChanges(steps: Step[], changed: string[]): Step[] {
   const checks = steps.filter(({ builds, after }) => !builds && !after);
+  const has = (wanted: string) => checks.some(({ name }) => name === wanted);
+  // a slow file may be its folder's only test
+  const slow = testFiles('slow').filter((test) => changed.some((path) => dirname(path) === dirname(test)));
+  if (slow.length > 0 && has('unit') && !has('slow'))
+    checks.push({ name: 'slow', tiers: ['quick'], command: vitest('slow', ...slow) });
   // imports do not lead to a deleted file, so its dependants cannot be found
   const isDeleted = (path: string) => !existsSync(join(root, path));
   if (changed.length > maxFiles || changed.some(isConfiguration) || changed.some(isDeleted)) return checks;
   const files = changed.map((path) => `./${path}`);
-  // a slow file may be its folder's only test
-  const slow = testFiles('slow').filter((test) => changed.some((path) => dirname(path) === dirname(test)));
-  const slowStep: Step = { name: 'slow', tiers: ['quick'], command: vitest('slow', ...slow) };
-  return [...checks, ...(slow.length > 0 ? [slowStep] : [])].flatMap((step) => {
+  return checks.flatMap((step) => {
     const on = (paths: string[], ...command: string[]) =>
       paths.length > 0 ? { ...step, command: [...command, ...paths] } : [];
     const without = (...words: string[]) => step.command.filter((word) => !words.includes(word));

@@ -57,6 +57,7 @@ export function parseOptions(args: string[]) {
     for (const name of given('seed', 'exhaustive', 'fresh', 'carry-over'))
       throw new Error(`--${name} applies only to npm run test:release`);
   if (!values.changed && values.since !== undefined) throw new Error('--since needs --changed');
+  if (values.since === '') throw new Error('--since needs a revision, such as main');
   const conflicts: [Name, ...Name[]][] = [
     ['changed', 'full', 'release', 'core', 'shard', 'ci', 'record'],
     ['full', 'core', 'shard', 'ci'],
@@ -66,8 +67,6 @@ export function parseOptions(args: string[]) {
   for (const [name, ...others] of conflicts)
     if (values[name])
       for (const other of given(...others)) throw new Error(`--${name} cannot be combined with --${other}`);
-  if (values.record && values.release && positionals.length > 0 && values.seed === undefined)
-    throw new Error('named release steps run exhaustively, and only a sample is recorded: add --seed=N');
 
   const whole = (name: 'jobs' | 'timeout' | 'seed', least: number) =>
     values[name] === undefined ? undefined : wholeOption([`--${name}=${values[name]}`], name, 0, least);

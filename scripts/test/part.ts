@@ -53,8 +53,8 @@ export function choosePart(all: string[], durations: Durations, { core, shard, c
       left.length > 0 ? `Over the budget, and left to their shards: ${left.join(' ')}` : '',
     );
   }
-  const unrecorded = all.filter((file) => durations.files[file] === undefined).length;
-  if (unrecorded > 0) part.notes.push(`${unrecorded} files have no recorded duration: add --record to a run of them`);
+  const unrecorded = all.filter((file) => durations.files[file] === undefined);
+  if (unrecorded.length > 0) part.notes.push(`no duration yet, so add --record to a run of: ${unrecorded.join(' ')}`);
   return part;
 }
 

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
+import { skipIf } from '../../src/lib/testing/skip.ts';
 import { limitToChanges } from './changed.ts';
 import { coreFiles } from './core.ts';
 import { readDurations } from './durations.ts';
+import { commitNumber } from './git.ts';
 import { parseOptions } from './options.ts';
 import { shardsOf } from './part.ts';
 import { type Plan, planRun } from './plan.ts';
 import { fullTierFiles } from './test-files.ts';
 
 const plan = async (line: string, previousSeed?: number) => planRun(parseOptions(line.split(' ')), previousSeed);
+const inClone = skipIf(commitNumber() === 0 && 'not applicable: not a Git clone');
 const namesOf = ({ steps }: Pick<Plan, 'steps'>) => steps.map(({ name }) => name);
 const filesOf = ({ steps }: Plan) =>
   steps.flatMap(({ command }) => command).filter((word) => /\.(test|spec)\.ts$/.test(word));
@@ -20,10 +23,17 @@ test('the core and the shards run each file of the full tier once, and the upgra
   expect(plans.flatMap(namesOf).filter((name) => name === 'upgrade')).toHaveLength(1);
 });
 
-test('--ci runs the quick tier, the core and a shard', async () => {
-  const ci = await plan('--ci --shard=2/3');
+inClone.test("--ci runs the quick tier, the core, changed files and the commit's shard", async () => {
+  const ci = await plan('--ci');
+  const { length } = shardsOf(fullTierFiles(), readDurations());
+  const shard = `${(commitNumber() % length) + 1}/${length}`;
+  expect(ci.notes.slice(0, 3).map((note) => note.split(':')[0])).toEqual([
+    'core',
+    `shard ${shard}`,
+    'recently changed',
+  ]);
   expect(namesOf(ci)).toEqual(expect.arrayContaining(['unit', 'lint', 'svelte', 'layers', 'knip', 'size', 'upgrade']));
-  expect(filesOf(ci)).toEqual(expect.arrayContaining([...coreFiles, ...filesOf(await plan('--shard=2/3'))]));
+  expect(filesOf(ci)).toEqual(expect.arrayContaining([...coreFiles, ...filesOf(await plan(`--shard=${shard}`))]));
 });
 
 test('a release run is a sample of the exhaustive one, drawn by its seed', async () => {
@@ -62,7 +72,7 @@ test('--changed limits the checks to the changed files, unless the configuration
     slow: 'vitest run --project slow src/controllers/all-controllers.slow.test.ts',
   });
   for (const other of ['vite.config.ts', 'src/deleted.ts'])
-    expect(commandsFor(source, other).unit).toBe('vitest run --project unit');
+    expect(commandsFor(source, other)).toMatchObject({ unit: 'vitest run --project unit', slow: expect.any(String) });
 });
 
 test.each([
@@ -71,8 +81,9 @@ test.each([
   ['--release --exhaustive --seed=1', '--exhaustive cannot be combined with --seed'],
   ['--changed --ci', '--changed cannot be combined with --ci'],
   ['--full --shard=1/2', '--full cannot be combined with --shard'],
+  ['--changed --since=', '--since needs a revision'],
   ['--since=main', '--since needs --changed'],
-  ['--changed knip smoke', 'these flags leave nothing of smoke to run'],
+  ['--record busy', 'add --release --seed=N'],
   ['--shard=1/5 upgrade', 'these flags leave nothing of upgrade to run'],
   ['--shard=', 'must be I/N'],
   ['--shard=3/2', 'must be I/N'],

@@ -5,7 +5,7 @@ import { readDurations } from './durations.ts';
 import { changedSince, commitNumber, recentlyChanged } from './git.ts';
 import type { Options } from './options.ts';
 import { choosePart, narrowSteps } from './part.ts';
-import type { Step, Tier } from './step.ts';
+import { isReleaseStep, type Step, type Tier } from './step.ts';
 import { selectSteps, smokeSpec } from './steps.ts';
 import { fullTierFiles } from './test-files.ts';
 
@@ -35,9 +35,12 @@ export async function planRun(options: Options, previousSeed?: number): Promise<
   const seed = options.seed ?? (isSampled ? defaultSeed() : undefined);
   const steps = await selectSteps(tiers.length > 0 ? tiers : ['quick'], names, seed);
 
+  if (options.record && seed === undefined && steps.some(isReleaseStep))
+    throw new Error('only sampled release steps are recorded: add --release --seed=N');
+
   /** A run must not pass without a step that was asked for by name. */
   const keepingNamed = (limited: Step[]) => {
-    const dropped = steps.find(({ name }) => names.includes(name) && !limited.some((step) => step.name === name));
+    const dropped = steps.find(({ name }) => names.length > 0 && !limited.some((step) => step.name === name));
     if (dropped) throw new Error(`these flags leave nothing of ${dropped.name} to run`);
     return limited;
   };
@@ -55,7 +58,7 @@ export async function planRun(options: Options, previousSeed?: number): Promise<
     if (wanted.quick) part.files.add(smokeSpec);
     return { steps: keepingNamed(narrowSteps(steps, part)), notes: part.notes };
   }
-  const notes =
-    seed === undefined ? [] : [`sample of seed ${seed}. Repeat it with: npm run test:release -- --seed=${seed}`];
+  const repeat = ['npm run test:release --', `--seed=${seed}`, ...names].join(' ');
+  const notes = seed === undefined ? [] : [`sample of seed ${seed}. Repeat it with: ${repeat}`];
   return { steps, notes, seed };
 }
