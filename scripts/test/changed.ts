@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from '../lib/run.mjs';
+import { readSources, withImporters } from './imports.ts';
 import { type Step, vitest } from './step.ts';
 import { testFiles } from './test-files.ts';
 
@@ -12,6 +13,18 @@ const maxFiles = 200;
 /** Changes to these can affect the verdict on any file. */
 const isConfiguration = (path: string) => /^(lint\/|[^/]+$)/.test(path) && !path.endsWith('.md');
 
+function affectedUnitTests(changed: string[]): string[] {
+  const sources = readSources();
+  // the lessons are loaded by patterns
+  const bundlers = changed.some((path) => path.startsWith('lessons/'))
+    ? [...sources].filter(([, text]) => /import\.meta\.glob|function lessonFolders/.test(text)).map(([path]) => path)
+    : [];
+  const affected = new Set(withImporters(sources, [...changed, ...bundlers]));
+  // these read the docs and the source as text
+  const isReader = (path: string) => /^test\/compatibility\/(docs|public-interface)/.test(path);
+  return testFiles('unit').filter((path) => affected.has(path) || isReader(path));
+}
+
 /** Drops the build and the steps that need it. `changed` holds paths from the repository root. */
 export function limitToChanges(steps: Step[], changed: string[]): Step[] {
   const checks = steps.filter(({ builds, after }) => !builds && !after);
@@ -20,7 +33,7 @@ export function limitToChanges(steps: Step[], changed: string[]): Step[] {
   const slow = testFiles('slow').filter((test) => changed.some((path) => dirname(path) === dirname(test)));
   if (slow.length > 0 && has('unit') && !has('slow'))
     checks.push({ name: 'slow', tiers: ['quick'], command: vitest('slow', ...slow) });
-  // imports do not lead to a deleted file, so its dependants cannot be found
+  // the linter and the layer check cannot start from a deleted file
   const isDeleted = (path: string) => !existsSync(join(root, path));
   if (changed.length > maxFiles || changed.some(isConfiguration) || changed.some(isDeleted)) return checks;
   const files = changed.map((path) => `./${path}`);
@@ -30,9 +43,8 @@ export function limitToChanges(steps: Step[], changed: string[]): Step[] {
     const without = (...words: string[]) => step.command.filter((word) => !words.includes(word));
     switch (step.name) {
       case 'unit': {
-        // these read the docs and the source as text, which no import reveals
-        const readers = testFiles('unit').filter((path) => /^test\/compatibility\/(docs|public-interface)/.test(path));
-        return on([...files, ...readers], 'vitest', 'related', '--run', '--project', 'unit');
+        const tests = affectedUnitTests(changed);
+        return tests.length > maxFiles ? step : on(tests, ...step.command);
       }
       case 'lint':
         return on(files, ...without('.'), '--no-errors-on-unmatched');

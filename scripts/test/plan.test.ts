@@ -64,13 +64,15 @@ test('--changed limits the checks to the changed files, unless the configuration
     Object.fromEntries(limitToChanges(steps, changed).map(({ name, command }) => [name, command.join(' ')]));
   const source = 'src/controllers/registry.ts';
   expect(commandsFor(source, 'README.md')).toEqual({
-    unit: expect.stringMatching(`^vitest related .* ./${source} ./README.md test/compatibility/docs.test.ts`),
+    unit: expect.stringMatching(' src/bridge/headless/etcd.test.ts .* test/compatibility/docs.test.ts'),
     lint: expect.stringMatching(`unmatched ./${source} ./README.md$`),
     layers: `depcruise --config .dependency-cruiser.cjs ./${source}`,
     svelte: expect.any(String),
     knip: 'knip',
     slow: 'vitest run --project slow src/controllers/all-controllers.slow.test.ts',
   });
+  expect(commandsFor(source).unit).not.toContain('src/etcd/');
+  expect(commandsFor('lessons/helm/lesson.md').unit).toContain('test/compatibility/lessons.test.ts');
   for (const other of ['vite.config.ts', 'src/deleted.ts'])
     expect(commandsFor(source, other)).toMatchObject({ unit: 'vitest run --project unit', slow: expect.any(String) });
 });

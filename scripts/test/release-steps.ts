@@ -6,7 +6,8 @@ import { examNames } from '../../src/lessons/exams/curricula.ts';
 import { snippetFiles } from '../../test/corpus/snippets.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../lib/lesson-folders.ts';
 import { root } from '../lib/run.mjs';
-import { readSources, releaseOnlyFiles } from './release-only.ts';
+import { readSources } from './imports.ts';
+import { releaseOnlyFiles } from './release-only.ts';
 import { sample } from './sample.ts';
 import { type Step, vitest } from './step.ts';
 import { lastRelease, releases, upgradeStep } from './upgrade-step.ts';
@@ -45,7 +46,7 @@ const examsCheck = 'scripts/exams-check.ts';
 /** The release-only tests that no other step runs. Vitest files and serial specs share state, so they run whole. */
 function releaseOnlySteps(): Step[] {
   const covered = [...packageSpecs, ...dockerSpecs, imageTests, prometheusTests];
-  const sources = readSources(root, ['src', 'test', 'lessons', 'scripts']);
+  const sources = readSources();
   // lessons-check runs the lessons' scenarios
   const files = releaseOnlyFiles(sources).filter(
     (file) => !covered.includes(file) && !file.startsWith('lessons/scenarios/'),
