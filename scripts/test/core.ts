@@ -1,4 +1,4 @@
-// The test files of the full tier that every run of CI includes: the main workflow, and one to three files for each
+// The test files of the full tier that every run of CI includes: the main workflow, and a few files for each
 // feature area. The `upgrade` step belongs to the core too. budgets.test.ts limits its cost.
 
 const spec = (name: string) => `test/e2e/${name}.spec.ts`;
