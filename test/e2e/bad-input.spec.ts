@@ -12,7 +12,7 @@ test('the editor names the line and cause of each mistake, and fixes them', asyn
   await page.evaluate(() =>
     window.drydock.files.write(
       'broken.yaml',
-      'apiVersion:v1\nkind: ConfigMap\nmetadata:\n\tname: “mended”\ndata:\n  a: b\nimutable: true\n',
+      'apiVersion:v1\nkind: ConfigMap\nmetadata:\n\tname: “settings”\ndata:\n  a: b\nimutable: true\n',
     ),
   );
   await page.getByRole('tab', { name: 'broken.yaml' }).click();
@@ -26,5 +26,5 @@ test('the editor names the line and cause of each mistake, and fixes them', asyn
   await answer.getByRole('button', { name: 'Fix all 4' }).click();
   await expect(page.getByText('Fixed. Apply the file again.')).toBeVisible();
   await apply.click();
-  await expect(page.getByText('configmap/mended created')).toBeVisible();
+  await expect(page.getByText('configmap/settings created')).toBeVisible();
 });
