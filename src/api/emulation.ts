@@ -1,6 +1,7 @@
 // What the nodes, the controllers, the diagnoses and the page share about emulation: amd64 images under QEMU, and the
 // time that emulation costs (docs/time.md).
 
+import { elapsedSince, type Instant } from '../lib/async/date-steps.ts';
 import type { Pod } from './generated/types.ts';
 import { isStartingSlowly, slowStartOf } from './slow-start.ts';
 
@@ -32,31 +33,39 @@ export const emulationAllowanceMs = 180_000;
 /** The most containers that are assumed to share a node's CPU throughout their starts. */
 const maxSharing = 4;
 
-/** The latest end of a slow start, because a node that has died leaves the condition True. */
-const latestEnd = (pod: Pod): number =>
-  Date.parse(slowStartOf(pod)?.lastProbeTime ?? '') +
+/** The longest slow start, because a node that has died leaves the condition True. */
+const maxDuration = (pod: Pod): number =>
   emulationAllowanceMs * (emulatedContainers(pod).length > 0 ? amd64Slowdown : 1) * maxSharing;
 
 /** For a caller that waits until this is false, which it eventually is whatever happens to the node. */
-export const awaitsSlowStart = (pod: Pod, now: number): boolean =>
-  isStartingSlowly(pod) && !pod.metadata.deletionTimestamp && !(now > latestEnd(pod));
+export const awaitsSlowStart = (pod: Pod, now: Instant): boolean =>
+  isStartingSlowly(pod) &&
+  !pod.metadata.deletionTimestamp &&
+  !(elapsedSince(Date.parse(slowStartOf(pod)?.lastProbeTime ?? ''), now) > maxDuration(pod));
 
 /**
  * The ms by which to extend a deadline that has run from `since` until `now`: the time in that period in which any of
  * the pods was starting slowly.
  */
-export function slowStartDelay(pods: Iterable<Pod>, since: number, now: number): number {
+export function slowStartDelay(pods: Iterable<Pod>, since: number, now: Instant): number {
+  // All times are relative to now.
+  const timeOf = (date: number) => -elapsedSince(date, now);
   const starts = [...pods].flatMap((pod) => {
     const { status, lastProbeTime, lastTransitionTime } = slowStartOf(pod) ?? {};
     if (!lastProbeTime || !lastTransitionTime) return [];
-    const ended = Math.min(latestEnd(pod), status === 'True' ? now : Date.parse(lastTransitionTime), now);
-    return { began: Date.parse(lastProbeTime), ended };
+    const began = timeOf(Date.parse(lastProbeTime));
+    const ended = Math.min(began + maxDuration(pod), status === 'True' ? 0 : timeOf(Date.parse(lastTransitionTime)));
+    return { began, ended };
   });
   let delay = 0;
-  let countedUntil = since;
+  let countedUntil = timeOf(since);
   for (const { began, ended } of starts.sort((a, b) => a.began - b.began)) {
     delay += Math.max(0, ended - Math.max(began, countedUntil));
     countedUntil = Math.max(countedUntil, ended);
   }
   return delay;
 }
+
+/** The ms that count towards a deadline that has run from `since` until `now`. */
+export const elapsedWithoutSlowStart = (pods: Iterable<Pod>, since: number, now: Instant): number =>
+  elapsedSince(since, now) - slowStartDelay(pods, since, now);

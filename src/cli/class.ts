@@ -9,7 +9,7 @@ import { pageCertificate } from '../bridge/site/certificate.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import { routes } from '../bridge/site/routes.ts';
 import { openSite } from '../bridge/site/site.ts';
-import { realNow, ScaledClock } from '../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite } from './built-site.ts';
 import { listenError } from './flags.ts';
@@ -39,7 +39,7 @@ export async function serveClass(args: string[]): Promise<void> {
   const { host, port, directory = builtSite(), outside } = flags;
   const overlay = await courseOverlay(directory, flags);
   const clock = new ScaledClock();
-  const certificate = isLoopback(host) ? undefined : await pageCertificate(host, realNow());
+  const certificate = isLoopback(host) ? undefined : await pageCertificate(host, wallNow());
   const stored = openClass(state, { isNew: args.includes('--new'), warn: (text) => console.warn(`Warning: ${text}`) });
   // The lock only blocks --erase: a second server may share the directory.
   await lockDirectory(boardsDirectory(state)).catch(() => {});

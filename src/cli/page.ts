@@ -12,7 +12,7 @@ import { etcdServers } from '../bridge/site/etcd-servers.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import type { SiteOptions } from '../bridge/site/site.ts';
 import { timeoutSignal } from '../env/clock.ts';
-import { realNow, ScaledClock } from '../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
 import { dockerSockets, expandHome, listenError, parsePort } from './flags.ts';
@@ -77,7 +77,7 @@ type PageOptions = SiteOptions & Pick<BridgedSiteOptions, 'remote' | 'docker' | 
 /** Serves the page, over HTTPS for other machines, and prints its URL. Rejects if it cannot listen. */
 export async function openPage(options: PageOptions): Promise<BridgedSite> {
   const { host = '127.0.0.1', port } = options;
-  const certificate = isLoopback(host) ? undefined : await pageCertificate(host, realNow());
+  const certificate = isLoopback(host) ? undefined : await pageCertificate(host, wallNow());
   const site = await openBridgedSite({ ...options, certificate, print: (text) => console.log(`\n${text}\n`) }).catch(
     (error) => {
       throw listenError(error, host, port);

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { addonClient, waitForAddons } from '../addons/manager/operations.ts';
 import { withDependencies } from '../addons/registry.ts';
 import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import { parseServeOptions } from './serve-flags.ts';
 
@@ -44,7 +45,7 @@ function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
     withDependencies(names),
     ['Ready'],
     {
-      now: () => cluster.clock.now(),
+      now: () => monotonic(cluster.clock),
       sleep: () => sleep(250),
       timeoutMs: 120_000,
       onProgress({ addon, message }) {

@@ -4,6 +4,7 @@
 // ms.
 
 import type { Clock } from '../env/clock.ts';
+import { since } from '../lib/async/date-steps.ts';
 
 interface Entry {
   backoff: number;
@@ -38,7 +39,7 @@ export class ItemBackoff {
   remaining(id: string, eventTime: number): number {
     const entry = this.entries.get(id);
     if (!entry || this.expired(eventTime, entry)) return 0;
-    return Math.max(0, eventTime + entry.backoff - this.clock.now());
+    return Math.max(0, entry.backoff - since(this.clock, eventTime));
   }
 
   /** The remaining backoff in ms, measured from the last call to `next`. */
@@ -49,7 +50,7 @@ export class ItemBackoff {
 
   /** Milliseconds since the last call to `next`. */
   sinceUpdate(id: string): number {
-    return this.clock.now() - (this.entries.get(id)?.lastUpdate ?? Number.NEGATIVE_INFINITY);
+    return since(this.clock, this.entries.get(id)?.lastUpdate ?? Number.NEGATIVE_INFINITY);
   }
 
   /** Removes a deleted object's entries, whose IDs start with `prefix`. */
@@ -58,6 +59,6 @@ export class ItemBackoff {
   }
 
   private expired(eventTime: number, entry: Entry): boolean {
-    return eventTime - entry.lastUpdate > this.max * 2;
+    return since(this.clock, entry.lastUpdate) - since(this.clock, eventTime) > this.max * 2;
   }
 }

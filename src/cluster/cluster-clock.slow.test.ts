@@ -37,9 +37,9 @@ test('an unresponsive etcd slows the clock down', async () => {
 test('a pause leaves cluster time behind, and running ahead catches up', async () => {
   const clock = new AdjustableClock({ broadcast: () => {} });
   expect(clock.behind).toBeLessThan(50);
-  clock.setHidden(true);
+  clock.setPaused(true);
   await wait(600);
-  clock.setHidden(false);
+  clock.setPaused(false);
   expect(clock.behind).toBeGreaterThanOrEqual(550);
   await clock.fastForward(clock.behind);
   expect(clock.behind).toBeLessThan(100);

@@ -2,11 +2,13 @@
 // dilated time.
 //
 // Invariants: cluster time never goes back, even across a reload (`remember` stores the offset); no timer fires while
-// the cluster is paused or hidden.
+// the cluster is paused or hidden; the date steps over the time that the computer withheld, never over a deliberate
+// pause or a slow rate, and never beyond the real date.
 
-import type { Cancel, Clock } from '../env/clock.ts';
+import { type Cancel, type Clock, every } from '../env/clock.ts';
 import { dilatedClock } from '../env/dilation/clock.ts';
-import { type ClockSetting, realNow, ScaledClock, wallNow } from '../env/scaled-clock.ts';
+import { type ClockSetting, ScaledClock, wallNow } from '../env/scaled-clock.ts';
+import { type DateStep, monotonic, type TimeSync, withStep } from '../lib/async/date-steps.ts';
 import type { ClusterClock } from './cluster.ts';
 
 /** The highest fast-forward rate. On an idle machine, Lease renewals and node heartbeats keep up with it. */
@@ -15,6 +17,9 @@ const fastestForward = 40;
 const roundTripBudget = 1000;
 /** Cluster ms between two round trips. */
 const paceInterval = 2000;
+/** Dilated ms between two comparisons with the real date. */
+const syncInterval = 1000;
+const minStep = 500;
 
 export interface AdjustableClockOptions {
   /** How far cluster time is ahead of real time at the start, ms. */
@@ -31,7 +36,12 @@ export class AdjustableClock implements ClusterClock {
   readonly #options: AdjustableClockOptions;
   readonly #clock: ScaledClock;
   readonly #subscribers = new Set<() => void>();
+  readonly #stopSyncing: Cancel;
   #setting: ClockSetting;
+  #steps: readonly DateStep[] = [];
+  /** The ms that a sleep, a hidden tab or a busy computer has withheld, and that the date has yet to step over. */
+  #withheld = 0;
+  #counted = { wall: wallNow(), dilated: dilatedClock.now() };
   #rate = 1;
   #paused = false;
   #hidden = false;
@@ -42,8 +52,9 @@ export class AdjustableClock implements ClusterClock {
 
   constructor(options: AdjustableClockOptions) {
     this.#options = options;
-    this.#setting = { cluster: realNow() + (options.offset ?? 0), real: dilatedClock.now(), rate: 1 };
+    this.#setting = { cluster: wallNow() + (options.offset ?? 0), real: dilatedClock.now(), rate: 1 };
     this.#clock = new ScaledClock(this.#setting, undefined, dilatedClock);
+    this.#stopSyncing = every(dilatedClock, syncInterval, () => this.#syncDate());
   }
 
   /** The initial setting for a new process. */
@@ -58,6 +69,10 @@ export class AdjustableClock implements ClusterClock {
 
   now(): number {
     return this.#clock.now();
+  }
+
+  get timeSync(): TimeSync {
+    return this.#clock.timeSync;
   }
 
   get rate(): number {
@@ -83,6 +98,7 @@ export class AdjustableClock implements ClusterClock {
   /** Records a change in the speed of dilated time, or that it has stood still. */
   noteSlowdown(slowdown: number): void {
     this.#slowdown = slowdown;
+    this.#syncDate();
     this.#slowedAt = this.now();
     this.#notify();
   }
@@ -94,13 +110,35 @@ export class AdjustableClock implements ClusterClock {
   }
 
   setPaused(paused: boolean): void {
+    this.#countWithheld();
     this.#paused = paused;
     this.#apply();
   }
 
   /** A hidden tab pauses the clock, because throttled timers would let Leases expire. */
   setHidden(hidden: boolean): void {
+    this.#countWithheld();
     this.#hidden = hidden;
+    this.#apply();
+    this.#syncDate();
+  }
+
+  #countWithheld(): void {
+    const last = this.#counted;
+    const now = { wall: wallNow(), dilated: dilatedClock.now() };
+    this.#counted = now;
+    if (!this.#paused) this.#withheld += now.wall - last.wall - (this.#hidden ? 0 : now.dilated - last.dilated);
+  }
+
+  #syncDate(): void {
+    this.#countWithheld();
+    // A fast-forward makes up for withheld time too.
+    if (this.paused || this.#fastForward) return;
+    this.#withheld = Math.min(this.#withheld, this.behind);
+    if (this.#withheld < minStep) return;
+    const from = Math.floor(this.now());
+    this.#steps = withStep(this.#steps, { from, to: from + Math.floor(this.#withheld) });
+    this.#withheld = 0;
     this.#apply();
   }
 
@@ -158,10 +196,11 @@ export class AdjustableClock implements ClusterClock {
   }
 
   #apply(): void {
-    this.#setting = { cluster: this.#clock.now(), real: dilatedClock.now(), rate: this.paused ? 0 : this.rate };
+    const rate = this.paused ? 0 : this.rate;
+    this.#setting = { cluster: monotonic(this.#clock), real: dilatedClock.now(), rate, steps: this.#steps };
     this.#clock.set(this.#setting);
     this.#options.broadcast(this.#setting);
-    this.#options.remember?.(this.#setting.cluster - realNow());
+    this.#options.remember?.(this.now() - wallNow());
     this.#notify();
   }
 
@@ -171,6 +210,7 @@ export class AdjustableClock implements ClusterClock {
 
   /** Also resolves a pending fast-forward. */
   close(): void {
+    this.#stopSyncing();
     this.#fastForward?.done();
     this.#clock.close();
   }

@@ -6,6 +6,7 @@ import type { ProcessFaults } from '../env/process-faults.ts';
 import type { Damage } from '../etcd/server/damage.ts';
 import type { RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
 import type { RecoveryPlan } from '../etcd/server/recovery.ts';
+import type { DateSource } from '../lib/async/date-steps.ts';
 import type { RouterFaults } from '../network/underlay.ts';
 import type { Conductor } from '../trace/conductor.ts';
 import type { TraceLog } from '../trace/log.ts';
@@ -36,13 +37,11 @@ export interface EtcdRecovery extends RecoveryPlan {
 }
 
 /** Reads and controls cluster time. */
-export interface ClusterClock {
-  /** Cluster milliseconds since the Unix epoch. */
-  now(): number;
+export interface ClusterClock extends DateSource {
   /** 1 is real time. */
   readonly rate: number;
   readonly paused: boolean;
-  /** How far cluster time lags the wall clock after being paused, hidden or slowed down, in ms. */
+  /** How far the date lags the real one, in ms. Only the lag from a pause or a slow rate persists. */
   readonly behind: number;
   /** The factor by which time is slowed down because the computer cannot keep up: 1 if it can. Not part of `rate`. */
   readonly slowdown: number;
@@ -54,7 +53,7 @@ export interface ClusterClock {
    * Resolves when done.
    */
   fastForward(milliseconds: number): Promise<void>;
-  /** Calls back when rate, pause or slowdown change. */
+  /** Calls back when rate, pause or slowdown change, or the date steps. */
   subscribe(callback: () => void): () => void;
 }
 

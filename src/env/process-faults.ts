@@ -1,5 +1,6 @@
 // Faults that can be injected into a running process.
 
+import { monotonic } from '../lib/async/date-steps.ts';
 import type { ClockSetting, ScaledClock } from './scaled-clock.ts';
 
 export interface ProcessFaults {
@@ -17,7 +18,5 @@ export interface ProcessFaults {
 
 /** Makes a process's clock follow the cluster's setting, frozen or skewed as its faults require. */
 export function setFaultyClock(clock: ScaledClock, setting: ClockSetting, { frozen, skew = 0 }: ProcessFaults): void {
-  clock.set(
-    frozen ? { cluster: clock.now(), real: setting.real, rate: 0 } : { ...setting, cluster: setting.cluster + skew },
-  );
+  clock.set({ ...setting, ...(frozen ? { cluster: monotonic(clock), rate: 0 } : { cluster: setting.cluster + skew }) });
 }

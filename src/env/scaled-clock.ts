@@ -1,8 +1,9 @@
 // A clock over real time that can be paused and run at another rate: the clock of workers and of Node.
 //
 // Invariants: now() never goes back; a paused clock fires nothing; changing the rate moves no timer's cluster time,
-// only when that time comes.
+// only when that time comes; a step of the date moves no timer at all.
 
+import { type DateStep, skipped, type TimeSync } from '../lib/async/date-steps.ts';
 import type { Cancel, Clock } from './clock.ts';
 import { TimerHeap } from './timer-heap.ts';
 
@@ -14,6 +15,8 @@ export interface ClockSetting {
   rate: number;
   /** The clock stops when its base clock reaches this time. */
   until?: number;
+  /** How the date has been stepped. `cluster` does not include them. */
+  steps?: readonly DateStep[];
 }
 
 /** Real milliseconds since the epoch, in fractions, monotonic within the process. */
@@ -33,11 +36,14 @@ export const realClock: Clock = {
 };
 
 export class ScaledClock implements Clock {
+  readonly timeSync: TimeSync;
   readonly #timers = new TimerHeap();
+  readonly #stepListeners = new Set<() => void>();
   readonly #maxRate: number;
   readonly #base: Clock;
   #setting: ClockSetting;
   #latest = 0;
+  #skipped: number;
   #disarm: Cancel | undefined;
 
   /** `maxRate` caps the rate. It is 1 for etcd, whose election timeouts depend on real disk and network latency. */
@@ -46,9 +52,25 @@ export class ScaledClock implements Clock {
     this.#base = base;
     this.#maxRate = maxRate;
     this.#setting = setting ?? { cluster: real, real, rate: 1 };
+    this.#skipped = skipped(setting?.steps);
+    const steps = () => this.#setting.steps ?? [];
+    this.timeSync = {
+      get steps() {
+        return steps();
+      },
+      onStep: (callback) => {
+        this.#stepListeners.add(callback);
+        return () => this.#stepListeners.delete(callback);
+      },
+      realDate: wallNow,
+    };
   }
 
   now(): number {
+    return this.#monotonic() + this.#skipped;
+  }
+
+  #monotonic(): number {
     this.#latest = Math.max(this.#latest, this.#timeAt(this.#base.now()));
     return this.#latest;
   }
@@ -59,7 +81,7 @@ export class ScaledClock implements Clock {
   }
 
   after(milliseconds: number, callback: () => void): Cancel {
-    const due = this.now() + Math.max(0, milliseconds);
+    const due = this.#monotonic() + Math.max(0, milliseconds);
     const cancel = this.#timers.add(due, callback);
     if (this.#timers.nextDue === due) this.#arm();
     return cancel;
@@ -67,8 +89,12 @@ export class ScaledClock implements Clock {
 
   /** Follows a new setting from now on. */
   set(setting: ClockSetting): void {
-    this.now();
+    this.#monotonic();
+    const before = this.#skipped;
     this.#setting = setting;
+    this.#skipped = skipped(setting.steps);
+    // As timers, the listeners wait while the clock is paused.
+    if (this.#skipped > before) for (const listener of this.#stepListeners) this.after(0, listener);
     this.#arm();
   }
 
@@ -81,13 +107,13 @@ export class ScaledClock implements Clock {
     const { until } = this.#setting;
     if (until !== undefined && due > Math.max(this.#latest, this.#timeAt(until))) return;
     // Rounded up: hosts truncate fractions, and a timer that fires early must be set again.
-    const wait = Math.min(Math.max(0, Math.ceil((due - this.now()) / rate)), 0x7fffffff);
+    const wait = Math.min(Math.max(0, Math.ceil((due - this.#monotonic()) / rate)), 0x7fffffff);
     this.#disarm = this.#base.after(wait, () => this.#fire());
   }
 
   #fire(): void {
     this.#disarm = undefined;
-    const now = this.now();
+    const now = this.#monotonic();
     try {
       for (let due = this.#timers.take(now); due; due = this.#timers.take(now)) due();
     } finally {

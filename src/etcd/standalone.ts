@@ -3,6 +3,7 @@
 import type { Env } from '../env/env.ts';
 import type { Handler } from '../env/network.ts';
 import { randomHex } from '../env/random.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 import type { AlarmMember, Member, ResponseHeader, StatusResponse } from './api/types.ts';
 import { createEtcdClient } from './client/index.ts';
 import type { EtcdClient } from './client/types.ts';
@@ -49,7 +50,7 @@ class StandaloneBackend implements Backend {
     this.clock = env.clock;
     this.random = env.random;
     this.id = BigInt(`0x${randomHex(env.random, 12)}`).toString();
-    this.state.lessor.promote(env.clock.now(), 0);
+    this.state.lessor.promote(monotonic(env.clock), 0);
   }
 
   header(revision?: number): ResponseHeader {
@@ -64,7 +65,7 @@ class StandaloneBackend implements Backend {
   async propose(command: Command): Promise<{ header?: ResponseHeader }> {
     this.index++;
     const from = this.state.store.currentRevision + 1;
-    const outcome = this.state.apply(command, this.clock.now());
+    const outcome = this.state.apply(command, monotonic(this.clock));
     this.hub.notify(from);
     if ('error' in outcome) throw outcome.error;
     return outcome.response;
@@ -73,18 +74,18 @@ class StandaloneBackend implements Backend {
   async readIndex(): Promise<void> {}
 
   async leaseRenew(id: string): Promise<number> {
-    return this.state.lessor.renew(id, this.clock.now()) ?? 0;
+    return this.state.lessor.renew(id, monotonic(this.clock)) ?? 0;
   }
 
   async leaseRemaining(id: string) {
     const lease = this.state.lessor.get(id);
     if (!lease) return undefined;
-    const remaining = this.state.lessor.remaining(lease, this.clock.now());
+    const remaining = this.state.lessor.remaining(lease, monotonic(this.clock));
     return { remaining, granted: lease.ttl, keys: [...lease.keys] };
   }
 
   expireLeases(): void {
-    for (const lease of this.state.lessor.expired(this.clock.now(), Infinity))
+    for (const lease of this.state.lessor.expired(monotonic(this.clock), Infinity))
       void this.propose({ leaseRevoke: { ID: lease.id } });
   }
 

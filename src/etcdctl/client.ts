@@ -7,6 +7,7 @@ import { sleep, timeoutSignal } from '../env/clock.ts';
 import { type MemberFetch, memberApi } from '../etcd/client/member-api.ts';
 import { EtcdError } from '../etcd/client/types.ts';
 import { abortable } from '../lib/async/abortable.ts';
+import { validationDates } from '../lib/async/date-steps.ts';
 import type { EtcdctlIo } from './io.ts';
 import { log } from './printer.ts';
 import { handshakeError, loadCredentials } from './tls.ts';
@@ -102,7 +103,7 @@ export class Client {
         error: `dial tcp ${name}:${port}: ${timeout.signal.aborted ? 'i/o timeout' : 'connect: connection refused'}`,
       };
     const tls = scheme === 'http' ? undefined : (credentials ?? (scheme ? {} : undefined));
-    const error = await handshakeError(tls, listener.tls, listener.serverName ?? name, io.clock.now());
+    const error = await handshakeError(tls, listener.tls, listener.serverName ?? name, validationDates(io.clock));
     return error ? { error, permanent: true } : { fetch: listener.fetch };
   }
 

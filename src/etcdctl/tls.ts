@@ -3,6 +3,7 @@
 import type { Flags } from '../command/flags.ts';
 import { socketPair } from '../cri/hollow/hosted/socket.ts';
 import { loadModule } from '../env/load-module.ts';
+import type { ValidationDates } from '../lib/async/date-steps.ts';
 import { TlsError, type TlsFailure } from '../lib/tls/errors.ts';
 import type { ConnectOptions } from '../lib/tls/index.ts';
 import { badArgs } from './errors.ts';
@@ -40,7 +41,7 @@ export async function handshakeError(
   client: Credentials | undefined,
   server: Listener['tls'],
   host: string,
-  now: number,
+  dates: ValidationDates,
 ): Promise<string | undefined> {
   if (!client) return server && 'connection closed: the server requires TLS (--cacert, --cert and --key)';
   const failed = (cause: string) => `transport: authentication handshake failed: ${cause}`;
@@ -51,8 +52,8 @@ export async function handshakeError(
   const ca = isPinned ? `${client.ca}\n${server.ca ?? ''}` : client.ca;
   const [near, far] = socketPair();
   const [connected, accepted] = await Promise.allSettled([
-    connectTls(near, { ...client, ca, serverName: host, now }),
-    acceptTls(far, { ...server, now }),
+    connectTls(near, { ...client, ca, serverName: host, ...dates }),
+    acceptTls(far, { ...server, ...dates }),
   ]);
   near.close();
   if (connected.status === 'fulfilled')

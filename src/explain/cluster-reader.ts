@@ -14,6 +14,7 @@ import type { ConnectionAttempt, ContainerStorage, NodeConnectionAttempt, PodIns
 import type { NodeFiles } from '../cri/node-files.ts';
 import type { ContainerRuntime } from '../cri/runtime.ts';
 import { loadModule } from '../env/load-module.ts';
+import type { Instant } from '../lib/async/date-steps.ts';
 import { attempt } from '../lib/errors.ts';
 import { shellQuote } from '../lib/shell-quote.ts';
 import type { RouterFaults } from '../network/underlay.ts';
@@ -40,6 +41,8 @@ export interface StaticPodHost {
 export interface ClusterReader {
   /** Cluster milliseconds. */
   readonly now: number;
+  /** The same time, for measuring how much has elapsed. */
+  readonly instant: Instant;
   /** When the clock was last slowed down because the computer was busy. */
   readonly slowedAt?: number | undefined;
   /** The processes of the cluster, where they are known. */
@@ -81,6 +84,7 @@ export interface ClusterReaderOptions {
   fetch: Fetch;
   /** Cluster milliseconds. */
   now: number;
+  steps?: Instant['steps'];
   slowedAt?: number | undefined;
   processes?: readonly Process[];
   hostOf?: ClusterReader['hostOf'];
@@ -106,6 +110,7 @@ export async function readNodePath(fetch: Fetch, path: string, signal?: AbortSig
 export function createClusterReader({
   fetch,
   now,
+  steps,
   slowedAt,
   processes = [],
   hostOf,
@@ -154,6 +159,7 @@ export function createClusterReader({
   };
   const reader: ClusterReader = {
     now,
+    instant: { date: now, steps },
     slowedAt,
     processes,
     hostOf,

@@ -98,5 +98,5 @@ test('a user with a certificate authenticates with it, and never as the administ
   files['bob.key'] = '';
   await run('--user=bob get pods');
   const token = requests.at(-1)?.split('Bearer ')[1] ?? '';
-  expect(await userOfProof(token, authority.certificate, now)).toMatchObject({ user: 'bob', groups: ['crew'] });
+  expect(await userOfProof(token, authority.certificate, { now })).toMatchObject({ user: 'bob', groups: ['crew'] });
 });

@@ -6,6 +6,7 @@
 
 import { apiPath } from '../api/paths.ts';
 import { sleep, timeoutSignal } from '../env/clock.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 import type { KubectlIo } from './io.ts';
 import { at, type KubeObject } from './object.ts';
 import { pathOf, type Resource } from './rest/discovery.ts';
@@ -69,7 +70,7 @@ const reconciled: Record<string, (object: KubeObject, get: Get) => unknown> = {
 export function recordWrite({ recentWrites, clock }: KubectlIo, resource: Resource, object: KubeObject): void {
   const isBuiltIn = /^\w*(\.k8s\.io)?$/.test(resource.group);
   if (!recentWrites || !isBuiltIn || !reconciled[resource.kind] || at(object, 'metadata', 'deletionTimestamp')) return;
-  if (recentWrites.push({ resource, object, time: clock.now() }) > maxWrites) recentWrites.shift();
+  if (recentWrites.push({ resource, object, time: monotonic(clock) }) > maxWrites) recentWrites.shift();
 }
 
 /** Never rejects: if the API server fails, the command that follows reports it. */
@@ -85,7 +86,7 @@ export async function waitForControllers(io: KubectlIo): Promise<void> {
 }
 
 async function waitFor({ resource, object, time }: RecentWrite, io: KubectlIo): Promise<void> {
-  const remaining = time + reactionTimeout - io.clock.now();
+  const remaining = time + reactionTimeout - monotonic(io.clock);
   if (remaining <= 0) return;
   const timeout = timeoutSignal(io.clock, remaining);
   const signal = io.signal ? AbortSignal.any([io.signal, timeout.signal]) : timeout.signal;

@@ -4,6 +4,7 @@ import type { Node, Pod } from '../api/generated/types.ts';
 import { InformerFactory, newEventRecorder, nodes, pods, RestClient, services } from '../client/index.ts';
 import { sleep } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 import { type KubeletOptions, kubeletVersion } from './config.ts';
 import { ImageCollector } from './containers/image-gc.ts';
 import { EvictionManager } from './eviction/manager.ts';
@@ -37,7 +38,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const recorder = newEventRecorder(env, client, { component: 'kubelet', host: nodeName });
   const { runtimeName, runtimeVersion } = await runtime.version();
   let info = await os.info();
-  let infoReadAt = (os.clock ?? env.clock).now();
+  let infoReadAt = monotonic(os.clock ?? env.clock);
   let node: Node | undefined;
   let booted = false;
   let synced = false;
@@ -103,7 +104,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   });
 
   async function facts(): Promise<NodeFacts> {
-    const machineNow = (os.clock ?? env.clock).now();
+    const machineNow = monotonic(os.clock ?? env.clock);
     if (machineNow - infoReadAt >= infoTimeToLive) {
       infoReadAt = machineNow;
       info = await os.info().catch(() => info);

@@ -3,7 +3,7 @@
 // Invariants: it acts on a pod only through that pod's worker; it needs no checkpoint, because after a restart it
 // recovers running containers from the runtime and everything else from the API server.
 
-import { emulationOff, slowStartDelay } from '../api/emulation.ts';
+import { elapsedWithoutSlowStart, emulationOff } from '../api/emulation.ts';
 import type { Node, Pod, PodStatus, Service } from '../api/generated/types.ts';
 import { isPodTerminal } from '../api/helpers/phase.ts';
 import { isStartingSlowly } from '../api/slow-start.ts';
@@ -13,6 +13,7 @@ import type { EventRecorder } from '../client/record/event-recorder.ts';
 import type { RestClient } from '../client/rest/rest-client.ts';
 import type { NodeInfo } from '../cri/node-os.ts';
 import type { Env } from '../env/env.ts';
+import { instantOf, monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { KubeletOptions } from './config.ts';
 import { type EnvironmentInputs, makeEnvironment } from './containers/environment.ts';
@@ -352,7 +353,7 @@ export class Kubelet implements PodSyncer {
   }
 
   private waitForVolumes(pod: Pod): SyncOutcome {
-    const warning = this.waits.wait(pod, this.parts.env.clock.now());
+    const warning = this.waits.wait(pod, monotonic(this.parts.env.clock));
     if (warning) this.parts.recorder.event(pod, 'Warning', 'FailedMount', warning);
     return { terminal: false, requeueAfterMs: 10_000, postponed: true };
   }
@@ -500,10 +501,10 @@ export class Kubelet implements PodSyncer {
     const seconds = pod.spec?.activeDeadlineSeconds;
     if (seconds === undefined) return undefined;
     const latest = this.withLatestStatus(pod);
-    const now = this.parts.env.clock.now();
+    const now = instantOf(this.parts.env.clock);
     const startTime = latest.status?.startTime ?? pod.status?.startTime;
-    const start = startTime ? Date.parse(startTime) : now;
-    const remaining = start + seconds * 1000 + slowStartDelay([latest], start, now) - now;
+    const start = startTime ? Date.parse(startTime) : now.date;
+    const remaining = seconds * 1000 - elapsedWithoutSlowStart([latest], start, now);
     // The remainder does not shrink during a slow start.
     return remaining > 0 && isStartingSlowly(latest) ? Math.max(remaining, 1000) : remaining;
   }

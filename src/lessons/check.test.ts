@@ -29,8 +29,8 @@ test.each([
 
 test('the slow start of a pod on a dead node ends when it is evicted or the allowance has passed', () => {
   const pod = { metadata: { name: 'web' }, status: { conditions: [slowStart(0)] } } as Pod;
-  expect(slowStartIn([pod], 60_000)).toContain('pod web');
-  expect(slowStartIn([pod], 3_600_000)).toBeUndefined();
+  expect(slowStartIn([pod], { date: 60_000 })).toContain('pod web');
+  expect(slowStartIn([pod], { date: 3_600_000 })).toBeUndefined();
   const evicted = { ...pod, metadata: { ...pod.metadata, deletionTimestamp: new Date(50_000).toISOString() } };
-  expect(slowStartIn([evicted], 60_000)).toBeUndefined();
+  expect(slowStartIn([evicted], { date: 60_000 })).toBeUndefined();
 });

@@ -4,6 +4,7 @@ import { awaitsSlowStart } from '../api/emulation.ts';
 import type { ObjectMeta, Pod } from '../api/generated/types.ts';
 import { isReady as hasReadyCondition } from '../api/helpers/readiness.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { type Instant, instantOf } from '../lib/async/date-steps.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { TraceLog } from '../trace/log.ts';
 
@@ -18,7 +19,7 @@ export const undecided = (reason: string): string => `${undecidedPrefix}${reason
 export const isUndecided = (verdict: Verdict): boolean => verdict !== true && verdict.startsWith(undecidedPrefix);
 
 /** Names the first of the pods that is starting slowly, if any. */
-export function slowStartIn(pods: readonly Pod[], now: number): string | undefined {
+export function slowStartIn(pods: readonly Pod[], now: Instant): string | undefined {
   const pod = pods.find((each) => awaitsSlowStart(each, now));
   return pod && `pod ${pod.metadata.name} is starting slowly because it is emulated`;
 }
@@ -78,13 +79,13 @@ export function lookAt(cluster: Cluster, began = 0): Look {
   };
   const list = async <T>(path: string) => ((await read(path)) as { items?: T[] } | undefined)?.items ?? [];
   const fetch: Look['fetch'] = async (path, init) => {
-    const sent = cluster.clock.now();
+    const sent = instantOf(cluster.clock);
     const response = await cluster.fetch(path, init);
     if (response.status < 500) return response;
     const text = await response.text();
     const timedOut = response.status === 504 || /timeout|timed out|deadline exceeded/i.test(text);
     const reason =
-      timedOut && (cluster.clock.slowedAt ?? Number.NEGATIVE_INFINITY) >= sent
+      timedOut && (cluster.clock.slowedAt ?? Number.NEGATIVE_INFINITY) >= sent.date
         ? 'the request timed out while this computer was busy'
         : slowStartIn(await list<Pod>('/api/v1/pods'), sent);
     if (reason) throw new Error(undecided(reason));

@@ -18,6 +18,7 @@ import type { NodeOs } from '../cri/node-os.ts';
 import { sleep } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
 import type { Cause } from '../env/trace.ts';
+import { since } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type Backend, modeIn, type ProxyMode, proxyModes } from './backend.ts';
 import { readyPodPath, readyPodsOf, waitForProxies } from './endpoint-sync.ts';
@@ -208,7 +209,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     }
     if (pathname !== '/healthz' && pathname !== '/livez') return new Response('404 page not found', { status: 404 });
     const now = env.clock.now();
-    const stuck = pendingSince !== undefined && now - pendingSince > 60_000;
+    const stuck = pendingSince !== undefined && since(env.clock, pendingSince) > 60_000;
     const deleted = nodeInformer.lister.get(undefined, nodeName)?.metadata.deletionTimestamp !== undefined;
     const ok = !stuck && (pathname === '/livez' || !deleted);
     const body = {

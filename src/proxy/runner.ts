@@ -3,6 +3,7 @@
 // Invariants: runs never overlap; a request during a run causes another run; a failed run is retried after `retryMs`.
 
 import type { Cancel, Clock } from '../env/clock.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 
 export interface RunnerOptions {
   clock: Clock;
@@ -38,7 +39,7 @@ export class BoundedFrequencyRunner {
   private schedule(wait: number): void {
     if (this.stopped) return;
     const { clock, minIntervalMs } = this.options;
-    const due = Math.max(wait, this.lastRun + minIntervalMs - clock.now(), 0);
+    const due = Math.max(wait, this.lastRun + minIntervalMs - monotonic(clock), 0);
     this.timer = clock.after(due, () => {
       this.timer = undefined;
       void this.runNow();
@@ -48,7 +49,7 @@ export class BoundedFrequencyRunner {
   private async runNow(): Promise<void> {
     this.wanted = false;
     this.running = true;
-    this.lastRun = this.options.clock.now();
+    this.lastRun = monotonic(this.options.clock);
     let wait = 0;
     try {
       await this.options.run();

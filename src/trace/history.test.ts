@@ -49,10 +49,10 @@ describe('history', () => {
     const history = new History();
     history.take([commit(0, 1), commit(1000, 2), commit(2000, 3), commit(3000, 4)]);
     history.mark({ time: 500, kind: 'you', text: 'You created Pod a' });
-    history.forget(span + 1000, 0);
+    history.forget({ date: span + 1000 }, 0);
     expect(history.oldest?.revision).toBe(2);
     expect(history.marks).toEqual([]);
-    history.forget(span + 1000, 4);
+    history.forget({ date: span + 1000 }, 4);
     expect(history.oldest?.revision).toBe(4);
     // A late report of a dropped revision is ignored.
     history.take([commit(100, 1)]);

@@ -4,6 +4,7 @@
 
 import type { ProcessFaults } from '../env/process-faults.ts';
 import type { ObjectReference } from '../env/trace.ts';
+import { dateBefore, type Instant } from '../lib/async/date-steps.ts';
 import { partitionPoint } from '../lib/binary-search.ts';
 import type { TraceEvent } from './event.ts';
 
@@ -183,12 +184,12 @@ export class History {
   }
 
   /** Drops entries that are over an hour old, or that etcd has compacted. */
-  forget(now: number, compactRevision: number): void {
+  forget(now: Instant, compactRevision: number): void {
     this.#compacted = Math.max(this.#compacted, compactRevision);
-    const first = this.#moments.findIndex(({ time, revision }) => time >= now - span && revision >= this.#compacted);
+    const from = dateBefore(span, now);
+    const first = this.#moments.findIndex(({ time, revision }) => time >= from && revision >= this.#compacted);
     if (first > 0) this.#moments.splice(0, first);
     else if (first < 0) this.#moments = this.#moments.slice(-1);
-    const from = now - span;
     this.#marks = this.#marks.filter(({ time }) => time >= from);
     const known = this.#processStates.findLastIndex(({ time }) => time <= from);
     if (known > 0) this.#processStates.splice(0, known);

@@ -1,6 +1,7 @@
 // The state of one request in a proxy: its route, timeouts and record.
 
 import type { Cancel, Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import type { HttpResponse } from '../../lib/http/message.ts';
 import type { ServerRequest } from '../../lib/http/server.ts';
@@ -37,14 +38,14 @@ export class Exchange {
     this.request = request;
     this.record = record;
     this.#clock = clock;
-    this.#start = clock.now();
+    this.#start = monotonic(clock);
     this.#lastActivity = this.#start;
     const disconnected = () => this.#aborted.abort(new LocalReply(0, '', 'downstream_remote_disconnect', 'DC'));
     this.onEnd(onAbort(request.signal, disconnected));
   }
 
   get elapsed(): number {
-    return Math.round(this.#clock.now() - this.#start);
+    return Math.round(monotonic(this.#clock) - this.#start);
   }
 
   get inSidecar(): boolean {
@@ -63,14 +64,14 @@ export class Exchange {
 
   countBytes(direction: 'bytesReceived' | 'bytesSent', chunk: Uint8Array): void {
     this.record[direction] += chunk.length;
-    this.#lastActivity = this.#clock.now();
+    this.#lastActivity = monotonic(this.#clock);
   }
 
   startTimeouts({ source, timeout, idleTimeout = 300_000 }: Route): void {
     const expire = (body: string, details: string, flag: ResponseFlag) =>
       this.#aborted.abort(new LocalReply(504, body, details, flag));
     const checkIdle = () => {
-      const remaining = this.#lastActivity + idleTimeout - this.#clock.now();
+      const remaining = this.#lastActivity + idleTimeout - monotonic(this.#clock);
       if (remaining >= 1) this.#after(remaining, checkIdle);
       else expire('stream timeout', 'stream_idle_timeout', 'SI');
     };

@@ -1,6 +1,7 @@
 // Envoy's outlier detection by consecutive errors. Ejections expire by comparing times, so it needs no timer.
 
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { formatAddress } from '../../lib/http/client.ts';
 import type { Counters } from './counters.ts';
 import type { Endpoint, OutlierDetection, UpstreamCluster } from './model.ts';
@@ -51,11 +52,11 @@ export class OutlierDetector {
   }
 
   isEjected(endpoint: Endpoint): boolean {
-    return (this.#health.get(formatAddress(endpoint))?.ejectedUntil ?? 0) > this.#clock.now();
+    return (this.#health.get(formatAddress(endpoint))?.ejectedUntil ?? 0) > monotonic(this.#clock);
   }
 
   get ejected(): number {
-    return [...this.#health.values()].filter(({ ejectedUntil }) => ejectedUntil > this.#clock.now()).length;
+    return [...this.#health.values()].filter(({ ejectedUntil }) => ejectedUntil > monotonic(this.#clock)).length;
   }
 
   usable(endpoints: Endpoint[], decisions: Decision[]): Endpoint[] {
@@ -101,7 +102,7 @@ export class OutlierDetector {
     }
     count(`enforced_${stat}`);
     count('enforced_total');
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     const interval = Math.max(policy.interval, 1);
     health.multiplier = Math.max(health.multiplier - Math.floor((now - health.ejectedUntil) / interval), 0) + 1;
     const duration = Math.min(baseEjectionTime * health.multiplier, Math.max(baseEjectionTime, maxEjectionTime));

@@ -3,6 +3,7 @@
 
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { HttpError, queryOf, textResponse } from '../../lib/http/message.ts';
 import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
@@ -22,9 +23,9 @@ async function respond(host: ContainerHost, usage: ResourceUsage, request: Serve
   const { signal } = request;
 
   async function wait(): Promise<string> {
-    const start = host.clock.now();
+    const start = monotonic(host.clock);
     await sleep(host.clock, delay, signal);
-    return `Slept for ${(host.clock.now() - start).toFixed(2)} milliseconds.\n`;
+    return `Slept for ${(monotonic(host.clock) - start).toFixed(2)} milliseconds.\n`;
   }
 
   const lines = await Promise.all([

@@ -4,6 +4,7 @@ import { Flags, flagList } from '../../command/flags.ts';
 import type { FlagError } from '../../command/scan.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { discard, forEachChunk, isStream, observeStream } from '../../lib/http/body.ts';
@@ -85,7 +86,7 @@ function parseOptions(args: string[]) {
 type Failure = [code: number, message: string];
 
 async function transfer(host: ContainerHost, url: URL, options: Options): Promise<number> {
-  const start = host.clock.now();
+  const start = monotonic(host.clock);
   const { signal, cancel } = timeoutSignal(host.clock, options.timeout, host.signal);
   let wasReset = false;
   const onEnd = (outcome: string) => {
@@ -126,7 +127,7 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
     '%{http_code}': code,
     '%{response_code}': code,
     '%{size_download}': String(size),
-    '%{time_total}': ((host.clock.now() - start) / 1000).toFixed(6),
+    '%{time_total}': ((monotonic(host.clock) - start) / 1000).toFixed(6),
     '\\n': '\n',
     '\\t': '\t',
   };

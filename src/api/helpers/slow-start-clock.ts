@@ -2,6 +2,7 @@
 
 import { abortable } from '../../lib/async/abortable.ts';
 import { type Clock, timeoutSignal } from '../../lib/async/clock.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import { slowStartDelay } from '../emulation.ts';
 import type { Pod } from '../generated/types.ts';
 
@@ -20,12 +21,13 @@ export function slowStartClock(
 ): Clock {
   return {
     now: () => clock.now(),
+    timeSync: clock.timeSync,
     after(milliseconds, callback) {
       let since = clock.now();
       let cancelled = false;
       let cancel = clock.after(milliseconds, expire);
       async function expire() {
-        const now = clock.now();
+        const now = instantOf(clock);
         const limit = timeoutSignal(clock, listTimeoutMs);
         cancel = limit.cancel;
         const pods = await abortable(listPods(limit.signal), limit.signal).catch(() => []);
@@ -33,7 +35,7 @@ export function slowStartClock(
         if (cancelled) return;
         const delay = slowStartDelay(pods, since, now);
         if (delay <= 0) return callback();
-        since = now;
+        since = now.date;
         cancel = clock.after(Math.max(delay, minExtensionMs), expire);
         onExtend?.();
       }

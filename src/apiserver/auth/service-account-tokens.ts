@@ -7,6 +7,7 @@ import { withCrypto } from '../../env/crypto.ts';
 import type { Env } from '../../env/env.ts';
 import { randomUuid } from '../../env/random.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
+import { isNotYetValid, since, validationDates } from '../../lib/async/date-steps.ts';
 import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
 import { type ApiServerConfig, defaults } from '../config.ts';
 import type { Catalog } from '../registry/catalog.ts';
@@ -190,10 +191,13 @@ export class ServiceAccountTokens {
       const matchesAudience = this.defaultAudiences.some((audience) => audiences.includes(audience));
       return matchesAudience ? legacyUser(this.#catalog, token, claims) : undefined;
     }
-    const now = this.#env.clock.now() / 1000;
-    if (claims.iss !== this.#issuer || now >= claims.exp || now + 1 < claims.nbf) return undefined;
-    if (!claims.aud.some((audience) => audiences.includes(audience))) return undefined;
+    if (claims.iss !== this.#issuer || !claims.aud.some((audience) => audiences.includes(audience))) return undefined;
     const { namespace, serviceaccount, pod, secret, node } = claims['kubernetes.io'];
+    const { clock } = this.#env;
+    // A pod's token outlives a step of the date, which leaves its program no time to reread it.
+    const age = pod ? since(clock, claims.iat * 1000) : clock.now() - claims.iat * 1000;
+    if (age >= (claims.exp - claims.iat) * 1000) return undefined;
+    if (isNotYetValid((claims.nbf - 1) * 1000, validationDates(clock))) return undefined;
     const exists = async (resource: string, space: string, reference: { name: string; uid: string }) =>
       (await this.#catalog.registry('', resource).find(space, reference.name))?.object.metadata.uid === reference.uid;
     if (!(await exists('serviceaccounts', namespace, serviceaccount))) return undefined;

@@ -4,6 +4,7 @@
 // Invariants: an update resets the TTL. So does a server restart, just as an etcd restart renews leases.
 
 import { sleep } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Store } from './store.ts';
 
 const prefix = '/registry/events/';
@@ -23,8 +24,8 @@ async function run(store: Store, signal: AbortSignal): Promise<void> {
   const { clock, cache } = store;
   const notes: { time: number; revision: number }[] = [];
   while (!signal.aborted) {
-    notes.push({ time: clock.now(), revision: cache.revision });
-    const due = notes.findLastIndex(({ time }) => time <= clock.now() - timeToLive);
+    notes.push({ time: monotonic(clock), revision: cache.revision });
+    const due = notes.findLastIndex(({ time }) => time <= monotonic(clock) - timeToLive);
     const last = notes.splice(0, due + 1).at(-1);
     if (last) await deleteUpTo(store, last.revision, signal).catch(() => {});
     await sleep(clock, beat, signal).catch(() => {});

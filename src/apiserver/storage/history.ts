@@ -7,6 +7,7 @@
 
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
+import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 
 export interface HistoryLimits {
   /** How long revisions stay readable, in ms. */
@@ -29,33 +30,33 @@ export function keepHistory(etcd: EtcdClient, clock: Clock, limits: HistoryLimit
     for (;;) {
       await sleep(clock, beat, stopped.signal).catch(() => {});
       if (stopped.signal.aborted) return;
-      await keepOnce(etcd, clock.now(), limits).catch(() => {});
+      await keepOnce(etcd, instantOf(clock), limits).catch(() => {});
     }
   })();
   return { stop: () => stopped.abort() };
 }
 
 /** Records a sample and compacts as needed. */
-async function keepOnce(etcd: EtcdClient, now: number, limits: HistoryLimits): Promise<void> {
+async function keepOnce(etcd: EtcdClient, now: Instant, limits: HistoryLimits): Promise<void> {
   const { kvs, revision } = await etcd.range({ key });
   const before = kvs[0];
   let notes = before ? (JSON.parse(before.value) as Note[]) : [];
   const last = notes.at(-1);
   // Skip if another server just sampled. Half an interval allows for clock skew.
-  if (last && now - last[0] < beat / 2) return;
-  notes = [...notes, [now, revision]];
+  if (last && elapsedSince(last[0], now) < beat / 2) return;
+  notes = [...notes, [now.date, revision]];
   const recorded = await etcd.txn({
     compare: [{ target: 'modRevision', key, result: 'equal', value: before?.modRevision ?? 0 }],
     success: [{ type: 'put', key, value: JSON.stringify(notes) }],
   });
   if (!recorded.succeeded) return;
 
-  const expired = notes.filter(([time]) => time <= now - limits.age).length;
+  const expired = notes.filter(([time]) => elapsedSince(time, now) >= limits.age).length;
   let gone = Math.max(0, expired - 1);
   if (gone > 0) await compact(etcd, notes[gone] as Note);
   for (let size = await etcd.sizeInUse(); size > limits.bytes; ) {
     const next = notes[gone + 1];
-    if (!next || next[0] > now - least) break;
+    if (!next || elapsedSince(next[0], now) < least) break;
     await compact(etcd, next);
     gone++;
     const left = await etcd.sizeInUse();

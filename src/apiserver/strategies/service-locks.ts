@@ -6,6 +6,7 @@
 import type { IPAddress, Service } from '../../api/generated/types.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { randomUuid } from '../../env/random.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import type { KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Entry } from '../storage/entry.ts';
@@ -72,7 +73,7 @@ export class ServiceLocks {
     if ('entry' in created) return created.entry;
     const left = created.conflict;
     if (!left) return undefined;
-    const age = context.env.clock.now() - Date.parse(left.object.metadata.creationTimestamp ?? '');
+    const age = since(context.env.clock, Date.parse(left.object.metadata.creationTimestamp ?? ''));
     if (!(age > gracePeriodMs) || !(isPort || isOurs(left.object)) || (await this.#inUse(what))) return undefined;
     const taken = await this.#store.replace(left, object);
     return 'entry' in taken ? taken.entry : undefined;

@@ -1,6 +1,7 @@
 // Opens a raw TCP connection from a node, through its kubelet's /dial endpoint.
 
 import { loadModule } from '../../env/load-module.ts';
+import { validationDates } from '../../lib/async/date-steps.ts';
 import { openChannelConnection } from '../../lib/http/channel-connection.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
@@ -46,11 +47,14 @@ export async function secured(
     'not-tls': 'http: server gave HTTP response to HTTPS client',
     closed: 'EOF',
   };
-  const secure = await connectTls(connection, { now: env.clock.now(), serverName, ca, alpn: ['http/1.1'] }).catch(
-    (error) => {
-      throw error instanceof TlsError ? new Error(messages[error.reason] ?? `tls: ${error.message}`) : error;
-    },
-  );
+  const secure = await connectTls(connection, {
+    ...validationDates(env.clock),
+    serverName,
+    ca,
+    alpn: ['http/1.1'],
+  }).catch((error) => {
+    throw error instanceof TlsError ? new Error(messages[error.reason] ?? `tls: ${error.message}`) : error;
+  });
   if (secure.peer?.dnsNames.length) return secure;
   await secure.writable.abort();
   throw new Error(`${rejected} relies on legacy Common Name field, use SANs instead`);

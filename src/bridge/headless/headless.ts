@@ -20,7 +20,7 @@ import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { openFileDisk } from '../../env/node/file-disk.ts';
 import { nullDisk } from '../../env/null-disk.ts';
-import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { toFetchArguments } from '../../lib/http/http-link.ts';
 import { openDockerLog } from '../docker/docker-log.ts';
@@ -109,8 +109,8 @@ async function openStorage(cluster: InProcessCluster, { dataDir, hollowNodes, re
   const connectEtcd =
     members > 0 ? await startLocalEtcd(cluster, disksIn(dataDir), { durable, quotaBytes, recover }) : undefined;
   const pki = durable
-    ? openPkiFile(join(dataDir, 'pki.json'), realNow(), { recover, expected })
-    : generatePki(realNow());
+    ? openPkiFile(join(dataDir, 'pki.json'), wallNow(), { recover, expected })
+    : generatePki(wallNow());
   return { connectEtcd, ...(await pki) };
 }
 

@@ -64,5 +64,5 @@ export async function openTerminal(cluster: InProcessCluster): Promise<Terminal>
     },
   });
   const timers = { after: dilatedClock.after.bind(dilatedClock), timerNow: () => dilatedClock.now() };
-  return terminalFor(cluster, { now: () => cluster.clock.now(), ...timers });
+  return terminalFor(cluster, { now: () => cluster.clock.now(), timeSync: cluster.clock.timeSync, ...timers });
 }

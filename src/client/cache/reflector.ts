@@ -8,6 +8,7 @@ import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
 import { newExpired } from '../../api/status.ts';
 import { type Clock, every, sleep } from '../../env/clock.ts';
 import { type Random, randomInt } from '../../env/random.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { KubernetesObject, Resource } from '../resources.ts';
 import { Backoff } from '../rest/backoff.ts';
 import { ApiError, isExpired, isTooLargeResourceVersion } from '../rest/errors.ts';
@@ -113,12 +114,12 @@ export class Reflector<T extends KubernetesObject> {
     const { client, clock, random, resource, namespace, sink } = this.#options;
     const ended = new AbortController();
     const either = AbortSignal.any([signal, ended.signal]);
-    const startedAt = clock.now();
+    const startedAt = monotonic(clock);
     let lastEventAt = startedAt;
     let holding = false;
     let events = 0;
     const stopGuard = every(clock, idleTimeoutMs / 2, () => {
-      if (!holding && clock.now() - lastEventAt >= idleTimeoutMs)
+      if (!holding && monotonic(clock) - lastEventAt >= idleTimeoutMs)
         ended.abort(new Error('watch was silent for too long'));
     });
     try {
@@ -145,14 +146,14 @@ export class Reflector<T extends KubernetesObject> {
           await held;
           holding = false;
         }
-        lastEventAt = clock.now();
+        lastEventAt = monotonic(clock);
         this.#resourceVersion = event.object.metadata.resourceVersion ?? this.#resourceVersion;
         this.#listAsOf = this.#resourceVersion;
       }
     } finally {
       stopGuard();
     }
-    if (!signal.aborted && events === 0 && clock.now() - startedAt < veryShortWatchMs) {
+    if (!signal.aborted && events === 0 && monotonic(clock) - startedAt < veryShortWatchMs) {
       throw new Error('very short watch: it ended without an event');
     }
   }

@@ -6,6 +6,7 @@
 // owner's expectations do not block a new owner of the same name.
 
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { keyOf } from '../cache/keys.ts';
 import type { KubernetesObject } from '../resources.ts';
 
@@ -42,7 +43,7 @@ export class Expectations {
   /** Call before creating and deleting in one reconcile. */
   expect(owner: KubernetesObject, creations: number, deletions: Iterable<string>): void {
     const { uid } = owner.metadata;
-    this.#byKey.set(keyOf(owner), { uid, creations, deletions: new Set(deletions), setAt: this.#clock.now() });
+    this.#byKey.set(keyOf(owner), { uid, creations, deletions: new Set(deletions), setAt: monotonic(this.#clock) });
   }
 
   /** The informer observed a creation, or the request failed. */
@@ -61,13 +62,13 @@ export class Expectations {
     const expectation = this.#byKey.get(keyOf(owner));
     if (!expectation || expectation.uid !== owner.metadata.uid) return true;
     if (expectation.creations === 0 && expectation.deletions.size === 0) return true;
-    return this.#clock.now() - expectation.setAt > expireAfterMs;
+    return monotonic(this.#clock) - expectation.setAt > expireAfterMs;
   }
 
   /** The requeue delay in ms for a waiting owner. An object created and deleted between watches produces no event. */
   expiresIn(owner: KubernetesObject): number | undefined {
     const setAt = this.satisfied(owner) ? undefined : this.#byKey.get(keyOf(owner))?.setAt;
-    return setAt === undefined ? undefined : setAt + expireAfterMs + 1 - this.#clock.now();
+    return setAt === undefined ? undefined : setAt + expireAfterMs + 1 - monotonic(this.#clock);
   }
 
   /** Call when the owner has been deleted. */

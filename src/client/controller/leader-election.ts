@@ -9,6 +9,7 @@ import type { Lease, LeaseSpec } from '../../api/generated/types.ts';
 import { formatMicroTime } from '../../api/time.ts';
 import { sleep, timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { EventRecorder } from '../record/event-recorder.ts';
 import { leases, withKind } from '../resources.ts';
 import { jittered } from '../rest/backoff.ts';
@@ -90,19 +91,19 @@ class LeaderElector {
     const { env, identity, leaseDurationMs } = this.#options;
     const { holderIdentity, leaseDurationSeconds } = this.#observed?.spec ?? {};
     if (!holderIdentity || holderIdentity === identity) return 0;
-    return this.#observedAt + (leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000 - env.clock.now();
+    return this.#observedAt + (leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000 - monotonic(env.clock);
   }
 
   /** Renews until the renew deadline passes, another holder is observed or the signal aborts. */
   async renew(signal: AbortSignal): Promise<void> {
     const { env, retryPeriodMs, renewDeadlineMs } = this.#options;
-    let renewedAt = env.clock.now();
+    let renewedAt = monotonic(env.clock);
     while (!signal.aborted) {
       await sleep(env.clock, retryPeriodMs, signal).catch(() => {});
       if (signal.aborted) return;
-      const left = renewedAt + renewDeadlineMs - env.clock.now();
+      const left = renewedAt + renewDeadlineMs - monotonic(env.clock);
       if (left <= 0) break;
-      const startedAt = env.clock.now();
+      const startedAt = monotonic(env.clock);
       const deadline = timeoutSignal(env.clock, left, signal);
       const renewed = await this.#attempt(deadline.signal);
       deadline.cancel();
@@ -198,7 +199,7 @@ class LeaderElector {
   #observe(lease: Lease): void {
     const { env, onNewLeader } = this.#options;
     this.#observed = lease;
-    this.#observedAt = env.clock.now();
+    this.#observedAt = monotonic(env.clock);
     const holder = lease.spec.holderIdentity ?? '';
     if (holder === this.#reported) return;
     this.#reported = holder;

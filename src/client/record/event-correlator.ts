@@ -6,6 +6,7 @@
 
 import type { CoreV1Event } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 const maxSimilar = 10;
 const similarWithinMs = 600_000;
@@ -62,7 +63,7 @@ export class EventCorrelator {
 
   #isSpam(event: CoreV1Event): boolean {
     const key = `${event.source?.component} ${objectOf(event)}`;
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     const before = this.#spam.get(key) ?? { tokens: spamBurst, at: now };
     const tokens = Math.min(spamBurst, before.tokens + (now - before.at) / spamRefillMs);
     // A dropped event consumes no token, or a noisy object would stay rate-limited forever.
@@ -74,7 +75,7 @@ export class EventCorrelator {
 
   #aggregate(event: CoreV1Event): { key: string; event: CoreV1Event } {
     const group = groupOf(event);
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     let similar = this.#similar.get(group);
     if (!similar || now - similar.at > similarWithinMs) {
       similar = { messages: new Set(), at: now };

@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 export interface BackoffOptions {
   initialMs: number;
@@ -30,7 +31,7 @@ export class Backoff {
 
   next(): number {
     const { initialMs, maxMs, factor, jitter, resetAfterMs } = this.#options;
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     if (now - this.#lastUsedAt > resetAfterMs) this.#next = initialMs;
     this.#lastUsedAt = now;
     const wait = this.#next;

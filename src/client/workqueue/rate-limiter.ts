@@ -2,6 +2,7 @@
 // bucket (10 per second, burst 100). Upstream: client-go util/workqueue DefaultTypedControllerRateLimiter.
 
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 export interface RateLimiter {
   /** Records a failure, and returns the delay in ms. */
@@ -31,10 +32,10 @@ const burst = 100;
 export function defaultControllerRateLimiter(clock: Clock): RateLimiter {
   const perItem = exponentialRateLimiter();
   let tokens = burst;
-  let filledAt = clock.now();
+  let filledAt = monotonic(clock);
   /** Takes a token from the bucket that all keys share, and returns the ms until it is available. */
   const reserve = () => {
-    const now = clock.now();
+    const now = monotonic(clock);
     tokens = Math.min(burst, tokens + ((now - filledAt) / 1000) * tokensPerSecond) - 1;
     filledAt = now;
     return tokens >= 0 ? 0 : (-tokens / tokensPerSecond) * 1000;

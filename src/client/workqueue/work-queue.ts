@@ -6,6 +6,7 @@
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { causeOf, keyOf } from '../cache/keys.ts';
 import type { KubernetesObject } from '../resources.ts';
 import { defaultControllerRateLimiter, type RateLimiter } from './rate-limiter.ts';
@@ -67,7 +68,7 @@ export class WorkQueue {
       this.add(key, cause);
       return;
     }
-    const at = this.#clock.now() + milliseconds;
+    const at = monotonic(this.#clock) + milliseconds;
     const waiting = this.#delayed.get(key);
     if (waiting && waiting.at <= at) return;
     waiting?.cancel();

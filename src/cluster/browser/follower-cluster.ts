@@ -5,9 +5,11 @@
 import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
 import type { Json } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { connectToTab } from '../../env/worker/broadcast-link.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
+import type { DateStep } from '../../lib/async/date-steps.ts';
 import { linesOf } from '../../lib/async/lines.ts';
 import { HttpClientLink } from '../../lib/http/http-link.ts';
 import { Conductor } from '../../trace/conductor.ts';
@@ -42,6 +44,7 @@ export class FollowerCluster implements Cluster {
     behind: 0,
     slowdown: 1,
   };
+  #steps: readonly DateStep[] = [];
   #watching: AbortController | undefined;
   #stopped = false;
 
@@ -55,7 +58,16 @@ export class FollowerCluster implements Cluster {
       throw new Error(readOnlyMessage);
     };
     const time = () => this.#time;
+    const steps = () => this.#steps;
     this.clock = {
+      timeSync: {
+        get steps() {
+          return steps();
+        },
+        // Nothing here has timers in cluster time.
+        onStep: () => () => {},
+        realDate: wallNow,
+      },
       now: () => time().now + (time().paused ? 0 : ((real.now() - time().at) * time().rate) / time().slowdown),
       get rate() {
         return time().rate;
@@ -186,7 +198,8 @@ export class FollowerCluster implements Cluster {
     }
   }
 
-  #take({ now, clock, events, processes }: SharedState): void {
+  #take({ now, clock, steps, events, processes }: SharedState): void {
+    if (steps) this.#steps = steps;
     if (now !== undefined) this.#time = { ...this.#time, now, at: this.#real.now(), ...clock };
     if (clock) for (const subscriber of this.#onClock) subscriber();
     if (events) this.trace.append([...events]);

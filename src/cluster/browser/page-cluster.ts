@@ -5,7 +5,7 @@
 
 import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { randomInt, randomUuid } from '../../env/random.ts';
-import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
@@ -122,7 +122,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     volumes: volumesOf(config.name, readSetting(volumeSetKey)),
     // A lagging clock catches up on reload, like that of a machine that was powered off.
     clockOffset,
-    ...(wantsLinux || config.kubeadm ? { pki: certificates(config, realNow() + clockOffset) } : {}),
+    ...(wantsLinux || config.kubeadm ? { pki: certificates(config, wallNow() + clockOffset) } : {}),
     rememberClockOffset: (offset) => writeSetting(clockKey, String(Math.round(offset))),
     electionId: (process, restarted) => {
       const key = `drydock/election/${config.name}/${process}`;

@@ -4,6 +4,7 @@
 // Invariant: a follower can only GET and request a handover. All that it shows comes from the leading tab.
 
 import { listenForTabs } from '../../env/worker/broadcast-link.ts';
+import type { DateStep } from '../../lib/async/date-steps.ts';
 import { HttpServerLink, textResponse } from '../../lib/http/http-link.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { Cluster, ClusterClock, ProcessStatus } from '../cluster.ts';
@@ -19,6 +20,7 @@ export interface SharedState {
   /** Cluster ms since the epoch. */
   now?: number;
   clock?: Pick<ClusterClock, 'rate' | 'paused' | 'behind' | 'slowdown' | 'slowedAt'>;
+  steps?: readonly DateStep[] | undefined;
 }
 
 export interface Sharing {
@@ -69,11 +71,11 @@ function watchState(cluster: Cluster, emit: (state: SharedState) => void): () =>
     const { rate, paused, behind, slowdown, slowedAt } = clock;
     return { now: clock.now(), clock: { rate, paused, behind, slowdown, slowedAt } };
   };
-  emit({ events: cluster.trace.events({}, 2000), ...time() });
+  emit({ events: cluster.trace.events({}, 2000), ...time(), steps: clock.timeSync?.steps });
   const ends = [
     cluster.onProcesses((processes) => emit({ processes })),
     cluster.trace.subscribe((events) => emit({ events, ...time() })),
-    clock.subscribe(() => emit(time())),
+    clock.subscribe(() => emit({ ...time(), steps: clock.timeSync?.steps })),
   ];
   return () => {
     for (const end of ends) end();

@@ -19,6 +19,7 @@ export function createSimulatedHost(
     outside: simulation.network.up('outside'),
     clock: {
       now: () => simulation.now(),
+      timeSync: simulation.timeSync,
       rate: 1,
       paused: false,
       behind: 0,

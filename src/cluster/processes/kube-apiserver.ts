@@ -4,6 +4,7 @@ import { startApiServer } from '../../apiserver/index.ts';
 import type { Env } from '../../env/env.ts';
 import type { Network } from '../../env/network.ts';
 import { createEtcdClient } from '../../etcd/client/index.ts';
+import { validationDates } from '../../lib/async/date-steps.ts';
 import { nodeOfProcess, type ProcessRole, processes } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { onKill, type StartProcess } from './process.ts';
@@ -54,6 +55,6 @@ const trusting = ({ clock }: Env, caBundle: string) => ({
   caBundle,
   async verifyCertificate(token: string) {
     const { userOfProof } = await import('../../controllers/certificates/client-proof.ts');
-    return userOfProof(token, caBundle, clock.now());
+    return userOfProof(token, caBundle, validationDates(clock));
   },
 });

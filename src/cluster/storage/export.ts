@@ -1,7 +1,7 @@
 // Reads a whole sandbox: from its cluster if this tab runs it, and otherwise from its disks.
 
 import { timeoutSignal } from '../../env/clock.ts';
-import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
 import { hasDatabase, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { exportEntries, type FileEntry } from '../../files/archive.ts';
 import { historyUntil } from '../../trace/history.ts';
@@ -106,7 +106,7 @@ export async function readLocked(sandbox: Sandbox, options: TransferOptions, rea
   if (cluster) await flushNodes(cluster, options);
   options.signal?.throwIfAborted();
   const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
-  const now = cluster?.clock.now() ?? realNow() + (Number(all[`drydock/clock/${id}`]) || 0);
+  const now = cluster?.clock.now() ?? wallNow() + (Number(all[`drydock/clock/${id}`]) || 0);
   const content = { now, kept, store, data: data.index, ...(await readNodeDisks(id, config, options)) };
   return { content: await withFiles(sandbox, content, options), data };
 }

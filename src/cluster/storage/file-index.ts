@@ -1,6 +1,6 @@
 // The `tree` of sandbox format 8: a list of files, folders and symbolic links. The files' bytes follow the JSON.
 
-import { realNow } from '../../env/scaled-clock.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
 import { type FileEntry, importEntries } from '../../files/archive.ts';
 import { FileError } from '../../files/file-system.ts';
 import { FileTree } from '../../files/file-tree.ts';
@@ -45,7 +45,7 @@ export async function readFiles(index: unknown, take: (size: number) => Promise<
   if (!Array.isArray(index) || !index.every(isIndexEntry)) throw damagedSandboxError();
   checkSize(index.reduce((sum, { size = 0 }) => sum + size, 0));
   const entries: FileEntry[] = [];
-  for (const { name, size, target, mode, mtime = realNow() } of index) {
+  for (const { name, size, target, mode, mtime = wallNow() } of index) {
     const type = size !== undefined ? 'file' : target !== undefined ? 'symlink' : 'directory';
     entries.push({
       path: pathOf(name),

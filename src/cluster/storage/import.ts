@@ -2,7 +2,7 @@
 //
 // Invariant: a sandbox is written under a new ID and listed last, so a failure leaves nothing to roll back.
 
-import { realNow } from '../../env/scaled-clock.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { importEntries } from '../../files/archive.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
@@ -55,7 +55,7 @@ export async function addSandbox(
   signal?: AbortSignal,
 ): Promise<Sandbox> {
   signal?.throwIfAborted();
-  const now = Math.round(realNow());
+  const now = Math.round(wallNow());
   const sandbox = { created: now, opened: now, ...details, id: newSandboxId() };
   await navigator.locks.request(lockNameOf(sandbox.id), async () => {
     try {
@@ -117,7 +117,7 @@ export async function writeContent(sandbox: Sandbox, content: SandboxContent | S
     ...Object.fromEntries(settings.filter(([key]) => !isLegacyFileKey(key))),
   });
   if (!('store' in content)) return;
-  await storeSettings(id, asSettings({ [`clock/${id}`]: Math.max(0, Math.round(content.now - realNow())) }));
+  await storeSettings(id, asSettings({ [`clock/${id}`]: Math.max(0, Math.round(content.now - wallNow())) }));
   const config = storedConfig((key) => content.kept[key] ?? null);
   const openDisk = (process: string) => openIndexedDbDisk(diskOf(id, process));
   await restoreMembers(content.store, config, openDisk);

@@ -5,7 +5,7 @@
 // Storage access goes through `attempt`, since storage may be blocked, full or damaged.
 
 import { randomHex } from '../../env/random.ts';
-import { realNow } from '../../env/scaled-clock.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { fnv1a64 } from '../../lib/encoding/checksum.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -53,7 +53,7 @@ export const keysUnder = (prefix: string): string[] =>
 
 const entryNames = () => keysUnder(entryPrefix).map((key) => key.slice(entryPrefix.length));
 const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
-const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: realNow(), opened: realNow() });
+const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: wallNow(), opened: wallNow() });
 
 function readEntry(key: string): Sandbox | undefined {
   const { name, format: _, disposableAs, ...entry } = attempt(() => JSON.parse(read(entryPrefix + key) ?? '')) ?? {};
@@ -166,7 +166,7 @@ export function adoptSandboxes(): void {
 
 /** Lists the current sandbox as opened now, and keeps this tab on it across reloads. */
 export function markOpened(): void {
-  attempt(() => writeEntry({ ...requireSandbox(currentSandbox.id), opened: realNow() }));
+  attempt(() => writeEntry({ ...requireSandbox(currentSandbox.id), opened: wallNow() }));
   attempt(() => sessionStorage.setItem(tabKey(named ? requested : ''), currentSandbox.id));
   if (requested && !named) history.replaceState(history.state, '', sandboxUrl(undefined, location.hash));
 }

@@ -4,7 +4,7 @@
 // Invariant: the old copy is deleted only after the new one was read back, and never while an old tab may use it.
 
 import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
-import { realNow } from '../../env/scaled-clock.ts';
+import { wallNow } from '../../env/scaled-clock.ts';
 import { deleteIndexedDbDisks } from '../../env/worker/indexeddb-disk.ts';
 import { sameBytes } from '../../lib/encoding/bytes.ts';
 import { ifIdle, running } from './access.ts';
@@ -38,7 +38,7 @@ async function migrate(): Promise<void> {
   const source = await digestOf(bytes);
   const [migrated, time] = siteStorage.getItem(migratedKey)?.split(' ') ?? [];
   if (migrated === source) {
-    if (realNow() - Number(time) < retention) return;
+    if (wallNow() - Number(time) < retention) return;
     return running.has(firstId) ? deleteOldCopy(bytes) : ifIdle(firstId, () => deleteOldCopy(bytes));
   }
   const { id } =
@@ -57,7 +57,7 @@ async function migrate(): Promise<void> {
   await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
   if (first) writeEntry({ ...first, previous: id });
-  siteStorage.setItem(migratedKey, `${source} ${realNow()}`);
+  siteStorage.setItem(migratedKey, `${source} ${wallNow()}`);
 }
 
 async function matches(sandbox: Sandbox, original: SandboxContent, volumes: ExportedData): Promise<boolean> {

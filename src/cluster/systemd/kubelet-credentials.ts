@@ -10,6 +10,7 @@ import { withCrypto } from '../../env/crypto.ts';
 import type { Network } from '../../env/network.ts';
 import type { KubeletOptions, Log } from '../../kubelet/config.ts';
 import { clientCertificateFile, kubeletKubeconfig } from '../../kubelet/service/files.ts';
+import { validationDates } from '../../lib/async/date-steps.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { messageOf, wrapError } from '../../lib/errors.ts';
 import { controlPlaneNodes } from '../config/config.ts';
@@ -57,7 +58,7 @@ export async function connect(
     await files.write(path, kubeletKubeconfig(initial.server), 0o600);
     return readKubeconfig(files, path);
   });
-  const identity = await userOfProof(credentials.token, authority.certificate, env.clock.now());
+  const identity = await userOfProof(credentials.token, authority.certificate, validationDates(env.clock));
   return {
     fetch: transport(host, authority, credentials),
     token: identity?.user === `system:node:${env.name}` ? host.options.token : credentials.token,

@@ -18,6 +18,7 @@ import {
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { Cause } from '../../env/trace.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { contextFor, contextPerCall } from './context.ts';
 import type { ControllerOptions, KubeObject } from './drydock.ts';
@@ -86,7 +87,7 @@ export async function runController(
   let warned = false;
   const add = (key: string, cause: Cause) => {
     const [oldest = 0] = enqueueTimes.get(key)?.slice(-maxReconciles, 1 - maxReconciles) ?? [];
-    if (env.clock.now() - oldest > busySpan) return queue.add(key, cause);
+    if (monotonic(env.clock) - oldest > busySpan) return queue.add(key, cause);
     if (!warned)
       print(
         `${name}: ${key}: each reconcile makes a change that triggers another. Write only when the current state differs from the desired state.`,
@@ -122,7 +123,7 @@ export async function runController(
     queue,
     onError: errorPrinter(name, queue, print),
     async reconcile(key, work) {
-      enqueueTimes.set(key, [...(enqueueTimes.get(key) ?? []), env.clock.now()].slice(-maxReconciles));
+      enqueueTimes.set(key, [...(enqueueTimes.get(key) ?? []), monotonic(env.clock)].slice(-maxReconciles));
       const place = splitKey(key);
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };

@@ -27,6 +27,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { withCrypto } from '../../env/crypto.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import type { InitController } from '../shared/context.ts';
 import { multiAttachMessage } from './multi-attach.ts';
@@ -172,7 +173,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     const { nodeName } = attachment.spec;
     const node = nodeInformer.lister.getByKey(nodeName);
     const unique = attachableName(volume) ?? '';
-    const now = env.clock.now();
+    const now = monotonic(env.clock);
     const since = unwantedSince.get(attachment.metadata.name) ?? now;
     unwantedSince.set(attachment.metadata.name, since);
     if (node?.status?.volumesInUse?.includes(unique) && !node.spec?.taints?.some(({ key }) => key === outOfService)) {

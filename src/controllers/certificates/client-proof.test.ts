@@ -6,7 +6,7 @@ const now = Date.UTC(2030, 0, 1);
 const authority = await openAuthority(now);
 const ann = await authority.issueClient('ann', ['crew', 'cooks']);
 const proof = await proofOf(ann.certificate, ann.key);
-const userOf = (token: string, at = now) => userOfProof(token, authority.certificate, at);
+const userOf = (token: string, at = now) => userOfProof(token, authority.certificate, { now: at });
 
 test('a certificate with its key authenticates a user and groups', async () => {
   const fingerprint = expect.stringMatching(/^[0-9a-f]{64}$/);
@@ -21,6 +21,12 @@ test('rejects a certificate that is expired, from another CA, for a server, or p
   expect(await userOf(proof, now + 366 * 86_400_000)).toBeUndefined();
   for (const token of [foreignProof, await proofOf(server.certificate, server.key), borrowed, 'x509.', 'x509.a.b'])
     expect(await userOf(token)).toBeUndefined();
+});
+
+test('a certificate is valid from its real date of issue, although the cluster lags', async () => {
+  const lagging = now - 86_400_000;
+  expect(await userOf(proof, lagging)).toBeUndefined();
+  expect(await userOfProof(proof, authority.certificate, { now: lagging, realDate: now })).toBeDefined();
 });
 
 test('an invalid certificate or key is rejected with crypto/tls error messages', async () => {

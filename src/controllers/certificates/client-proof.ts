@@ -2,6 +2,7 @@
 // a signature that proves possession of its key. Upstream: apiserver/pkg/authentication/request/x509.
 // Invariant: authentication needs both the signature and a currently valid client certificate from the cluster CA.
 
+import { isNotYetValid, type ValidationDates } from '../../lib/async/date-steps.ts';
 import '../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 import { withCrypto } from '../../env/crypto.ts';
@@ -44,10 +45,10 @@ async function prove(certificatePem: string, keyPem: string): Promise<string> {
   return ['x509', ...[certificate.rawData, signature].map((part) => base64OfBytes(new Uint8Array(part)))].join('.');
 }
 
-/** The user that a `proofOf` token authenticates at `now` (ms), or undefined if it is invalid. */
+/** The user that a `proofOf` token authenticates, or undefined if it is invalid. */
 export const userOfProof: typeof verify = (...args) => withCrypto(() => verify(...args));
 
-async function verify(token: string, authorityPem: string, now: number): Promise<CertifiedUser | undefined> {
+async function verify(token: string, authorityPem: string, dates: ValidationDates): Promise<CertifiedUser | undefined> {
   try {
     const [, shown = '', signature = ''] = token.split('.');
     const certificate = new x509.X509Certificate(bytesOfBase64(shown));
@@ -55,7 +56,9 @@ async function verify(token: string, authorityPem: string, now: number): Promise
     const usages = certificate.getExtension(x509.ExtendedKeyUsageExtension)?.usages;
     const user = certificate.subjectName.getField('CN').at(-1);
     if (!user || usages?.includes(x509.ExtendedKeyUsage.clientAuth) === false) return undefined;
-    if (!(await certificate.verify({ publicKey, date: new Date(now) }))) return undefined;
+    if (isNotYetValid(certificate.notBefore.getTime(), dates) || dates.now > certificate.notAfter.getTime())
+      return undefined;
+    if (!(await certificate.verify({ publicKey, signatureOnly: true }))) return undefined;
     if (!(await holds(certificate, bytesOfBase64(signature)))) return undefined;
     const fingerprint = hexOf(new Uint8Array(await certificate.getThumbprint('SHA-256')));
     return { user, groups: certificate.subjectName.getField('O'), fingerprint };

@@ -15,6 +15,7 @@ import {
   isAlreadyExists,
   isNotFound,
   jobs,
+  keyOf,
   namespacedKey,
   newControllerRef,
   OwnWrites,
@@ -24,7 +25,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 import { isFinished } from '../job/job-controller.ts';
 import type { InitController } from '../shared/context.ts';
 import { nextTime } from './cron-schedule.ts';
@@ -34,6 +35,8 @@ const jobsByOwner = 'controllerUid';
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 // More missed runs than this suggest clock skew.
 const manyMissed = 100;
+/** A run that a step of the date has skipped starts at once only if it was due within this many ms. */
+const justDueMs = 10_000;
 
 export const initCronJobController: InitController = ({
   env,
@@ -88,7 +91,7 @@ export const initCronJobController: InitController = ({
     const now = env.clock.now();
     let schedule: CronSchedule;
     try {
-      schedule = parseCron(cron.spec.schedule, cron.spec.timeZone ?? 'UTC');
+      schedule = scheduleOf(cron);
     } catch (error) {
       const reason =
         cron.spec.timeZone && messageOf(error).startsWith('unknown time zone')
@@ -234,8 +237,26 @@ export const initCronJobController: InitController = ({
     recorder.event(cron, 'Normal', 'SuccessfulDelete', `Deleted job ${job.metadata.name}`, { trace });
   }
 
-  return controller(name, { queue, reconcile });
+  /**
+   * Timers ignore a step of the date, and would be late for the next run. Runs missed in a sleep wait for a timer, so
+   * that they do not all start together.
+   */
+  function rearm(): void {
+    const now = env.clock.now();
+    for (const cron of cronInformer.lister.list()) {
+      const schedule = cron.spec.suspend ? undefined : attempt(() => scheduleOf(cron));
+      if (!schedule) continue;
+      const { due = -Infinity, next } = dueTime(cron, schedule, now);
+      if (now - due < justDueMs) queue.addAfter(keyOf(cron), 0);
+      else if (next !== undefined) queue.addAfter(keyOf(cron), next - now + 100);
+    }
+  }
+
+  const runnable = controller(name, { queue, reconcile });
+  return { run: (signal) => runnable.run(signal).finally(env.clock.timeSync?.onStep(rearm)) };
 };
+
+const scheduleOf = ({ spec }: CronJob) => parseCron(spec.schedule, spec.timeZone ?? 'UTC');
 
 interface Due {
   due?: number;

@@ -24,6 +24,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { ItemBackoff } from '../../client/item-backoff.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { InitController } from '../shared/context.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
@@ -108,7 +109,7 @@ export const initDaemonSetController: InitController = (controllerContext) => {
       fits: new Map<string, Fit>(allNodes.map((node) => [node.metadata.name, fitOf(set, node)])),
       podsByNode: groupByNode(claimed),
       hash: hashOf(current),
-      now: env.clock.now(),
+      now: instantOf(env.clock),
     };
     let failure: unknown;
     let wait = nextAvailability(claimed, set.spec.minReadySeconds ?? 0, view.now);

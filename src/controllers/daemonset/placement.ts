@@ -3,6 +3,7 @@
 
 import type { DaemonSet, Node, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { pushTo } from '../../lib/maps.ts';
 import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import { type Fit, isUpdated, targetNode } from './daemon-pod.ts';
@@ -22,7 +23,7 @@ export interface View {
   podsByNode: ReadonlyMap<string, Pod[]>;
   /** The hash of the current revision. */
   hash: string;
-  now: number;
+  now: Instant;
 }
 
 /** Groups pods by target node, excluding terminal pods that are being deleted. */

@@ -1,10 +1,11 @@
 // The arithmetic of rollouts: no I/O. Upstream: pkg/controller/deployment/util/deployment_util.go.
 
-import { slowStartDelay } from '../../api/emulation.ts';
+import { elapsedWithoutSlowStart } from '../../api/emulation.ts';
 import type { Deployment, DeploymentStatus, Pod, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { scaledValue } from '../../api/util/int-or-string.ts';
 import { semanticEqual } from '../../client/equality.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { progressingCondition } from './deployment-conditions.ts';
 
 export const annotations = {
@@ -123,23 +124,23 @@ export function hasProgressDeadline(deployment: Deployment): boolean {
   return deadline !== undefined && deadline !== 2147483647;
 }
 
-/** When the deadline expires if the last progress was at `since`. It does not run while a pod is starting slowly. */
-export const progressDeadline = ({ spec }: Deployment, pods: Iterable<Pod>, since: number, now: number): number =>
-  since + (spec.progressDeadlineSeconds ?? 0) * 1000 + slowStartDelay(pods, since, now);
+/** The ms until the deadline if the last progress was at `since`. It does not run while a pod is starting slowly. */
+export const untilProgressDeadline = ({ spec }: Deployment, pods: Iterable<Pod>, since: number, now: Instant): number =>
+  (spec.progressDeadlineSeconds ?? 0) * 1000 - elapsedWithoutSlowStart(pods, since, now);
 
 /** Whether no progress was made for longer than the deadline. */
 export function deploymentTimedOut(
   deployment: Deployment,
   status: DeploymentStatus,
   pods: Iterable<Pod>,
-  now: number,
+  now: Instant,
 ): boolean {
   const condition = progressingCondition(status);
   if (!hasProgressDeadline(deployment) || !condition) return false;
   if (condition.reason === 'NewReplicaSetAvailable') return false;
   if (condition.reason === 'ProgressDeadlineExceeded') return true;
-  const since = parseTime(condition.lastUpdateTime ?? '') ?? now;
-  return progressDeadline(deployment, pods, since, now) < now;
+  const since = parseTime(condition.lastUpdateTime ?? '') ?? now.date;
+  return untilProgressDeadline(deployment, pods, since, now) < 0;
 }
 
 /** The share of `toAdd` (negative: to remove) that goes to a ReplicaSet when all are scaled in proportion. */

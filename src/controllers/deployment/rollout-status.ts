@@ -4,6 +4,7 @@ import type { DeploymentCondition, DeploymentStatus, ReplicaSet } from '../../ap
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
 import { canonicalJson, withoutZeros } from '../../client/equality.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import {
   newCondition,
   progressingCondition,
@@ -16,9 +17,9 @@ import {
   deploymentTimedOut,
   hasProgressDeadline,
   maxUnavailable,
-  progressDeadline,
   sumReplicas,
   sumStatus,
+  untilProgressDeadline,
   wantedReplicas,
 } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
@@ -68,7 +69,7 @@ function setProgress(
     if (current?.status === 'True') condition.lastTransitionTime = current.lastTransitionTime;
     removeDeploymentCondition(status, 'Progressing');
     setDeploymentCondition(status, condition);
-  } else if (deploymentTimedOut(deployment, status, podsOf(sync), sync.env.clock.now())) {
+  } else if (deploymentTimedOut(deployment, status, podsOf(sync), instantOf(sync.env.clock))) {
     const message = `${name} has timed out progressing.`;
     setDeploymentCondition(status, newCondition('Progressing', 'False', 'ProgressDeadlineExceeded', message, now));
   }
@@ -138,8 +139,7 @@ function untilDeadline(sync: DeploymentSync, status: DeploymentStatus): number |
     return undefined;
   const since = parseTime(condition.lastUpdateTime ?? '');
   if (since === undefined) return undefined;
-  const now = sync.env.clock.now();
-  return Math.max(0, progressDeadline(deployment, podsOf(sync), since, now) - now) + 1000;
+  return Math.max(0, untilProgressDeadline(deployment, podsOf(sync), since, instantOf(sync.env.clock))) + 1000;
 }
 
 const podsOf = ({ podsByReplicaSet }: DeploymentSync) => [...podsByReplicaSet.values()].flat();

@@ -23,9 +23,10 @@ import {
   usedClaim,
   WorkQueue,
 } from '../../client/index.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import type { InitController } from '../shared/context.ts';
 import { evict } from '../tainteviction/evict.ts';
-import { evictionTime, secondsWithDevice } from '../tainteviction/toleration.ts';
+import { secondsWithDevice, untilEviction } from '../tainteviction/toleration.ts';
 
 const name = 'device-taint-eviction-controller';
 const resultsOf = ({ status }: ResourceV1ResourceClaim) => status?.allocation?.devices?.results ?? [];
@@ -71,13 +72,14 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
     return newest?.taints ?? [];
   }
 
-  function leavesAt(pod: Pod, now: number): number | undefined {
+  function timeLeft(pod: Pod): number | undefined {
+    const elapsed = ({ timeAdded = '' }: DeviceTaint) => since(clock, parseTime(timeAdded) ?? clock.now());
     const times = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
       const claim = claims.lister.get(pod.metadata.namespace, usedClaim(pod, entry)?.name ?? '');
       if (!claim || !isReservedFor(claim, pod)) return [];
       return resultsOf(claim).flatMap((result) => {
         const seconds = (taint: DeviceTaint) => secondsWithDevice(result.tolerations, taint);
-        return evictionTime(taintsOf(result), seconds, ({ timeAdded = '' }) => parseTime(timeAdded) ?? now) ?? [];
+        return untilEviction(taintsOf(result), seconds, elapsed) ?? [];
       });
     });
     return times.length > 0 ? Math.min(...times) : undefined;
@@ -85,18 +87,17 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const pod = podInformer.lister.getByKey(key);
-    const now = clock.now();
-    const at = pod && !pod.metadata.deletionTimestamp ? leavesAt(pod, now) : undefined;
+    const wait = pod && !pod.metadata.deletionTimestamp ? timeLeft(pod) : undefined;
     const { trace } = context;
-    if (!pod || at === undefined) {
+    if (!pod || wait === undefined) {
       const wasPlanned = planned.get(key) === pod?.metadata.uid && planned.delete(key);
       if (pod && wasPlanned && !pod.metadata.deletionTimestamp)
         events.event(pod, 'Normal', 'DeviceTaintManagerEviction', 'Cancelling deletion', { trace });
       return {};
     }
-    if (at > now) {
+    if (wait > 0) {
       planned.set(key, pod.metadata.uid ?? '');
-      return { requeueAfterMs: at - now };
+      return { requeueAfterMs: wait };
     }
     await context.plan({ subject: referenceTo(pod), will: `delete Pod ${key}: a device of it is tainted` });
     events.event(pod, 'Normal', 'DeviceTaintManagerEviction', 'Marking for deletion', { trace });

@@ -9,6 +9,7 @@ import { scaledValue } from '../../api/util/int-or-string.ts';
 import { setCondition } from '../../client/conditions.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
 import { isPodReady } from '../shared/pods.ts';
 
 export const deletionTimeoutMs = 2 * 60_000;
@@ -32,12 +33,12 @@ export interface Disrupted {
   recheckMs?: number;
 }
 
-export function disruptedPods({ status }: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
+export function disruptedPods({ status }: PodDisruptionBudget, pods: readonly Pod[], now: Instant): Disrupted {
   const out: Disrupted = { pods: {}, overdue: [] };
   for (const pod of pods) {
     const since = status?.disruptedPods?.[pod.metadata.name];
     if (since === undefined || pod.metadata.deletionTimestamp) continue;
-    const left = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
+    const left = deletionTimeoutMs - elapsedSince(parseTime(since) ?? 0, now);
     if (left < 0) {
       out.overdue.push(pod);
       continue;

@@ -37,12 +37,12 @@ test('a granted eviction counts as a disruption for two minutes', () => {
   const one = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'one' }, spec: { containers: [] } };
   const status = { disruptedPods: { one: new Date(at).toISOString(), gone: new Date(at).toISOString() } };
   const given = { ...budget('b', 'a', {}), status } as unknown as PodDisruptionBudget;
-  expect(disruptedPods(given, [one], at + 30_000)).toEqual({
+  expect(disruptedPods(given, [one], { date: at + 30_000 })).toEqual({
     pods: { one: status.disruptedPods.one },
     overdue: [],
     recheckMs: 90_000,
   });
-  expect(disruptedPods(given, [one], at + 121_000)).toEqual({ pods: {}, overdue: [one] });
+  expect(disruptedPods(given, [one], { date: at + 121_000 })).toEqual({ pods: {}, overdue: [one] });
 });
 
 describe('PodDisruptionBudgets', () => {

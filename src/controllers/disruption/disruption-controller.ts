@@ -19,6 +19,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { instantOf, since } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type InitController, together } from '../shared/context.ts';
 import { podCondition } from '../shared/pods.ts';
@@ -112,14 +113,14 @@ export const initDisruptionController: InitController = (controllerContext) => {
         );
       }
     }
-    const now = env.clock.now();
+    const now = instantOf(env.clock);
     const disrupted = disruptedPods(budget, selected, now);
     for (const pod of disrupted.overdue) {
       const message = `Pod was expected by PDB ${keyOf(budget)} to be deleted but it wasn't`;
       recorder.event(pod, 'Warning', 'NotDeleted', message, { trace });
     }
     const desired = desiredHealthy(budget, expected);
-    const status = calculateStatus(budget, { pods: selected, disrupted: disrupted.pods, expected, desired }, now);
+    const status = calculateStatus(budget, { pods: selected, disrupted: disrupted.pods, expected, desired }, now.date);
     if (!statusEqual(budget.status, status)) {
       await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
     }
@@ -131,7 +132,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
   function untilStale(pod: Pod): number | undefined {
     const condition = podCondition(pod, 'DisruptionTarget');
     if (pod.metadata.deletionTimestamp || condition?.status !== 'True') return undefined;
-    return Math.max(0, (parseTime(condition.lastTransitionTime ?? '') ?? 0) + deletionTimeoutMs - env.clock.now());
+    return Math.max(0, deletionTimeoutMs - since(env.clock, parseTime(condition.lastTransitionTime ?? '') ?? 0));
   }
 
   async function clearStale(key: string, { trace }: ReconcileContext): Promise<ReconcileResult> {

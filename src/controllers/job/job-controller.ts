@@ -22,6 +22,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import { type InitController, together } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
@@ -33,7 +34,7 @@ import { initOrphanPods } from './job-orphans.ts';
 import { trackingFinalizer } from './job-pods.ts';
 import { surveyOf } from './job-survey.ts';
 import { track } from './job-tracking.ts';
-import { completed, deadlineOf, type Verdict, verdictOf } from './job-verdict.ts';
+import { completed, untilDeadline, type Verdict, verdictOf } from './job-verdict.ts';
 import { ReleasedPods } from './released-pods.ts';
 
 const name = 'job-controller';
@@ -99,7 +100,8 @@ export const initJobController: InitController = (manager) => {
     // Another controller manager updated the counts. A stale pod cache would make this one count the same pods again.
     if (cached.status?.startTime && !statusEqual(knownStatuses.get(key), cached.status)) currentPods.doubt(cached);
     knownStatuses.set(key, cached.status ?? {});
-    const now = env.clock.now();
+    const instant = instantOf(env.clock);
+    const now = instant.date;
     const suspended = cached.spec?.suspend === true;
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
     const job: Job = { ...cached, status: { ...cached.status, ...(startTime ? { startTime } : {}) } };
@@ -110,7 +112,7 @@ export const initJobController: InitController = (manager) => {
     const survey = surveyOf(job, pods);
     backoff.note(job, pods);
 
-    let verdict = verdictOf(job, survey, now);
+    let verdict = verdictOf(job, survey, instant);
     let resumed: JobStatus = {};
     let { deleted, error, requeueAfterMs } = podManager.nothing;
     if (verdict) {
@@ -159,8 +161,8 @@ export const initJobController: InitController = (manager) => {
     const releases = await Promise.allSettled(tracked.release.map((pod) => released.release(pod, context.trace)));
     error ??= releases.find((release) => release.status === 'rejected')?.reason;
     if (error !== undefined) throw error;
-    const deadline = verdict ? undefined : deadlineOf({ ...job, status }, pods, now);
-    const waits = [requeueAfterMs, deadline && deadline - now, expectations.expiresIn(job), currentPods.recheckIn(job)];
+    const deadline = verdict ? undefined : untilDeadline({ ...job, status }, pods, instant);
+    const waits = [requeueAfterMs, deadline, expectations.expiresIn(job), currentPods.recheckIn(job)];
     return { requeueAfterMs: soonest(waits) };
   }
 

@@ -3,10 +3,11 @@
 // Invariant: the outcome is final. It is first written as FailureTarget or SuccessCriteriaMet; Failed or Complete
 // follows once every pod has terminated and been counted.
 
-import { slowStartDelay } from '../../api/emulation.ts';
+import { elapsedWithoutSlowStart } from '../../api/emulation.ts';
 import type { Job, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { parseIndexes } from './job-indexes.ts';
 import { failureAction, isFailed } from './job-pods.ts';
 import type { Survey } from './job-survey.ts';
@@ -26,7 +27,7 @@ export const completed: Verdict = {
 };
 
 /** The recorded or newly reached outcome. The caller decides on `completed`, once no active pods remain. */
-export function verdictOf(job: Job, survey: Survey, now: number): Verdict | undefined {
+export function verdictOf(job: Job, survey: Survey, now: Instant): Verdict | undefined {
   for (const type of ['SuccessCriteriaMet', 'FailureTarget'] as const) {
     const { status, reason = '', message = '' } = findCondition(job.status?.conditions, type) ?? {};
     if (status === 'True') return { type, reason, message };
@@ -34,7 +35,7 @@ export function verdictOf(job: Job, survey: Survey, now: number): Verdict | unde
   return failureOf(job, survey, now) ?? successByPolicy(job, survey);
 }
 
-function failureOf(job: Job, survey: Survey, now: number): Verdict | undefined {
+function failureOf(job: Job, survey: Survey, now: Instant): Verdict | undefined {
   const { pods, failed, failedIndexes, succeededIndexes } = survey;
   for (const pod of pods) {
     if (!isFailed(job, pod)) continue;
@@ -44,7 +45,7 @@ function failureOf(job: Job, survey: Survey, now: number): Verdict | undefined {
   const { backoffLimit = 6, completions = 0, maxFailedIndexes } = job.spec ?? {};
   if (failed > backoffLimit || restartedTooOften(job, pods))
     return failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit');
-  if ((deadlineOf(job, pods, now) ?? Number.POSITIVE_INFINITY) <= now)
+  if ((untilDeadline(job, pods, now) ?? Number.POSITIVE_INFINITY) <= 0)
     return failure('DeadlineExceeded', 'Job was active longer than specified deadline');
   if (!failedIndexes || failedIndexes.size === 0) return undefined;
   if (maxFailedIndexes !== undefined && failedIndexes.size > maxFailedIndexes)
@@ -67,14 +68,11 @@ function restartedTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
   return limit === 0 ? restarts > 0 : restarts >= limit;
 }
 
-/**
- * When activeDeadlineSeconds expires (cluster ms), extended for a slow start. Undefined if it is unset or the Job is not
- * running.
- */
-export function deadlineOf({ spec, status }: Job, pods: readonly Pod[], now: number): number | undefined {
+/** The ms left of activeDeadlineSeconds, given slow starts. Undefined if it is unset or the Job is not running. */
+export function untilDeadline({ spec, status }: Job, pods: readonly Pod[], now: Instant): number | undefined {
   const startedAt = parseTime(status?.startTime ?? '');
   if (spec?.activeDeadlineSeconds === undefined || startedAt === undefined || spec.suspend) return undefined;
-  return startedAt + spec.activeDeadlineSeconds * 1000 + slowStartDelay(pods, startedAt, now);
+  return spec.activeDeadlineSeconds * 1000 - elapsedWithoutSlowStart(pods, startedAt, now);
 }
 
 function successByPolicy({ spec }: Job, { succeededIndexes }: Survey): Verdict | undefined {

@@ -6,6 +6,7 @@
 import type { Lease, Node, NodeCondition } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
+import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
@@ -20,7 +21,7 @@ export class NodeHealth {
   readonly #heartbeats = new Map<string, Heartbeat>();
 
   /** Records the node's current state. Returns the ms since its last heartbeat. */
-  observe(node: Node, lease: Lease | undefined, now: number): number {
+  observe(node: Node, lease: Lease | undefined, now: Instant): number {
     const { name } = node.metadata;
     const status = (node.status?.conditions ?? [])
       .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
@@ -30,15 +31,15 @@ export class NodeHealth {
     if (!before) {
       // First observation. For a node that never posted a status, measure from its creation.
       const posted = findCondition(node.status?.conditions, 'Ready') !== undefined;
-      const at = posted ? now : (parseTime(node.metadata.creationTimestamp ?? '') ?? now);
+      const at = posted ? now.date : (parseTime(node.metadata.creationTimestamp ?? '') ?? now.date);
       this.#heartbeats.set(name, { status, renewTime, at });
-      return now - at;
+      return elapsedSince(at, now);
     }
     if (before.status !== status || (renewTime !== '' && before.renewTime !== renewTime)) {
-      this.#heartbeats.set(name, { status, renewTime, at: now });
+      this.#heartbeats.set(name, { status, renewTime, at: now.date });
       return 0;
     }
-    return now - before.at;
+    return elapsedSince(before.at, now);
   }
 
   /** Records the controller's own status update, so that it is not mistaken for a heartbeat. */

@@ -30,6 +30,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { InitController } from '../shared/context.ts';
@@ -80,6 +81,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
     readonly #context: ReconcileContext;
     readonly #key: string;
     readonly #now = env.clock.now();
+    readonly #monotonic = monotonic(env.clock);
     #conditions: V2HorizontalPodAutoscalerCondition[];
 
     constructor(hpa: V2HorizontalPodAutoscaler, context: ReconcileContext) {
@@ -98,7 +100,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         message: "the HPA controller was able to get the target's current scale",
       });
       const history = getOrInsert(histories, this.#key, () => new ScalingHistory());
-      history.begin(current, this.#now);
+      history.begin(current, this.#monotonic);
       const min = spec.minReplicas ?? 1;
       if (current === 0 && min !== 0) {
         const message = 'scaling is disabled since the replica count of the target is zero';
@@ -117,14 +119,14 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         const highest = proposals.reduce((a, b) => (b.replicas > a.replicas ? b : a));
         why = highest.replicas > current ? `${highest.name} above target` : 'All metrics below target';
         const range = { current, min, max: spec.maxReplicas };
-        const limited = history.limit(spec, highest.replicas, range, this.#now);
+        const limited = history.limit(spec, highest.replicas, range, this.#monotonic);
         this.#set('AbleToScale', true, limited.able);
         this.#set('ScalingLimited', limited.isLimited, limited.limit);
         desired = limited.replicas;
       }
       if (desired === current) return this.#write(current, current, status);
       await this.#rescale(of, scale, desired, why, status);
-      history.scaled(current, desired, this.#now);
+      history.scaled(current, desired, this.#monotonic);
       return this.#write(current, desired, status, true);
     }
 

@@ -7,6 +7,7 @@ import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
 import { ignoreNotFound, isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
 import type { InitController } from '../shared/context.ts';
 
@@ -65,7 +66,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
     });
 
   async function nodesGone(all: readonly Pod[]): Promise<string[]> {
-    const now = env.clock.now();
+    const now = monotonic(env.clock);
     const named = new Set(all.flatMap((pod) => (pod.spec.nodeName ? [pod.spec.nodeName] : [])));
     for (const name of missing.keys()) if (!named.has(name) || nodeInformer.lister.getByKey(name)) missing.delete(name);
     const gone: string[] = [];

@@ -4,6 +4,7 @@ import type { Pod, ReplicaSetStatus } from '../../api/generated/types.ts';
 import { selectorFromSet, selectorMatches } from '../../api/selection/labels.ts';
 import { findCondition, removeCondition, setCondition } from '../../client/conditions.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import type { ReplicaOwner } from './replica-owner.ts';
@@ -17,7 +18,7 @@ export function calculateStatus(
   active: readonly Pod[],
   terminating: readonly Pod[],
   failure: unknown,
-  now: number,
+  now: Instant,
 ): ReplicaSetStatus {
   const templateLabels = selectorFromSet(owner.spec?.template?.metadata?.labels);
   const minReadySeconds = owner.spec?.minReadySeconds ?? 0;
@@ -27,7 +28,7 @@ export function calculateStatus(
     const tooFew = active.length < (owner.spec?.replicas ?? 1);
     const reason = tooFew ? 'FailedCreate' : 'FailedDelete';
     const condition = { type: 'ReplicaFailure', status: 'True', reason, message: messageOf(failure) };
-    conditions = setCondition(conditions, condition, rfc3339(now));
+    conditions = setCondition(conditions, condition, rfc3339(now.date));
   } else if (failure === undefined && failed) {
     conditions = removeCondition(conditions, 'ReplicaFailure');
   }

@@ -22,6 +22,7 @@ import {
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { ControllerContext, InitController, Runnable } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
@@ -132,7 +133,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     if (needsSync && !owner.metadata.deletionTimestamp) failure = await manage(owner, active, context);
     // A create request that got no response may still have succeeded.
     if (isTransient(failure)) currentPods.doubt(owner);
-    const now = env.clock.now();
+    const now = instantOf(env.clock);
     const status = calculateStatus(owner, active, terminating, failure, now);
     if (!statusEqual(owner.status, status)) {
       try {

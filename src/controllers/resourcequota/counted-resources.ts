@@ -21,6 +21,7 @@ import {
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 // Sync timeout, so that one failing list does not block counting the other kinds.
 const syncTimeoutMs = 10_000;
@@ -102,7 +103,7 @@ export class CountedResources {
   async #find(kind: GroupResource, trace: TraceContext): Promise<Resource | undefined> {
     const id = idOf(kind);
     const found = () => measured.find((each) => idOf(each) === id) ?? this.#served.find((each) => idOf(each) === id);
-    if (!found() && this.#env.clock.now() - this.#discoveredAt >= rediscoverMs) await this.#discover({ trace });
+    if (!found() && monotonic(this.#env.clock) - this.#discoveredAt >= rediscoverMs) await this.#discover({ trace });
     return found();
   }
 
@@ -112,7 +113,7 @@ export class CountedResources {
     this.#served = resources.filter(
       ({ namespaced, verbs }) => namespaced && needed.every((verb) => verbs.includes(verb)),
     );
-    this.#discoveredAt = this.#env.clock.now();
+    this.#discoveredAt = monotonic(this.#env.clock);
   }
 
   #watch(resource: Resource, signal: AbortSignal): Watched {

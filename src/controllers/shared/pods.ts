@@ -4,6 +4,7 @@ import type { Pod, PodCondition } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { parseTime } from '../../api/time.ts';
+import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
 
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
   return pod.status?.conditions?.find((condition) => condition.type === type);
@@ -27,21 +28,21 @@ export function readySince(pod: Pod): number | undefined {
 }
 
 /** Ready for at least `minReadySeconds`. */
-export function isPodAvailable(pod: Pod, minReadySeconds: number, now: number): boolean {
+export function isPodAvailable(pod: Pod, minReadySeconds: number, now: Instant): boolean {
   if (!isPodReady(pod)) return false;
   if (minReadySeconds === 0) return true;
   const since = readySince(pod);
-  return since !== undefined && since + minReadySeconds * 1000 <= now;
+  return since !== undefined && elapsedSince(since, now) >= minReadySeconds * 1000;
 }
 
 /** Milliseconds until the next ready pod becomes available, or undefined if none is waiting. */
-export function nextAvailability(pods: readonly Pod[], minReadySeconds: number, now: number): number | undefined {
+export function nextAvailability(pods: readonly Pod[], minReadySeconds: number, now: Instant): number | undefined {
   if (minReadySeconds === 0) return undefined;
   let next: number | undefined;
   for (const pod of pods) {
     const since = readySince(pod);
     if (since === undefined || isPodAvailable(pod, minReadySeconds, now)) continue;
-    const wait = since + minReadySeconds * 1000 - now;
+    const wait = minReadySeconds * 1000 - elapsedSince(since, now);
     if (next === undefined || wait < next) next = wait;
   }
   return next;

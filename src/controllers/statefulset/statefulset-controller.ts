@@ -17,6 +17,7 @@ import {
   statefulSets,
   WorkQueue,
 } from '../../client/index.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import type { InitController } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { ownedPodHandler, podsByController } from '../shared/owned-pods.ts';
@@ -84,7 +85,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     // Do not recreate a revision that the garbage collector deleted.
     if (set.metadata.deletionTimestamp && !all.some((each) => isRevisionOf(each, set.spec.template))) return {};
     const revisions = await syncRevisions(client, set, all, context);
-    const now = env.clock.now();
+    const now = instantOf(env.clock);
     let failure: unknown;
     if (!set.metadata.deletionTimestamp) {
       const control = { client, claims: claimInformer.lister, currentPods, recorder, trace };

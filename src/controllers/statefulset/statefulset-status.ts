@@ -1,6 +1,7 @@
 // The status of a StatefulSet, from its pods. Upstream: computeReplicaStatus, completeRollingUpdate.
 
 import type { Pod, StatefulSet, StatefulSetStatus } from '../../api/generated/types.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { isPodAvailable, isPodReady } from '../shared/pods.ts';
 import { wantedReplicas } from './identity.ts';
 import type { Revisions } from './revisions.ts';
@@ -10,7 +11,7 @@ export function calculateStatus(
   set: StatefulSet,
   pods: readonly Pod[],
   { current, update, collisionCount }: Revisions,
-  now: number,
+  now: Instant,
 ): StatefulSetStatus {
   const count = (test: (pod: Pod) => boolean) => pods.filter(test).length;
   const countAtRevision = (revision: string) =>

@@ -16,6 +16,7 @@ import {
   type ReconcileContext,
   referenceTo,
 } from '../../client/index.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { PlannedWrite } from '../../trace/access.ts';
 import type { CurrentPods } from '../shared/current-pods.ts';
@@ -49,7 +50,7 @@ export class StatefulSetSync {
   readonly #revisions: Revisions;
   readonly #control: Control;
   readonly #context: ReconcileContext;
-  readonly #now: number;
+  readonly #now: Instant;
   readonly #replicas: Member[];
   /** Pods outside the desired ordinal range, highest first. */
   readonly #condemned: Required<Member>[];
@@ -61,7 +62,7 @@ export class StatefulSetSync {
     revisions: Revisions,
     control: Control,
     context: ReconcileContext,
-    now: number,
+    now: Instant,
   ) {
     this.#set = set;
     this.#revisions = revisions;

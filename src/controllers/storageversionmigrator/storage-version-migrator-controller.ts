@@ -24,6 +24,7 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { InitController } from '../shared/context.ts';
 
@@ -105,7 +106,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
     const wanted = group ? `${plural}.${group}` : plural;
     const { resources } = await discoverResources(client, { trace });
     const resource = resources.find((each) => each.group === group && each.resource === plural);
-    if (!resource && env.clock.now() - Date.parse(migration.metadata.creationTimestamp ?? '') < discoveryMs)
+    if (!resource && since(env.clock, Date.parse(migration.metadata.creationTimestamp ?? '')) < discoveryMs)
       return { requeueAfterMs: 5000 };
     if (!resource || !['list', 'patch', 'update'].every((verb) => resource.verbs.includes(verb))) {
       const message = resource

@@ -14,10 +14,11 @@ import {
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
 import type { InitController } from '../shared/context.ts';
 import { evict } from './evict.ts';
-import { evictionTime, secondsOnNode } from './toleration.ts';
+import { secondsOnNode, untilEviction } from './toleration.ts';
 
 const textOf = ({ key, value = '', effect }: Taint) => `${key}=${value}:${effect}`;
 
@@ -69,16 +70,17 @@ export const initTaintEvictionController: InitController = (controllerContext) =
     const seen = new Map(
       taints.map((taint) => [textOf(taint), (isPlanned ? plan.seen.get(textOf(taint)) : undefined) ?? now]),
     );
-    const at = evictionTime(
+    const wait = untilEviction(
       taints,
       (taint) => secondsOnNode(pod.spec.tolerations, taint),
       (taint) => {
         const added = parseTime(taint.timeAdded ?? '');
         // A pod scheduled onto an already tainted node gets its full tolerationSeconds.
-        return added === undefined ? (seen.get(textOf(taint)) ?? now) : Math.min(now, Math.max(added, arrivalOf(pod)));
+        const start = added === undefined ? (seen.get(textOf(taint)) ?? now) : Math.max(added, arrivalOf(pod));
+        return since(env.clock, start);
       },
     );
-    if (at === undefined) {
+    if (wait === undefined) {
       planned.delete(key);
       if (isPlanned) {
         const message = `Cancelling deletion of Pod ${key}`;
@@ -86,9 +88,9 @@ export const initTaintEvictionController: InitController = (controllerContext) =
       }
       return {};
     }
-    if (at > now) {
+    if (wait > 0) {
       planned.set(key, { uid: pod.metadata.uid, seen });
-      return { requeueAfterMs: at - now };
+      return { requeueAfterMs: wait };
     }
     await context.plan({
       subject: referenceTo(pod),

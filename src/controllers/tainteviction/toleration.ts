@@ -20,14 +20,14 @@ export function secondsWithDevice(tolerations: readonly Toleration[] = [], taint
   return all.includes(Number.POSITIVE_INFINITY) ? Number.POSITIVE_INFINITY : Math.min(...all);
 }
 
-/** The eviction time (cluster ms), or undefined for never. `since` gives the start of a taint's timer. */
-export function evictionTime<T extends Taint>(
+/** The ms until the eviction, or undefined for never. `elapsed` gives the ms for which a taint's timer has run. */
+export function untilEviction<T extends Taint>(
   taints: readonly T[],
   seconds: (taint: T) => number,
-  since: (taint: T) => number,
+  elapsed: (taint: T) => number,
 ): number | undefined {
-  const at = Math.min(
-    ...taints.filter(({ effect }) => effect === 'NoExecute').map((taint) => since(taint) + seconds(taint) * 1000),
+  const wait = Math.min(
+    ...taints.filter(({ effect }) => effect === 'NoExecute').map((taint) => seconds(taint) * 1000 - elapsed(taint)),
   );
-  return Number.isFinite(at) ? at : undefined;
+  return Number.isFinite(wait) ? wait : undefined;
 }

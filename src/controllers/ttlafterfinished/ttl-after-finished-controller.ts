@@ -11,6 +11,7 @@ import {
   splitKey,
   WorkQueue,
 } from '../../client/index.ts';
+import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 import { isFinished } from '../job/job-controller.ts';
 import type { InitController } from '../shared/context.ts';
 
@@ -26,13 +27,13 @@ export const initTtlAfterFinishedController: InitController = ({ env, client, in
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const cached = jobInformer.lister.getByKey(key);
-    const wait = cached && timeLeft(cached, env.clock.now());
+    const wait = cached && timeLeft(cached, instantOf(env.clock));
     if (wait === undefined) return {};
     if (wait > 0) return { requeueAfterMs: wait };
     try {
       // A live read, because the TTL may have been extended.
       const job = await client.get(jobs, splitKey(key), { trace: context.trace });
-      const left = timeLeft(job, env.clock.now());
+      const left = timeLeft(job, instantOf(env.clock));
       if (left === undefined || left > 0) return left === undefined ? {} : { requeueAfterMs: left };
       await context.plan({ subject: referenceTo(job), will: `delete Job ${key}: its time to live is over` });
       const options = { propagationPolicy: 'Foreground', preconditions: { uid: job.metadata.uid } };
@@ -47,12 +48,12 @@ export const initTtlAfterFinishedController: InitController = ({ env, client, in
 };
 
 /** Milliseconds until the Job's TTL expires, or undefined if no TTL applies. */
-function timeLeft(job: Job, now: number): number | undefined {
+function timeLeft(job: Job, now: Instant): number | undefined {
   const ttl = job.spec?.ttlSecondsAfterFinished;
   if (ttl === undefined || !isFinished(job) || job.metadata.deletionTimestamp) return undefined;
   const ended = job.status?.conditions?.find(
     ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),
   );
   const at = parseTime(ended?.lastTransitionTime ?? '');
-  return at === undefined ? undefined : at + ttl * 1000 - now;
+  return at === undefined ? undefined : ttl * 1000 - elapsedSince(at, now);
 }

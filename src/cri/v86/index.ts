@@ -1,5 +1,6 @@
 // Assembles a Linux worker node: a v86 machine on the cluster's Ethernet, its container runtime and its NodeOs.
 
+import type { Cancel } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
@@ -8,6 +9,7 @@ import { ScaledClock } from '../../env/scaled-clock.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
+import { setGuestDate } from '../../machine/time/guest-date.ts';
 import { withHostTimers } from '../../machine/time/host-timers.ts';
 import type { Router } from '../../network/router.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
@@ -97,6 +99,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   progress('Starting Linux');
   const hostTime = new ScaledClock(undefined, undefined, dilatedClock);
   let ethernet: EthernetSwitch | undefined;
+  let stopSyncing: Cancel | undefined;
   const machine = await Machine.boot({
     image,
     onFrames: (frames) => ethernet?.send(frames),
@@ -105,6 +108,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
     onStop() {
       ethernet?.close();
       hostTime.close();
+      stopSyncing?.();
     },
   });
   ethernet = new EthernetSwitch(env.network, {
@@ -140,6 +144,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       agentSeccomp,
       packages,
     );
+  stopSyncing = env.clock.timeSync?.onStep(() => setGuestDate(machine.agent, env.clock));
   const os = new V86Os(env, machine, podSandboxes, options.memory, options.router?.uplink);
   // Rejects when the machine stops.
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {});

@@ -1,6 +1,7 @@
 // The container runtime of a v86 node: real crun containers in an emulated Linux.
 
 import type { Env } from '../../env/env.ts';
+import { elapsedSince, instantOf } from '../../lib/async/date-steps.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
@@ -240,7 +241,9 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     const reused = this.podSandboxes
       .list()
       .some(({ status: other }) => other.ip === status.ip && other.createdAt > status.createdAt);
-    return reused ? [] : connectionAttempts(this.agent, status.ip, this.env.clock.now() - status.createdAt);
+    return reused
+      ? []
+      : connectionAttempts(this.agent, status.ip, elapsedSince(status.createdAt, instantOf(this.env.clock)));
   }
 
   nodeConnectionAttempts() {

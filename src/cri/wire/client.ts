@@ -71,10 +71,12 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     return remoteProcess(writable, readable);
   };
 
+  // Unlike the machine's clock, its date includes the time that the computer slept.
+  const offset = () => clusterClock.now() - (clock.timeSync?.realDate() ?? clock.now());
   const timestamps = new Map<number, number>();
   const toClusterTime = (timestamp: number): number => {
     if (timestamp === 0) return 0;
-    const known = timestamps.get(timestamp) ?? timestamp + clusterClock.now() - clock.now();
+    const known = timestamps.get(timestamp) ?? timestamp + offset();
     timestamps.set(timestamp, known);
     return known;
   };
@@ -100,7 +102,7 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     portForward: (...args) => connect('/runtime/portForward', args),
     events: (signal) => begin('/runtime/events', [], signal),
     logs: (id, { signal, sinceTime, ...options }) => {
-      const since = sinceTime === undefined ? {} : { sinceTime: sinceTime - clusterClock.now() + clock.now() };
+      const since = sinceTime === undefined ? {} : { sinceTime: sinceTime - offset() };
       return begin('/runtime/logs', [id, { ...options, ...since }], signal);
     },
     async pullImage(image, { progress, ...options } = {}) {

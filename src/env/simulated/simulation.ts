@@ -6,6 +6,7 @@
 // the real event loop), and repeats. No component waits for real time or real I/O, so nothing else can happen in
 // between.
 
+import { type DateStep, type TimeSync, withStep } from '../../lib/async/date-steps.ts';
 import type { Cancel, Clock } from '../clock.ts';
 import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
@@ -49,11 +50,16 @@ export class Simulation {
   readonly seed: number;
   readonly random: Random;
   readonly network: SimulatedNetwork;
+  readonly timeSync = this.#timeSyncWhile(() => true);
   readonly #options: SimulationOptions;
   readonly #events = new TimerHeap();
   readonly #processes = new Map<string, Process>();
   readonly #blocks = createMemoryBlocks();
+  readonly #stepListeners = new Set<() => void>();
+  /** Virtual time without the steps of the date. */
   #now: number;
+  #steps: readonly DateStep[] = [];
+  #skipped = 0;
 
   constructor(options: SimulationOptions = {}) {
     orderCrypto();
@@ -71,7 +77,29 @@ export class Simulation {
 
   /** Virtual time, ms since the epoch. */
   now(): number {
-    return this.#now;
+    return this.#now + this.#skipped;
+  }
+
+  /** Steps the date forward without any time elapsing, as after the computer has slept. */
+  stepDate(milliseconds: number): void {
+    this.#steps = withStep(this.#steps, { from: this.now(), to: this.now() + milliseconds });
+    this.#skipped += milliseconds;
+    for (const listener of this.#stepListeners) listener();
+  }
+
+  #timeSyncWhile(isAlive: () => boolean): TimeSync {
+    const steps = () => this.#steps;
+    return {
+      get steps() {
+        return steps();
+      },
+      onStep: (callback) => {
+        const listener = () => isAlive() && callback();
+        this.#stepListeners.add(listener);
+        return () => this.#stepListeners.delete(listener);
+      },
+      realDate: () => this.now(),
+    };
   }
 
   /** Schedules something outside any process: a fault, a check. */
@@ -84,7 +112,8 @@ export class Simulation {
     if (this.#processes.get(name)?.alive) throw new Error(`${name} is running; kill it first`);
     const process: Process = { name, alive: true, skew: 0 } as Process;
     const clock: Clock = {
-      now: () => this.#now + process.skew,
+      now: () => this.now() + process.skew,
+      timeSync: this.#timeSyncWhile(() => process.alive),
       after: (ms, callback) =>
         this.after(ms, () => {
           if (process.alive) callback();

@@ -1,5 +1,6 @@
 // Discovery: an empty or damaged member polls its peers until it can bootstrap or join a cluster (identity.ts).
 
+import { monotonic } from '../../lib/async/date-steps.ts';
 import {
   announcedIdentity,
   decide,
@@ -25,10 +26,10 @@ export async function findIdentity(
   { damaged, noQuorum }: { damaged: boolean; noQuorum(): void },
 ): Promise<Identity | undefined> {
   const { name, members } = member.config;
-  const startTime = member.clock.now();
+  const startTime = monotonic(member.clock);
   let firstJoin: number | undefined;
   while (!member.halted) {
-    const timedOut = member.clock.now() - startTime > helloTimeoutMs;
+    const timedOut = monotonic(member.clock) - startTime > helloTimeoutMs;
     const decision = decide({ name, incarnation, damaged }, members, replies, timedOut);
     if (decision === 'found') {
       const saw: Record<string, string> = {};
@@ -37,9 +38,10 @@ export async function findIdentity(
     }
     const allReplied = members.every((other) => other.name === name || replies.has(other.name));
     const isLost = allReplied && isQuorumLost(replies);
-    if (isLost || (allReplied && firstJoin !== undefined && member.clock.now() - firstJoin > joinTimeout)) noQuorum();
+    if (isLost || (allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout))
+      noQuorum();
     if (decision !== 'ask' && !isLost) {
-      firstJoin = allReplied ? (firstJoin ?? member.clock.now()) : undefined;
+      firstJoin = allReplied ? (firstJoin ?? monotonic(member.clock)) : undefined;
       const identity = await join(
         member,
         decision.join,

@@ -1,6 +1,7 @@
 // Peer RPCs outside the log. The leader serves leases, membership and leadership transfer; any member serves hashes.
 
 import type { Json } from '../../env/env.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Member } from '../api/types.ts';
 import { etcdError } from '../errors.ts';
 import type { ConfChange } from '../raft/types.ts';
@@ -171,9 +172,9 @@ async function moveLeader(member: EtcdMember, replica: Replica, target: string):
   if (target === raft.id) return null;
   raft.transferLeadership(target);
   replica.drain();
-  const deadline = member.clock.now() + member.timeout;
+  const deadline = monotonic(member.clock) + member.timeout;
   while (raft.leader !== target) {
-    if (member.clock.now() > deadline) throw etcdError('timeoutLeaderTransfer');
+    if (monotonic(member.clock) > deadline) throw etcdError('timeoutLeaderTransfer');
     await new Promise<void>((resolve) => member.clock.after(20, resolve));
   }
   return null;

@@ -3,6 +3,7 @@
 // Invariant: calls wait for the member to join, and have a timeout.
 
 import type { Json } from '../../env/env.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { AlarmMember, Member, ResponseHeader, StatusResponse } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
@@ -58,7 +59,7 @@ export class MemberBackend implements Backend {
   /** Runs a call on the leader, retrying through elections until the request times out. */
   async onLeader(method: string, args: Json): Promise<Json> {
     const replica = await this.member.running();
-    const deadline = this.clock.now() + this.member.timeout;
+    const deadline = monotonic(this.clock) + this.member.timeout;
     for (;;) {
       const { raft } = replica;
       const leader = raft.role === 'leader' ? this.member.config.name : this.state.attributes.get(raft.leader)?.name;
@@ -71,7 +72,7 @@ export class MemberBackend implements Backend {
         if (!(error instanceof EtcdError) || !again.some((name) => error.message === etcdError(name).message))
           throw error;
       }
-      if (this.clock.now() >= deadline || this.member.halted) throw etcdError('timeout');
+      if (monotonic(this.clock) >= deadline || this.member.halted) throw etcdError('timeout');
       await new Promise<void>((resolve) => this.clock.after(this.member.tick / 2, resolve));
     }
   }

@@ -8,6 +8,7 @@ import type { Cancel } from '../../env/clock.ts';
 import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
 import type { Env, Json } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Member } from '../api/types.ts';
 import { etcdError } from '../errors.ts';
@@ -436,12 +437,12 @@ export class EtcdMember {
   /** Cluster time by this member's clock. */
   now(): number {
     const { shown, since, rate } = this.own;
-    return shown + (this.clock.now() - since) * rate;
+    return shown + (monotonic(this.clock) - since) * rate;
   }
 
   /** How fast this member's clock runs compared with the cluster's. */
   setClockRate(rate: number): void {
-    this.own = { shown: this.now(), since: this.clock.now(), rate };
+    this.own = { shown: this.now(), since: monotonic(this.clock), rate };
   }
 
   /** The replica, as soon as there is one; rejects with timeout. */

@@ -1,6 +1,7 @@
 // Describes the effect of a process fault, and how and when the cluster will react.
 
 import type { Node } from '../../api/generated/types.ts';
+import { dateAfter, type Instant } from '../../lib/async/date-steps.ts';
 import type { Process } from '../cluster-reader.ts';
 import { formatList, pluralize } from '../explanation.ts';
 import { explainControlPlane } from './control-plane.ts';
@@ -18,6 +19,7 @@ export interface FaultyProcess extends Process {
 }
 
 export interface FaultContext {
+  now?: Instant;
   /** Every process. One that is down, partitioned or frozen is not 'running'. */
   processes: readonly Process[];
   /** The etcd leader, if known. */
@@ -98,7 +100,10 @@ function controlPlaneOutage({ how }: FaultyProcess, { processes }: FaultContext)
   return 'The control plane is unavailable, so no pod is scheduled, replaced or evicted. Containers on the workers keep running.';
 }
 
-function nodeOutlook({ how, since }: FaultyProcess, { node, pods = 0 }: FaultContext): FaultImpact {
+function nodeOutlook(
+  { how, since }: FaultyProcess,
+  { node, pods = 0, now = { date: since } }: FaultContext,
+): FaultImpact {
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
   // A Docker Engine keeps its containers running without the kubelet.
   const isDocker = node?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:');
@@ -111,14 +116,14 @@ function nodeOutlook({ how, since }: FaultyProcess, { node, pods = 0 }: FaultCon
   if (ready?.status === 'True')
     return {
       sentence: `${containers}, and the control plane has not detected it yet. After 50 s without a heartbeat the node is marked NotReady${pods > 0 ? `; ${those} ${pods === 1 ? 'is' : 'are'} evicted 5 min later by default` : ''}.`,
-      next: { text: 'NotReady', at: since + nodeGrace },
+      next: { text: 'NotReady', at: dateAfter(since, nodeGrace, now) },
     };
   const changed = Date.parse(ready?.lastTransitionTime ?? '');
   if (pods === 0 || Number.isNaN(changed))
     return { sentence: `${containers}. The node is NotReady, so new pods are scheduled elsewhere.` };
   return {
     sentence: `${containers}. By default the cluster evicts ${those} after 5 min, except for DaemonSet pods. ReplicaSets replace theirs; StatefulSets wait for the node.`,
-    next: { text: 'pods evicted', at: changed + toleration },
+    next: { text: 'pods evicted', at: dateAfter(changed, toleration, now) },
   };
 }
 

@@ -1,6 +1,7 @@
 // Diagnoses a node that is NotReady or unschedulable.
 
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { elapsedSince } from '../../lib/async/date-steps.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList, pluralize } from '../explanation.ts';
 import { explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
@@ -23,7 +24,7 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
   const off = process && process.state !== 'running' && process.state !== 'starting';
   const fix = { text: 'Start the node.', start: metadata.name };
   if (ready?.status === 'True' && off) {
-    const left = grace - (reader.now - Date.parse(ready.lastHeartbeatTime ?? ''));
+    const left = grace - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
     return {
       state: 'stuck',
       sentence: `It is down, and the control plane has not detected it yet: it will be marked NotReady ${left > 0 ? `in about ${formatDuration(left)}` : 'soon'}, and its ${pluralize(pods.length, 'pod')} ${pods.length === 1 ? 'is' : 'are'} by default evicted five minutes later.`,
@@ -39,7 +40,7 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
         state: 'waiting',
         sentence: `Its kubelet reports that the node is not ready: ${ready.message ?? ''}.`,
       };
-    const silent = reader.now - Date.parse(ready.lastTransitionTime ?? '');
+    const silent = elapsedSince(Date.parse(ready.lastTransitionTime ?? ''), reader.instant);
     const left = toleration - silent;
     return {
       state: 'stuck',

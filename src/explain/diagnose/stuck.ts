@@ -1,6 +1,7 @@
 // Finds the most important problem in the cluster that has lasted long enough to report unprompted.
 
 import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
+import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { explainAddonFailure } from '../addons/failure.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
@@ -36,7 +37,8 @@ async function candidates(
   reader: ClusterReader,
   inView: (namespace: string | undefined) => boolean,
 ): Promise<KubeObject[]> {
-  const old = ({ metadata }: KubeObject) => reader.now - Date.parse(metadata.creationTimestamp ?? '') > gracePeriodMs;
+  const old = ({ metadata }: KubeObject) =>
+    elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) > gracePeriodMs;
   const seen = <T extends KubeObject>(objects: readonly T[]) =>
     objects.filter((each) => inView(each.metadata.namespace) && old(each));
   const nodes = (await reader.list<Node>('Node')).filter(

@@ -1,5 +1,6 @@
 // Runs the evidence sources for an object and adds what they found to its diagnosis.
 
+import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
@@ -50,7 +51,10 @@ export async function withEvidence(
   const results = await Promise.all([...addons, ...builtIn].map((source) => source(reader, subject).catch(unreadable)));
   const failures = results
     .flatMap(({ failures }) => failures)
-    .filter(({ time = reader.now }) => reader.now - time < evidenceWindowMs && time < reader.now + clockSkewMs)
+    .filter(
+      ({ time = reader.now }) =>
+        elapsedSince(time, reader.instant) < evidenceWindowMs && time < reader.now + clockSkewMs,
+    )
     .filter(({ text }, i, all) => all.findIndex((each) => each.text === text) === i)
     // The sort is stable, so sources keep their order among failures with a cause.
     .sort((a, b) => Number(!a.cause) - Number(!b.cause));

@@ -3,6 +3,7 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { ConnectionAttempt } from '../../cri/inspection.ts';
+import { dateBefore } from '../../lib/async/date-steps.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { addressesOf, dialFault, dialLoss, nodePortAt, serviceAt } from '../diagnose/network/dial.ts';
@@ -24,7 +25,7 @@ interface Dial {
 
 async function explainDial(reader: ClusterReader, { caller, attempt }: Dial, standIn: Pod): Promise<Evidence[]> {
   const { address, port, ageMs } = attempt;
-  const time = reader.now - ageMs;
+  const time = dateBefore(ageMs, reader.instant);
   const who = caller ? `The pod ${caller.metadata.name}` : 'A pod that no longer runs';
   if (port === 53) {
     const cause = caller && ((await resolverFault(reader, caller)) ?? (await lostQueries(reader, caller)));
@@ -68,7 +69,8 @@ async function inbound(reader: ClusterReader, subject: Subject): Promise<Dial[]>
       .filter(({ address, port }) => addresses.has(address) || (nodeAddresses.has(address) && nodePorts.has(port)))
       .map(async (attempt) => {
         const pod = await podAt(reader, attempt.source);
-        const isNewer = Date.parse(pod?.metadata.creationTimestamp ?? '') > reader.now - attempt.ageMs + 10_000;
+        const isNewer =
+          Date.parse(pod?.metadata.creationTimestamp ?? '') > dateBefore(attempt.ageMs - 10_000, reader.instant);
         return { caller: isNewer ? undefined : pod, attempt };
       }),
   );

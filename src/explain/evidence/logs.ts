@@ -1,6 +1,7 @@
 // Evidence from the logs of containers that run or have succeeded. The diagnosis of a failed one quotes its log itself.
 
 import type { Container, ContainerStatus, Pod } from '../../api/generated/types.ts';
+import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { argsOf, type ClusterReader } from '../cluster-reader.ts';
 import { errorInLog, isCheckable } from '../diagnose/pods/log-errors.ts';
 import { containersOf } from '../diagnose/pods/pod.ts';
@@ -70,7 +71,7 @@ async function errorOf(
   const where = pod.spec.containers.length > 1 ? `The container ${code(spec.name)} of ${name}` : `The pod ${name}`;
   const { time } = line;
   // A cause that still holds is reported however old the line is.
-  const hasRecentTime = time && !(cause && reader.now - time >= evidenceWindowMs);
+  const hasRecentTime = time && !(cause && elapsedSince(time, reader.instant) >= evidenceWindowMs);
   return [
     {
       source: 'log',

@@ -2,6 +2,7 @@
 // is not ready explains its probe itself.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { dateBefore } from '../../lib/async/date-steps.ts';
 import { type ClusterReader, eventsAbout, timeOfEvent } from '../cluster-reader.ts';
 import { isAbout, type ProbeKind, probeFailure } from '../diagnose/pods/probes.ts';
 import { code } from '../explanation.ts';
@@ -12,7 +13,7 @@ const recentMs = 120_000;
 const minFailures = 3;
 
 async function failingProbes(reader: ClusterReader, pod: Pod): Promise<Evidence[]> {
-  const since = Math.max(readySince(pod) + 1000, reader.now - recentMs);
+  const since = Math.max(readySince(pod) + 1000, dateBefore(recentMs, reader.instant));
   const events = (await eventsAbout(reader, pod)).filter(
     (each) => each.reason === 'Unhealthy' && timeOfEvent(each) > since && (each.count ?? 1) >= minFailures,
   );

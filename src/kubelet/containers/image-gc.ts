@@ -5,6 +5,7 @@ import type { Node } from '../../api/generated/types.ts';
 import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 export interface ImageCollectorOptions {
   runtime: Pick<ContainerRuntime, 'imageFsInfo' | 'listContainers' | 'listImages' | 'removeImage'>;
@@ -37,7 +38,7 @@ export class ImageCollector {
 
   async collect(): Promise<void> {
     const { runtime, clock, recorder, node } = this.#options;
-    const now = clock.now();
+    const now = monotonic(clock);
     const unused = await this.#unused(now);
     const { usedBytes, capacityBytes } = await runtime.imageFsInfo();
     if (usedBytes * 100 < capacityBytes * high) return;

@@ -8,6 +8,7 @@ import { ItemBackoff } from '../../client/item-backoff.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import { type Credentials, RuntimeError } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { goDuration } from './backoff.ts';
@@ -106,14 +107,14 @@ export class ImageManager {
       throw new StartError('ImagePullBackOff', last ? `${message}: ErrImagePull: ${last}` : message, wait);
     }
     events('Normal', 'Pulling', `Pulling image "${image}"`);
-    const requestedAt = this.clock.now();
+    const requestedAt = monotonic(this.clock);
     let began = requestedAt;
     const pull = this.pulls.run(() => {
-      began = this.clock.now();
+      began = monotonic(this.clock);
       let [reportedAt, wait] = [began, progressWait.first];
       return calls.pullImage(image, (message) => {
-        if (this.clock.now() < reportedAt + wait) return;
-        [reportedAt, wait] = [this.clock.now(), wait * progressWait.factor];
+        if (monotonic(this.clock) < reportedAt + wait) return;
+        [reportedAt, wait] = [monotonic(this.clock), wait * progressWait.factor];
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
       });
     });
@@ -126,7 +127,7 @@ export class ImageManager {
       this.lastErrors.set(backoffKey, message);
       throw new StartError('ErrImagePull', message, backOffShownAfter);
     }
-    const ended = this.clock.now();
+    const ended = monotonic(this.clock);
     const pulled = await calls.imageStatus(image).catch(() => undefined);
     if (pulled && isVerified && !pulled.local) {
       const earlier = this.pulledWith.get(recordKey(pulled.id)) ?? [];

@@ -6,6 +6,7 @@
 import type { Container, LifecycleHandler, Pod } from '../../api/generated/types.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { KubeletOptions } from '../config.ts';
 import { findSpecContainer, gracePeriodOf, isRestartableInit } from '../pods/pod.ts';
 import { containerNameLabel, gracePeriodAnnotation, preStopAnnotation, type RuntimePod } from '../pods/runtime-pod.ts';
@@ -49,14 +50,14 @@ export async function killContainer(
   const handler = preStopOf(container, status);
   const clock = killer.hooks.os.clock ?? killer.hooks.env.clock;
   if (handler && grace > 0 && status.state === 'running') {
-    const began = clock.now();
+    const began = monotonic(clock);
     try {
       await runHook(killer.hooks, container ?? { name }, status.id, handler, grace);
     } catch (error) {
       if (pod) killer.event(pod, name, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
       void error;
     }
-    grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
+    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
   } else if (
     !options.predecessors &&
     pod &&
@@ -65,17 +66,17 @@ export async function killContainer(
     grace > minimumGrace &&
     status.state === 'running'
   ) {
-    const began = clock.now();
+    const began = monotonic(clock);
     const waiting = new AbortController();
     const timeout = Math.min(proxySyncTimeout, grace - minimumGrace);
     await within(clock, timeout * 1000, killer.waitForProxies(pod, waiting.signal));
     waiting.abort();
-    grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
+    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
   }
   if (options.predecessors && grace > 0) {
-    const began = clock.now();
+    const began = monotonic(clock);
     await within(clock, grace * 1000, options.predecessors);
-    grace = Math.max(minimumGrace, grace - Math.floor((clock.now() - began) / 1000));
+    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
   }
   await killer.service.stopContainer(context, status.id, name, grace);
 }

@@ -8,6 +8,7 @@ import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { PodWorkers } from '../pods/pod-workers.ts';
 import { containerNameLabel, podUidLabel } from '../pods/runtime-pod.ts';
 import type { ContainerUsage, UsageMeter } from '../stats/usage.ts';
@@ -60,7 +61,7 @@ export class EvictionManager {
 
   /** The pressure conditions that the node currently reports. */
   pressures(): Pressure[] {
-    const now = this.options.clock.now();
+    const now = monotonic(this.options.clock);
     return [...this.lastSeen].filter(([, at]) => now - at < transitionPeriod).map(([pressure]) => pressure);
   }
 
@@ -82,7 +83,7 @@ export class EvictionManager {
       if (message) this.evict(pod, message);
     }
     const shortages = await this.shortages(stats);
-    for (const { pressure } of shortages) this.lastSeen.set(pressure, clock.now());
+    for (const { pressure } of shortages) this.lastSeen.set(pressure, monotonic(clock));
     const pressures = this.pressures().join();
     if (pressures !== this.reported) {
       this.reported = pressures;

@@ -8,6 +8,7 @@ import type { Container, Pod, Probe } from '../../api/generated/types.ts';
 import type { ContainerClock } from '../../cri/container-clock.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import type { ProbeVerdict } from '../pods/compute-actions.ts';
 import { shouldRestart } from '../pods/pod.ts';
 import { ProbeClock } from './probe-clock.ts';
@@ -158,7 +159,7 @@ export class ProbeWorker {
       this.stop();
       return undefined;
     }
-    const age = clock === clusterClock ? clock.now() - status.startedAt : clock.now() - this.seenAt;
+    const age = clock === clusterClock ? since(clock, status.startedAt) : since(clock, this.seenAt);
     const initialDelay = (probe.initialDelaySeconds ?? 0) * 1000;
     if (age < initialDelay) return initialDelay - age;
     if (this.options.started(status.id)) {

@@ -1,6 +1,7 @@
 // The usage of a node and its containers, for /stats/summary and the metrics endpoints. Upstream: pkg/kubelet/stats.
 
 import type { ContainerStatus } from '../../cri/runtime.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel } from '../pods/runtime-pod.ts';
 import type { ServerParts } from '../server/parts.ts';
@@ -63,7 +64,7 @@ export class StatsProvider {
     return containers.map((container) => {
       const pod = this.#parts.pod(container.namespace, container.pod);
       const { cpuNanoCores, memoryBytes } = playedUsage(pod, siblings.get(container.podUid)?.length ?? 1);
-      const elapsedMs = Math.max(0, next.at - Math.max(last.at, container.status.startedAt));
+      const elapsedMs = since(this.#parts.clock, Math.max(last.at, container.status.startedAt));
       const used = Math.round((cpuNanoCores * elapsedMs) / 1000);
       const cpuUsageNanos = (last.containers.get(container.containerId) ?? 0) + used;
       next.containers.set(container.containerId, cpuUsageNanos);

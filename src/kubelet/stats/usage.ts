@@ -4,6 +4,7 @@
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStats } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 const shortestSpanMs = 2000;
 /** The key for the whole machine's samples, stored alongside container IDs. */
@@ -40,7 +41,7 @@ export class UsageMeter {
   /** Samples the runtime and the machine. Samples are shared, so any caller refreshes the rates for all. */
   async read(): Promise<ContainerUsage[]> {
     const [stats, whole] = await Promise.all([this.#runtime.stats(), this.#os.usage?.()]);
-    const at = this.#clock.now();
+    const at = monotonic(this.#clock);
     const existing = new Set([machine, ...stats.map(({ containerId }) => containerId)]);
     for (const id of this.#samples.keys()) if (!existing.has(id)) this.#samples.delete(id);
     this.machine = whole && { ...whole, ...this.#rate(machine, whole.cpuUsageNanos, at) };

@@ -11,7 +11,7 @@ test('deadlines are extended by the total of the slow starts, across restarts an
     const container = { metadata: { name: 'api' }, state: 'running', slowSince: since && since * 1000 };
     const condition = generateSlowStart([container as ContainerStatus], conditions, now * 1000);
     conditions = condition ? [condition] : [];
-    return slowStartDelay([{ metadata: {}, status: { conditions } } as Pod], 0, now * 1000) / 1000;
+    return slowStartDelay([{ metadata: {}, status: { conditions } } as Pod], 0, { date: now * 1000 }) / 1000;
   };
   expect([delayAt(1), conditions]).toEqual([0, []]);
   expect([delayAt(5, 1), delayAt(30, 1), delayAt(41), delayAt(500)]).toEqual([4, 29, 40, 40]);

@@ -22,6 +22,7 @@ import { isNotFound } from '../../client/rest/errors.ts';
 import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { DeviceNumber, NodeOs } from '../../cri/node-os.ts';
 import type { Env } from '../../env/env.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { type MachineState, machineState } from '../machine-state.ts';
@@ -85,7 +86,7 @@ export class ClaimVolumes {
   /** Mounts a pod's PVC, or returns the existing mount. Rejects with VolumeWait until it is attached. */
   async mount(pod: Pod, volume: Volume): Promise<MountedClaim> {
     const uid = pod.metadata.uid ?? '';
-    const now = this.parts.env.clock.now();
+    const now = monotonic(this.parts.env.clock);
     const known = this.mounted.get(uid)?.get(volume.name);
     if (known && now - known.at < timeToLive) return known.claim;
     const { claim, source } = await this.look(pod, volume);

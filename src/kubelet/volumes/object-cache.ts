@@ -8,6 +8,7 @@ import { configMaps, type KubernetesObject, type Resource, secrets } from '../..
 import { ignoreNotFound } from '../../client/rest/errors.ts';
 import type { RestClient } from '../../client/rest/rest-client.ts';
 import type { Env } from '../../env/env.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 
 interface Watched<T extends KubernetesObject> {
   /** Pods that use it. */
@@ -58,7 +59,7 @@ class ObjectCache<T extends KubernetesObject> {
       await entry.informer.synced();
       return entry.informer.lister.getByKey(key);
     }
-    const now = this.env.clock.now();
+    const now = monotonic(this.env.clock);
     if (!entry.fetched || now - entry.fetched.at >= timeToLive)
       entry.fetched = { at: now, object: await this.fetch(namespace, name) };
     return entry.fetched.object;

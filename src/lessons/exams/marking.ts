@@ -1,8 +1,9 @@
 // Marks exam tasks by the current state of the cluster and of the home directory.
 
-import { awaitsSlowStart, slowStartDelay } from '../../api/emulation.ts';
+import { awaitsSlowStart, elapsedWithoutSlowStart, slowStartDelay } from '../../api/emulation.ts';
 import type { Pod } from '../../api/generated/types.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
+import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 import { type Check, isReady, isUndecided, lookAt, undecided } from '../check.ts';
 import { runChecks } from '../runner/evaluate.ts';
 import type { ExamHost } from './set-up.ts';
@@ -24,19 +25,19 @@ const pollInterval = 1500;
 const startupTime = 45_000;
 
 /** Whether a container has only just started, so that its pod may still become ready. */
-const isStarting = (pod: Pod, now: number): boolean =>
+const isStarting = (pod: Pod, now: Instant): boolean =>
   awaitsSlowStart(pod, now) ||
   (pod.status?.containerStatuses ?? []).some(({ ready, state }) => {
     const started = Date.parse(state?.running?.startedAt ?? '');
-    return !ready && now - started < startupTime + slowStartDelay([pod], started, now);
+    return !ready && elapsedWithoutSlowStart([pod], started, now) < startupTime;
   });
 
 /** Whether a pod is terminating, or was created or scheduled just now and has not started. Older pending pods are stuck. */
-const isInTransition = ({ metadata, status }: Pod, now: number): boolean =>
+const isInTransition = ({ metadata, status }: Pod, now: Instant): boolean =>
   metadata.deletionTimestamp
-    ? now - Date.parse(metadata.deletionTimestamp) < startupTime
+    ? elapsedSince(Date.parse(metadata.deletionTimestamp), now) < startupTime
     : status?.phase === 'Pending' &&
-      now - Date.parse(status.startTime ?? metadata.creationTimestamp ?? '') < startupTime;
+      elapsedSince(Date.parse(status.startTime ?? metadata.creationTimestamp ?? ''), now) < startupTime;
 
 function withTimeout<T>(timer: Clock, work: Promise<T>, otherwise: T): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -95,7 +96,7 @@ export async function markPaper(
       (await poll()) === undefined ? undefined : await Promise.all(tasks.map((task) => markTask(task, host)));
     // an outage during the checks invalidates them
     const pods = marks && (await poll());
-    const now = cluster.clock.now();
+    const now = instantOf(cluster.clock);
     extension = Math.max(extension, slowStartDelay(pods ?? [], began, now));
     const isLate = timer.now() > deadline + extension;
     if (!marks || pods === undefined) {

@@ -3,6 +3,7 @@
 // Invariant: a task's marks are stored before its repair begins and never change, so a repair earns no points.
 
 import { connectNode } from '../../cluster/node-client.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { isUndecided } from '../check.ts';
 import { enableLessonAddons } from '../runner/lifecycle.ts';
@@ -93,7 +94,11 @@ export async function markWithRepairs(
 ): Promise<Mark[][]> {
   const repairOf = ({ template }: ExamTask) => store.get(template.id);
   const mark = (some: readonly ExamTask[]) => {
-    const left = tasks.map((task) => (repairOf(task)?.recoversAt ?? 0) - host.cluster.clock.now());
+    const left = tasks.map((task) => {
+      const fault = faultOf(task.template);
+      const time = fault ? recoveryTime[fault] : 0;
+      return time - since(host.cluster.clock, (repairOf(task)?.recoversAt ?? 0) - time);
+    });
     return markPaper(some, host, quiet, Math.min(Math.max(0, ...left), recoveryTime['control-plane']));
   };
   for (const fault of faults) {

@@ -2,6 +2,7 @@
 // names.
 
 import type { LessonState } from '../../cluster/storage/learner/progress-record.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
 import { parseActions } from '../format/actions.ts';
 import type { Lesson } from '../format/format.ts';
@@ -46,7 +47,7 @@ export async function replayPassed(
   const { clock, trace } = player.cluster;
   const context = lookAt(player.cluster, newestEvent(trace));
   const answers: Record<string, string> = {};
-  let deadline = clock.now() + taskTimeout;
+  let deadline = monotonic(clock) + taskTimeout;
   const replaying: Player = {
     ...player,
     submit: (task, answer) => {
@@ -54,13 +55,13 @@ export async function replayPassed(
     },
     pass: async (seconds) => {
       await player.pass(seconds);
-      deadline = clock.now() + taskTimeout;
+      deadline = monotonic(clock) + taskTimeout;
     },
     passed: async (task) => {
       const check = checks[task];
       const verdict = !check || (await runChecks({ [task]: check }, context, answers))[task];
-      if (verdict === true) deadline = clock.now() + taskTimeout;
-      else if (clock.now() > deadline) throw new Error(verdict);
+      if (verdict === true) deadline = monotonic(clock) + taskTimeout;
+      else if (monotonic(clock) > deadline) throw new Error(verdict);
       return verdict === true;
     },
   };

@@ -3,6 +3,7 @@
 import { addonClient, enableAddons, waitForAddons } from '../../addons/manager/operations.ts';
 import { findAddon } from '../../addons/registry.ts';
 import type { Node, ObjectMeta } from '../../api/generated/types.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { waitForProxiesAnnotation } from '../../proxy/annotations.ts';
 import { hasOnlyHollowNodes, isReady, lookAt } from '../check.ts';
@@ -55,10 +56,11 @@ export class NameTaken extends Error {
 
 /** Waits for terminating objects, with a timeout because a finalizer may block them forever. */
 async function afterDeletions(player: Player, file: LessonFile): Promise<Found[]> {
-  const end = player.cluster.clock.now() + 60_000;
+  const end = monotonic(player.cluster.clock) + 60_000;
   for (;;) {
     const found = await inCluster(player, file);
-    if (!found.some(({ metadata }) => metadata.deletionTimestamp) || player.cluster.clock.now() > end) return found;
+    if (!found.some(({ metadata }) => metadata.deletionTimestamp) || monotonic(player.cluster.clock) > end)
+      return found;
     await player.rest();
   }
 }
@@ -73,7 +75,7 @@ export async function enableLessonAddons(
   // As with `linux` actions, the lesson provides another way for hollow nodes.
   const possible = addons.filter((name) => !findAddon(name).needsLinux || !hasOnlyHollowNodes(cluster));
   await waitForAddons(client, await enableAddons(client, possible), ['Ready'], {
-    now: () => cluster.clock.now(),
+    now: () => monotonic(cluster.clock),
     sleep: rest,
   });
 }

@@ -5,6 +5,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { readLessonState } from '../../cluster/storage/learner/progress-record.ts';
+import { instantOf } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { type Check, hasOnlyHollowNodes, isKill, isUndecided, lookAt, newestEvent, slowStartIn } from '../check.ts';
@@ -376,7 +377,7 @@ export class LessonRun {
     return lookAt(cluster)
       .list<Pod>('/api/v1/pods')
       .then(
-        (pods) => !!slowStartIn(pods, cluster.clock.now()),
+        (pods) => !!slowStartIn(pods, instantOf(cluster.clock)),
         () => false,
       );
   }

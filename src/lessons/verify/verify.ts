@@ -5,6 +5,7 @@ import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';
 import { leniencyReason } from '../../api/leniency.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, Step } from '../format/format.ts';
@@ -98,8 +99,8 @@ export async function runScenario(
     },
     pass: async (seconds) => {
       if (realTime) return cluster.clock.fastForward(seconds * 1000);
-      const end = cluster.clock.now() + seconds * 1000;
-      while (cluster.clock.now() < end) await wait();
+      const end = monotonic(cluster.clock) + seconds * 1000;
+      while (monotonic(cluster.clock) < end) await wait();
     },
   };
   const ownFiles = { solution: lesson.solution, ways: lesson.ways, wrong: lesson.wrong };

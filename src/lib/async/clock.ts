@@ -1,12 +1,11 @@
 // The clock interface, with sleeps and timeouts on it.
 
+import type { DateSource } from './date-steps.ts';
 import { onAbort } from './on-abort.ts';
 
 export type Cancel = () => void;
 
-export interface Clock {
-  /** Milliseconds since the Unix epoch, on the cluster's clock. Never goes back within one process. */
-  now(): number;
+export interface Clock extends DateSource {
   /**
    * Calls `callback` once, `milliseconds` of cluster time from now (0: in a later turn). Returns a function that
    * cancels it.

@@ -1,14 +1,13 @@
 // TLS 1.2 and 1.3 over any byte stream, by Mbed TLS compiled to WebAssembly. Load this module with import().
 
+import type { ValidationDates } from '../async/date-steps.ts';
 import { messageOf } from '../errors.ts';
 import { type KeyPair, Session } from './session.ts';
 import { startTls, type TlsConnection, type Transport } from './stream.ts';
 
 export type { KeyPair, TlsConnection };
 
-interface CommonOptions {
-  /** The time at which the peer's certificate must be valid, in milliseconds. */
-  now: number;
+interface CommonOptions extends ValidationDates {
   /** Application protocols, in order of preference. */
   alpn?: readonly string[] | undefined;
   /** Aborts the handshake. */

@@ -1,5 +1,6 @@
 // One Mbed TLS session, without I/O: the caller feeds it ciphertext and sends its output.
 
+import type { ValidationDates } from '../async/date-steps.ts';
 import { concat } from '../encoding/bytes.ts';
 import { alertError, TlsError, verificationError } from './errors.ts';
 import { allocated, bytesAt, type Callbacks, call, mbedtls, type SessionFunction, stringAt } from './mbedtls/module.ts';
@@ -10,9 +11,7 @@ export interface KeyPair {
   key: string;
 }
 
-export interface SessionOptions {
-  /** The time at which the peer's certificate must be valid, in milliseconds. */
-  now: number;
+export interface SessionOptions extends ValidationDates {
   verify: boolean;
   ca?: string | undefined;
   alpn?: readonly string[] | undefined;
@@ -64,6 +63,7 @@ export class Session {
     this.#serverName = options.serverName;
     this.#callbacks = {
       now: options.now,
+      realDate: options.realDate,
       send: (bytes) => this.#output.push(bytes),
       receive: (into) => {
         if (!this.#input) return 0;

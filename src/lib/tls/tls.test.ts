@@ -117,6 +117,13 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('with OpenSSL, %s', (version) => 
     expect((await connect({ ...options, verify: 'none' })).peer?.verified).toBe(false);
   });
 
+  it('accepts a certificate that is valid by the real date only', async () => {
+    const lagging = { now: Date.UTC(1999), realDate: Date.UTC(2001) };
+    expect((await connect(lagging)).peer?.verified).toBe(true);
+    await expect(connect({ ...lagging, ca: otherCa.cert })).rejects.toMatchObject({ reason: 'untrusted' });
+    await expect(connect({ ...lagging, realDate: Date.UTC(1999, 6) })).rejects.toThrow('not yet valid');
+  });
+
   it('accepts an intermediate certificate only if it is a CA', async () => {
     const through = async (isCa: boolean) => {
       const intermediate = await issueCertificate('intermediate', { issuer, isCa });

@@ -48,7 +48,7 @@ class Share {
     // Only one node learns of an expansion.
     volume.capacity = Math.max(volume.capacity, bytes);
     const mount = getOrInsert(this.#mounts, node, () => ({ session: new Session(volume, this.#locks) }));
-    mount.session.lastSeen = volume.now();
+    mount.session.lastSeen = volume.leaseTime();
     if (message.length === 0) return new Uint8Array();
     if (mount.last?.id !== id) mount.last = { id, reply: await execute(volume, mount.session, message) };
     return mount.last.reply.slice();

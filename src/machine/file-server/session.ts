@@ -251,7 +251,7 @@ export class Session {
   lock(input: FieldReader): Reply {
     const [file, type, blocking] = [this.#fid(input), input.int(1), (input.int(4) & 1) === 1];
     const lock = readLock(input, file, type);
-    if (type !== lockTypes.unlock) return [u8(this.#locks.tryLock(lock, this.#volume.now()) ? 0 : 1)];
+    if (type !== lockTypes.unlock) return [u8(this.#locks.tryLock(lock, this.#volume.leaseTime()) ? 0 : 1)];
     this.#locks.unlock(lock, blocking);
     return [u8(0)];
   }
@@ -259,7 +259,7 @@ export class Session {
   getlock(input: FieldReader): Reply {
     const [file, type] = [this.#fid(input), input.int(1)];
     const wanted = readLock(input, file, type);
-    const held = this.#locks.conflict(wanted, this.#volume.now());
+    const held = this.#locks.conflict(wanted, this.#volume.leaseTime());
     const { start, end, pid, exclusive } = held ?? wanted;
     const heldType = exclusive ? lockTypes.write : lockTypes.read;
     const length = Number.isFinite(end) ? end - start : 0;

@@ -7,6 +7,7 @@
 
 import type { BlockDevice } from '../../env/block-store.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import * as records from './records.ts';
 import { FileError } from './wire.ts';
 
@@ -170,6 +171,11 @@ export class Volume {
 
   now(): number {
     return Math.floor(this.#clock.now());
+  }
+
+  /** The time for the leases of locks. */
+  leaseTime(): number {
+    return monotonic(this.#clock);
   }
 
   /** Resolves when the changes are durable. If it rejects, the next commit stores them too. */

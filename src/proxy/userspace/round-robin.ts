@@ -1,6 +1,7 @@
 // Round-robin load balancing for one Service port. Upstream: pkg/proxy/userspace/roundrobin.go of v1.25.
 
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { addressOf, type ProxyEndpoint } from '../endpoints.ts';
 
 export class RoundRobin {
@@ -20,7 +21,7 @@ export class RoundRobin {
   order(client: string): ProxyEndpoint[] {
     const { endpoints } = this;
     for (const [each, { seen }] of this.#affinity) {
-      if (this.#clock.now() - seen < this.affinitySeconds * 1000) break;
+      if (monotonic(this.#clock) - seen < this.affinitySeconds * 1000) break;
       this.#affinity.delete(each);
     }
     const known = this.#affinity.get(client)?.address;
@@ -31,6 +32,6 @@ export class RoundRobin {
 
   remember(client: string, endpoint: ProxyEndpoint): void {
     this.#affinity.delete(client);
-    this.#affinity.set(client, { address: addressOf(endpoint), seen: this.#clock.now() });
+    this.#affinity.set(client, { address: addressOf(endpoint), seen: monotonic(this.#clock) });
   }
 }

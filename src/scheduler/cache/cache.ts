@@ -6,6 +6,7 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { Journal } from './journal.ts';
 import { NodeInfo } from './node-info.ts';
@@ -83,7 +84,7 @@ export class SchedulerCache {
   finishBinding(uid: string): void {
     const known = this.#pods.get(uid);
     if (!known?.assumed) return;
-    known.expires = this.#clock.now() + assumedTtl;
+    known.expires = monotonic(this.#clock) + assumedTtl;
     this.#awaited.add(known);
   }
 
@@ -108,7 +109,7 @@ export class SchedulerCache {
 
   /** Drops assumed pods whose confirmation never came. Returns them. */
   expire(): Pod[] {
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     for (const known of this.#awaited)
       if (this.#pods.get(known.pod.metadata.uid ?? '') !== known) this.#awaited.delete(known);
     const expired = [...this.#awaited].filter(({ expires = now }) => expires < now);

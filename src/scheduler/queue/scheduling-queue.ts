@@ -6,6 +6,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { Clock } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { ClusterEvent, QueuedPod } from '../framework/types.ts';
 import { Heap } from './heap.ts';
 
@@ -86,7 +87,7 @@ export class SchedulingQueue {
     this.#admit(
       gated
         ? { ...gated.queued, pod }
-        : { pod, timestamp: this.#options.clock.now(), attempts: 0, rejectedBy: new Set() },
+        : { pod, timestamp: monotonic(this.#options.clock), attempts: 0, rejectedBy: new Set() },
     );
   }
 
@@ -143,11 +144,11 @@ export class SchedulingQueue {
       ...queued,
       pod: inFlight.latest ?? queued.pod,
       rejectedBy,
-      timestamp: this.#options.clock.now(),
+      timestamp: monotonic(this.#options.clock),
     };
     const helped = inFlight.changed || [...inFlight.events].some((event) => this.#options.helps(event, rejectedBy));
     if (rejectedBy.size === 0 || helped) this.#backOff(again);
-    else this.#unschedulable.set(uid, { queued: again, since: this.#options.clock.now() });
+    else this.#unschedulable.set(uid, { queued: again, since: monotonic(this.#options.clock) });
   }
 
   /** Requeues the pods that a cluster event may make schedulable, optionally filtered by `isAffected`. */
@@ -177,7 +178,7 @@ export class SchedulingQueue {
 
   /** Retries pods that have been unschedulable for five minutes. */
   flushStale(): void {
-    const now = this.#options.clock.now();
+    const now = monotonic(this.#options.clock);
     for (const [uid, { queued, since }] of this.#unschedulable) {
       if (now - since < maxUnschedulable) continue;
       this.#unschedulable.delete(uid);
@@ -202,7 +203,7 @@ export class SchedulingQueue {
     const { initialBackoff, maxBackoff } = this.#options;
     const wait =
       Math.min(initialBackoff * 2 ** Math.max(0, queued.attempts - 1), maxBackoff) -
-      (this.#options.clock.now() - queued.timestamp);
+      (monotonic(this.#options.clock) - queued.timestamp);
     if (wait <= 0) {
       this.#admit(queued);
       return;

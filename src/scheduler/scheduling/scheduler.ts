@@ -8,6 +8,7 @@ import { causeOf, referenceTo } from '../../client/index.ts';
 import { rfc3339, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { FailureRecord } from '../../trace/scheduling.ts';
 import type { SchedulerCache } from '../cache/cache.ts';
@@ -54,11 +55,11 @@ const maxTimeSlice = 200;
 
 export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): Promise<void> {
   const { clock } = parts.env;
-  for (let ends = clock.now() + minTimeSlice; !signal.aborted; ) {
-    const paused = clock.now();
+  for (let ends = monotonic(clock) + minTimeSlice; !signal.aborted; ) {
+    const paused = monotonic(clock);
     if (paused > ends) {
       await sleep(clock, 0, signal).catch(() => {});
-      ends = clock.now() + Math.min(Math.max(clock.now() - paused, minTimeSlice), maxTimeSlice);
+      ends = monotonic(clock) + Math.min(Math.max(monotonic(clock) - paused, minTimeSlice), maxTimeSlice);
     }
     let queued: QueuedPod;
     try {

@@ -4,6 +4,7 @@
 
 import { sleep } from '../../env/clock.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, out, type ShellCommand } from '../command.ts';
 import { runTrap } from '../interpreter/exit.ts';
 import { abortLine } from '../interpreter/limits.ts';
@@ -61,8 +62,8 @@ export async function portOpened(
   void done.then(() => {
     ended = true;
   });
-  const until = clock.now() + portTimeoutMs;
-  while (!ended && ports.size === before && clock.now() < until && !run.signal?.aborted) await sleep(clock, 20);
+  const until = monotonic(clock) + portTimeoutMs;
+  while (!ended && ports.size === before && monotonic(clock) < until && !run.signal?.aborted) await sleep(clock, 20);
 }
 
 const stateOf = ({ code, killed }: Job): string =>

@@ -14,6 +14,7 @@ import { parseDuration } from '../../api/time.ts';
 import { Flags, flagList } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import { sleep } from '../../env/clock.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 
@@ -64,7 +65,7 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
   if (timeoutMs === 0) return;
   try {
     await waitForAddons(client, all, [enable ? 'Ready' : 'Disabled'], {
-      now: () => io.clock.now(),
+      now: () => monotonic(io.clock),
       sleep: () => sleep(io.clock, 500, signal),
       timeoutMs,
       onProgress({ addon, status, message }) {

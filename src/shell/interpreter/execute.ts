@@ -3,6 +3,7 @@
 // to the event loop.
 
 import type { Command, CommandNode, Function as FunctionNode, ParsedScript, PipelineNode, Statement } from 'unbash';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { tooLarge } from '../../lib/buffer-limit.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
@@ -173,13 +174,13 @@ async function runNode(node: Statement['command'], run: CommandContext): Promise
 async function runPipeline(node: Extract<PipelineNode, { type: 'Pipeline' }>, run: CommandContext): Promise<number> {
   const negated = node.prefixes.filter((prefix) => prefix.type === 'Negation').length % 2 === 1;
   const timed = node.prefixes.some((prefix) => prefix.type === 'Time');
-  const started = run.io.clock.now();
+  const started = monotonic(run.io.clock);
   const codes = await runStages(node, negated ? { ...run, inCondition: true } : run);
   run.state.codes = codes;
   let code = codes.at(-1) ?? 0;
   if (run.state.options.pipefail) code = codes.findLast((each) => each !== 0) ?? 0;
   if (timed) {
-    const seconds = (run.io.clock.now() - started) / 1000;
+    const seconds = (monotonic(run.io.clock) - started) / 1000;
     err(run, `\nreal\t${Math.floor(seconds / 60)}m${(seconds % 60).toFixed(3)}s\nuser\t0m0.000s\nsys\t0m0.000s\n`);
   }
   run.state.errexitSuppressed = negated;

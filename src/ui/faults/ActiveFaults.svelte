@@ -5,6 +5,7 @@
   import { type FaultImpact, type FaultKind, type FaultyProcess, faultImpact } from '../../explain/diagnose/fault-impact.ts';
   import { rackImpact, routerImpacts } from '../../explain/diagnose/network-fault-impact.ts';
   import { formatDuration } from '../../explain/explanation.ts';
+  import { dateAfter } from '../../lib/async/date-steps.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -55,13 +56,14 @@
   function leaseOf(role: string) {
     const spec = (lists.leases.now.get(`kube-system/${role}`) as Lease | undefined)?.spec;
     if (!spec?.holderIdentity) return undefined;
-    const until = Date.parse(spec.renewTime ?? '') + (spec.leaseDurationSeconds ?? 15) * 1000;
+    const until = dateAfter(Date.parse(spec.renewTime ?? ''), (spec.leaseDurationSeconds ?? 15) * 1000, clock.instant);
     return { holder: spec.holderIdentity.split('_')[0] ?? '', until };
   }
 
   const outlook = (faulty: FaultyProcess, nodes = [faulty.name]) =>
     faultImpact(faulty, {
       processes,
+      now: clock.instant,
       storeLeader: connection.etcdLeader,
       lease: leaseOf(faulty.role),
       node: lists.nodes.now.get(faulty.name),

@@ -3,6 +3,7 @@
   import type { ProcessRole } from '../../cluster/config/config.ts';
   import type { Json } from '../../env/env.ts';
   import { describeProcess } from '../../explain/narrate/process.ts';
+  import { dateBefore } from '../../lib/async/date-steps.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';
@@ -37,7 +38,7 @@
   const sentence = $derived.by(() => {
     if (!process) return '';
     void timeline.total;
-    const since = clock.timeNow - 60_000;
+    const since = dateBefore(60_000, clock.instant);
     const recentEvents = connection.cluster?.trace.events({ component: name }, 2000).filter(({ time }) => time > since) ?? [];
     const pods = lists.pods.allNow.filter(({ spec, status }) => spec.nodeName === name && status?.phase === 'Running').length;
     const ready = lists.nodes.now.get(name)?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');

@@ -1,5 +1,6 @@
 <!-- A draggable track of the last hour, ending at the present, with marks for notable events. -->
 <script lang="ts">
+  import { dateBefore, elapsedSince } from '../../lib/async/date-steps.ts';
   import type { Mark } from '../../trace/history.ts';
   import { useFeatures } from '../state/features.ts';
   import { markLabel } from './marks.ts';
@@ -20,7 +21,10 @@
   const from = $derived(rewind.from);
   const to = $derived(clock.timeNow);
   const at = $derived(dragged ?? connection.past?.time ?? to);
-  const place = (time: number) => (to > from ? Math.min(1, Math.max(0, (time - from) / (to - from))) : 1);
+  // The track is linear in elapsed time, so a night's sleep takes up none of it.
+  const ago = (time: number) => elapsedSince(time, clock.instant);
+  const length = $derived(ago(from));
+  const place = (time: number) => (length > 0 ? Math.max(0, 1 - ago(time) / length) : 1);
 
   interface Group {
     time: number;
@@ -51,7 +55,7 @@
   function timeAt(event: PointerEvent): number {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
     const share = (event.clientX - box.left) / box.width;
-    return share >= 0.995 ? to : from + Math.max(0, share) * (to - from);
+    return share >= 0.995 ? to : dateBefore(Math.min(1, 1 - share) * length, clock.instant);
   }
 
   function press(event: PointerEvent) {
@@ -72,8 +76,8 @@
       ArrowDown: () => rewind.step(-1),
       ArrowRight: () => rewind.step(1),
       ArrowUp: () => rewind.step(1),
-      PageDown: () => rewind.look(Math.max(from, at - minute)),
-      PageUp: () => rewind.look(at + minute),
+      PageDown: () => rewind.look(Math.max(from, dateBefore(ago(at) + minute, clock.instant))),
+      PageUp: () => rewind.look(dateBefore(ago(at) - minute, clock.instant)),
       Home: () => rewind.look(from),
       End: () => rewind.now(),
     };
@@ -90,8 +94,8 @@
   tabindex="0"
   aria-label="Point in time"
   aria-valuemin={0}
-  aria-valuemax={Math.round((to - from) / 1000)}
-  aria-valuenow={Math.round((at - from) / 1000)}
+  aria-valuemax={Math.round(length / 1000)}
+  aria-valuenow={Math.round((length - ago(at)) / 1000)}
   aria-valuetext={connection.past ? `${clockTime(at)}, ${agoOf(to - at)} ago` : 'now'}
   title="Drag to rewind. Keys: ← → change by change, Page ↑ ↓ by the minute, Home, End"
   bind:clientWidth={width}

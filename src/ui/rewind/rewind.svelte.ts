@@ -6,6 +6,7 @@ import { untrack } from 'svelte';
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { dateBefore } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
@@ -64,8 +65,8 @@ export class Rewind {
 
   /** The start of the scrubber's range, in cluster ms. */
   get from(): number {
-    const now = this.#page.clock.timeNow;
-    return now && Math.min(Math.max(this.#oldest ?? now, now - span), now - shortest);
+    const now = this.#page.clock.instant;
+    return now.date && Math.min(Math.max(this.#oldest ?? now.date, dateBefore(span, now)), dateBefore(shortest, now));
   }
 
   #follow(cluster: Cluster): () => void {
@@ -135,7 +136,7 @@ export class Rewind {
     if (!now) return;
     const members = Object.values(page.connection.etcdNow);
     const { history } = this;
-    history.forget(now, Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision)));
+    history.forget(page.clock.instant, Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision)));
     const leader = Object.entries(page.connection.etcdNow)
       .filter(([, { role }]) => role === 'leader')
       .sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0))[0];

@@ -10,6 +10,7 @@ import { sleep } from '../../env/clock.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 
@@ -49,7 +50,7 @@ export function addonsReady(
   { addons = [] }: ClusterConfig,
   { fetch, clock }: Pick<KubectlIo, 'fetch' | 'clock'>,
 ): Promise<string> {
-  const options = { now: () => clock.now(), sleep: () => sleep(clock, 500) };
+  const options = { now: () => monotonic(clock), sleep: () => sleep(clock, 500) };
   return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
 }
 

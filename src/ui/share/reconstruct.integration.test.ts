@@ -171,7 +171,7 @@ test('changes beyond the reach of the history or a link become the initial state
   expect(summarize(way)[0]).toMatch(/^It creates 6 objects: ConfigMap c0, .* and ConfigMap c5\.$/);
   await reader.follow(way);
   expect(await reader.state()).toEqual(await maker.state());
-  maker.history.forget(maker.simulation.now() + 7_200_000, 0);
+  maker.history.forget({ date: maker.simulation.now() + 7_200_000 }, 0);
   expect(await maker.way()).toEqual(await maker.state());
 });
 

@@ -9,6 +9,7 @@ import { type Action, type FaultState, maxActions, type RecipeSteps } from '../.
 import { type Changes, StateDiffer, stateOf } from '../../kubectl/export/changes.ts';
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
 import type { History, Mark } from '../../trace/history.ts';
 import { addonHistory } from './addons.ts';
 import { describeFaults } from './contents.ts';
@@ -22,6 +23,7 @@ export interface HistorySource {
   history: History;
   /** The end time, in cluster ms. */
   until: number;
+  steps?: Instant['steps'];
   /** The processes and racks that the other cluster will have. */
   processes: ReadonlySet<string>;
   /** The zone label that the other cluster's configuration gives a node. */
@@ -73,7 +75,11 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
   let last = first.time;
   const add = async (time: number, fetch: KubectlIo['fetch'], action: Partial<Action>) => {
     const { items = [] } = (await (await fetch('/api/v1/pods')).json()) as { items?: Pod[] };
-    actions.push({ after: Math.max(0, Math.round(time - last)), ready: readyPods(items), ...action });
+    actions.push({
+      after: Math.round(elapsedSince(last, { date: time, steps: traces.steps })),
+      ready: readyPods(items),
+      ...action,
+    });
     last = time;
   };
   for (const [i, { time, marks }] of groups.entries()) {

@@ -12,6 +12,7 @@ import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/storage/sandbox-recipe.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 import { collect, type KubectlModule } from '../state/kubectl.ts';
@@ -66,8 +67,8 @@ export async function nodesJoined(context: RecipeContext): Promise<void> {
 export async function runAction(context: RecipeContext, action: Action): Promise<string> {
   const { clock } = context.cluster;
   const { after, ready, apply, remove, faults } = action;
-  const startTime = clock.now();
-  const left = (max: number) => startTime + Math.min(after, max) - clock.now();
+  const startTime = monotonic(clock);
+  const left = (max: number) => startTime + Math.min(after, max) - monotonic(clock);
   const areReady = async () => readyPods(await list<Pod>(context, 'pods')) >= ready;
   await until(context, Math.min(after, faults ? headStart : hearing), async () => false);
   // a pod that crashes may have been ready for that moment only
@@ -143,7 +144,7 @@ async function until(
   timeoutMs: number,
   condition: () => Promise<boolean>,
 ): Promise<void> {
-  const end = cluster.clock.now() + timeoutMs;
-  while (!(await condition()) && cluster.clock.now() < end)
+  const end = monotonic(cluster.clock) + timeoutMs;
+  while (!(await condition()) && monotonic(cluster.clock) < end)
     await new Promise<void>((resolve) => io.clock.after(400, resolve));
 }

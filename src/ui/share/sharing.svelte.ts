@@ -95,6 +95,7 @@ export class Sharing {
       fetch: page.commands.kubectlIo().fetch,
       history: rewindOf(page).history,
       until: past?.time ?? cluster.clock.now(),
+      steps: cluster.clock.timeSync?.steps,
       processes: faultTargets(config),
       zoneOf: (node: string) => config.racks?.find(({ name }) => name === page.faults.rackOf(node))?.zone,
       isStaticPod: (name: string) => page.connection.nodeOf(name) !== undefined,

@@ -1,6 +1,7 @@
 // The cluster's clock as the page shows it. Ticker decides when it is read.
 
 import type { Cluster } from '../../cluster/cluster.ts';
+import type { Instant } from '../../lib/async/date-steps.ts';
 import type { Connection } from './connection.svelte.ts';
 import { later } from './page-time.ts';
 
@@ -10,6 +11,7 @@ const slowdownDelay = 3000;
 export class ClusterClock {
   /** Cluster milliseconds since the epoch, in whole seconds. */
   timeNow = $state(0);
+  steps = $state.raw<Instant['steps']>();
   rate = $state(1);
   forwarding = $state(false);
   /** The cluster's clock is paused. */
@@ -29,6 +31,10 @@ export class ClusterClock {
     return this.#connection.past?.time ?? this.timeNow;
   }
 
+  get instant(): Instant {
+    return { date: this.timeNow, steps: this.steps };
+  }
+
   async fastForward(milliseconds: number): Promise<void> {
     const cluster = this.#connection.cluster;
     if (!cluster || this.forwarding) return;
@@ -44,6 +50,7 @@ export class ClusterClock {
     this.rate = clock.rate;
     this.stopped = clock.paused;
     this.behind = Math.floor(clock.behind / 1000) * 1000;
+    this.steps = clock.timeSync?.steps;
     this.timeNow = Math.floor(clock.now() / 1000) * 1000;
     const showSlowdown = () => {
       this.#cancelChange?.();

@@ -71,8 +71,9 @@ export class Commands {
       fetch: fetch ?? ((path, init) => cluster.fetch(path, init)),
       cluster,
       files: shellFiles,
-      clock: kubectlClock(() =>
-        fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now(),
+      clock: kubectlClock(
+        () => (fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now()),
+        cluster.clock.timeSync,
       ),
       config: this.#kubeconfig,
       // No controller reacts in a paused cluster or in the past.

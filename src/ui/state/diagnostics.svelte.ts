@@ -127,6 +127,7 @@ export class Diagnostics {
     return createClusterReader({
       fetch: (path, init) => page.connection.read(path, init),
       now: page.connection.past?.time ?? cluster.clock.now(),
+      steps: cluster.clock.timeSync?.steps,
       slowedAt: cluster.clock.slowedAt,
       processes: page.connection.processes,
       hostOf: this.hostOf,

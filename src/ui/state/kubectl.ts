@@ -6,6 +6,7 @@ import type { Clock } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import type { TimeSync } from '../../lib/async/date-steps.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import type { Shell } from '../../shell/shell.ts';
 
@@ -51,6 +52,6 @@ export async function collect<Io extends Omit<KubectlIo, 'stdout' | 'stderr'>>(
 }
 
 /** Cluster time for timestamps, but timers in dilated time, so that commands work while the cluster is paused. */
-export function kubectlClock(now: () => number): Clock & { timerNow(): number } {
-  return { now, after: dilatedClock.after.bind(dilatedClock), timerNow: () => dilatedClock.now() };
+export function kubectlClock(now: () => number, timeSync?: TimeSync): Clock & { timerNow(): number } {
+  return { now, timeSync, after: dilatedClock.after.bind(dilatedClock), timerNow: () => dilatedClock.now() };
 }

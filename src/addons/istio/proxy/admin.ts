@@ -1,5 +1,6 @@
 // Envoy's admin interface, on localhost:15000.
 
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { formatAddress } from '../../../lib/http/client.ts';
 import { type HttpRequest, type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
 import type { HttpHandler } from '../../../lib/http/server.ts';
@@ -65,7 +66,7 @@ const postOnly =
 
 export function adminHandler(proxy: ProxyRuntime, logger: ProxyLogger): HttpHandler {
   const { host, engine } = proxy;
-  const start = host.clock.now();
+  const start = monotonic(host.clock);
   const upstreams = () => [...engine.upstreams.values()];
   const handlers: Record<string, HttpHandler> = {
     '/certs': () => adminJson(proxy.security.certificates()),
@@ -91,7 +92,7 @@ export function adminHandler(proxy: ProxyRuntime, logger: ProxyLogger): HttpHand
     '/server_info': () =>
       adminJson({
         state: proxy.state,
-        uptime_current_epoch: `${Math.floor((host.clock.now() - start) / 1000)}s`,
+        uptime_current_epoch: `${Math.floor((monotonic(host.clock) - start) / 1000)}s`,
         node: {
           id: [
             proxy.type,

@@ -2,6 +2,7 @@
 // As in Istio, the proxy waits for the client's first bytes only if the configuration leaves it a choice, so
 // server-first protocols work on TCP ports and inside mutual TLS.
 
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { resetDuplex } from '../../../lib/http/connection.ts';
 import type { HttpResponse } from '../../../lib/http/message.ts';
@@ -53,7 +54,7 @@ export class DownstreamConnection {
     this.#proxy = proxy;
     this.#downstream = downstream;
     this.#socket = new Socket(duplex);
-    this.#start = proxy.host.clock.now();
+    this.#start = monotonic(proxy.host.clock);
   }
 
   /** Resolves when the connection has ended. Never rejects. */
@@ -207,7 +208,7 @@ export class DownstreamConnection {
   }
 
   #elapsed(): number {
-    return Math.round(this.#proxy.host.clock.now() - this.#start);
+    return Math.round(monotonic(this.#proxy.host.clock) - this.#start);
   }
 
   #newRecord(): RequestRecord {

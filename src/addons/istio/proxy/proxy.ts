@@ -2,6 +2,7 @@
 
 import { parseDuration } from '../../../api/time.ts';
 import { sleep } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { pathOf, textResponse } from '../../../lib/http/message.ts';
 import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
 import type { ConfigResponse } from '../../routing/config-protocol.ts';
@@ -128,13 +129,13 @@ async function serveStatusPorts(proxy: ProxyRuntime, logger: ProxyLogger): Promi
 async function drain(proxy: ProxyRuntime): Promise<void> {
   const { clock, env } = proxy.host;
   const duration = parseDuration(String(JSON.parse(env.PROXY_CONFIG || '{}').terminationDrainDuration)) ?? 5000;
-  const deadline = clock.now() + duration;
+  const deadline = monotonic(clock) + duration;
   proxy.state = 'DRAINING';
   if (proxy.type === 'router' && proxy.current?.config.listeners.length)
     await sleep(clock, Math.min(gatewayShutdownDelay, duration));
   // An ordinary container gets SIGTERM together with the application, which may still need the network.
   if (env.ENABLE_NATIVE_SIDECARS === 'false') await sleep(clock, duration);
-  while (proxy.inFlight > 0 && clock.now() < deadline && !proxy.host.signal.aborted) await sleep(clock, 50);
+  while (proxy.inFlight > 0 && monotonic(clock) < deadline && !proxy.host.signal.aborted) await sleep(clock, 50);
   // The last response may still be on its way to the socket.
   await sleep(clock, 50);
   await proxy.telemetry.flush();

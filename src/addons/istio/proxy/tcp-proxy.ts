@@ -2,6 +2,7 @@
 
 import { type Clock, timeoutSignal } from '../../../env/clock.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { forEachChunk } from '../../../lib/http/body.ts';
@@ -73,7 +74,7 @@ async function connect(
 ): Promise<Socket | undefined> {
   const attempt: Attempt = { endpoint, offset: 0, duration: 0, tls: tlsModeOf(upstream.config, endpoint) };
   record.attempts.push(attempt);
-  const start = clock.now();
+  const start = monotonic(clock);
   const { signal, cancel } = timeoutSignal(clock, upstream.config.connectTimeout ?? 10_000);
   const connecting = upstream.connect(endpoint, protocol, signal);
   try {
@@ -87,14 +88,14 @@ async function connect(
     return undefined;
   } finally {
     cancel();
-    attempt.duration = Math.round(clock.now() - start);
+    attempt.duration = Math.round(monotonic(clock) - start);
   }
 }
 
 async function relay(clock: Clock, { client, record }: TcpSession, server: Socket, idleTimeout: number): Promise<void> {
-  let lastActivity = clock.now();
+  let lastActivity = monotonic(clock);
   const checkIdle = () => {
-    const remaining = lastActivity + idleTimeout - clock.now();
+    const remaining = lastActivity + idleTimeout - monotonic(clock);
     if (remaining >= 1) cancelTimer = clock.after(remaining, checkIdle);
     else {
       record.terminationDetails = 'tcp_session_idle_timeout';
@@ -110,7 +111,7 @@ async function relay(clock: Clock, { client, record }: TcpSession, server: Socke
     try {
       await forEachChunk(from.readable, async (chunk) => {
         record[counter] += chunk.length;
-        lastActivity = clock.now();
+        lastActivity = monotonic(clock);
         writing = true;
         await writer.write(chunk);
         writing = false;

@@ -3,6 +3,7 @@
 import { isIp } from '../../../api/names.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import type { Env } from '../../../env/env.ts';
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { resetDuplex } from '../../../lib/http/connection.ts';
 import type { Duplex } from '../../../lib/socket.ts';
@@ -48,7 +49,12 @@ export function istiodClient(env: Env, host: ContainerHost): ControllerClient {
     tokenPath: '/var/run/secrets/tokens/istio-token',
     dial: async (ip, port, options) => {
       const ca = await readPem(host, '/var/run/secrets/istio/root-cert.pem', 'root certificate');
-      return connectTls(await host.dial(ip, port, options), { ...options, now: env.clock.now(), ca, serverName });
+      return connectTls(await host.dial(ip, port, options), {
+        ...options,
+        ...validationDates(env.clock),
+        ca,
+        serverName,
+      });
     },
   });
 }
@@ -61,7 +67,7 @@ export async function terminateTls(
 ): Promise<TlsConnection> {
   const keyPair = await readKeyPair(host, tls);
   const ca = tls.mode === 'MUTUAL' ? await readPem(host, tls.caCertificates, 'CA certificate') : undefined;
-  return acceptTls(connection, { now: env.clock.now(), keyPair, ca, alpn });
+  return acceptTls(connection, { ...validationDates(env.clock), keyPair, ca, alpn });
 }
 
 async function originateTls(
@@ -71,7 +77,7 @@ async function originateTls(
   options: { serverName?: string; alpn?: string[]; signal?: AbortSignal },
 ): Promise<TlsConnection> {
   const keyPair = tls.mode === 'MUTUAL' ? await readKeyPair(host, tls) : undefined;
-  const common = { ...options, now: env.clock.now(), keyPair };
+  const common = { ...options, ...validationDates(env.clock), keyPair };
   if (tls.insecureSkipVerify) return connectTls(connection, { ...common, verify: 'none' });
   const ca = await readPem(host, tls.caCertificates, 'CA certificate');
   // As in Istio, the host name is verified unless the rule has its own SNI or names.

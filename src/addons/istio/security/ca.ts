@@ -3,6 +3,7 @@
 
 import type { Secret } from '../../../api/generated/types.ts';
 import { isAlreadyExists, isConflict, isNotFound, secrets } from '../../../client/index.ts';
+import { isNotYetValid, validationDates } from '../../../lib/async/date-steps.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { HttpError } from '../../../lib/http/message.ts';
@@ -44,7 +45,7 @@ export async function loadAuthority(context: AddonContext, trustDomain: string):
   if (secret) {
     const authority = authorityIn(secret);
     // A saved cluster may resume at any time, even an earlier one.
-    if (authority.notBefore <= now && now < authority.notAfter) return authority;
+    if (!isNotYetValid(authority.notBefore, validationDates(env.clock)) && now < authority.notAfter) return authority;
     if (plugged) throw new Error('the certificate in Secret cacerts has expired or is not yet valid');
   }
   const { cert, key } = await createRoot(trustDomain, now);

@@ -31,7 +31,7 @@ async function send(headers: HeadersInit, rules: JwtRule[] = [{}], target = '/',
   const rejection = await authenticateRequest(
     exchange,
     compileRequestAuthentication({ metadata: { name: 'login' }, spec: { jwtRules } }),
-    now * 1000,
+    { now: now * 1000 },
   );
   return { ...exchange, rejection, forwarded: Object.fromEntries(exchange.request.headers) };
 }

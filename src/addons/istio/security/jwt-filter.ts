@@ -1,6 +1,7 @@
 // RequestAuthentication: finds a request's tokens, rejects invalid ones and passes claims on. A request without a token
 // is accepted; only an AuthorizationPolicy can require one.
 
+import type { ValidationDates } from '../../../lib/async/date-steps.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { fieldValue, isTransportField, isValidField } from '../../../lib/http/head.ts';
@@ -104,7 +105,7 @@ function rejection({ headers, target }: HttpRequest, { status = 401, error }: Jw
 export async function authenticateRequest(
   exchange: JwtExchange,
   providers: readonly JwtProvider[],
-  now: number,
+  dates: ValidationDates,
 ): Promise<HttpResponse | undefined> {
   const { request, record } = exchange;
   const { headers } = request;
@@ -123,7 +124,7 @@ export async function authenticateRequest(
     const result = await verifyJwt(
       token,
       same.map(({ provider }) => provider),
-      now,
+      dates,
     );
     const { provider } = result;
     if ('error' in result) {

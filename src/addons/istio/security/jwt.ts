@@ -2,6 +2,7 @@
 
 import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK, type JWTPayload } from 'jose';
 import { withCrypto } from '../../../env/crypto.ts';
+import { isNotYetValid, type ValidationDates } from '../../../lib/async/date-steps.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { JwtProvider } from '../api/security/config.ts';
@@ -57,10 +58,14 @@ function parseJwt(token: string): Jwt | string {
   return { token, alg, kty, kid, claims };
 }
 
-function checkClaims(claims: JWTPayload, { audiences = [] }: JwtProvider, now: number): JwtFailure | undefined {
+function checkClaims(
+  claims: JWTPayload,
+  { audiences = [] }: JwtProvider,
+  dates: ValidationDates,
+): JwtFailure | undefined {
   const { nbf, exp } = claims;
-  const seconds = Math.floor(now / 1000);
-  if (nbf !== undefined && nbf > seconds + clockSkewSeconds)
+  const seconds = Math.floor(dates.now / 1000);
+  if (nbf !== undefined && isNotYetValid((nbf - clockSkewSeconds) * 1000, dates))
     return { error: 'Jwt not yet valid', cause: `it becomes valid in ${nbf - seconds} s on the cluster's clock` };
   if (exp !== undefined && exp < seconds - clockSkewSeconds)
     return { error: 'Jwt is expired', cause: `it expired ${seconds - exp} s ago on the cluster's clock` };
@@ -103,7 +108,11 @@ async function checkSignature({ token, alg, kty, kid }: Jwt, provider: JwtProvid
 }
 
 /** Succeeds if one of the providers, of which there is at least one, accepts the token. */
-export async function verifyJwt(token: string, providers: readonly JwtProvider[], now: number): Promise<JwtResult> {
+export async function verifyJwt(
+  token: string,
+  providers: readonly JwtProvider[],
+  dates: ValidationDates,
+): Promise<JwtResult> {
   const jwt = parseJwt(token);
   if (typeof jwt === 'string') return { provider: providers[0]!, error: jwt };
   const { claims } = jwt;
@@ -114,7 +123,7 @@ export async function verifyJwt(token: string, providers: readonly JwtProvider[]
   };
   for (const provider of providers) {
     if (provider.issuer && provider.issuer !== claims.iss) continue;
-    const failure = checkClaims(claims, provider, now) ?? (await checkSignature(jwt, provider));
+    const failure = checkClaims(claims, provider, dates) ?? (await checkSignature(jwt, provider));
     if (!failure) return { provider, claims };
     result = { provider, ...failure };
   }

@@ -63,8 +63,16 @@ async function setUp() {
     return simulation.finish(Promise.all(sides.map((side) => side.then(({ peer }) => peer?.uris[0], String))));
   }
   const wait = (duration: number) => simulation.finish(sleep(env.clock, duration), duration + hour);
-  return { env, istiod, server, start, handshake, wait, logs: network.logs };
+  return { env, simulation, istiod, server, start, handshake, wait, logs: network.logs };
 }
+
+test('certificates that expired during a sleep are replaced at once', async () => {
+  const { simulation, start, handshake, wait } = await setUp();
+  const web = await start('web');
+  simulation.stepDate(8 * hour);
+  await wait(1000);
+  expect(await handshake(web)).toEqual([id('api'), id('web')]);
+});
 
 test('each side learns the identity of the other, and the client checks it', async () => {
   const { start, handshake } = await setUp();

@@ -1,6 +1,7 @@
 // The security extension of istio-proxy: mutual TLS, then JWT authentication, then authorization.
 // Invariant: a peer's identity comes only from its verified certificate.
 
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { resetDuplex } from '../../../lib/http/connection.ts';
 import { pathOf } from '../../../lib/http/message.ts';
 import { TlsError } from '../../../lib/tls/errors.ts';
@@ -40,7 +41,7 @@ export function createProxySecurity(context: ProxyContext): ProxySecurity<Securi
 
   function credentials() {
     if (!certificate.current) throw new TlsError('invalid-key-pair', 'istiod has not issued a certificate yet');
-    return { now: env.clock.now(), keyPair: certificate.current, ca: certificate.current.root };
+    return { ...validationDates(env.clock), keyPair: certificate.current, ca: certificate.current.root };
   }
 
   /** Without `expected` identities, accepts any in the mesh's trust domains. */
@@ -70,7 +71,7 @@ export function createProxySecurity(context: ProxyContext): ProxySecurity<Securi
     // One version for both steps, even if it changes while a token is verified.
     const policies = config;
     if (!isOutbound && policies.jwtProviders.length > 0) {
-      const rejection = await authenticateRequest(exchange, policies.jwtProviders, env.clock.now());
+      const rejection = await authenticateRequest(exchange, policies.jwtProviders, validationDates(env.clock));
       if (rejection) return rejection;
     }
     authorizeRequest(context, policies, exchange, downstream, originalClientIp(headers, downstream, topology));

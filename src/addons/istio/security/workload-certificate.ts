@@ -23,10 +23,14 @@ export class WorkloadCertificate {
   readonly #context: ProxyContext;
   #config: SecurityConfig | undefined;
   #wake = new AbortController();
+  #rotateAt = Number.POSITIVE_INFINITY;
 
   constructor(context: ProxyContext) {
     this.#context = context;
     onAbort(context.host.signal, () => this.#wake.abort());
+    const { clock } = context.env;
+    const unsubscribe = clock.timeSync?.onStep(() => clock.now() >= this.#rotateAt && this.#wake.abort());
+    if (unsubscribe) onAbort(context.host.signal, unsubscribe);
     this.ready = new Promise((resolve) => void this.#rotate(resolve));
   }
 
@@ -69,6 +73,7 @@ export class WorkloadCertificate {
       }
       if (host.signal.aborted) return;
       this.#wake = new AbortController();
+      this.#rotateAt = env.clock.now() + delay;
       await sleep(env.clock, delay, this.#wake.signal).catch(() => {});
     }
   }

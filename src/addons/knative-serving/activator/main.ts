@@ -109,7 +109,7 @@ export const runActivator: Program = (env, host, apiServer) =>
       const { metadata, spec } = backends.revision;
       const labelSelector = `${labelKeys.revision}=${metadata.name}`;
       const coldStartClock = slowStartClock(
-        { now: () => env.clock.now(), after: clock.after.bind(clock) },
+        { now: () => env.clock.now(), timeSync: env.clock.timeSync, after: clock.after.bind(clock) },
         async (signal) => (await context.client.list(pods, metadata.namespace, { labelSelector, signal })).items,
       );
       const options = { clock: coldStartClock, signal, timeouts: spec, timeoutMessage: 'activator request timeout' };

@@ -4,6 +4,7 @@
 // network can deliver reports, and the gaps must not look like an absence of traffic.
 
 import type { Clock } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Stat } from '../queue/protocol.ts';
 
@@ -48,18 +49,18 @@ export class Collector {
     // A report expires only when it is old on both clocks, so it survives both a pause and a fast-forward.
     const received = [this.#options.clusterClock, this.#options.trafficClock].map((clock) => ({
       clock,
-      at: clock.now(),
+      at: monotonic(clock),
     }));
     this.#activators.set(activator, {
       stat,
       unread: stat.concurrency > 0 ? stat : previous?.unread,
-      expired: () => received.every(({ clock, at }) => clock.now() - at > reportLifetimeMs),
+      expired: () => received.every(({ clock, at }) => monotonic(clock) - at > reportLifetimeMs),
     });
   }
 
   /** Starts the scrapes that are due. */
   scrape(ips: readonly string[], behindActivator: boolean): void {
-    const now = this.#options.trafficClock.now();
+    const now = monotonic(this.#options.trafficClock);
     this.#pods = new Map(ips.map((ip) => [ip, this.#pods.get(ip) ?? { scraping: false, scrapedAt: 0 }]));
     for (const [ip, pod] of this.#pods) {
       const quiet = behindActivator && pod.stat?.concurrency === 0;

@@ -3,6 +3,7 @@
 // pkg/autoscaler/scaling/multiscaler.go.
 
 import { type Cancel, every } from '../../../env/clock.ts';
+import { instantOf, monotonic, skipped } from '../../../lib/async/date-steps.ts';
 import type { AutoscalerReport, AutoscalerSample } from '../api/autoscaler-report.ts';
 import { conditionOf } from '../api/conditions.ts';
 import { labelKeys } from '../api/names.ts';
@@ -98,7 +99,7 @@ export class RevisionScaler {
     if (!stat) return;
     // A request that is still waiting needs a pod, even if it arrived before the window began.
     const load = settings.metric === 'rps' ? stat.rps || Math.min(stat.concurrency, 0.001) : stat.concurrency;
-    this.#decider.record(this.#options.clusterClock.now(), load, settings);
+    this.#decider.record(monotonic(this.#options.clusterClock), load, settings);
   }
 
   #decide(): void {
@@ -106,7 +107,9 @@ export class RevisionScaler {
     const time = this.#options.clusterClock.now();
     const ready = readyPods.length;
     const wasPanicking = this.decision?.panicking ?? false;
-    this.decision = this.#decider.decide(time, settings, ready, isReachable(pa));
+    this.decision = this.#decider.decide(monotonic(this.#options.clusterClock), settings, ready, isReachable(pa));
+    const blocker = this.decision?.blocker;
+    if (blocker?.until) blocker.until += skipped(this.#options.clusterClock.timeSync?.steps);
     const { stable = 0, panic = 0, panicking = false } = this.decision ?? {};
     if (panicking !== wasPanicking) this.#options.log(panicking ? 'entering panic mode' : 'leaving panic mode');
 
@@ -131,7 +134,7 @@ export class RevisionScaler {
   }
 
   #plan(): ScalePlan {
-    return planScale(this.#target, this.decision, this.#options.clusterClock.now(), this.#restartedAt);
+    return planScale(this.#target, this.decision, instantOf(this.#options.clusterClock), this.#restartedAt);
   }
 
   #summarize({ desired, replicas, mode, active }: ScalePlan): string {

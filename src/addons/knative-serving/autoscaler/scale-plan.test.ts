@@ -12,5 +12,8 @@ test('the progress deadline does not run during a slow start', () => {
   const pod = { status: { conditions: [slowStart(1000, 101_000)] } } as Pod;
   const settings = autoscalingSettings({}, parseAutoscalerConfig(), 0);
   const target = { pa, sks: undefined, settings, replicas: 1, readyPods: [], pods: () => [pod] };
-  expect(planScale(target, undefined, 700_000).blocker).toMatchObject({ reason: 'InitialScale', until: 731_000 });
+  expect(planScale(target, undefined, { date: 700_000 }).blocker).toMatchObject({
+    reason: 'InitialScale',
+    until: 731_000,
+  });
 });

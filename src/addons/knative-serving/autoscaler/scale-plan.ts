@@ -5,6 +5,7 @@
 import { slowStartDelay } from '../../../api/emulation.ts';
 import type { Pod } from '../../../api/generated/types.ts';
 import { formatDuration, parseDuration } from '../../../api/time.ts';
+import { dateAfter, type Instant } from '../../../lib/async/date-steps.ts';
 import type { ScaleDownBlocker } from '../api/autoscaler-report.ts';
 import { conditionOf, failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { annotationKeys } from '../api/names.ts';
@@ -45,13 +46,14 @@ export interface ScalePlan {
 export const isReachable = (pa: PodAutoscaler) => pa.spec.reachability !== 'Unreachable';
 export const isInitialized = (pa: PodAutoscaler) => conditionOf(pa, 'ScaleTargetInitialized')?.status === 'True';
 
-const since = (condition: Condition | undefined, now: number) => Date.parse(condition?.lastTransitionTime ?? '') || now;
+const transitionOf = (condition: Condition | undefined, now: Instant) =>
+  Date.parse(condition?.lastTransitionTime ?? '') || now.date;
 
 /** @param restartedAt when this process took over a Revision that was already active */
 export function planScale(
   target: ScaleTarget,
   decision: Decision | undefined,
-  now: number,
+  now: Instant,
   restartedAt = -Infinity,
 ): ScalePlan {
   const { pa, sks, settings, replicas, readyPods } = target;
@@ -61,9 +63,9 @@ export function planScale(
   const minScale = isReachable(pa) ? settings.minScale : 0;
   const progressDeadlineMs =
     parseDuration(pa.metadata.annotations?.[annotationKeys.progressDeadline] ?? '') ?? defaultProgressDeadlineMs;
-  const delay = status === 'Unknown' ? slowStartDelay(target.pods(), since(active, now), now) : 0;
-  const deadline = since(active, now) + progressDeadlineMs + delay + activationTimeoutBufferMs;
-  const timedOut = status === 'Unknown' ? now >= deadline : active?.reason === 'TimedOut';
+  const delay = status === 'Unknown' ? slowStartDelay(target.pods(), transitionOf(active, now), now) : 0;
+  const deadline = dateAfter(transitionOf(active, now), progressDeadlineMs + delay + activationTimeoutBufferMs, now);
+  const timedOut = status === 'Unknown' ? now.date >= deadline : active?.reason === 'TimedOut';
 
   let { pods: desired = 0, blocker, adjustment } = decision ?? {};
   const atLeast = (minimum: number, reason: ScaleDownBlocker['reason'], message: string, until?: number) => {
@@ -79,18 +81,19 @@ export function planScale(
     atLeast(1, 'ScaleToZeroDisabled', 'enable-scale-to-zero is false in config-autoscaler');
   if (!isInitialized(pa) && !timedOut)
     atLeast(initialScale, 'InitialScale', `it has not yet reached its initial-scale of ${initialScale}`, deadline);
-  if (now < restartedAt + stableWindowMs)
+  const observedAt = dateAfter(restartedAt, stableWindowMs, now);
+  if (now.date < observedAt)
     atLeast(
       replicas,
       'AutoscalerRestarted',
       'the autoscaler restarted and has not yet observed a full stable window',
-      restartedAt + stableWindowMs,
+      observedAt,
     );
   if (!decision && status !== 'False') atLeast(replicas, 'NoMetrics', 'the autoscaler cannot scrape its pods');
   if (desired === 0 && status === 'Unknown' && !timedOut)
     atLeast(replicas, 'Activating', 'its pods are still starting', deadline);
-  const activeUntil = since(active, now) + stableWindowMs;
-  if (status === 'True' && now < activeUntil)
+  const activeUntil = dateAfter(transitionOf(active, now), stableWindowMs, now);
+  if (status === 'True' && now.date < activeUntil)
     atLeast(
       1,
       'RecentlyActivated',
@@ -129,18 +132,22 @@ function activeState(desired: number, enoughPods: boolean, timedOut: boolean): S
     : failed('NoTraffic', 'The target is not receiving traffic.');
 }
 
-function lastPodBlocker({ pa, sks, settings }: ScaleTarget, now: number): ScaleDownBlocker | undefined {
+function lastPodBlocker({ pa, sks, settings }: ScaleTarget, now: Instant): ScaleDownBlocker | undefined {
   const { retentionPeriodMs, gracePeriodMs } = settings;
   const active = conditionOf(pa, 'Active');
-  const retainUntil = (active?.status === 'False' ? since(active, now) : now) + retentionPeriodMs;
-  if (isReachable(pa) && now < retainUntil) {
+  const retainUntil = dateAfter(
+    active?.status === 'False' ? transitionOf(active, now) : now.date,
+    retentionPeriodMs,
+    now,
+  );
+  if (isReachable(pa) && now.date < retainUntil) {
     const message = `scale-to-zero-pod-retention-period is ${formatDuration(retentionPeriodMs)}`;
     return { reason: 'RetentionPeriod', message, until: retainUntil };
   }
   const proxying = conditionOf(sks, 'ActivatorEndpointsPopulated');
   if (proxying?.status !== 'True')
     return { reason: 'ActivatorUnavailable', message: 'no activator has taken over its traffic' };
-  const until = since(proxying, now) + gracePeriodMs;
-  if (now >= until) return undefined;
+  const until = dateAfter(transitionOf(proxying, now), gracePeriodMs, now);
+  if (now.date >= until) return undefined;
   return { reason: 'GracePeriod', message: `scale-to-zero-grace-period is ${formatDuration(gracePeriodMs)}`, until };
 }

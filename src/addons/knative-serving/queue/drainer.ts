@@ -2,6 +2,7 @@
 // Upstream: knative.dev/pkg/network/handlers Drainer.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 
 export class Drainer {
   draining = false;
@@ -13,13 +14,13 @@ export class Drainer {
   }
 
   recordRequest(): void {
-    this.#lastRequest = this.#clock.now();
+    this.#lastRequest = monotonic(this.#clock);
   }
 
   /** Resolves once no request has arrived for `quietMs`, counted from this call at the earliest. */
   async drain(quietMs: number, signal: AbortSignal): Promise<void> {
     this.draining = true;
-    for (let left = quietMs; left >= 1; left = this.#lastRequest + quietMs - this.#clock.now())
+    for (let left = quietMs; left >= 1; left = this.#lastRequest + quietMs - monotonic(this.#clock))
       await sleep(this.#clock, left, signal);
   }
 }

@@ -5,6 +5,7 @@ import type { Probe } from '../../../api/generated/types.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { discard } from '../../../lib/http/body.ts';
 import { HttpClient } from '../../../lib/http/client.ts';
@@ -57,12 +58,12 @@ export function readinessProber(host: ContainerHost, probe: Probe, userPort: num
   }
 
   async function probeAggressively(): Promise<string | undefined> {
-    const start = clock.now();
+    const start = monotonic(clock);
     for (let successes = 0; ; ) {
       const failure = await probeOnce();
       successes = failure ? 0 : successes + 1;
       if (successes >= (probe.successThreshold || 1)) return undefined;
-      const elapsed = clock.now() - start;
+      const elapsed = monotonic(clock) - start;
       if (failure && elapsed >= pollTimeoutMs) return `aggressive probe error: ${failure}`;
       // Backing off leaves an emulated CPU to the application that is starting.
       await sleep(clock, Math.max(retryIntervalMs, elapsed / 10), host.signal);

@@ -1,6 +1,7 @@
 // Measures concurrency and request rate between two reports, without timers. Upstream: networking/pkg/http/stats.
 
 import type { Clock } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import type { Stat } from './protocol.ts';
 
 export class RequestStats {
@@ -14,7 +15,7 @@ export class RequestStats {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#reportedAt = this.#changedAt = clock.now();
+    this.#reportedAt = this.#changedAt = monotonic(clock);
   }
 
   /** Counts a request until the returned function is called. */
@@ -40,7 +41,7 @@ export class RequestStats {
   }
 
   #change(delta: number): void {
-    const now = this.#clock.now();
+    const now = monotonic(this.#clock);
     this.#requestMs += this.#inFlight * (now - this.#changedAt);
     this.#changedAt = now;
     this.#inFlight += delta;

@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../api/time.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { readBytes } from '../../../lib/http/body.ts';
 import { sendPaced } from '../../../lib/http/load.ts';
@@ -57,9 +58,9 @@ export async function generateLoad(host: ContainerHost, options: Options, interr
   const [times, headerSizes, totalSizes] = [new Histogram(), new Counter(), new Counter()];
   const codes = new Map<number, number>();
   async function measure(client: UrlClient) {
-    const sent = clock.now();
+    const sent = monotonic(clock);
     const { code, problem, head, body } = await send(host, client, options);
-    times.add((clock.now() - sent) / 1000);
+    times.add((monotonic(clock) - sent) / 1000);
     headerSizes.add(head.length);
     totalSizes.add(head.length + body.length);
     codes.set(code, (codes.get(code) ?? 0) + 1);
@@ -68,7 +69,7 @@ export async function generateLoad(host: ContainerHost, options: Options, interr
   }
   // Within a hollow node a request can take no time at all, and an unpaced thread would never yield.
   const interval = Math.max(1, qps && (1000 * connections) / qps);
-  const start = clock.now();
+  const start = monotonic(clock);
   await Promise.all(
     clients.map((client, thread) => {
       const share = Math.floor(calls / connections) + (thread === 0 ? calls % connections : 0);
@@ -76,7 +77,7 @@ export async function generateLoad(host: ContainerHost, options: Options, interr
       return sendPaced(clock, pace, interrupt, () => measure(client));
     }),
   );
-  const elapsed = clock.now() - start;
+  const elapsed = monotonic(clock) - start;
   const rate = (times.count * 1000) / (elapsed || 1);
   await printLines([
     `Ended after ${formatDuration(significant(elapsed))} : ${times.count} calls. qps=${significant(rate, 5)}`,

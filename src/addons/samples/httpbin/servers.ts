@@ -1,6 +1,7 @@
 // Stand-ins for go-httpbin and for the Python httpbin under gunicorn: their command lines and request logs.
 
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { isStream } from '../../../lib/http/body.ts';
 import { textResponse } from '../../../lib/http/message.ts';
@@ -54,13 +55,13 @@ async function serve(httpbin: Httpbin, bind: string, logLine: LogFormat): Promis
   if (!port) throw new Error(`invalid listen address ${JSON.stringify(bind)}: expected HOST:PORT`);
   const [address] = ['', '0.0.0.0', '::', '[::]'].includes(ip) ? [] : await host.resolve(ip);
   async function handle(request: ServerRequest) {
-    const start = host.clock.now();
+    const start = monotonic(host.clock);
     const response = request.method === 'OPTIONS' ? preflight(request) : await respond(httpbin, request);
     const { status, headers, body = '' } = response;
     headers.set('access-control-allow-credentials', 'true');
     headers.set('access-control-allow-origin', request.headers.get('origin') ?? '*');
     const size = isStream(body) ? 0 : toBytes(body).length;
-    host.log(logLine(request, { status, size, duration: host.clock.now() - start }));
+    host.log(logLine(request, { status, size, duration: monotonic(host.clock) - start }));
     return response;
   }
   const server = await serveHttp(host, Number(port), handle, { address });

@@ -2,6 +2,7 @@
 
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { readText } from '../../../lib/http/body.ts';
 import { type ClientRequest, HttpClient } from '../../../lib/http/client.ts';
@@ -65,7 +66,7 @@ export class UrlClient {
   }
 
   async #resolve(name: string): Promise<string> {
-    const now = this.#host.clock.now();
+    const now = monotonic(this.#host.clock);
     const cached = this.#addresses.get(name);
     if (cached && now < cached.expires) return cached.ip;
     const [ip = ''] = await this.#host.resolve(name);

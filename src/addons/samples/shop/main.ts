@@ -3,6 +3,7 @@
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { every, sleep } from '../../../env/clock.ts';
 import { type Random, randomHex, randomInt } from '../../../env/random.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { formatFamily, formatLabels } from '../../../lib/exposition.ts';
@@ -98,11 +99,11 @@ function generateLoad({ host, client, settings }: Shop): void {
   const stop = every(host.clock, 1000 / rate, async () => {
     if (inFlight >= concurrency) return;
     const { method, url } = purchases && ++sent % 4 === 0 ? buy : browse;
-    const start = host.clock.now();
+    const start = monotonic(host.clock);
     inFlight++;
     const reply = await client.call(url, { method, headers: { connection, 'user-agent': 'loadgenerator' } }, timeout);
     inFlight--;
-    host.log(`${method} ${url.pathname} ${Math.round(host.clock.now() - start)}ms ${describeReply(reply)}`);
+    host.log(`${method} ${url.pathname} ${Math.round(monotonic(host.clock) - start)}ms ${describeReply(reply)}`);
   });
   onAbort(host.signal, stop);
   host.log(`Sending requests to ${browse.url.origin} at ${rate} per second`);

@@ -17,7 +17,7 @@ import type { Handler } from '../../../env/network.ts';
 import { openFileDisk } from '../../../env/node/file-disk.ts';
 import { LocalNetwork } from '../../../env/node/local-network.ts';
 import { createNodeEnv } from '../../../env/node/node-env.ts';
-import { realNow, ScaledClock } from '../../../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { cacheDirectory, type ImageContent, readImage } from './cache.ts';
@@ -52,7 +52,7 @@ async function runBuild(engine: Handler, { dockerfile, entries }: BuildContext, 
   const send = async () => {
     const writer = build.stdin.getWriter();
     await writeChunks(writer, `${JSON.stringify(options)}\n`);
-    await writeChunks(writer, await packEntries(entries, realNow()));
+    await writeChunks(writer, await packEntries(entries, wallNow()));
     await writer.close();
   };
   const failure: string[] = [];

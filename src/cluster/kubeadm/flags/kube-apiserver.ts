@@ -5,6 +5,7 @@ import { klog } from '../../../api/util/klog.ts';
 import { userOfProof } from '../../../controllers/certificates/client-proof.ts';
 import { sleep } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { includesCertificate } from '../files/certificates.ts';
 import {
   dialError,
@@ -110,7 +111,7 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
   const etcdCa = pki.kubeadm?.etcd.certificate ?? '';
   const trustsServer = includesCertificate((await readCa(startup, 'etcd-cafile')) ?? '', etcdCa);
   const proof = await readKeyPair(startup, 'etcd-certfile', 'etcd-keyfile');
-  const isTrusted = proof && (await userOfProof(proof, etcdCa, clock.now()));
+  const isTrusted = proof && (await userOfProof(proof, etcdCa, validationDates(clock)));
   const errorOf = (url: URL) => {
     const dial = dialError(url, nodeAt(startup, url) !== undefined, 2379);
     if (dial) return `transport: Error while dialing: ${dial}`;

@@ -4,6 +4,7 @@ import { parseYaml } from '../../../api/serializer/yaml-text.ts';
 import { klog } from '../../../api/util/klog.ts';
 import { proofOf, userOfProof } from '../../../controllers/certificates/client-proof.ts';
 import { sleep } from '../../../env/clock.ts';
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { advertiseAddress } from '../../config/pki.ts';
@@ -80,5 +81,5 @@ export async function readCredentials(
   if (user['token']) return String(user['token']);
   const proof = await proofOf(await pem(user, 'client-certificate'), await pem(user, 'client-key'));
   // The usual user has a static token, which saves verifying a certificate on every request.
-  return (await userOfProof(proof, ca, clock.now()))?.user === `system:${component}` ? undefined : proof;
+  return (await userOfProof(proof, ca, validationDates(clock)))?.user === `system:${component}` ? undefined : proof;
 }

@@ -2,7 +2,7 @@
 //
 // Invariant: what cannot be read does not stop the rest, and is named in a warning that the file also records.
 
-import { realNow } from '../../../env/scaled-clock.ts';
+import { wallNow } from '../../../env/scaled-clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { warnIfArriving } from '../export.ts';
@@ -32,7 +32,7 @@ async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Pro
 /** Works when storage is full. The file stays readable for ten minutes. */
 export async function createBackup(options: TransferOptions = {}): Promise<{ file: Blob; sandboxes: number }> {
   const { signal, onProgress, onWarning } = options;
-  const backup: Backup = { created: Math.round(realNow()), learner: {}, sandboxes: [], warnings: [] };
+  const backup: Backup = { created: Math.round(wallNow()), learner: {}, sandboxes: [], warnings: [] };
   const warn = (message: string) => {
     backup.warnings.push(message);
     onWarning?.(message);

@@ -1,7 +1,7 @@
 // Temporary files in the origin private file system, which keep the parts of a backup out of memory.
 
 import { randomUuid } from '../../../env/random.ts';
-import { realNow } from '../../../env/scaled-clock.ts';
+import { wallNow } from '../../../env/scaled-clock.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { concat } from '../../../lib/encoding/bytes.ts';
 
@@ -20,7 +20,7 @@ const openFolder = async (create = false) =>
 export async function removeOldSpools(): Promise<void> {
   const remove = async () => {
     for await (const file of (await openFolder()).values())
-      if (realNow() - (await (file as FileSystemFileHandle).getFile()).lastModified < retention) return;
+      if (wallNow() - (await (file as FileSystemFileHandle).getFile()).lastModified < retention) return;
     await (await navigator.storage.getDirectory()).removeEntry(folderName, { recursive: true });
   };
   await navigator.locks.request(lockName, { ifAvailable: true }, (lock) => lock && remove().catch(() => {}));

@@ -1,7 +1,7 @@
 // Converts the engine's events for a node's containers to CRI events.
 
 import { createInterface } from 'node:readline';
-import { realNow } from '../../../env/scaled-clock.ts';
+import { wallNow } from '../../../env/scaled-clock.ts';
 import type { ContainerEvent } from '../../runtime.ts';
 import type { Engine } from '../engine/engine.ts';
 import { filtersFor, kindLabel, sandboxLabel } from '../engine/labels.ts';
@@ -20,7 +20,7 @@ export function followEvents(
   signal: AbortSignal,
 ): AsyncIterable<ContainerEvent> {
   const filters = filtersFor(nodeName, { type: ['container'], event: ['start', 'die', 'destroy'] });
-  const query = { filters, since: (realNow() / 1000).toFixed(3) };
+  const query = { filters, since: (wallNow() / 1000).toFixed(3) };
   const response = engine.open('GET', '/events', { query, signal, timeout: 0 });
   response.catch(() => {});
   return {

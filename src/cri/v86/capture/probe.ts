@@ -5,6 +5,7 @@ import { decode } from '@dnsquery/dns-packet';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
+import { type ValidationDates, validationDates } from '../../../lib/async/date-steps.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
@@ -142,7 +143,7 @@ async function connect(
     result.connected = true;
     const socket = asDuplex(process);
     allow(target.http?.tls ? timeouts.tlsResponse : timeouts.response);
-    if (target.http) await abortable(get(socket, target, env.clock.now(), result), signal);
+    if (target.http) await abortable(get(socket, target, validationDates(env.clock), result), signal);
     else void drain(socket.readable);
     // The server closes in turn, which shows that a proxy in between has reached it.
     process.end();
@@ -155,11 +156,11 @@ async function connect(
   }
 }
 
-async function get(socket: Duplex, { host, http }: Target, now: number, result: ProbeResult): Promise<void> {
+async function get(socket: Duplex, { host, http }: Target, dates: ValidationDates, result: ProbeResult): Promise<void> {
   const tls = http?.tls && (await loadModule(() => import('../../../lib/tls/index.ts')));
   const { serverName = host, verify } = http ?? {};
   const transport = tls
-    ? await tls.connectTls(socket, { now, serverName, verify: verify ? 'full' : 'none', ca: verify?.ca })
+    ? await tls.connectTls(socket, { ...dates, serverName, verify: verify ? 'full' : 'none', ca: verify?.ca })
     : socket;
   const headers = new Headers({ host: http?.authority ?? host, 'user-agent': 'drydock-trace', accept: '*/*' });
   for (const [name, value] of http?.headers ?? []) headers.set(name, value);

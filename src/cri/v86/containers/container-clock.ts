@@ -3,6 +3,7 @@
 
 import { amd64Slowdown, emulationSlowdown } from '../../../api/emulation.ts';
 import type { Cancel, Clock } from '../../../env/clock.ts';
+import { dateBefore, instantOf } from '../../../lib/async/date-steps.ts';
 import type { ContainerClock, ContainerTimes } from '../../container-clock.ts';
 import type { PodBounds } from '../../runtime.ts';
 import type { Container } from './containers.ts';
@@ -122,7 +123,8 @@ export class V86ContainerClock implements ContainerClock {
 
     const since = phase === 'starting' ? this.#start.slowSince : undefined;
     if ((since === undefined) !== (status.slowSince === undefined)) {
-      status.slowSince = since === undefined ? since : this.#host.env.clock.now() - (this.node.now() - since);
+      status.slowSince =
+        since === undefined ? since : dateBefore(this.node.now() - since, instantOf(this.#host.env.clock));
       this.#host.onChange();
     }
 

@@ -7,6 +7,7 @@ import { randomHex } from '../../../env/random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
+import { setGuestDate } from '../../../machine/time/guest-date.ts';
 import { capabilityMask, containerCapabilities } from '../../capabilities.ts';
 import type { EventStream } from '../../event-stream.ts';
 import {
@@ -287,7 +288,7 @@ export class Containers {
     if (config.stdin) items.push('stdin', '1');
     if (config.stdinOnce) items.push('once', '1');
     // the guest's clock stamps the log lines: keep it with the cluster's, which may have been fast-forwarded
-    void this.agent.batch(['clock', String(Math.floor(this.env.clock.now()))]).catch(() => {});
+    setGuestDate(this.agent, this.env.clock);
     const stream = this.agent.open([...items, ...container.launch.splice(0)], 'started');
     try {
       const started = await stream.started;

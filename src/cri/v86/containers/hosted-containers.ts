@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
+import { monotonic, skipped } from '../../../lib/async/date-steps.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
@@ -74,7 +75,8 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
   const netns = podSandbox.config.hostNetwork ? '' : `${podSandbox.directory}/net`;
   const socketKeys = ['netns', netns, 'uid', String(user.uid), 'gid', String(user.gid)];
   const variables = containerEnvironment(config, image.config, podSandbox.hostname);
-  const epoch = env.clock.now() - clock.now();
+  const epoch = monotonic(env.clock) - clock.now();
+  const { timeSync } = env.clock;
   const drains: (() => Promise<void>)[] = [];
   let consumers = 0;
   const host: ContainerHost = {
@@ -83,7 +85,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
     container: config.metadata.name,
     command: containerCommand(config, image.config),
     env: Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/s))),
-    clock: { now: () => epoch + clock.now(), after: clock.after },
+    clock: { now: () => epoch + clock.now() + skipped(timeSync?.steps), after: clock.after, timeSync },
     signal,
     onTerminate(drain) {
       drains.push(drain);

@@ -3,6 +3,7 @@
 // seconds under emulation, so a container stopped early would miss the signal and use up its grace period.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import type { Agent } from '../../../machine/agent.ts';
 
 /** A process that has no handler at this age (ms) is assumed never to install one. */
@@ -28,7 +29,11 @@ export async function waitForSignalHandler(
   signal: number,
   latest: number,
 ): Promise<void> {
-  for (const end = Math.min(startedAt + startupMs, latest); clock.now() < end; await sleep(clock, pollIntervalMs)) {
+  for (
+    const end = Math.min(startedAt + startupMs, latest);
+    monotonic(clock) < end;
+    await sleep(clock, pollIntervalMs)
+  ) {
     const [status] = await agent.read([`/proc/${pid}/status`]).catch(() => []);
     if (!status || !wouldIgnoreSignal(new TextDecoder().decode(status), signal)) return;
   }

@@ -26,7 +26,7 @@ export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promis
     (each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each),
   );
   const waiting = `Its queue-proxy is waiting for the application on port ${port}`;
-  const state = ageAfterSlowStart(pod, running.startedAt, reader.now) < startupMs ? 'waiting' : 'stuck';
+  const state = ageAfterSlowStart(pod, running.startedAt, reader.instant) < startupMs ? 'waiting' : 'stuck';
   if (open.length > 0 && !open.includes(port)) {
     const service = open.length === 1 && metadata.labels[labelKeys.service];
     const why = stuck(

@@ -1,5 +1,6 @@
 // Turns the requests that an add-on's proxies recorded into evidence about an object.
 
+import { dateBefore } from '../../../lib/async/date-steps.ts';
 import { groupBy } from '../../../lib/group-by.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
@@ -137,7 +138,7 @@ function predates({ time, outdated }: Recorded, { object }: Subject): boolean {
 }
 
 async function collect(source: RequestSource, reader: ClusterReader, subject: Subject): Promise<Collected> {
-  const all = await readSince(source, reader, reader.now - evidenceWindowMs, subject);
+  const all = await readSince(source, reader, dateBefore(evidenceWindowMs, reader.instant), subject);
   if (!all) return { failures: [], checked: [] };
   const key = { ...keyOf(subject.object), kind: subject.kind };
   const paired = new Set(all.map(({ server }) => server));

@@ -98,7 +98,7 @@ export async function checkPort(
       slow: true,
     };
   const recentlyStarted = (pod.status?.containerStatuses ?? []).some(
-    ({ state }) => ageAfterSlowStart(pod, state?.running?.startedAt, time) < startupMs,
+    ({ state }) => ageAfterSlowStart(pod, state?.running?.startedAt, { ...reader.instant, date: time }) < startupMs,
   );
   const throttled = others.length === 0 && current && (await throttling(reader, pod));
   if (throttled)

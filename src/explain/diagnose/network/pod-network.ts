@@ -3,6 +3,7 @@
 import { addons } from '../../../addons/registry.ts';
 import { addonSpecOf, addonStatusOf } from '../../../api/addon-state.ts';
 import type { Node, Pod } from '../../../api/generated/types.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 
@@ -53,7 +54,7 @@ export async function explainPodNetwork(reader: ClusterReader, node: Node, intro
   const pod = pods.find(({ spec }) => spec.nodeName === name);
   if (pod)
     return result('waiting', `${cause} yet.`, 'If this lasts, check its pod.', `kubectl describe pod ${argsOf(pod)}`);
-  const isNew = reader.now - Date.parse(node.metadata.creationTimestamp ?? '') < 30_000;
+  const isNew = elapsedSince(Date.parse(node.metadata.creationTimestamp ?? ''), reader.instant) < 30_000;
   return result(
     isNew ? 'waiting' : 'stuck',
     `${cause}, because its DaemonSet has no pod there.`,

@@ -3,6 +3,7 @@
 
 import type { Node, Pod } from '../../../api/generated/types.ts';
 import { localhostPortOf } from '../../../api/localhost-service.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { explainAddons } from '../../addons/registry.ts';
 import { type ClusterReader, eventsAbout, find, keyOf, timeOfEvent } from '../../cluster-reader.ts';
 import { code, type Explanation, type Finding } from '../../explanation.ts';
@@ -61,7 +62,9 @@ async function changeSincePull(reader: ClusterReader, of: ContainerOf): Promise<
   const pull = (await eventsAbout(reader, pod)).find(({ reason }) => reason === 'Pulling');
   const secret = pull && (await changedSource(reader, of, timeOfEvent(pull), /pull/));
   // Repeated Events are rate-limited, so this holds only for the longest back-off.
-  return secret && reader.now - changedAt(secret) < 300_000 ? `the ${titleOf(secret)} has changed since` : undefined;
+  return secret && elapsedSince(changedAt(secret), reader.instant) < 300_000
+    ? `the ${titleOf(secret)} has changed since`
+    : undefined;
 }
 
 /** Revises the diagnosis of a stuck container if its inputs have changed since the failure. */

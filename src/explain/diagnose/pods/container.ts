@@ -1,6 +1,7 @@
 // Diagnoses a container that does not start or keeps restarting.
 
 import type { Container, ContainerStateTerminated, ContainerStatus, Pod } from '../../../api/generated/types.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { type ClusterReader, eventsAbout, find, inspectContainer, type KubeObject } from '../../cluster-reader.ts';
 import { closestMatch, type Explanation, formatDuration, formatList, sentence } from '../../explanation.ts';
 import { parsePull } from '../../fields/image-pulls.ts';
@@ -58,7 +59,7 @@ async function explainRetry(reader: ClusterReader, of: ContainerOf): Promise<Exp
   const end = lastState?.terminated;
   if (end?.reason !== 'Error') return undefined;
   const ran = Date.parse(end.finishedAt ?? '') - Date.parse(end.startedAt ?? '');
-  const age = reader.now - Date.parse(state?.running?.startedAt ?? '');
+  const age = elapsedSince(Date.parse(state?.running?.startedAt ?? ''), reader.instant);
   if (!(age <= Math.min(2 * ran, maxRetryMs))) return undefined;
   const { text, fix } = await describeExit(reader, of, end, true);
   return {
@@ -110,7 +111,7 @@ async function explainWaiting(
       if (end.reason === 'StartError') return cannotStart(reader, of, end.message ?? '');
       const wait = /back-off (?:(\d+)m)?(\d+)s/.exec(message);
       const pause = wait ? (Number(wait[1] ?? 0) * 60 + Number(wait[2])) * 1000 : 0;
-      const left = pause && end.finishedAt ? Date.parse(end.finishedAt) + pause - reader.now : 0;
+      const left = pause && end.finishedAt ? pause - elapsedSince(Date.parse(end.finishedAt), reader.instant) : 0;
       const next = left > 0 ? ` Next restart in ${formatDuration(left)}.` : ' It will be restarted shortly.';
       const stopped = await killReason(reader, of, end);
       if (stopped)

@@ -1,6 +1,7 @@
 // Recognizes errors in a container's last log lines and checks them against the cluster.
 
 import type { Container, Pod, Service } from '../../../api/generated/types.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { argsOf, type ClusterReader, hasNoEgress, inspectContainer } from '../../cluster-reader.ts';
 import { code, type Finding, finding, formatList } from '../../explanation.ts';
 import { dialFault, peersOf, recentDialFault } from '../network/dial.ts';
@@ -193,7 +194,7 @@ async function slownessIn(reader: ClusterReader, pod: Pod, line: string, time: n
   const isTimeout = timeoutError.test(line);
   const suspects = isTimeout ? [...peers, pod] : peers.filter((peer) => wasStartingSlowly(peer, time));
   const found = suspects.length > 0 ? await slownessAt(reader, suspects, time) : undefined;
-  return found && { ...found, resolved: !isTimeout || reader.now - time > recentTimeoutMs };
+  return found && { ...found, resolved: !isTimeout || elapsedSince(time, reader.instant) > recentTimeoutMs };
 }
 
 function portConflict(pod: Pod, spec: Container): Finding {

@@ -1,6 +1,7 @@
 // Problems that a pod's status does not show: recent restarts, and valid but mistaken fields.
 
 import type { Container, Pod } from '../../../api/generated/types.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { type ClusterReader, eventsAbout } from '../../cluster-reader.ts';
 import { code, type Finding, finding, formatList, sentence } from '../../explanation.ts';
 import { unitMistakes } from '../units.ts';
@@ -19,7 +20,11 @@ export async function restartWarning(reader: ClusterReader, pod: Pod): Promise<F
   for (const [spec, status, who] of containersOf(pod)) {
     const of = { pod, spec, status, who };
     const end = status.lastState?.terminated;
-    if (end && status.state?.running && reader.now - Date.parse(end.finishedAt ?? '') < recentRestartMs) {
+    if (
+      end &&
+      status.state?.running &&
+      elapsedSince(Date.parse(end.finishedAt ?? ''), reader.instant) < recentRestartMs
+    ) {
       const killed = await explainKill(reader, of);
       if (killed?.fix) return { text: killed.sentence, fix: killed.fix };
       const exit = await describeExit(reader, of, end, true);

@@ -3,6 +3,7 @@
 import { emulatedContainers } from '../../../api/emulation.ts';
 import type { Container, ContainerStatus, Node, Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, type Explanation, formatDuration, formatList, namespaceFlag, sentence } from '../../explanation.ts';
 import { explainDeletion } from '../deletion.ts';
@@ -88,8 +89,8 @@ export function containersOf(pod: Pod): [Container, ContainerStatus, string][] {
  * passed.
  */
 async function explainUnready(reader: ClusterReader, { pod, spec, status, who }: ContainerOf): Promise<Explanation> {
-  const age = reader.now - Date.parse(status.state?.running?.startedAt ?? '') || 0;
-  const isNew = !(ageAfterSlowStart(pod, status.state?.running?.startedAt, reader.now) >= startupMs);
+  const age = elapsedSince(Date.parse(status.state?.running?.startedAt ?? ''), reader.instant) || 0;
+  const isNew = !(ageAfterSlowStart(pod, status.state?.running?.startedAt, reader.instant) >= startupMs);
   if (pod.spec.initContainers?.includes(spec) && spec.restartPolicy !== 'Always') {
     const lines = (await reader.logTail(pod, spec.name)) ?? [];
     const cause = (await errorInLog(reader, pod, spec, lines)) ?? (await recentDialFault(reader, pod));

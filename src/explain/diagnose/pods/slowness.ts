@@ -4,6 +4,7 @@ import { slowStartDelay } from '../../../api/emulation.ts';
 import type { Pod } from '../../../api/generated/types.ts';
 import { apiPath } from '../../../api/paths.ts';
 import { quantityMilliValue } from '../../../api/quantity.ts';
+import { elapsedSince, type Instant } from '../../../lib/async/date-steps.ts';
 import { type ClusterReader, hasNoEgress } from '../../cluster-reader.ts';
 import { type Finding, finding } from '../../explanation.ts';
 
@@ -14,9 +15,9 @@ export const slowStartFact =
   'Its probes, CPU limit and rollout deadlines allow for the time that emulation adds, so that is no reason to raise them.';
 
 /** The ms since one of the pod's containers started, without the pod's slow start. NaN if it has not started. */
-export function ageAfterSlowStart(pod: Pod, startedAt: string | undefined, now: number): number {
+export function ageAfterSlowStart(pod: Pod, startedAt: string | undefined, now: Instant): number {
   const start = Date.parse(startedAt ?? '');
-  return now - start - (slowStartDelay([pod], start, now) || 0);
+  return elapsedSince(start, now) - (slowStartDelay([pod], start, now) || 0);
 }
 
 /** How long before a program's timeout a slow start or a slowed clock may have caused it. */
@@ -24,7 +25,8 @@ const nearMs = 60_000;
 /** Half of a node's CPU. */
 const computingMillicores = 500;
 
-export const wasStartingSlowly = (pod: Pod, time: number): boolean => slowStartDelay([pod], time - nearMs, time) > 0;
+export const wasStartingSlowly = (pod: Pod, time: number): boolean =>
+  slowStartDelay([pod], time - nearMs, { date: time }) > 0;
 
 async function isComputing(reader: ClusterReader, pod: Pod): Promise<boolean> {
   if (pod.status?.phase !== 'Running' || !(await hasNoEgress(reader, pod))) return false;
@@ -48,7 +50,7 @@ export async function slownessAt(
   if (starting)
     return cause(`the pod ${starting.metadata.name} was starting slowly because its node is emulated.`, raise);
   // Only the current CPU usage is known.
-  for (const pod of reader.now - time < nearMs ? pods.slice(0, 4) : [])
+  for (const pod of elapsedSince(time, reader.instant) < nearMs ? pods.slice(0, 4) : [])
     if (await isComputing(reader, pod))
       return cause(
         `the pod ${pod.metadata.name} is computing, which takes much longer on an emulated node than on a real one.`,

@@ -5,6 +5,7 @@ import type { Node, PersistentVolumeClaim, Pod } from '../../../api/generated/ty
 import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { findUntoleratedTaint } from '../../../client/component-helpers/taints.ts';
 import { semanticEqual } from '../../../client/equality.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { addResources, parseResources, podRequests, type Resources } from '../../../scheduler/cache/resources.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { type Explanation, type Fix, formatList, pluralize, sentence } from '../../explanation.ts';
@@ -44,7 +45,7 @@ export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promi
         'No scheduler is running, so it cannot be assigned to a node.',
         'Start a scheduler.',
       );
-    const age = reader.now - Date.parse(pod.metadata.creationTimestamp ?? '');
+    const age = elapsedSince(Date.parse(pod.metadata.creationTimestamp ?? ''), reader.instant);
     const why = age > 3000 ? await whyNotScheduled(reader, scheduler) : undefined;
     if (why) return why;
     return { state: 'waiting', sentence: 'The scheduler has not processed it yet.' };

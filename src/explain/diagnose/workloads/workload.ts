@@ -10,6 +10,7 @@ import type {
   StatefulSet,
 } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
+import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, keyOf, ownedBy } from '../../cluster-reader.ts';
 import { type Explanation, namespaceFlag, pluralize } from '../../explanation.ts';
 import { explainStopped } from '../control-plane.ts';
@@ -157,7 +158,7 @@ async function explainUnreconciled(reader: ClusterReader, object: KubeObject, ki
       'It is stored but not reconciled: no controller manager is running.',
       'Start a controller manager.',
     );
-  const age = reader.now - Date.parse(object.metadata.creationTimestamp ?? '');
+  const age = elapsedSince(Date.parse(object.metadata.creationTimestamp ?? ''), reader.instant);
   return {
     state: age > 30_000 ? 'stuck' : 'waiting',
     sentence: `The ${kind} controller has not observed its latest generation yet.`,

@@ -11,6 +11,7 @@
 #define RANDOM mbedtls_psa_get_random, MBEDTLS_PSA_RANDOM_STATE
 
 IMPORT(now) double host_now(void);
+IMPORT(realDate) double host_real_date(void);
 IMPORT(random) void host_random(unsigned char *bytes, size_t length);
 IMPORT(send) int host_send(void *unused, const unsigned char *bytes, size_t length);
 IMPORT(receive) int host_receive(void *unused, unsigned char *bytes, size_t length);
@@ -98,6 +99,15 @@ static int select_key_pair(mbedtls_ssl_context *ssl) {
   return mbedtls_ssl_set_hs_own_cert(ssl, &s->certificate, &s->key);
 }
 
+// The cluster's date may lag the real one, by which a certificate from outside was issued.
+static int allow_real_date(void *unused, mbedtls_x509_crt *certificate, int depth, uint32_t *flags) {
+  mbedtls_x509_time date;
+  if (!mbedtls_x509_time_gmtime(host_real_date() / 1000, &date) &&
+      mbedtls_x509_time_cmp(&certificate->valid_from, &date) <= 0)
+    *flags &= ~MBEDTLS_X509_BADCERT_FUTURE;
+  return 0;
+}
+
 EXPORT(start) int start(session *s, int is_server, int verify) {
   // P-256 comes first because Mbed TLS has precomputed tables for it
   static const uint16_t groups[] = {MBEDTLS_SSL_IANA_TLS_GROUP_SECP256R1, MBEDTLS_SSL_IANA_TLS_GROUP_X25519,
@@ -110,6 +120,7 @@ EXPORT(start) int start(session *s, int is_server, int verify) {
   mbedtls_ssl_conf_groups(config, groups);
   mbedtls_ssl_conf_authmode(config, verify ? MBEDTLS_SSL_VERIFY_REQUIRED : MBEDTLS_SSL_VERIFY_NONE);
   mbedtls_ssl_conf_ca_chain(config, &s->ca, NULL);
+  mbedtls_ssl_conf_verify(config, allow_real_date, NULL);
   mbedtls_ssl_set_bio(&s->ssl, NULL, host_send, host_receive, NULL);
   if (is_server) mbedtls_ssl_conf_cert_cb(config, select_key_pair);
   else if (s->certificate.version) error = mbedtls_ssl_conf_own_cert(config, &s->certificate, &s->key);

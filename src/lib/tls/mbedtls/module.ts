@@ -2,6 +2,7 @@
 // so that TLS takes no virtual time in a simulation.
 
 import { gunzipSync } from 'fflate';
+import type { ValidationDates } from '../../async/date-steps.ts';
 import { bytesOfBase64 } from '../../encoding/base64.ts';
 import { toBytes } from '../../encoding/bytes.ts';
 import { program } from './program.ts';
@@ -18,8 +19,7 @@ type Exports = { memory: WebAssembly.Memory } & Record<
 >;
 
 /** The imports of binding.c. */
-export interface Callbacks {
-  now: number;
+export interface Callbacks extends ValidationDates {
   send(bytes: Uint8Array): void;
   /** Returns the number of bytes copied, or an error. */
   receive(into: Uint8Array): number;
@@ -38,6 +38,7 @@ export const stringAt = (pointer: number): string => decoder.decode(bytesAt(poin
 
 const host = {
   now: () => current.now,
+  realDate: () => current.realDate ?? current.now,
   // biome-ignore lint/plugin: session keys must be unpredictable, even in a seeded cluster
   random: (pointer: number, length: number) => void crypto.getRandomValues(bytesAt(pointer, length)),
   send(_: number, pointer: number, length: number) {

@@ -3,6 +3,7 @@
 import type { AllocatedDeviceStatus, Pod, ResourceV1ResourceClaim } from '../../../api/generated/types.ts';
 import { parseTime } from '../../../api/time.ts';
 import { claimNotCreated, foreignResourceClaim, usedClaim } from '../../../client/index.ts';
+import { elapsedSince, type Instant } from '../../../lib/async/date-steps.ts';
 import type { DeviceView } from '../../framework/devices.ts';
 
 /** In the order of spec.resourceClaims, or why one of them cannot be used. */
@@ -25,7 +26,7 @@ export function claimsOf(view: DeviceView, pod: Pod): ResourceV1ResourceClaim[] 
 /** Checks the devices' binding conditions, which must become true within `timeoutMs` of allocation. */
 export function readiness(
   { metadata, status }: ResourceV1ResourceClaim,
-  now: number,
+  now: Instant,
   timeoutMs: number,
 ): 'ready' | 'waiting' | Error {
   const { devices, allocationTimestamp } = status?.allocation ?? {};
@@ -44,7 +45,7 @@ export function readiness(
   }
   if (ready) return 'ready';
   const since = parseTime(allocationTimestamp ?? '');
-  return since !== undefined && since + timeoutMs < now
+  return since !== undefined && elapsedSince(since, now) > timeoutMs
     ? new Error(`claim ${metadata.name} binding timeout`)
     : 'waiting';
 }

@@ -437,7 +437,11 @@ test('binding conditions delay a pod until they succeed, fail or time out', () =
       devices: { results: [{ request: 'r', ...device, ...waits }] },
       allocationTimestamp: '2026-01-01T00:00:00Z',
     };
-    return readiness(claim('c', {}, { allocation, devices: [{ ...device, conditions }] }), now + after, 600_000);
+    return readiness(
+      claim('c', {}, { allocation, devices: [{ ...device, conditions }] }),
+      { date: now + after },
+      600_000,
+    );
   };
   expect([state(0), state(0, 'Attached')]).toEqual(['waiting', 'ready']);
   expect(state(0, 'Attached', 'Broken')).toEqual(new Error('claim c binding failed: reason=R, message="m"'));

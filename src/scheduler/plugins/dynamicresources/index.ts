@@ -8,6 +8,7 @@ import { parseDuration } from '../../../api/time.ts';
 import { isReservedFor, keyOf, nodeSelectorMatches } from '../../../client/index.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Random } from '../../../env/random.ts';
+import { instantOf, monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { DeviceView } from '../../framework/devices.ts';
 import { type CycleState, maxNodeScore, type Plugin, type Status, skip, unresolvable } from '../../framework/types.ts';
@@ -76,7 +77,7 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
   const { view, clock, random, args = {} } = options;
   const searchMs = parseDuration(args.filterTimeout ?? '10s') ?? 0;
   const bindingMs = parseDuration(args.bindingTimeout ?? '10m') ?? 0;
-  const stateOf = (claim: ResourceV1ResourceClaim) => readiness(claim, clock.now(), bindingMs);
+  const stateOf = (claim: ResourceV1ResourceClaim) => readiness(claim, instantOf(clock), bindingMs);
   const cycleOf = (state: CycleState) => state.find<Cycle>(key);
 
   /** Returns an error message if a request refers to a missing DeviceClass. */
@@ -116,8 +117,8 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
 
   /** Waits for the informer, since only cached claims can be assumed. Otherwise the devices would appear free. */
   async function assumeNew(claim: ResourceV1ResourceClaim): Promise<void> {
-    for (const end = clock.now() + cacheMs; !view.claims.get(keyOf(claim)); await sleep(clock, 100))
-      if (clock.now() > end) throw new Error(`claim ${keyOf(claim)} did not appear in the cache`);
+    for (const end = monotonic(clock) + cacheMs; !view.claims.get(keyOf(claim)); await sleep(clock, 100))
+      if (monotonic(clock) > end) throw new Error(`claim ${keyOf(claim)} did not appear in the cache`);
     view.claims.assume(claim);
   }
 

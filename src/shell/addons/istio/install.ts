@@ -9,6 +9,7 @@ import { bool, duration } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { apiFetch } from './client.ts';
 import { readSettings, settingsFlags } from './install-options.ts';
 
@@ -37,7 +38,7 @@ async function wait(kube: Kube, addons: Addon[], goal: 'Ready' | 'Disabled', tim
   const { clock, signal, tty } = kube.io;
   try {
     await waitForAddons(clientOf(kube), addons, [goal], {
-      now: () => clock.now(),
+      now: () => monotonic(clock),
       sleep: () => sleep(clock, 500, signal),
       timeoutMs,
       onProgress({ message }) {

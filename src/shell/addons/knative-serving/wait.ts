@@ -9,6 +9,7 @@ import type { Cancel } from '../../../env/clock.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import type { KubeObject } from '../../../kubectl/object.ts';
 import { deadline } from '../../../kubectl/resource/watching.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { clientFor } from './client.ts';
 
@@ -40,8 +41,9 @@ const hintDelayMs = 30_000;
 export async function waitForService(context: CommandContext, name: string): Promise<KnativeService> {
   const { kube, flags } = context;
   const { clock } = kube.io;
-  const start = clock.now();
-  const print = (message: string) => kube.out(`${((clock.now() - start) / 1000).toFixed(3).padStart(7)}s ${message}\n`);
+  const start = monotonic(clock);
+  const print = (message: string) =>
+    kube.out(`${((monotonic(clock) - start) / 1000).toFixed(3).padStart(7)}s ${message}\n`);
   const why = `why ksvc/${name} -n ${kube.namespace}`;
   const cancelHint = clock.after(hintDelayMs, () =>
     kube.io.hint?.(`To see what it is waiting for, press Ctrl-C and run: ${why}`),

@@ -4,6 +4,7 @@ import type { Cluster, ProcessStatus } from '../../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../../cluster/config/config.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
 import { sleep } from '../../../env/clock.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { refusal, type ToolCommand } from './cli.ts';
 
@@ -32,9 +33,9 @@ export async function flushDisks(run: CommandContext, name: string): Promise<voi
 
 async function waitFor(run: CommandContext, what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
   const { clock } = run.io;
-  const deadline = clock.now() + startTimeoutMs;
+  const deadline = monotonic(clock) + startTimeoutMs;
   while (!(await isDone())) {
-    if (clock.now() > deadline) throw new Error(`timed out waiting for ${what}`);
+    if (monotonic(clock) > deadline) throw new Error(`timed out waiting for ${what}`);
     await sleep(clock, 500, run.signal);
   }
 }

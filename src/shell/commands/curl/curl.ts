@@ -7,6 +7,7 @@ import { FileError } from '../../../files/file-system.ts';
 import { waitForControllers } from '../../../kubectl/recent-writes.ts';
 import { chunksOf } from '../../../kubectl/rest/client.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
+import { since } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
 import { expandEscapes } from '../../builtins/escapes.ts';
@@ -273,7 +274,7 @@ export const curl: ShellCommand = async (args, run) => {
     } else if (first && values.exitcode === 0) recordSuccess(run, first.request);
     if (values.exitcode !== 0) finished.abort();
     if (format && !run.signal?.aborted) {
-      const time_total = ((run.io.clock.now() - startTime) / 1000).toFixed(6);
+      const time_total = (since(run.io.clock, startTime) / 1000).toFixed(6);
       const all = new Map(Object.entries({ ...values, response_code: values.http_code, time_total }));
       out(
         run,

@@ -1,6 +1,7 @@
 // curl's HTTPS requests to servers in the cluster.
 
 import { loadModule } from '../../../env/load-module.ts';
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { KeyPair, TlsConnection } from '../../../lib/tls/index.ts';
 import { type CommandContext, err } from '../../command.ts';
@@ -61,7 +62,7 @@ export async function sendHttps(
   let connection: TlsConnection;
   try {
     connection = await connectSecurely(run.io.fetch, 'connect' in route ? await route.connect(signal) : route.tlsPath, {
-      now: run.io.clock.now(),
+      ...validationDates(run.io.clock),
       serverName: url.hostname.replace(/^\[|[\].]$/g, ''),
       verify: insecure ? 'none' : 'full',
       ca,

@@ -8,6 +8,7 @@ import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
 import { socketPair } from '../../../cri/hollow/hosted/socket.ts';
 import type { Clock } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import { validationDates } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type FetchTarget, serveFetch } from '../../../lib/http/fetch-server.ts';
 import { textResponse } from '../../../lib/http/http-link.ts';
@@ -96,7 +97,9 @@ export async function routeFromNode(
       if (!cluster.processes().some((each) => each.name === member && each.state === 'running')) return undefined;
       const fetch = withNodeAddresses(cluster.config, (path, init) => fetchEtcd(member, path, init));
       const listener = await etcdListener(peer.files, address, fetch);
-      return listener && connectInMemory(io.clock, fetch, listener.tls && { ...listener.tls, now: io.clock.now() });
+      return (
+        listener && connectInMemory(io.clock, fetch, listener.tls && { ...listener.tls, ...validationDates(io.clock) })
+      );
     }
     if (isNodePort(port) && peer.kind === 'linux') await waitForKubeProxy(peer, io);
     // As in kube-proxy's iptables mode, NodePorts are also open on loopback.

@@ -1,5 +1,6 @@
 // `openssl verify`, `dgst` and `pkey`.
 
+import { isNotYetValid, type ValidationDates, validationDates } from '../../../lib/async/date-steps.ts';
 import '../../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 import { withCrypto } from '../../../env/crypto.ts';
@@ -20,12 +21,12 @@ export const readCertificates = async (name: string | undefined, run: CommandCon
   (await readBlocks(name, 'CERTIFICATE', run)).map((der) => new x509.X509Certificate(der));
 
 /** Checks signatures, validity periods and CA flags up to a trusted root. */
-async function chainError(leaf: x509.X509Certificate, trusted: x509.X509Certificate[], now: number) {
+async function chainError(leaf: x509.X509Certificate, trusted: x509.X509Certificate[], dates: ValidationDates) {
   for (let depth = 0, current = leaf; ; depth++) {
     const failure = (code: number, text: string) =>
       `${current.subject}\nerror ${code} at ${depth} depth lookup: ${text}`;
-    if (now < current.notBefore.getTime()) return failure(9, 'certificate is not yet valid');
-    if (now > current.notAfter.getTime()) return failure(10, 'certificate has expired');
+    if (isNotYetValid(current.notBefore.getTime(), dates)) return failure(9, 'certificate is not yet valid');
+    if (dates.now > current.notAfter.getTime()) return failure(10, 'certificate has expired');
     const isSelfSigned = await current.isSelfSigned();
     if (depth > 0 && !(current.getExtension(x509.BasicConstraintsExtension)?.ca ?? isSelfSigned))
       return failure(79, 'invalid CA certificate');
@@ -45,7 +46,7 @@ export async function verify(found: Options, run: CommandContext): Promise<numbe
   let code = 0;
   for (const name of operandsOf(found)) {
     const [leaf] = await readCertificates(name, run);
-    const error = await withCrypto(() => chainError(leaf!, trusted, run.io.clock.now()));
+    const error = await withCrypto(() => chainError(leaf!, trusted, validationDates(run.io.clock)));
     if (error) {
       err(run, `${error}\nerror ${name ?? 'stdin'}: verification failed\n`);
       code = 2;

@@ -16,6 +16,7 @@ export function liveReader(io: Pick<ShellIo, 'cluster' | 'fetch' | 'clock'>): Cl
   return createClusterReader({
     fetch,
     now: clock.now(),
+    steps: clock.timeSync?.steps,
     slowedAt: cluster?.clock.slowedAt,
     processes: cluster?.processes() ?? [],
     underlay: cluster?.config.racks && { racks: cluster.config.racks, faults: cluster.faults.router },

@@ -1,5 +1,6 @@
 // Envoy's local rate limit: token buckets that refill continuously.
 
+import { monotonic } from '../../../../lib/async/date-steps.ts';
 import { hostnameOf, textResponse } from '../../../../lib/http/message.ts';
 import type { RateLimit } from '../../../routing/model.ts';
 import { selectByDomain } from '../../../routing/route-table.ts';
@@ -24,7 +25,7 @@ export class RateLimiter {
 
   configure({ listeners, routes }: MeshProxyConfig): void {
     const previous = new Map([...this.#buckets.values()].map((bucket) => [bucket.key, bucket]));
-    const filledAt = this.#context.host.clock.now();
+    const filledAt = monotonic(this.#context.host.clock);
     this.#buckets.clear();
     const add = (limit: RateLimit | undefined, ...scope: unknown[]) => {
       if (!limit) return;
@@ -41,7 +42,7 @@ export class RateLimiter {
   }
 
   #take({ maxTokens, tokensPerFill, fillInterval }: RateLimit, bucket: Bucket) {
-    const now = this.#context.host.clock.now();
+    const now = monotonic(this.#context.host.clock);
     const refill = ((now - bucket.filledAt) * tokensPerFill) / fillInterval;
     bucket.tokens = Math.min(bucket.tokens + refill, maxTokens);
     bucket.filledAt = now;
