@@ -147,7 +147,6 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       arrived: (process, id, record) => this.conductor.arrived(process, id, record),
       cpu: (sample) => this.#governor.report(sample),
     });
-    this.#switchboard.expect(apiServerHost);
     const { fetch, fetchEtcd, fetchNode, nodeShell } = requestsTo(
       (input, init) => this.#switchboard.network.fetch(input, init),
       this.plan,
@@ -182,9 +181,11 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       server: apiServerUrl,
       token: tokenOf(this.plan, adminUser),
     });
+    // After the governor has started dilated time.
+    this.#switchboard.expect(apiServerHost);
     this.#offerFileServer();
     this.boot();
-    // Clients wait for an API server's first start for as long as it can succeed.
+    // Clients wait for an API server's first start only while it can succeed.
     this.onProcesses((all) => {
       const isStarting = all.some(({ role, state }) => role === 'kube-apiserver' && state === 'starting');
       if (!isStarting || !canServe(this)) this.#switchboard.stopExpecting(apiServerHost);

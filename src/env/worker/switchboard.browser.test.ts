@@ -1,5 +1,7 @@
 import * as Comlink from 'comlink';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { sleep } from '../clock.ts';
+import { dilatedClock } from '../dilation/clock.ts';
 import type { StampedRecord } from '../process-trace.ts';
 import { realNow } from '../scaled-clock.ts';
 import { Switchboard } from './switchboard.ts';
@@ -190,4 +192,27 @@ test('dialling an expected address waits until it is served, given up or aborted
   await expect(refused).rejects.toThrow('ECONNREFUSED');
   await spawn('late');
   expect(await (await early).json()).toMatchObject({ from: 'late' });
+});
+
+test('dialling an address that is never served is refused after 3 minutes of dilated time', async () => {
+  const start = dilatedClock.now();
+  const stopAt = (elapsed: number) => dilatedClock.set({ cluster: start + elapsed, real: realNow(), rate: 0 });
+  onTestFinished(() => dilatedClock.set({ cluster: dilatedClock.now(), real: realNow(), rate: 1 }));
+  const passTo = async (elapsed: number) => {
+    const passed = sleep(dilatedClock, start + elapsed - dilatedClock.now());
+    dilatedClock.set({ cluster: start + elapsed, real: realNow(), rate: 1 });
+    await passed;
+    stopAt(elapsed);
+  };
+  stopAt(0);
+  const { switchboard, spawn } = makeSwitchboard();
+  switchboard.expect('late:80');
+  switchboard.expect('never:80');
+  const early = switchboard.network.fetch('http://late/echo');
+  const refused = expect(switchboard.network.fetch('http://never/echo')).rejects.toThrow('ECONNREFUSED');
+  await passTo(170_000);
+  await spawn('late');
+  expect((await early).ok).toBe(true);
+  await passTo(181_000);
+  await refused;
 });

@@ -3,7 +3,7 @@
 //
 // Invariant: when a process is detached, all others are notified, so that their requests to it fail instead of hanging.
 
-import type { Tick } from '../dilation/clock.ts';
+import { dilatedClock, type Tick } from '../dilation/clock.ts';
 import type { CpuSample } from '../dilation/cpu-sample.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import type { StampedRecord } from '../process-trace.ts';
@@ -18,6 +18,9 @@ export interface SwitchboardEvents {
   arrived(process: string, id: number, record: StampedRecord): void;
   cpu?(sample: CpuSample): void;
 }
+
+/** In dilated ms, so that a busy computer does not use it up. A static pod's node may have to download its image. */
+const startTimeout = 180_000;
 
 export class Switchboard {
   readonly #events: SwitchboardEvents;
@@ -61,11 +64,13 @@ export class Switchboard {
   }
 
   /**
-   * Makes connections to an address wait until it is served, or until `stopExpecting`. This avoids backoff when all
-   * processes start at once.
+   * Makes connections to an address wait until it is served, until `stopExpecting`, or for `startTimeout`. This avoids
+   * backoff when all processes start at once.
    */
   expect(address: string): void {
-    this.#expected.set(address, []);
+    const dials: (() => void)[] = [];
+    this.#expected.set(address, dials);
+    dilatedClock.after(startTimeout, () => this.#expected.get(address) === dials && this.stopExpecting(address));
   }
 
   /** Calls `start` once, at the next connection to an address, which then waits as after `expect`. */

@@ -54,22 +54,24 @@ export function openAutomation(loading: Promise<Workspace>): void {
       resolve(cluster);
     });
   });
+  async function started() {
+    const { commands, connection } = await loading;
+    await commands.waitForCluster();
+    if (!connection.cluster) throw new Error(`the cluster could not start: ${connection.failure}`);
+    return { commands, cluster: connection.cluster };
+  }
   window.drydock = {
     version,
     get cluster() {
       return workspace?.connection.cluster;
     },
     ready,
-    fetch: async (path, init) => (await ready).fetch(path, init),
+    fetch: async (path, init) => (await started()).cluster.fetch(path, init),
     kubectl: async (line) => {
-      await ready;
       const command = typeof line === 'string' ? line.trim().replace(/^kubectl\s+/, '') : line;
-      return (await loading).commands.kubectl(command);
+      return (await started()).commands.kubectl(command);
     },
-    shell: async (text) => {
-      await ready;
-      return (await loading).commands.script(text);
-    },
+    shell: async (text) => (await started()).commands.script(text),
     files: filesApi(loading),
   } satisfies Drydock<Cluster>;
 }
