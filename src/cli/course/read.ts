@@ -84,6 +84,7 @@ export function readCourse(directory: string, site = builtSite()): CourseFolder 
     if (text === undefined) throw new Error('not a text file: save it as plain text');
     const parsed = parseCourse(text);
     problems.add('errors', ...parsed.errors);
+    problems.add('warnings', ...(parsed.warnings ?? []));
     return parsed.course;
   });
   const result: CourseFolder = {

@@ -45,6 +45,7 @@ const week = (lessons: string) => `sections:\n  - title: Week 1\n    lessons: [$
 test('reads every key, with the line of each entry', () => {
   expect(parseCourse(full)).toEqual({
     errors: [],
+    warnings: [],
     course: {
       id: 'cloud',
       title: 'CS 101: Cloud Computing',
@@ -144,4 +145,10 @@ test("an own ID depends only on the folder's name", () => {
   for (const path of ['Übung 1', 'week-2/übung 1'.normalize('NFD')]) expect(ownId(path)).toBe('course.ubung-1');
   expect(ownId('容器')).toMatch(/^course\.\w+$/);
   expect(ownId('容器')).not.toBe(ownId('网络'));
+});
+
+test('names the code fence of a pasted course', () => {
+  expect(parseCourse('```yaml\ntitle: T\n```\n').errors).toMatchObject([
+    { line: 1, problem: expect.stringContaining('code fence') },
+  ]);
 });

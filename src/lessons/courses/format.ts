@@ -172,9 +172,9 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
  * Errors are in the order of their lines. Despite them, `course` has the valid entries, so that those can be checked
  * too. It is missing if the text is not a YAML map, or has a newer format.
  */
-export function parseCourse(text: string): { course?: Course; errors: LessonError[] } {
+export function parseCourse(text: string): { course?: Course; errors: LessonError[]; warnings?: LessonError[] } {
   const yaml = new YamlReader(text);
-  const { errors, root } = yaml;
+  const { errors, warnings, root } = yaml;
   if (errors.length > 0) return { errors };
   const fields = yaml.fields(root, keys, '"title: Cloud Computing"');
   if (root.node && !isMap(root.node)) return { errors };
@@ -188,7 +188,7 @@ export function parseCourse(text: string): { course?: Course; errors: LessonErro
     // Its unknown keys are not mistakes.
     return { errors: errors.slice(-1) };
   }
-  return { course: readCourse(yaml, fields), errors: errors.sort((a, b) => a.line - b.line) };
+  return { course: readCourse(yaml, fields), errors: errors.sort((a, b) => a.line - b.line), warnings };
 }
 
 /** The lessons of all sections, in order. */

@@ -5,6 +5,7 @@ import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { closestMatch } from '../../explain/explanation.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
 import { LessonError } from '../format/lesson-error.ts';
+import { cutValues } from '../format/near-misses/yaml.ts';
 
 /** `node` is undefined if the value is missing or null. `name` refers to it in messages. */
 export interface Field {
@@ -36,6 +37,7 @@ const quoteProse = (source: string) =>
 
 export class YamlReader {
   readonly errors: LessonError[] = [];
+  readonly warnings: LessonError[];
   readonly root: Field;
   readonly #document: Document;
   readonly #lines = new LineCounter();
@@ -47,10 +49,15 @@ export class YamlReader {
     for (const { index } of `\n${source}`.matchAll(/\n/g)) this.#lines.addNewLine(index);
     const [document = new Document(), ...others] = documents;
     this.#document = document;
+    this.warnings = cutValues('course.yaml', plain.source, source, document);
     this.root = this.#field('the course', document.contents);
     const [error] = document.errors;
     const advice = error?.code === 'BAD_DQ_ESCAPE' ? '. Write paths with "/"' : '';
-    if (error) this.fail(this.#lines.linePos(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}${advice}`);
+    const fence = /^```/m.exec(source);
+    if (error && fence)
+      this.fail(this.#lines.linePos(fence.index), 'this is a Markdown code fence: remove the lines with "```"');
+    else if (error)
+      this.fail(this.#lines.linePos(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}${advice}`);
     const extra = others.map(({ contents }) => this.#field('', contents)).find(({ node }) => node);
     if (extra) this.fail(extra, 'expected one YAML document: remove the "---" above this line');
   }

@@ -56,6 +56,8 @@ function substituteBody(source: string, values: Values): string {
   return header + substitute('lesson.md', blank + text.slice(header.length), values).slice(blank.length);
 }
 
+export const solutionHeading = /^###\s+Solution[\s#]*$/im;
+
 /** Throws a LessonError. */
 export function createTask(template: TaskTemplate, exam: ExamName, namespace: string, chosen: Values): ExamTask {
   const [node1, node2] = curricula[exam].workers;
@@ -84,7 +86,7 @@ export function createTask(template: TaskTemplate, exam: ExamName, namespace: st
     return { id, title, points, check };
   });
   const markdown = [lesson.intro, ...step.blocks.map((block) => ('text' in block ? block.text : ''))].join('\n\n');
-  const [text = '', explanation = ''] = markdown.split(/^###\s+Solution[\s#]*$/im).map((part) => part.trim());
+  const [text = '', explanation = ''] = markdown.split(solutionHeading).map((part) => part.trim());
   return { template, namespace, values, files, lesson, text, explanation, criteria };
 }
 

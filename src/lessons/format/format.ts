@@ -56,7 +56,14 @@ export function outline(source: string): { yaml: string; intro: SourceLine[]; se
     const isStep = heading?.depth === 2 && (hasHashes(line) || !usesHashes);
     const isTitle = heading?.depth === 1 && sections.length === 0;
     if (isStep)
-      sections.push({ title: heading.text, name: heading.name, line: number, lines: [], ...additionOf(line) });
+      sections.push({
+        title: heading.text,
+        name: heading.name,
+        line: number,
+        first: line,
+        lines: [],
+        ...additionOf(line),
+      });
     if (isStep || isTitle) skipUntil = number + heading.lines;
     if (number >= skipUntil) (sections.at(-1)?.lines ?? intro).push(line);
   }

@@ -51,11 +51,15 @@ export interface Step extends Addition {
 
 /** A step's heading and the lines below it. */
 export interface Section extends Pick<Step, 'title' | 'name' | 'line' | 'revision'> {
+  /** The heading's first line. */
+  first: SourceLine;
   lines: SourceLine[];
 }
 
 const taskItem = /^\[[\sxX]\]\s+`([a-z0-9-]+)`\s+(.+)$/;
-const choiceItem = /^\(([\sxX])\)\s+(.+)$/;
+export const choiceItem = /^\(([\sxX])\)\s+(.+)$/;
+export const questionHeading = /^(predict|quiz):\s+(.+)$/i;
+export const notesHeading = /^for\sthe\steacher$/i;
 const quoteMarker = /^ {0,3}> ?/;
 
 export function additionOf({ text }: SourceLine): Addition {
@@ -96,7 +100,7 @@ function readItem(lines: readonly SourceLine[], start: number): { item: string; 
 }
 
 /** Reads what follows a question's heading. Choices are inline, so code blocks in them are returned separately. */
-function readChoices(lines: readonly SourceLine[]) {
+export function readChoices(lines: readonly SourceLine[]) {
   const choices: Question['choices'] = [];
   const answer: string[] = [];
   const code: string[] = [];
@@ -131,7 +135,7 @@ function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
   return true;
 }
 
-export function parseStep({ lines, ...heading }: Section): Step {
+export function parseStep({ first: _, lines, ...heading }: Section): Step {
   const blocks: Block[] = [];
   const tasks: Task[] = [];
   const notes: string[] = [];
@@ -146,7 +150,7 @@ export function parseStep({ lines, ...heading }: Section): Step {
     if (index < next) continue;
     const subheading = line.heading?.depth === 3 ? line.heading.text : undefined;
     if (subheading !== undefined) target = pending;
-    const [, kind, ask] = /^(predict|quiz):\s+(.+)$/i.exec(subheading ?? '') ?? [];
+    const [, kind, ask] = questionHeading.exec(subheading ?? '') ?? [];
     if (kind && ask) {
       const { choices, answer, code, length } = readChoices(lines.slice(index + 1));
       if (choices.length < 2 || !choices.some(({ right }) => right)) {
@@ -159,7 +163,7 @@ export function parseStep({ lines, ...heading }: Section): Step {
       });
       pending.push(...code);
       next = index + 1 + length;
-    } else if (/^for\sthe\steacher$/i.test(subheading ?? '')) {
+    } else if (notesHeading.test(subheading ?? '')) {
       target = notes;
       notes.push('\n');
     } else {

@@ -1,13 +1,18 @@
 // Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
 
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { isExamTask } from '../exams/template.ts';
 import { answerVariable } from './condition.ts';
 import { outline, parseLesson } from './format.ts';
 import { imagePath, isSvg, svgError } from './images.ts';
 import { LessonError } from './lesson-error.ts';
+import { fenceNearMisses } from './near-misses/fences.ts';
+import { headingNearMisses } from './near-misses/headings.ts';
+import { questionNearMisses } from './near-misses/questions.ts';
+import { taskNearMisses } from './near-misses/tasks.ts';
+import { frontMatterNearMisses } from './near-misses/yaml.ts';
 import { type Reference, referencesOf } from './references.ts';
 import type { SourceLine } from './source-lines.ts';
-import { fieldOf, isTask } from './step-text.ts';
 
 type Files = ReadonlyMap<string, string>;
 
@@ -20,27 +25,21 @@ export function yamlErrors(name: string, text: string): LessonError[] {
   return [new LessonError(name, line, `invalid YAML: ${error.message.split('\n')[0]}`)];
 }
 
-function* checkLines(lines: readonly SourceLine[], isStep: boolean): Generator<LessonError> {
-  let hasTask = false;
-  for (const line of lines) {
-    const { number, item = '', heading } = line;
-    if (line.isUnclosed)
+/** `title` is the heading of the step, if the lines are in one. */
+function* checkLines(lines: readonly SourceLine[], isExam: boolean, title?: SourceLine): Generator<LessonError> {
+  for (const { number, heading, isUnclosed } of lines) {
+    if (isUnclosed)
       yield warning(number, 'unclosed code block: end it with a matching fence, and indent every line of it equally');
     if (heading?.depth === 2)
       yield warning(
         number,
         'this heading is not a step: start the line with "## " like the others. For a rule, put a blank line before "---"',
       );
-    if (/^\[[\sx]?\](?![([])/i.test(item)) {
-      hasTask = true;
-      if (!isStep) yield warning(number, 'a task must be in a step: add a "## " heading above it');
-      else if (!isTask(item))
-        yield warning(number, 'invalid task: write "- [ ] `id` Text", with an ID of lowercase letters, digits and "-"');
-    }
-    const [, field] = /^(check|hint|answer):/i.exec(item) ?? [];
-    if (field && !(hasTask && fieldOf(line)))
-      yield warning(number, `"${field}:" must be indented below its task: "  - ${field}: ..."`);
   }
+  yield* headingNearMisses(lines, title, isExam);
+  yield* questionNearMisses(lines, title);
+  yield* taskNearMisses(lines, title !== undefined);
+  yield* fenceNearMisses(lines);
 }
 
 function checkImage({ href, text, line }: Reference, files: Files): LessonError | undefined {
@@ -70,15 +69,17 @@ function checkLink({ href, line }: Reference, files: Files): LessonError | undef
 /** `files` maps paths in the lesson's folder to contents. Its lesson.md must be valid. */
 export function warningsOf(files: Files): LessonError[] {
   const source = files.get('lesson.md') ?? '';
-  const { intro, sections } = outline(source);
+  const { yaml, intro, sections } = outline(source);
+  const isExam = isExamTask(files);
   const withoutField = parseLesson(source)
     .steps.flatMap(({ tasks }) => tasks)
     .filter(
       ({ answerLabel, conditions }) => !answerLabel && conditions.some(({ text }) => text.includes(answerVariable)),
     );
   const inText = [
-    ...checkLines(intro, false),
-    ...sections.flatMap(({ lines }) => [...checkLines(lines, true)]),
+    ...frontMatterNearMisses(yaml),
+    ...checkLines(intro, isExam),
+    ...sections.flatMap(({ lines, first }) => [...checkLines(lines, isExam, first)]),
     ...referencesOf(source).flatMap((each) => (each.type === 'image' ? checkImage : checkLink)(each, files) ?? []),
     ...withoutField.map(({ id, line }) =>
       warning(line, `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`),

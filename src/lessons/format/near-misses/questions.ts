@@ -1,0 +1,75 @@
+// Finds questions that are shown as plain text, whole or in part, which gives away their answers.
+
+import { LessonError } from '../lesson-error.ts';
+import type { SourceLine } from '../source-lines.ts';
+import { choiceItem, isTask, questionHeading, readChoices } from '../step-text.ts';
+import { intendedName } from './typo.ts';
+
+const warning = ({ number }: SourceLine, problem: string) => new LessonError('lesson.md', number, problem);
+
+const invalidChoice = 'invalid choice: write "- ( ) wrong" or "- (x) right"';
+
+const looksLikeChoice = ({ text, literal }: SourceLine) =>
+  !literal && /^\s*(?:(?:[-*+–—•]|\d+[.)])\s*)?[(（]\s*(?:[x×*✓✔]\s*)?[)）]\s*(?![=\s])./i.test(text);
+
+/** "(x)" alone may be a Roman numeral, and "(*)" a footnote. */
+const isUnmarked = ({ text }: SourceLine) => /^[^(（]*[(（]\s*[)）]/.test(text);
+
+function kindOf(text: string): string | undefined {
+  const [word = ''] = /\p{L}+/u.exec(text) ?? [];
+  const name = intendedName(word, ['predict', 'prediction', 'quiz', 'question']);
+  return name && (name.startsWith('p') ? 'Predict' : 'Quiz');
+}
+
+/** `next` is the first line that the parser did not take as part of the question, which ends with `last`. */
+function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean): string | undefined {
+  if (next.literal || next.heading || isTask(next.item ?? '')) return undefined;
+  const isAdjacent = next.number === last.number + 1;
+  // Checkboxes are reported as invalid tasks.
+  if (looksLikeChoice(next) || (isAdjacent && !hasAnswer && /^[^[]/.test(next.item ?? ''))) return invalidChoice;
+  if (!hasAnswer && /^[*_]*(?:answer|explanation)[*_]*:/i.test(next.text))
+    return 'the answer is shown as text: start its lines with "> "';
+  if (isAdjacent && /^\p{Ll}/u.test(next.text) && /[^.!?]$/.test(last.text.trim()))
+    return `this line is shown as text, outside the question: ${hasAnswer ? 'start it with "> "' : 'indent it'}`;
+  return undefined;
+}
+
+/** `title` is the heading of the step, if the lines are in one. */
+export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLine): Generator<LessonError> {
+  const lines = all.filter(({ text }) => text.trim());
+  /** The latest heading. Only the first mistake below each is reported, because it causes the others. */
+  let heading = title;
+  let isReported = false;
+  let isQuestion = false;
+  let next = 0;
+  for (const [index, line] of lines.entries()) {
+    if (index < next || line.literal) continue;
+    if (/^\s*#/.test(line.text) || line.heading) [heading, isReported, isQuestion] = [line, false, false];
+    if (line.heading?.depth === 3 && questionHeading.test(line.heading.text)) {
+      const { length, answer } = readChoices(lines.slice(index + 1));
+      next = index + 1 + length;
+      const merged = lines
+        .slice(index + 1, next)
+        .find((each) => looksLikeChoice(each) && !choiceItem.test(each.item ?? ''));
+      const [last = line, after] = [lines[next - 1], lines[next]];
+      const problem = after && cutShort(last, after, answer !== '');
+      [isQuestion, isReported] = [true, Boolean(!title || merged || problem)];
+      if (!title) yield warning(line, 'a question must be in a step: add a "## " heading above it');
+      else if (merged) yield warning(merged, invalidChoice);
+      else if (problem) yield warning(after, problem);
+    } else if (!isReported && looksLikeChoice(line)) {
+      const above = [lines[index - 1], heading].find((each) => each && !each.item && kindOf(each.text));
+      const choices = lines.slice(index, index + 10).filter(looksLikeChoice);
+      if (!(line.item && choices.some(isUnmarked)) && !(choices.length > 1 && (above || choices.some(isUnmarked))))
+        continue;
+      isReported = true;
+      if (isQuestion && above === heading)
+        yield warning(line, 'this choice is shown as text: put the choices together, directly below their heading');
+      else
+        yield warning(
+          above ?? line,
+          `this question is shown as text, with its answer: write "### ${(above && kindOf(above.text)) ?? 'Quiz'}: QUESTION" directly above the choices`,
+        );
+    }
+  }
+}
