@@ -4,6 +4,7 @@ import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
 import type { Deployment, Node, Pod, PodDisruptionBudget, Service } from '../../src/api/generated/types.ts';
 import { matches } from '../../src/api/selection/requirement.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
+import { dateAfter, dateBefore, elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
 import { isYours } from '../../src/trace/event.ts';
 import { count, running } from '../queries.ts';
 import {
@@ -44,10 +45,15 @@ async function entries(look: Look, app: Pod[]): Promise<{ text: string } | strin
 
 /** Whether the entries acknowledged in the minute before a time are listed: all that `pods` served, and at least five. */
 async function keptEntries(look: Look, app: Pod[], before: number, pods: Pod[]) {
-  const posts = (await usersLog(look, before - 60_000)).filter((each) => each.method === 'POST' && each.time <= before);
+  const end = { ...instantOf(look.cluster.clock), date: before };
+  const posts = (await usersLog(look, dateBefore(60_000, end))).filter(
+    (each) => each.method === 'POST' && each.time <= before,
+  );
   // the pods that they replaced can serve for a grace period
-  const since = Math.max(...pods.map(readySince)) + 30_000;
-  const stored = posts.filter(({ ok }) => ok).filter(({ time }, index, all) => time > since || index >= all.length - 5);
+  const replaced = dateAfter(Math.max(...pods.map(readySince)), 30_000, end);
+  const stored = posts
+    .filter(({ ok }) => ok)
+    .filter(({ time }, index, all) => time > replaced || index >= all.length - 5);
   if (stored.length === 0)
     return `No entry was acknowledged in the minute before. The last attempt: ${posts.at(-1)?.text ?? 'none'}`;
   const listed = await entries(look, app);
@@ -158,7 +164,9 @@ export const checks: Record<string, Check> = {
     const ready = started.find(isReady);
     if (ready && !isHollow(look))
       return `${ready.metadata.name} is Ready although it does not listen. ${verdict === true ? '' : verdict}`;
-    return verdict === true ? look.cluster.clock.now() - began >= 20_000 || 'No request has failed so far.' : verdict;
+    return verdict === true
+      ? elapsedSince(began, instantOf(look.cluster.clock)) >= 20_000 || 'No request has failed so far.'
+      : verdict;
   },
 
   drained: async (look) => {

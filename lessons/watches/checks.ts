@@ -1,5 +1,6 @@
 import type { ConfigMap } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
+import { elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
 import { podNamed, running, wasKilled } from '../queries.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -64,8 +65,8 @@ export const checks: Record<string, Check> = {
     if (pod) return 'The ConfigMap was created while the pod still exists. Delete the ConfigMap and try again.';
     const deleted = writes(look, 'delete', { kind: 'Pod', name: 'indexer' }).at(-1)?.time ?? 0;
     const created = writes(look, 'create', { kind: 'ConfigMap', name: 'indexer-deleted' }).at(-1)?.time ?? 0;
-    const delay = created - deleted;
-    if (delay < 0) return `The ConfigMap was created before the pod was deleted. ${retry}`;
+    const delay = elapsedSince(deleted, { ...instantOf(look.cluster.clock), date: created });
+    if (created < deleted) return `The ConfigMap was created before the pod was deleted. ${retry}`;
     return delay <= maxDelayMs || `The ConfigMap was created ${Math.round(delay / 1000)} seconds late. ${retry}`;
   },
 };

@@ -49,6 +49,21 @@ test('the date stands still in a hidden tab, and steps as soon as that is shown'
   expect([clock.behind, process.now()]).toEqual([0, Date.now()]);
 });
 
+test('a busy spell is repaid at its end, but a sleep within it at once', async () => {
+  const withhold = async (milliseconds: number) => {
+    sleep(milliseconds);
+    await pass(1000);
+  };
+  clock.noteSlowdown(5);
+  for (let i = 0; i < 10; i++) await withhold(4000);
+  expect(clock.behind).toBe(40_000);
+  await withhold(90_000);
+  expect(clock.behind).toBe(0);
+  await withhold(4000);
+  clock.noteSlowdown(1);
+  expect([clock.behind, clock.timeSync.steps.length]).toEqual([0, 2]);
+});
+
 test('the lag of a pause or a slow rate stays, even across a sleep', async () => {
   clock.setPaused(true);
   await pass(10_000);

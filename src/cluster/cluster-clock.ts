@@ -20,6 +20,8 @@ const paceInterval = 2000;
 /** Dilated ms between two comparisons with the real date. */
 const syncInterval = 1000;
 const minStep = 500;
+/** More than any slowdown withholds in one interval. */
+const minSleep = 15_000;
 
 export interface AdjustableClockOptions {
   /** How far cluster time is ahead of real time at the start, ms. */
@@ -41,6 +43,7 @@ export class AdjustableClock implements ClusterClock {
   #steps: readonly DateStep[] = [];
   /** The ms that a sleep, a hidden tab or a busy computer has withheld, and that the date has yet to step over. */
   #withheld = 0;
+  #wasSuspended = false;
   #counted = { wall: wallNow(), dilated: dilatedClock.now() };
   #rate = 1;
   #paused = false;
@@ -127,13 +130,19 @@ export class AdjustableClock implements ClusterClock {
     const last = this.#counted;
     const now = { wall: wallNow(), dilated: dilatedClock.now() };
     this.#counted = now;
-    if (!this.#paused) this.#withheld += now.wall - last.wall - (this.#hidden ? 0 : now.dilated - last.dilated);
+    if (this.#paused) return;
+    const withheld = now.wall - last.wall - (this.#hidden ? 0 : now.dilated - last.dilated);
+    this.#withheld += withheld;
+    this.#wasSuspended ||= this.#hidden || withheld > minSleep;
   }
 
   #syncDate(): void {
     this.#countWithheld();
     // A fast-forward makes up for withheld time too.
     if (this.paused || this.#fastForward) return;
+    // A busy spell gets one step, at its end. Steps throughout would thin out anything sampled by date, such as metrics.
+    if (this.#slowdown > 1 && !this.#wasSuspended) return;
+    this.#wasSuspended = false;
     this.#withheld = Math.min(this.#withheld, this.behind);
     if (this.#withheld < minStep) return;
     const from = Math.floor(this.now());

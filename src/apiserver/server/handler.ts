@@ -9,7 +9,7 @@ import { newBadRequest } from '../../api/status.ts';
 import { formatMicroTime } from '../../api/time.ts';
 import { randomUuid } from '../../env/random.ts';
 import { parseTraceparent } from '../../env/trace.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import { since } from '../../lib/async/date-steps.ts';
 import { setHeader } from '../../lib/http/buffered-http.ts';
 import { passOnToRemote } from '../apiregistration/aggregator.ts';
 import { anonymous } from '../auth/authenticator.ts';
@@ -59,7 +59,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   }
   // A client-supplied ID is used verbatim (filters/audit_init.go).
   const auditId = request.headers.get('audit-id') || randomUuid(env.random);
-  const began = monotonic(env.clock);
+  const began = env.clock.now();
   core.metrics.begin(context);
   let response: Response;
   try {
@@ -72,7 +72,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
       Object.assign(context.facts, { reason, message: message.slice(0, maxFactLength) });
     }
   }
-  core.metrics.end(core, context, response.status, monotonic(env.clock) - began);
+  core.metrics.end(core, context, response.status, since(env.clock, began));
   if (context.warnings.size > 0) warn(response, context.warnings);
   if (env.trace.wants('request') && !context.background) audit(core, context, response, auditId, began);
   setHeader(response, 'audit-id', auditId);
@@ -171,7 +171,7 @@ function audit({ env }: Core, context: RequestContext, response: Response, audit
       ...(objectRef && { objectRef }),
       responseStatus: response.status,
       requestReceivedTimestamp: formatMicroTime(began),
-      milliseconds: monotonic(env.clock) - began,
+      milliseconds: since(env.clock, began),
       ...(context.facts && { facts: context.facts }),
       ...(context.annotations?.size && { annotations: Object.fromEntries(context.annotations) }),
     },

@@ -23,7 +23,7 @@ import {
   usedClaim,
   WorkQueue,
 } from '../../client/index.ts';
-import { since } from '../../lib/async/date-steps.ts';
+import { dateAfter, instantOf } from '../../lib/async/date-steps.ts';
 import type { InitController } from '../shared/context.ts';
 import { evict } from '../tainteviction/evict.ts';
 import { secondsWithDevice, untilEviction } from '../tainteviction/toleration.ts';
@@ -73,7 +73,9 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
   }
 
   function timeLeft(pod: Pod): number | undefined {
-    const elapsed = ({ timeAdded = '' }: DeviceTaint) => since(clock, parseTime(timeAdded) ?? clock.now());
+    const now = instantOf(clock);
+    // Negative for a taint whose timeAdded is in the future.
+    const elapsed = ({ timeAdded = '' }: DeviceTaint) => now.date - dateAfter(parseTime(timeAdded) ?? now.date, 0, now);
     const times = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
       const claim = claims.lister.get(pod.metadata.namespace, usedClaim(pod, entry)?.name ?? '');
       if (!claim || !isReservedFor(claim, pod)) return [];

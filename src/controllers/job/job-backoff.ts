@@ -2,6 +2,7 @@
 // Held in memory, as upstream does: a failed pod still counts after its deletion, and a success resets the backoff.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
+import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
 import { backoffMs, failureCounts, finishedAt, hasTrackingFinalizer, isFailed } from './job-pods.ts';
 
 export class JobBackoff {
@@ -23,10 +24,10 @@ export class JobBackoff {
     else this.#failures.delete(uid);
   }
 
-  /** The earliest time (cluster ms) at which new pods may be created. */
-  until(job: Job): number {
+  /** The ms until new pods may be created. */
+  remaining(job: Job, now: Instant): number {
     const times = [...(this.#failures.get(job.metadata.uid ?? '')?.values() ?? [])];
-    return times.length === 0 ? 0 : Math.max(...times) + backoffMs(times.length);
+    return times.length === 0 ? 0 : backoffMs(times.length) - elapsedSince(Math.max(...times), now);
   }
 
   forget(job: Job): void {

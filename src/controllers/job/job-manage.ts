@@ -13,6 +13,7 @@ import {
   referenceTo,
 } from '../../client/index.ts';
 import type { Env } from '../../env/env.ts';
+import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 import { podCreations, podDeletions } from '../../trace/access.ts';
 import { comparePods } from '../replicaset/pod-ranking.ts';
 import { createExpected } from '../shared/expected-pods.ts';
@@ -94,10 +95,10 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
 
   async function manage(job: Job, survey: Survey, context: ReconcileContext): Promise<Managed> {
     const { active, pods, succeeded } = survey;
-    const now = env.clock.now();
+    const now = instantOf(env.clock);
     const wanted = wantedPods(job, survey);
     const saw = { active: active.length, succeeded, completions: job.spec?.completions ?? null };
-    const victims = superfluous(job, active, active.length - wanted, now);
+    const victims = superfluous(job, active, active.length - wanted, now.date);
     if (victims.length > 0) {
       const why = job.spec?.suspend ? ': the Job is suspended' : '';
       await context.plan({
@@ -112,7 +113,7 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
     const leaving = replacesFailedOnly(job) ? pods.filter(isPodTerminating) : [];
     const missing = wanted - active.length - leaving.length;
     if (missing <= 0) return nothing;
-    const waitMs = hasLimitPerIndex(job) ? 0 : backoff.until(job) - now;
+    const waitMs = hasLimitPerIndex(job) ? 0 : backoff.remaining(job, now);
     if (waitMs > 0) return { deleted: [], requeueAfterMs: waitMs };
     let indexes: (number | undefined)[] = Array.from({ length: missing }, () => undefined);
     if (isIndexed(job)) {
@@ -139,10 +140,10 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
 }
 
 /** The remaining backoff of one index, with backoffLimitPerIndex. */
-function waitOf(replaced: Pod | undefined, now: number): number {
+function waitOf(replaced: Pod | undefined, now: Instant): number {
   if (!replaced) return 0;
   const { counted, ignored } = earlierFailures(replaced);
-  return finishedAt(replaced) + backoffMs(counted + ignored + 1) - now;
+  return backoffMs(counted + ignored + 1) - elapsedSince(finishedAt(replaced), now);
 }
 
 function wantedPods({ spec }: Job, { active, succeeded }: Survey): number {

@@ -6,14 +6,14 @@
 import type { Lease, Node, NodeCondition } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
-import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
+import { type DateSource, monotonic, since } from '../../lib/async/date-steps.ts';
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
 interface Heartbeat {
   status: string;
   renewTime: string;
-  /** When a change to either was last observed (cluster ms). */
+  /** When a change to either was last observed, in monotonic time. */
   at: number;
 }
 
@@ -21,7 +21,8 @@ export class NodeHealth {
   readonly #heartbeats = new Map<string, Heartbeat>();
 
   /** Records the node's current state. Returns the ms since its last heartbeat. */
-  observe(node: Node, lease: Lease | undefined, now: Instant): number {
+  observe(node: Node, lease: Lease | undefined, clock: DateSource): number {
+    const now = monotonic(clock);
     const { name } = node.metadata;
     const status = (node.status?.conditions ?? [])
       .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
@@ -31,15 +32,15 @@ export class NodeHealth {
     if (!before) {
       // First observation. For a node that never posted a status, measure from its creation.
       const posted = findCondition(node.status?.conditions, 'Ready') !== undefined;
-      const at = posted ? now.date : (parseTime(node.metadata.creationTimestamp ?? '') ?? now.date);
+      const at = posted ? now : now - since(clock, parseTime(node.metadata.creationTimestamp ?? '') ?? clock.now());
       this.#heartbeats.set(name, { status, renewTime, at });
-      return elapsedSince(at, now);
+      return now - at;
     }
     if (before.status !== status || (renewTime !== '' && before.renewTime !== renewTime)) {
-      this.#heartbeats.set(name, { status, renewTime, at: now.date });
+      this.#heartbeats.set(name, { status, renewTime, at: now });
       return 0;
     }
-    return elapsedSince(before.at, now);
+    return now - before.at;
   }
 
   /** Records the controller's own status update, so that it is not mistaken for a heartbeat. */

@@ -17,7 +17,7 @@ import {
   WorkQueue,
 } from '../../client/index.ts';
 import { every, rfc3339 } from '../../env/clock.ts';
-import { instantOf, monotonic } from '../../lib/async/date-steps.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodReady } from '../shared/pods.ts';
 import { NodeHealth, silentConditions } from './node-health.ts';
@@ -57,7 +57,7 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     let node = nodeInformer.lister.getByKey(key);
     if (!node) return {};
     const before = findCondition(node.status?.conditions, 'Ready');
-    const silentMs = health.observe(node, leaseInformer.lister.get(leaseNamespace, key), instantOf(env.clock));
+    const silentMs = health.observe(node, leaseInformer.lister.get(leaseNamespace, key), env.clock);
     const grace = before ? config.nodeMonitorGracePeriodMs : config.nodeStartupGracePeriodMs;
     if (silentMs >= grace) node = await markUnknown(node, silentMs, context);
     const ready = findCondition(node.status?.conditions, 'Ready')?.status;

@@ -4,6 +4,7 @@
 
 import type { Env, Json } from '../../../env/env.ts';
 import { randomHex } from '../../../env/random.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
@@ -351,15 +352,15 @@ export class Containers {
     if (timeoutSeconds > 0) {
       const { clock } = this.env;
       const signal = signalNumber(container.config.stopSignal ?? container.image.config.StopSignal);
-      const end = clock.now() + timeoutSeconds * 1000;
+      const end = monotonic(clock) + timeoutSeconds * 1000;
       if (container.terminate) container.terminate();
       else {
-        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, end - timeoutSeconds * 500);
+        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, timeoutSeconds * 500);
         container.stream?.control('signal', 'number', String(signal));
       }
       let cancel = () => {};
       const timedOut = new Promise<void>((resolve) => {
-        cancel = clock.after(Math.max(0, end - clock.now()), resolve);
+        cancel = clock.after(Math.max(0, end - monotonic(clock)), resolve);
       });
       await Promise.race([ended, timedOut]);
       cancel();

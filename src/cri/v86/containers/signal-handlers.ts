@@ -3,7 +3,7 @@
 // seconds under emulation, so a container stopped early would miss the signal and use up its grace period.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
+import { monotonic, since } from '../../../lib/async/date-steps.ts';
 import type { Agent } from '../../../machine/agent.ts';
 
 /** A process that has no handler at this age (ms) is assumed never to install one. */
@@ -22,15 +22,15 @@ export function wouldIgnoreSignal(status: string, signal: number): boolean {
   return /^NSpid:.*\s1$/m.test(status) && signal !== 9 && !has('SigCgt') && !has('SigBlk');
 }
 
-/** Resolves when the process can receive the signal, has exited or is past startup, and at time `latest` regardless. */
+/** Resolves when the process can receive the signal, has exited or is past startup, and after `timeoutMs` regardless. */
 export async function waitForSignalHandler(
   { agent, clock }: { agent: Agent; clock: Clock },
   { pid, startedAt }: { pid?: number; startedAt: number },
   signal: number,
-  latest: number,
+  timeoutMs: number,
 ): Promise<void> {
   for (
-    const end = Math.min(startedAt + startupMs, latest);
+    const end = monotonic(clock) + Math.min(startupMs - since(clock, startedAt), timeoutMs);
     monotonic(clock) < end;
     await sleep(clock, pollIntervalMs)
   ) {

@@ -4,6 +4,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { shuffled } from '../../../env/random.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { parseActions } from '../../format/actions.ts';
 import { LessonError } from '../../format/lesson-error.ts';
@@ -64,7 +65,7 @@ export async function runScript(task: ExamTask, script: string, host: ExamHost) 
       if (path.startsWith(folder)) await host.home.write(path.slice(folder.length), text);
   const actions = parseActions({ name: script, text: task.files.get(script) ?? '' });
   for (const action of actions) {
-    const deadline = host.cluster.clock.now() + timeout * 1000;
+    const deadline = monotonic(host.cluster.clock) + timeout * 1000;
     const mark = async (id: string) => {
       const [found] = await markTask({ ...task, criteria: task.criteria.filter((each) => each.id === id) }, host);
       if (!found) throw new Error(`there is no criterion ${id}`);
@@ -72,13 +73,13 @@ export async function runScript(task: ExamTask, script: string, host: ExamHost) 
     };
     const passed = async (id: string) => {
       const { passed, found } = await mark(id);
-      if (!passed && host.cluster.clock.now() > deadline) throw new Error(`${id} does not pass: ${found}`);
+      if (!passed && monotonic(host.cluster.clock) > deadline) throw new Error(`${id} does not pass: ${found}`);
       return passed;
     };
     const run = (): Promise<void> =>
       play([action], { ...host, commands: host.commandsIn(host.home), files: [], passed }).catch(async (error) => {
         // the command of an `until` may fail while the cluster is not ready for it
-        if (!('until' in action.operation) || host.cluster.clock.now() > deadline) throw error;
+        if (!('until' in action.operation) || monotonic(host.cluster.clock) > deadline) throw error;
         await host.pass(2);
         return run();
       });
@@ -95,9 +96,9 @@ export async function runScript(task: ExamTask, script: string, host: ExamHost) 
 
 async function solve(task: ExamTask, script: string, host: ExamHost): Promise<void> {
   await runScript(task, script, host);
-  const deadline = host.cluster.clock.now() + timeout * 1000;
+  const deadline = monotonic(host.cluster.clock) + timeout * 1000;
   for (let left = failures(await markTask(task, host)); left; left = failures(await markTask(task, host))) {
-    if (host.cluster.clock.now() > deadline) throw new LessonError(script, 1, `no full marks: ${left}`);
+    if (monotonic(host.cluster.clock) > deadline) throw new LessonError(script, 1, `no full marks: ${left}`);
     await host.pass(2);
   }
 }
