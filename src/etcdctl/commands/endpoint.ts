@@ -3,6 +3,7 @@
 import { PlainError } from '../../command/errors.ts';
 import { bool, int } from '../../command/flags.ts';
 import type { MemberApi } from '../../etcd/client/member-api.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Command, type Context, onlyArgument, parseInteger } from '../command.ts';
 import { badArgs } from '../errors.ts';
@@ -93,7 +94,7 @@ const health: Command = {
   flags: [clusterFlag],
   async run(context) {
     const { io, printer } = context;
-    const now = () => io.clock.timerNow?.() ?? io.clock.now();
+    const now = () => io.clock.timerNow?.() ?? monotonic(io.clock);
     const { results } = await callEach(context, async (api) => {
       const start = now();
       const error = await api.range({ key: 'health' }).then(() => undefined, messageOf);

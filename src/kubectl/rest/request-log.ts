@@ -1,6 +1,7 @@
 // The request log of -v=6 and above. Upstream: client-go's debugging round tripper.
 
 import { klog } from '../../api/util/klog.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
 import { statusText } from '../../lib/http/status-text.ts';
 import type { KubectlIo } from '../io.ts';
 
@@ -22,7 +23,7 @@ const headerLines = (headers: Iterable<[string, string]>): string[] =>
     .sort();
 
 export function loggingTransport(io: KubectlIo, server: string, verbosity: number): Pick<KubectlIo, 'fetch'> {
-  const now = () => io.clock.timerNow?.() ?? io.clock.now();
+  const now = () => io.clock.timerNow?.() ?? monotonic(io.clock);
   const log = (source: string, message: string, fields: Fields) => {
     const pairs = Object.entries(fields).map(([key, value]) => `${key}=${formatValue(value)}`);
     io.stderr(klog(io.clock, 'I', source, `"${message}" ${pairs.join(' ')}\n`));

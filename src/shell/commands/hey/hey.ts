@@ -3,6 +3,7 @@
 import { goSyntax, UsageError } from '../../../command/go-flags.ts';
 import type { Clock } from '../../../env/clock.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { sendPaced } from '../../../lib/http/load.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
@@ -31,7 +32,7 @@ async function generateLoad(options: Options, run: CommandContext): Promise<void
   const { io, signal = new AbortController().signal } = run;
   // The cluster's time may be paused or accelerated, while traffic and timers are not.
   const clock: Clock = {
-    now: () => io.clock.timerNow?.() ?? io.clock.now(),
+    now: () => io.clock.timerNow?.() ?? monotonic(io.clock),
     after: (...args) => io.clock.after(...args),
   };
   for (const warning of options.warnings) err(run, `Warning: ${warning}\n`);
