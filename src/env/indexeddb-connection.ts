@@ -56,3 +56,6 @@ export class Connection<Schema extends DBSchema> {
     this.#database.then((database) => database.close()).catch(() => {});
   }
 }
+
+export const hasDatabase = async (name: string): Promise<boolean> =>
+  (await indexedDB.databases()).some((database) => database.name === name);

@@ -71,6 +71,9 @@ test('two courses run side by side, and a student copies work from one to the ot
 
   await choose(page, 'Menu', 'Sandboxes');
   await page.getByLabel('Sandbox to open').setInputFiles(await download.path());
+  await expect(page.getByRole('dialog')).toContainText(/from another site: Course “course” at \/cloud\/.*\(lab\)/s);
+  await expect(page.getByLabel('They are the same lessons')).not.toBeChecked();
+  await page.getByLabel('They are the same lessons').check();
   await button(page, 'Restore').click();
   await reloadWith(page, 'Open “My sandbox (restored)”');
   await prints(page, 'get namespaces', 'campus');

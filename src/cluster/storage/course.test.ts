@@ -22,6 +22,7 @@ async function visit(url: string, id?: string) {
     ...(await import('./backup/create.ts')),
     ...(await import('./backup/file.ts')),
     ...(await import('./backup/learner.ts')),
+    ...(await import('./backup/origin.ts')),
     ...(await import('./backup/restore.ts')),
     ...(await import('./course.ts')),
     ...(await import('./delete.ts')),
@@ -153,4 +154,36 @@ test.each([undefined, 'old'])('a course points to the work of the site that it r
   site.acknowledgeEarlierWork();
   expect((await visit('/a/?cluster=racks', 'new')).hasEarlierWork()).toBe(false);
   expect((await visit('/a/', 'newer')).hasEarlierWork()).toBe(true);
+});
+
+test("a backup names the lessons that another course's may be mistaken for, and can leave them out", async () => {
+  const cloud = await visit('/cloud/', 'course');
+  await work(cloud, 'cloud');
+  cloud.writeSetting('drydock/lesson/probes', '{"format":4,"passed":["bundled"]}');
+  const backup = await cloud.openBackup((await cloud.createBackup()).file);
+  const { site: _, ...early } = backup;
+  expect([backup, early].map((each) => cloud.originOf(each).foreignLessons)).toEqual([[], ['lab']]);
+
+  const other = await visit('/networks/', 'course');
+  expect(other.originOf(backup).foreignLessons).toEqual(['lab']);
+  await other.restoreBackup(other.selectData(backup, { personal: true, courseLessons: false }));
+  expect(other.keysUnder('drydock/lesson/').filter((key) => !key.includes('~'))).toEqual(['drydock/lesson/probes']);
+  await other.restoreBackup(await other.openBackup(await other.packBackup(early)));
+  expect(await kindsWith(other, 'cloud')).toEqual(allKinds);
+});
+
+test("a classmate's backup is recognised by its name, and can be restored without their work", async () => {
+  const theirs = await visit('/');
+  await work(theirs, 'theirs');
+  theirs.writeSetting('drydock/student-name', '"Zoë"');
+  const backup = await theirs.openBackup((await theirs.createBackup()).file);
+  stubBrowser();
+  const site = await visit('/');
+  const verdicts = ['', 'zoe ', 'Ada'].map((name) => {
+    site.writeSetting('drydock/student-name', JSON.stringify(name));
+    return site.originOf(backup).isSomeoneElses;
+  });
+  expect(verdicts).toEqual([false, false, true]);
+  const { merged } = await site.restoreBackup(site.selectData(backup, { personal: false, courseLessons: true }));
+  expect(merged).toEqual(['imported lessons']);
 });

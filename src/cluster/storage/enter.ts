@@ -2,6 +2,7 @@
 
 import { adoptSandboxes, currentSandbox, markOpened } from './list.ts';
 import { volumeSetKey } from './names.ts';
+import { drainOverflow } from './overflow.ts';
 import { isPresetSlot, presets } from './presets.ts';
 import { loadSettings, readSetting, writeSetting } from './settings.ts';
 import { configKey } from './stored-config.ts';
@@ -20,5 +21,5 @@ export async function enterSandbox(): Promise<void> {
     if (key === volumeSetKey) void import('./maintenance.ts').then(({ maintainSandboxes }) => maintainSandboxes());
   });
   // Starting the cluster loads them again, and reports a failure.
-  await loadSettings().catch(() => {});
+  await Promise.all([loadSettings().catch(() => {}), drainOverflow()]);
 }

@@ -1,8 +1,9 @@
 // Reads a whole sandbox: from its cluster if this tab runs it, and otherwise from its disks.
 
 import { timeoutSignal } from '../../env/clock.ts';
+import { hasDatabase } from '../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
-import { hasDatabase, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { exportEntries, type FileEntry } from '../../files/archive.ts';
 import { historyUntil } from '../../trace/history.ts';
 import type { WorkerCluster } from '../browser/worker-cluster.ts';

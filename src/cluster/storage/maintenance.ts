@@ -1,6 +1,6 @@
 // Background work on the sandboxes that this tab does not show. What fails is retried at the next page load.
 
-import { hasDatabase } from '../../env/worker/indexeddb-disk.ts';
+import { hasDatabase } from '../../env/indexeddb-connection.ts';
 import { ifIdle } from './access.ts';
 import { removeOldSpools } from './backup/spool.ts';
 import { leftoverIds } from './commit-record.ts';

@@ -1,7 +1,8 @@
 // The sandbox that storage format 1 set aside when another was opened: a sandbox file, and volumes beside those of the
 // first sandbox.
 
-import { hasDatabase, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { hasDatabase } from '../../env/indexeddb-connection.ts';
+import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { siteKey } from './course.ts';
 import { asideDisk, diskOf, firstId, volumeSetKey, volumesOf } from './names.ts';
 import { unpackSandbox } from './sandbox-file.ts';

@@ -1,10 +1,11 @@
 // A sandbox's "drydock/..." settings. They are written to localStorage, which is synchronous but holds only 5 MB. While
 // a sandbox is not running, its large values are archived in IndexedDB, and a placeholder takes their place.
 
+import { hasErrorName } from '../../env/indexeddb-connection.ts';
 import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
 import { dataOf } from './names.ts';
 import { siteStorage } from './site-storage.ts';
-import { isSandboxKey, storeOfSetting } from './stores.ts';
+import { isSandboxKey, isWork, storeOfSetting } from './stores.ts';
 
 export type Settings = Record<string, string>;
 
@@ -57,13 +58,15 @@ export function readSetting(key: string): string | null {
   }
 }
 
-/** Returns false if storage is blocked or full. */
+/** Returns false if storage is blocked, or if it is full and the setting is not the learner's work. */
 export function writeSetting(key: string, value: string): boolean {
   try {
     siteStorage.setItem(scopedKey(key), value);
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    if (!isWork(key) || !hasErrorName(error, ['QuotaExceededError'])) return false;
+    siteStorage.holdItem(scopedKey(key), value);
+    return true;
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { attempt } from '../../lib/errors.ts';
 import { coursePrefix, sitePrefix } from './course.ts';
+import { heldNames, heldValue, hold, release } from './overflow.ts';
 import { storeOfSetting } from './stores.ts';
 
 const storedName = (key: string) =>
@@ -9,9 +10,17 @@ const storedName = (key: string) =>
 
 /** Throws if storage is blocked or full. */
 export const siteStorage = {
-  getItem: (key: string) => localStorage.getItem(storedName(key)),
-  setItem: (key: string, value: string) => localStorage.setItem(storedName(key), value),
-  removeItem: (key: string) => localStorage.removeItem(storedName(key)),
+  getItem: (key: string) => heldValue(storedName(key)) ?? localStorage.getItem(storedName(key)),
+  setItem(key: string, value: string): void {
+    localStorage.setItem(storedName(key), value);
+    release(storedName(key));
+  },
+  removeItem(key: string): void {
+    localStorage.removeItem(storedName(key));
+    release(storedName(key));
+  },
+  /** For a value that `setItem` had no room for: see overflow.ts. */
+  holdItem: (key: string, value: string) => hold(storedName(key), value),
 };
 
 /** The key for a name in localStorage, or '' if it is another site's or does not begin with `prefix`. */
@@ -20,6 +29,8 @@ export function keyOfName(name: string | null, prefix = ''): string {
   return key?.startsWith(prefix) && storedName(key) === name ? key : '';
 }
 
-/** The names in localStorage, of all sites. */
-export const allNames = (): string[] =>
-  Array.from({ length: attempt(() => localStorage.length) ?? 0 }, (_, i) => localStorage.key(i) ?? '');
+/** The names in localStorage, of all sites, and those that wait for room there. */
+export function allNames(): string[] {
+  const names = Array.from({ length: attempt(() => localStorage.length) ?? 0 }, (_, i) => localStorage.key(i) ?? '');
+  return [...names, ...heldNames().filter((name) => !names.includes(name))];
+}

@@ -16,6 +16,8 @@ type Store = {
   format: number;
   /** Changes through mere use, so it does not make two versions of a sandbox differ. */
   volatile?: true;
+  /** A sandbox's setting that records the learner's work. */
+  work?: true;
 } & (
   | { owner: 'learner'; backup: LearnerKind }
   /** 'file': in sandbox files and backups. 'private': only in backups. Otherwise it stays in this browser. */
@@ -50,13 +52,15 @@ const stores: Store[] = [
   { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-other-site']) },
   { owner: 'browser', ...settings('earlier-sites') },
+  // Settings that localStorage had no room for. Backups have them under their own keys.
+  { owner: 'browser', ...named('indexedDB', ['drydock-learner/overflow']) },
   // migrate.ts turns it into a sandbox.
   { owner: 'browser', ...named('indexedDB', [asideDisk]) },
 
   { owner: 'sandbox', backup: 'private', ...named('localStorage', ['drydock-clusters'], 2) },
   { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig unsaved') },
-  { owner: 'sandbox', backup: 'file', ...settings('exam-sitting', 2) },
-  { owner: 'sandbox', backup: 'file', ...settings('lesson-state', 3) },
+  { owner: 'sandbox', backup: 'file', work: true, ...settings('exam-sitting', 2) },
+  { owner: 'sandbox', backup: 'file', work: true, ...settings('lesson-state', 3) },
   // Files that are not yet in the file system.
   { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },
   { owner: 'sandbox', backup: 'file', ...named('localStorage', ['drydock-journal/1']) },
@@ -102,6 +106,12 @@ export const storeOfSetting = (key: string): Partial<Store> =>
   key.startsWith(settingPrefix) ? (findStore('localStorage', key) ?? { owner: 'sandbox', backup: 'file' }) : {};
 
 export const isSandboxKey = (key: string): boolean => storeOfSetting(key).owner === 'sandbox';
+
+/** Whether a setting must be kept even if localStorage is full. */
+export function isWork(key: string): boolean {
+  const { owner, backup, work } = storeOfSetting(key);
+  return work ?? (owner === 'learner' && backup !== 'preferences');
+}
 
 /** The prefixes of all databases of a sandbox. */
 export const databasesOf = (id: string): string[] =>

@@ -4,6 +4,7 @@
 import { deleteDB } from 'idb';
 import type { Disk, Log, LogRecord } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
+import { hasDatabase } from '../indexeddb-connection.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
 import { journalsOf, readWithJournal, removeJournals, withJournal } from './journal.ts';
@@ -19,9 +20,6 @@ export const damagedPrefix = 'damaged/';
 export function openIndexedDbDisk(name: string, journals = journalFolder): Disk {
   return new IndexedDbDisk(name, journals);
 }
-
-export const hasDatabase = async (name: string): Promise<boolean> =>
-  (await indexedDB.databases()).some((database) => database.name === name);
 
 /** A read-only view, which works when storage is full: it creates no database and checkpoints no journal. */
 export async function readIndexedDbDisk(name: string, journals = journalFolder): Promise<Disk> {

@@ -1,7 +1,9 @@
 // Orders a question's choices for a learner, grades an answer, and tallies a class's answers.
 
-import type { Answer } from '../../cluster/storage/learner/progress-record.ts';
+import { allAnswers } from '../../cluster/storage/learner/combine-progress.ts';
+import type { Answer, Progress } from '../../cluster/storage/learner/progress-record.ts';
 import { seededRandom, shuffled } from '../../env/random.ts';
+import { answerKeys, type QuestionKey, storedAnswer } from './revisions.ts';
 
 type Choices = readonly { right: boolean }[];
 
@@ -10,6 +12,17 @@ export const isCorrect = (choices: Choices, answer: Answer): boolean =>
   typeof answer === 'number'
     ? choices[answer]?.right === true
     : choices.every(({ right }, index) => right === answer.includes(index));
+
+/** A quiz shows a right answer from any of the merged records, or else the latest. A prediction cannot be corrected. */
+export function shownAnswer(
+  progress: Progress,
+  key: QuestionKey,
+  { kind, choices }: { kind: 'quiz' | 'predict'; choices: Choices },
+): Answer | undefined {
+  const all = answerKeys(progress.answers, key).flatMap((id) => allAnswers(progress, id));
+  if (kind === 'predict') return all[0];
+  return all.find((answer) => isCorrect(choices, answer)) ?? storedAnswer(progress.answers, key);
+}
 
 /** The indexes of the choices, in an order that depends only on `seed`. "All of the above" and the like stay last. */
 export function choiceOrder(texts: readonly string[], seed: string): number[] {

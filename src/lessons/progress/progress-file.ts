@@ -8,7 +8,7 @@ import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
 import { type Answer, type LessonSummary, type Progress, readProgress } from '../render/view.ts';
 import { isCorrect } from './answers.ts';
 import { storageId } from './former-ids.ts';
-import { requiredTasks, storedAnswer } from './revisions.ts';
+import { answerKeys, requiredTasks } from './revisions.ts';
 
 /** The result of a practice exam. `score` is in percent. */
 interface ExamScore {
@@ -98,7 +98,7 @@ const number = (value: unknown): number =>
 function answersIn(stored: unknown, { questions = [] }: LessonSummary): Pick<Result, 'answers'> {
   const { answers } = readProgress(stored);
   const valid = questions.flatMap((question) => {
-    const answer = storedAnswer(answers, question) ?? [];
+    const answer = answers[answerKeys(answers, question)[0] ?? question.id] ?? [];
     const indexes = [answer].flat();
     const isValid = indexes.length > 0 && indexes.every((index) => question.choices[index]);
     return isValid ? [[question.id, answer] as const] : [];

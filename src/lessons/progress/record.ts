@@ -2,9 +2,9 @@
 //
 // Invariant: each change is applied to what is stored at that moment, so a tab never undoes another tab's progress.
 
+import { combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
 import {
   type Answer,
-  combineProgress,
   isLegacyProgress,
   type LessonState,
   lessonStateKey,

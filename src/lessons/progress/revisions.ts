@@ -62,7 +62,11 @@ export function questionKeys(steps: readonly Step[]): Map<Question, QuestionKey>
   return keys;
 }
 
-export function storedAnswer<T>(answers: Readonly<Record<string, T>>, { id, isOnly }: QuestionKey): T | undefined {
+/** The keys in `answers` that refer to a question, oldest first. A merge adds keys after the learner's own. */
+export function answerKeys(answers: object, { id, isOnly }: QuestionKey): string[] {
   const step = id.replace(/\d+$/, '');
-  return answers[id] ?? (isOnly ? Object.entries(answers).find(([key]) => key.startsWith(step))?.[1] : undefined);
+  return Object.keys(answers).filter((key) => (isOnly ? key.startsWith(step) : key === id));
 }
+
+export const storedAnswer = <T>(answers: Readonly<Record<string, T>>, key: QuestionKey): T | undefined =>
+  answers[key.id] ?? answers[answerKeys(answers, key)[0] ?? key.id];

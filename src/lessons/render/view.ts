@@ -4,6 +4,7 @@ import { type Answer, lessonKey, type Progress } from '../../cluster/storage/lea
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
+import { shownAnswer } from '../progress/answers.ts';
 import { currentPart, storageId } from '../progress/former-ids.ts';
 import {
   type AddedTasks,
@@ -11,7 +12,6 @@ import {
   optionalTasks,
   type QuestionKey,
   questionKeys,
-  storedAnswer,
   storedIndexes,
 } from '../progress/revisions.ts';
 import { type StepLink, stepLinks } from './step-links.ts';
@@ -166,7 +166,7 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
               ask: render.inline(ask),
               choices: choices.map(({ text, right }) => ({ html: render.inline(text), right })),
               answer: render.block(answer),
-              chosen: storedAnswer(progress.answers, key),
+              chosen: shownAnswer(progress, key, block.question),
             },
           };
         }),

@@ -1,11 +1,14 @@
 <!-- The page: top bar, banners, panes and dialogs. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { on } from 'svelte/events';
   import { showsOtherSite, siteCourse } from '../../cluster/storage/course.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
+  import { followOtherTabs, overflowEvents, overflowState } from '../../cluster/storage/overflow.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import type { LessonCatalog } from '../learn/session/catalog.ts';
   import { LessonSession } from '../learn/session/session.svelte.ts';
+  import StorageFullBanner from '../sandboxes/StorageFullBanner.svelte';
   import { provideFeatures } from '../state/features.ts';
   import ClusterBanners from './ClusterBanners.svelte';
   import IncomingLinks from './IncomingLinks.svelte';
@@ -32,8 +35,11 @@
     if (connection.processesNow.some(({ damage }) => damage)) sawDamage = true;
   });
 
+  let overflow = $state(overflowState());
+
   onMount(() => {
     const disposers = [layout.connect(), files.connect(), ...(layout.window ? [] : [session.connect()])];
+    disposers.push(followOtherTabs(), on(overflowEvents, 'change', () => (overflow = overflowState())));
     return () => {
       for (const dispose of disposers) dispose();
     };
@@ -50,6 +56,7 @@
   {#if showsOtherSite || siteCourse}{#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}{/if}
   {@render clusterNotice(false)}
   <LoadFailureBanner />
+  {#if overflow !== 'empty'}<StorageFullBanner isUnsaved={overflow === 'unsaved'} />{/if}
   <ClusterBanners {restart} />
   {#if sawDamage}{#await import('../recovery/DamageNotice.svelte') then { default: DamageNotice }}{#key connection.cluster}<DamageNotice bind:blocking={etcdIsDamaged} />{/key}{/await}{/if}
   {#if !etcdIsDamaged}<StuckBanner />{/if}

@@ -2,9 +2,13 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import { type Backup, openBackup } from '../../cluster/storage/backup/file.ts';
+  import { originOf, selectData } from '../../cluster/storage/backup/origin.ts';
   import { type Restored, restoreBackup } from '../../cluster/storage/backup/restore.ts';
   import { NoSpaceError } from '../../cluster/storage/index.ts';
+  import { closeLessonIn } from '../../cluster/storage/learner/progress.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
+  import { siteTitle } from '../../cluster/storage/other-sites.ts';
+  import { formatList } from '../../explain/explanation.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -21,6 +25,7 @@
   let backup = $state.raw<Backup>();
   let selected = $state<string[]>([]);
   let result = $state.raw<Restored>();
+  let wanted = $state({ personal: true, courseLessons: true });
 
   function read(file: Blob | undefined) {
     if (!file || operation.busy) return;
@@ -30,6 +35,9 @@
     void operation.run('Reading…', async () => {
       backup = await openBackup(file);
       selected = backup.sandboxes.map(({ entry }) => entry.id);
+      const { isSomeoneElses, foreignLessons } = originOf(backup);
+      // A backup that names no site is most likely from this one.
+      wanted = { personal: !isSomeoneElses, courseLessons: foreignLessons.length === 0 || backup.site === undefined };
       return '';
     });
   }
@@ -43,7 +51,8 @@
   const restore = (whole: Backup) =>
     operation.run('Restoring…', async () => {
       const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
-      result = await operation.transfer((options) => restoreBackup({ ...whole, sandboxes }, { ...options, onCommit: () => (operation.cancel = undefined) }), files.flush());
+      result = await operation.transfer((options) => restoreBackup({ ...selectData(whole, wanted), sandboxes }, { ...options, onCommit: () => (operation.cancel = undefined) }), files.flush());
+      if (!wanted.personal || !wanted.courseLessons) for (const { id } of result.added) closeLessonIn(id);
       return summaryOf(result);
     });
 
@@ -69,10 +78,11 @@
 
 <Dialog title="Restore a backup" variant="prompt" bind:this={dialog} oncancel={operation.onEscape} {onclose}>
   {#if !result}
-    <p>Restoring adds a backup's sandboxes, progress, exam results, programs, lessons, preferences and class details. Nothing here is removed: if a sandbox has changed, you get both versions.</p>
+    <p>Restoring adds a backup's sandboxes, progress, imported lessons and preferences. Nothing here is removed: if a sandbox has changed, you get both versions.</p>
   {/if}
   {#if backup && !result}
-    <h3>Backup of {new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}</h3>
+    {@const { author, isSomeoneElses, foreignLessons } = originOf(backup)}
+    <h3>Backup of {new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}{author ? `, by ${author}` : ''}</h3>
     <ul class="scroll" aria-label="Sandboxes to restore">
       {#each backup.sandboxes as { entry, file } (entry.id)}
         <li>
@@ -80,6 +90,15 @@
         </li>
       {/each}
     </ul>
+    {#if isSomeoneElses}<p class="warning">The name in this backup is not the one that you use here.</p>{/if}
+    <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.personal} />This is my own work. Add its progress, exam results, programs and class details to mine.</label>
+    {#if wanted.personal && foreignLessons.length > 0}
+      <p class="warning">
+        {backup.site === undefined ? 'This backup does not say which course it is from.' : `This backup is from another site: ${siteTitle(backup.site)}.`}
+        Its lessons ({formatList(foreignLessons, 5, 5)}) may differ from those with the same names here.
+      </p>
+      <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.courseLessons} />They are the same lessons. Add their progress too.</label>
+    {/if}
     {#each backup.warnings as warning, i (i)}<p class="warning">{warning}</p>{/each}
     <p>Restore only a backup that you trust: its scripts, such as a <code>.bashrc</code>, run in its sandboxes.</p>
   {/if}
@@ -120,6 +139,7 @@
     margin: 14px 0 6px;
     font-size: inherit;
     font-weight: 650;
+    overflow-wrap: anywhere;
   }
 
   ul {
@@ -131,6 +151,10 @@
   label {
     gap: 8px;
     padding: 6px 10px;
+  }
+
+  .option {
+    padding: 8px 0 0;
   }
 
   span {

@@ -9,6 +9,7 @@ import {
   sandboxUrl,
   switchSandbox,
 } from '../../cluster/storage/list.ts';
+import { overflowState, syncOverflow } from '../../cluster/storage/overflow.ts';
 import type { Features } from '../state/features.ts';
 
 const subscribe = createSubscriber((notify) => {
@@ -34,9 +35,11 @@ export const sandboxes = {
 
 /** Rejects if edits cannot be stored and the user chooses to stay. */
 export async function prepareToLeave(files: Features['files']): Promise<void> {
-  await files.flush();
+  await Promise.all([files.flush(), syncOverflow()]);
   const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
   if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
+  if (overflowState() === 'unsaved' && !confirm('Your latest progress is not stored, and would be lost. Leave anyway?'))
+    throw new Error('back up your progress first');
   // A node that cannot flush its volumes must not keep the user here.
   await import('../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
 }

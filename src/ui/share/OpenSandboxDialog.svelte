@@ -2,7 +2,8 @@
 <script lang="ts">
   import { importSandbox, NoSpaceError } from '../../cluster/storage/index.ts';
   import { examResultsData, newResultsInFile, resultsInFile } from '../../cluster/storage/learner/exam-results.ts';
-  import { mergeProgress, needsProgressConsent } from '../../cluster/storage/learner/progress.ts';
+  import { lessonsIn } from '../../cluster/storage/learner/imported-lessons.ts';
+  import { closeLessonIn, countNewProgress, mergeProgress } from '../../cluster/storage/learner/progress.ts';
   import { currentSandbox } from '../../cluster/storage/list.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
@@ -20,9 +21,12 @@
   const operation = new Operation();
   // svelte-ignore state_referenced_locally
   const { file, origin, source, settings, note, sentences, warnings, manifests, omissions, title: suggested } = offer;
-  const needsConsent = needsProgressConsent(settings);
+  const newProgress = countNewProgress(settings);
+  const importedLessons = lessonsIn(settings).length;
   let title = $state(suggested);
-  let withProgress = $state(!needsConsent);
+  let withProgress = $state(false);
+  /** False once they have not fitted. */
+  let withLessons = true;
   const newResults = newResultsInFile(settings).length;
   let withResults = $state(newResults === 0);
   /** Set once the sandbox is stored, so that a retry does not create another. */
@@ -44,13 +48,15 @@
       const details = { title: title.trim() || suggested, ...(source && { source }), ...(origin === 'fork' && { forkOf: currentSandbox }) };
       const { id } = sandboxes.all.find((each) => each.id === createdId) ?? (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
+      if (newProgress > 0 && !withProgress) closeLessonIn(id);
       try {
         if (withResults) await examResultsData.merge(Object.fromEntries(resultsInFile(settings)), () => undefined);
-        if (withProgress) await mergeProgress(settings, id);
+        if (withLessons || withProgress) await mergeProgress(settings, id, { lessonsOnly: !withProgress });
       } catch {
+        withLessons = false;
         withProgress = false;
         withResults = false;
-        throw new Error('the sandbox is stored, but its lesson progress and exam results do not fit in this browser. You can open it without');
+        throw new Error('the sandbox is stored, but its lessons, progress and exam results do not fit in this browser. You can open it without');
       }
       return enter(id);
     });
@@ -61,6 +67,7 @@
     {#if note}<blockquote>{note}</blockquote>{/if}
     <ul>
       {#each sentences as sentence, i (i)}<li>{sentence}</li>{/each}
+      {#if importedLessons > 0}<li>It has {counted(importedLessons, 'imported lesson')}, which you will find under Learn.</li>{/if}
       {#each warnings as warning (warning)}<li class="warn">{warning}</li>{/each}
     </ul>
     {#if manifests}
@@ -79,8 +86,8 @@
       <p>It opens as a new sandbox. <strong>{sandboxes.currentTitle}</strong> is kept{layout.shows('bar') ? ': to return, click the name in the top bar' : ''}.</p>
       <label class="hstack">Name <input class="field fill-width" maxlength={maxTitleLength} placeholder={suggested} bind:value={title} onkeydown={({ key, isComposing }) => key === 'Enter' && !isComposing && create()} /></label>
     {/if}
-    {#if needsConsent}
-      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />Add its lesson progress to mine, with its imported lessons. My own are kept either way.</label>
+    {#if newProgress > 0}
+      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />This is my own work. Add its lesson progress to mine ({counted(newProgress, 'lesson')}).</label>
     {/if}
     {#if newResults > 0}
       <label class="hstack"><input type="checkbox" bind:checked={withResults} />Add {counted(newResults, 'exam result')} from this file to mine, with the solutions.</label>

@@ -5,6 +5,7 @@
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
+import { siteKey } from '../course.ts';
 import { warnIfArriving } from '../export.ts';
 import { currentSandbox, listSandboxes, type Sandbox } from '../list.ts';
 import { migrateSetAside } from '../migrate.ts';
@@ -32,7 +33,7 @@ async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Pro
 /** Works when storage is full. The file stays readable for ten minutes. */
 export async function createBackup(options: TransferOptions = {}): Promise<{ file: Blob; sandboxes: number }> {
   const { signal, onProgress, onWarning } = options;
-  const backup: Backup = { created: Math.round(wallNow()), learner: {}, sandboxes: [], warnings: [] };
+  const backup: Backup = { created: Math.round(wallNow()), site: siteKey, learner: {}, sandboxes: [], warnings: [] };
   const warn = (message: string) => {
     backup.warnings.push(message);
     onWarning?.(message);

@@ -25,6 +25,8 @@ export interface SavedSandbox {
 
 export interface Backup {
   created: number;
+  /** The key of the site that it was made on (course.ts). Missing in early backups. */
+  site?: string;
   /** By `LearnerKind`. */
   learner: Record<string, unknown>;
   /** The current one first. */
@@ -75,7 +77,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
   const manifest = take(Number(manifestSize));
   if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
   const text = await manifest.text();
-  const { created, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
+  const { created, site, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
   if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
     throw damagedBackupError();
   const saved = sandboxes.map((each): SavedSandbox => {
@@ -85,5 +87,11 @@ export async function openBackup(file: Blob): Promise<Backup> {
     return { entry: readEntry(entry), settings, version: { data, objects }, digest, file: take(size) };
   });
   if (end !== file.size || new Set(saved.map(({ entry }) => entry.id)).size < saved.length) throw damagedBackupError();
-  return { created, learner, sandboxes: saved, warnings: warnings.flatMap((each) => textOf(each) ?? []) };
+  return {
+    created,
+    ...(typeof site === 'string' && { site }),
+    learner,
+    sandboxes: saved,
+    warnings: warnings.flatMap((each) => textOf(each) ?? []),
+  };
 }

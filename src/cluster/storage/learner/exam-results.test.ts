@@ -17,8 +17,7 @@ test('different results with one ID are both kept, and merging again adds nothin
 });
 
 test('a merge restores texts that did not fit, and never removes them', async () => {
-  stubBrowser().inject({ fault: 'quota', at: 0 });
-  storeResult('a', result(1));
+  storeResult('a', result(1, ''));
   expect([await merge({ b: result(1) }), await merge({ a: result(1, '') })]).toEqual([1, 0]);
   expect(await examResultsData.export()).toEqual({ a: result(1) });
 });

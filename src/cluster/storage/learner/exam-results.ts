@@ -29,7 +29,7 @@ export const storedResults = (): Entry[] =>
 /** The valid entries of what `examResultsData.export` returned. */
 const resultsIn = (offered: unknown): Entry[] => (isObject(offered) ? Object.entries(offered).filter(isEntry) : []);
 
-/** As JSON. This identifies a result, and is all that is stored of it when storage is nearly full. */
+/** As JSON. This identifies a result, and is all that earlier releases stored of it when storage was nearly full. */
 const withoutTexts = (result: object): string =>
   JSON.stringify(result, (key, value) => (key === 'text' || key === 'solution' ? '' : value));
 
@@ -39,9 +39,8 @@ export function unusedResultId(wanted: string): string {
   return id;
 }
 
-/** Returns whether it was stored, with or without its texts. */
-export const storeResult = (id: string, result: object): boolean =>
-  writeSetting(prefix + id, JSON.stringify(result)) || writeSetting(prefix + id, withoutTexts(result));
+/** Returns whether it was stored. */
+export const storeResult = (id: string, result: object): boolean => writeSetting(prefix + id, JSON.stringify(result));
 
 export const removeResult = (id: string): void => siteStorage.removeItem(prefix + id);
 

@@ -1,8 +1,7 @@
 // An IndexedDB database with one object store of the learner's records, which a site's tabs and sandboxes share.
 
 import type { DBSchema, IDBPDatabase, StoreNames } from 'idb';
-import { Connection } from '../../../env/indexeddb-connection.ts';
-import { hasDatabase } from '../../../env/worker/indexeddb-disk.ts';
+import { Connection, hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { sitePrefix } from '../course.ts';
 
 export function learnerDatabase<Schema extends DBSchema>(store: StoreNames<Schema> & string, keyPath: string) {

@@ -18,6 +18,8 @@ export interface Progress {
   answers: Record<string, Answer>;
   /** The first answers to the questions that were answered again. */
   firstAnswers: Record<string, Answer>;
+  /** Further answers from merged records. */
+  otherAnswers: Record<string, Answer[]>;
   /** Texts of answer fields, by task. */
   submitted: Record<string, string>;
   tries: Record<string, number>;
@@ -48,11 +50,16 @@ export interface LessonState {
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isCount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
 const isAnswer = (value: unknown): value is Answer => [value].flat().every(isCount);
+const isAnswers = (value: unknown): value is Answer[] => Array.isArray(value) && value.every(isAnswer);
 const count = (value: unknown): number => (isCount(value) ? Math.floor(value) : 0);
 const textSet = (value: unknown): string[] => (Array.isArray(value) ? [...new Set(value.filter(isText))] : []);
 export const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
 const mapOf = <T>(value: unknown, isValid: (each: unknown) => each is T) =>
-  Object.fromEntries(Object.entries(fieldsOf(value)).filter((entry): entry is [string, T] => isValid(entry[1])));
+  Object.fromEntries(
+    Object.entries(fieldsOf(value)).filter(
+      (entry): entry is [string, T] => entry[0] !== '__proto__' && isValid(entry[1]),
+    ),
+  );
 
 /** Formats 1 and 2 hold both records in one. */
 export const isLegacyProgress = (stored: unknown): boolean => isObject(stored) && count(stored['format']) < 3;
@@ -64,8 +71,8 @@ export const lessonKey = (id: string, source = ''): string => (id.startsWith('~'
 export const lessonStateKey = (id: string, source?: string): string => `lesson-state/${lessonKey(id, source)}`;
 
 export function readProgress(stored: unknown): Progress {
-  const { started, revision, step, passed, answers, firstAnswers, submitted, tries, helped, began, ended, sandbox } =
-    fieldsOf(stored);
+  const { started, revision, step, passed, submitted, tries, helped, began, ended, sandbox } = fieldsOf(stored);
+  const { answers, firstAnswers, otherAnswers } = fieldsOf(stored);
   return {
     format: 4,
     started: started === true,
@@ -74,6 +81,7 @@ export function readProgress(stored: unknown): Progress {
     passed: textSet(passed),
     answers: mapOf(answers, isAnswer),
     firstAnswers: mapOf(firstAnswers, isAnswer),
+    otherAnswers: mapOf(otherAnswers, isAnswers),
     submitted: mapOf(submitted, isText),
     tries: mapOf(tries, isCount),
     helped: textSet(helped),
@@ -93,23 +101,5 @@ export function readLessonState(stored: unknown): LessonState {
     keeps: keeps === true,
     cleared: cleared === true,
     setUp: isObject(setUp) ? { started: count(setUp['started']), ended: count(setUp['ended']) } : undefined,
-  };
-}
-
-/** Adds `other` to `own`. The step, revision, sandbox and times are those of the one with more passed tasks. */
-export function combineProgress(own: Progress, other: Progress): Progress {
-  const added = other.passed.filter((task) => !own.passed.includes(task));
-  const isNew = !own.started && own.passed.length === 0;
-  const addedAnswers = Object.entries(other.submitted).filter(([task]) => added.includes(task));
-  return {
-    ...(isNew || other.passed.length > own.passed.length ? other : own),
-    started: own.started || other.started,
-    passed: [...own.passed, ...added],
-    // a task that the learner solved alone stays that way
-    helped: textSet([...own.helped, ...other.helped.filter((task) => added.includes(task))]),
-    answers: { ...other.answers, ...own.answers },
-    firstAnswers: { ...other.firstAnswers, ...own.firstAnswers },
-    submitted: { ...other.submitted, ...own.submitted, ...Object.fromEntries(addedAnswers) },
-    tries: { ...other.tries, ...own.tries },
   };
 }

@@ -3,7 +3,7 @@ import { keysUnder, writeEntry } from '../list.ts';
 import { firstId } from '../names.ts';
 import { stubBrowser } from '../testing/browser.ts';
 import { importedLessonsData, listImportedLessons } from './imported-lessons.ts';
-import { mergeProgress, needsProgressConsent, progressData, progressSettings, upgradeProgress } from './progress.ts';
+import { countNewProgress, mergeProgress, progressData, progressSettings, upgradeProgress } from './progress.ts';
 
 let faults: ReturnType<typeof stubBrowser>;
 const list = (id: string, owner?: string) => writeEntry({ id, owner, title: id, created: 0, opened: 0 });
@@ -72,13 +72,14 @@ test.each(['', 'null', '[]', '{"started":false,"passed":"x","step":-1,"answers":
   },
 );
 
-test('consent is needed only to add to existing progress', () => {
-  const file = settings({ 'lesson/a': passed('x') });
-  const prompts = [[], ['y'], ['x', 'y']].map((tasks) => {
-    store({ 'lesson/a': passed(...tasks) });
-    return needsProgressConsent(file);
-  });
-  expect(prompts).toEqual([false, true, false]);
+test.each([
+  ['an empty browser', {}, 1],
+  ['other passes', { passed: ['y'], answers: { q: 0 } }, 1],
+  ['the same passes, but another answer', { passed: ['x'], answers: { q: 1 } }, 1],
+  ['all of it', { passed: ['x', 'y'], answers: { q: 1 }, firstAnswers: { q: 0 } }, 0],
+])('the lessons to ask about, given %s', (_, own, count) => {
+  store({ 'lesson/a': { started: true, ...own } });
+  expect(countNewProgress(settings({ 'lesson/a': { ...passed('x'), answers: { q: 0 } } }))).toBe(count);
 });
 
 /** Each imported lesson's source, text and passed tasks. */
@@ -127,6 +128,15 @@ test.each(['quota', 'full', 'crash'] as const)(
     }
   },
 );
+
+test("a file's lessons arrive without its progress", async () => {
+  await mergeProgress(settings({ ...released, 'lesson/b': passed('x'), 'lesson-path': 'x' }), 'new', {
+    lessonsOnly: true,
+  });
+  expect(await listImportedLessons()).toHaveLength(3);
+  expect([keysUnder('drydock/lesson/'), read('lesson-path')]).toEqual([[], null]);
+  expect(read('lesson-state/b', 'new/').passed).toEqual(['x']);
+});
 
 test('an old tab adds to the migrated progress', async () => {
   store(released);

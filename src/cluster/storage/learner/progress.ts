@@ -1,6 +1,7 @@
 // Upgrades the learner's progress, and moves it between this browser and a sandbox file or backup.
 //
 // Invariant: a merge only adds, one key at a time, so an interrupted merge loses nothing and can be repeated.
+// combine-progress.ts states the laws for one lesson.
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
@@ -8,6 +9,7 @@ import { isObject } from '../../../lib/is-object.ts';
 import { findSandbox, keysUnder, listSandboxes, scopedKey } from '../list.ts';
 import { firstId, idPrefix } from '../names.ts';
 import { siteStorage } from '../site-storage.ts';
+import { combineProgress } from './combine-progress.ts';
 import {
   importedLessonsData,
   lessonsIn,
@@ -18,7 +20,6 @@ import {
 import { type ImportedLesson, isTexts, titleOf, versionsOf } from './imported-record.ts';
 import type { LearnerData } from './learner-data.ts';
 import {
-  combineProgress,
   fieldsOf,
   isLegacyProgress,
   lessonKey,
@@ -163,18 +164,18 @@ export async function progressSettings(onWarning?: (message: string) => void): P
   return lessons.length > 0 ? { ...settings, [lessonsSetting]: JSON.stringify(lessons) } : settings;
 }
 
-/** Every passed task and answered question. */
-const achievements = (settings: Settings): string[] =>
-  entriesIn(settings).flatMap((entry) => {
-    const { passed, answers } = readProgress(entry.stored);
-    return [...passed, ...Object.keys(answers)].map((each) => JSON.stringify([progressKeyOf(entry), each]));
-  });
-
-/** Whether this browser has progress of its own, to which the file would add. */
-export function needsProgressConsent(stored: Settings): boolean {
-  const own = new Set(achievements(storedSettings()));
-  return own.size > 0 && achievements(stored).some((each) => !own.has(each));
+/** In how many lessons a file would change the learner's progress. It may be someone else's, so they must be asked. */
+export function countNewProgress(stored: Settings): number {
+  upgradeProgress();
+  return entriesIn(stored).filter((entry) => {
+    const own = readProgress(read(progressKeyOf(entry)));
+    return !deepEqual(own, { ...combineProgress(own, readProgress(entry.stored)), sandbox: own.sandbox });
+  }).length;
 }
+
+/** For a sandbox whose progress the learner declined: its open lesson would pass the author's solved tasks at once. */
+export const closeLessonIn = (sandboxId: string): void =>
+  siteStorage.removeItem(scopedKey('drydock/lesson-open', sandboxId));
 
 /** Titles by progress key. Of two versions in an old file, the first has the progress. */
 const titlesOf = (lessons: readonly ImportedLesson[]): Settings =>
@@ -191,19 +192,22 @@ function mergePath(settings: Settings): void {
   if (typeof path === 'string' && read(pathKey) === undefined) write(pathKey, path);
 }
 
-/** Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full. */
-export async function mergeProgress(stored: Settings, sandboxId: string): Promise<void> {
+/**
+ * Adds the progress and lessons of a file that was opened as the sandbox `sandboxId`. Rejects if storage is full.
+ * `lessonsOnly` leaves the learner's progress as it is.
+ */
+export async function mergeProgress(stored: Settings, sandboxId: string, { lessonsOnly = false } = {}): Promise<void> {
   upgradeRecords();
   const merge = (entry: Entry, target = entry) => {
     const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(stored[stateKeyOf(entry)]));
     const key = scopedKey(stateKeyOf(target), sandboxId);
     if ((state.started || isLegacyProgress(entry.stored)) && siteStorage.getItem(key) === null) write(key, state);
-    addProgress(target, state.started ? sandboxId : '');
+    if (!lessonsOnly) addProgress(target, state.started ? sandboxId : '');
   };
   const entries = entriesIn(stored);
   // before the lessons, which are large and may not fit
   for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
-  mergePath(stored);
+  if (!lessonsOnly) mergePath(stored);
   const lessons = lessonsIn(stored);
   await importedLessonsData.merge(lessons, () => undefined);
   const [titles, own] = [titlesOf(lessons), await listImportedLessons()];

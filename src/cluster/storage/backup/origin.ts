@@ -1,0 +1,45 @@
+// Tells whose backup it is and from which course, and leaves out what the learner does not want merged.
+
+import { attempt } from '../../../lib/errors.ts';
+import { ownIdPrefix, siteKey } from '../course.ts';
+import { fieldsOf } from '../learner/progress-record.ts';
+import { readSetting } from '../settings.ts';
+import type { LearnerKind } from '../stores.ts';
+import type { Backup } from './file.ts';
+
+const courseLessonPrefix = `drydock/lesson/${ownIdPrefix}`;
+const personalKinds: string[] = ['progress', 'programs', 'examResults', 'class'] satisfies LearnerKind[];
+
+const progressIn = ({ learner }: Backup) => Object.entries(fieldsOf(fieldsOf(learner['progress'])['settings']));
+
+/** Student IDs cannot tell people apart, because each of a learner's browsers has its own. */
+const namesIn = (read: (key: string) => unknown): string[] =>
+  [fieldsOf(read('drydock/class'))['name'], read('drydock/student-name')].flatMap((name) =>
+    typeof name === 'string' && name.trim() ? name.trim().slice(0, 80) : [],
+  );
+
+export function originOf(backup: Backup) {
+  const names = namesIn((key) => fieldsOf(backup.learner['class'])[key]);
+  const own = namesIn((key) => attempt(() => JSON.parse(readSetting(key) ?? '')));
+  const isOwn = (name: string) => own.some((each) => each.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
+  const courseLessons = progressIn(backup).flatMap(([key]) =>
+    key.startsWith(courseLessonPrefix) ? key.slice(courseLessonPrefix.length) : [],
+  );
+  return {
+    author: names[0],
+    isSomeoneElses: names.length > 0 && own.length > 0 && !names.some(isOwn),
+    /** The folders of the course's own lessons that have progress, unless it is known to be this course. */
+    foreignLessons: backup.site === siteKey ? [] : courseLessons.sort(),
+  };
+}
+
+/** `personal`: progress, programs, exam results and class details. `courseLessons`: progress in a course's own lessons. */
+export function selectData(backup: Backup, wanted: { personal: boolean; courseLessons: boolean }): Backup {
+  const learner = { ...backup.learner };
+  if (!wanted.courseLessons) {
+    const settings = Object.fromEntries(progressIn(backup).filter(([key]) => !key.startsWith(courseLessonPrefix)));
+    learner['progress'] = { ...fieldsOf(learner['progress']), settings };
+  }
+  if (!wanted.personal) for (const kind of personalKinds) delete learner[kind];
+  return { ...backup, learner };
+}

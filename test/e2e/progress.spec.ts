@@ -1,0 +1,134 @@
+// Lesson progress between computers and classmates, and on full storage. merge-laws.test.ts covers the merge itself.
+
+import { readFileSync } from 'node:fs';
+import type { Browser, Page } from '@playwright/test';
+import { choose, patiently as expect, ok, seriousProblems, waitFor } from './drydock.ts';
+import { test } from './fixtures.ts';
+
+test.setTimeout(300_000);
+
+const key = 'drydock/lesson/01-from-yaml-to-process';
+const [right, wrong] = [/in the existing Deployment/, /Apply the same manifest again/];
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const reloadWith = (page: Page, name: string) => Promise.all([page.waitForEvent('load'), button(page, name).click()]);
+const progress = (page: Page) => page.evaluate((name) => JSON.parse(localStorage.getItem(name) ?? 'null'), key);
+
+async function computer(browser: Browser): Promise<Page> {
+  const page = await browser.newPage();
+  // Without the image the nodes are hollow, and start faster.
+  await page.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
+  await page.goto('/');
+  await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
+  return page;
+}
+
+const showQuiz = (page: Page) => page.goto('/#lesson/first-deployment/6');
+
+async function answer(page: Page, ...choices: RegExp[]): Promise<void> {
+  await showQuiz(page);
+  for (const name of choices) await page.getByRole('radio', { name }).click();
+}
+
+async function save(page: Page, item: 'Sandboxes' | 'Back up everything'): Promise<string> {
+  const downloading = page.waitForEvent('download');
+  await choose(page, 'Menu', item);
+  if (item === 'Sandboxes') await button(page, /^Save to a file/).click();
+  const download = await downloading;
+  const path = test.info().outputPath(`${Date.now()}-${download.suggestedFilename()}`);
+  await download.saveAs(path);
+  await page.keyboard.press('Escape');
+  return path;
+}
+
+async function offer(page: Page, path: string): Promise<void> {
+  await choose(page, 'Menu', 'Sandboxes');
+  await page.getByLabel('Sandbox to open').setInputFiles(path);
+}
+
+test("a sandbox file's progress is added only on request, and never changes a first answer", async ({ browser }) => {
+  const classmate = await computer(browser);
+  await answer(classmate, wrong, right);
+  const file = await save(classmate, 'Sandboxes');
+  await classmate.close();
+
+  const page = await computer(browser);
+  const consent = page.getByLabel('Add its lesson progress to mine');
+  await offer(page, file);
+  await reloadWith(page, 'Open cluster');
+  await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
+  expect.soft(await progress(page)).toBeNull();
+
+  await answer(page, right);
+  await offer(page, file);
+  await consent.check();
+  await reloadWith(page, 'Open cluster');
+  const { answers, firstAnswers, otherAnswers } = await progress(page);
+  expect([answers, firstAnswers, otherAnswers].map(Object.values)).toEqual([[1], [], [[0]]]);
+  await page.close();
+});
+
+test('a backup brings a correction home, and a finished lesson stays finished', async ({ browser }) => {
+  const setPassed = (page: Page, change: object) =>
+    page.evaluate(
+      ([name, fields]) => localStorage.setItem(name, JSON.stringify({ format: 4, started: true, ...fields })),
+      ['drydock/lesson/03-a-new-version', change] as const,
+    );
+  const original = ['rolled', 'stuck-and-open', 'back', 'never-fewer'];
+  const lab = await computer(browser);
+  await answer(lab, right);
+  await setPassed(lab, { revision: 2, passed: [...original, 'client-running'] });
+  const backup = await save(lab, 'Back up everything');
+  await lab.close();
+
+  const home = await computer(browser);
+  await answer(home, wrong);
+  await setPassed(home, { revision: 1, passed: original });
+  await offer(home, backup);
+  await button(home, 'Restore').click();
+  await reloadWith(home, 'Done');
+  await showQuiz(home);
+  await expect.soft(home.getByRole('radio', { name: right })).toBeChecked();
+  expect(Object.values((await progress(home)).answers)).toEqual([0]);
+  await home.goto('/#lessons');
+  await expect(button(home, /^\d+\. Rolling updates/)).toContainText('completed');
+  await home.close();
+});
+
+test('on full storage, progress reaches the class, a backup and the next load', async ({ browser }) => {
+  const page = await computer(browser);
+  const reports: string[] = [];
+  await page.route('**/class', (route) => {
+    reports.push(route.request().postData() ?? '');
+    return route.fulfill({ status: 204 });
+  });
+  await page.evaluate(() => localStorage.setItem('drydock/class', '{"code":"c","key":"k","name":"Ada"}'));
+  await page.reload();
+  await page.goto('/#lesson/first-deployment');
+  const tasks = page.getByRole('list', { name: 'Tasks' });
+  await expect(tasks).toContainText('(open)');
+  await expect.poll(async () => (await progress(page))?.started).toBe(true);
+  await page.evaluate(() => {
+    for (let size = 1 << 22, filler = ''; size >= 1; size >>= 1)
+      try {
+        localStorage.setItem('e2e-filler', filler + 'x'.repeat(size));
+        filler += 'x'.repeat(size);
+      } catch {}
+  });
+  await ok(page, 'apply -f greeter.yaml');
+  await expect(tasks).not.toContainText('(open)');
+  const banner = page.getByText('Storage is nearly full');
+  await expect.soft(banner).toBeVisible();
+  expect(await seriousProblems(page)).toEqual([]);
+  await expect.soft.poll(() => reports.at(-1)).toContain('deployment-stored');
+  expect
+    .soft(readFileSync(await save(page, 'Back up everything'), 'latin1'))
+    .toContain('passed\\":[\\"deployment-stored');
+
+  await page.reload();
+  await expect(banner).toBeVisible();
+  expect((await progress(page)).passed).toEqual([]);
+  await page.evaluate(() => localStorage.removeItem('e2e-filler'));
+  await expect(banner).toBeHidden();
+  expect((await progress(page)).passed).toEqual(['deployment-stored']);
+  await page.close();
+});
