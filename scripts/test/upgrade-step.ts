@@ -5,10 +5,10 @@ import { firefoxPath } from '../lib/browsers.ts';
 import { root } from '../lib/run.mjs';
 import type { Step } from './step.ts';
 
-export const lastRelease = '5b7677c';
+export const lastRelease = '5e35a364';
 
 /** The releases that test/upgrade/run.ts has a scenario for. */
-export const releases = ['471e030', lastRelease];
+export const releases = ['471e030', '5b7677c', lastRelease];
 
 export const upgradeStep = (release: string, browser: string, ...flags: string[]): Omit<Step, 'name' | 'tiers'> => ({
   command: ['test/upgrade/run.ts', `--from=${release}`, `--browser=${browser}`, '--port={port}', ...flags],

@@ -15,10 +15,14 @@ function hasPackagesOf(checkout: string): boolean {
   );
 }
 
+/** The `drydock` command of a build that has the layout of the package. */
+export const commandOf = (build: string): string => join(build, '..', 'cli', 'drydock.mjs');
+
 /** Returns the folder of the built page. */
-export async function buildRelease(release: string, currentBuild: string): Promise<string> {
+export async function buildRelease(release: string, currentBuild: string, withCommand = false): Promise<string> {
   const built = join(cacheDirectory, `release-${release}`);
-  if (existsSync(built)) return built;
+  const page = withCommand ? join(built, 'dist') : built;
+  if (existsSync(page)) return page;
   const cwd = `${built}-source`;
   rmSync(cwd, { recursive: true, force: true });
   await must('git', ['clone', '--quiet', '--shared', '--no-checkout', '.', cwd]);
@@ -30,7 +34,11 @@ export async function buildRelease(release: string, currentBuild: string): Promi
     cpSync(join(currentBuild, images), join(cwd, 'public', images), { recursive: true });
   await must('npm', ['run', 'image', '--', '--ready'], { cwd });
   await must('npm', ['run', 'build', '--', '--logLevel=warn'], { cwd });
-  renameSync(join(cwd, 'dist'), built);
+  if (withCommand) {
+    const script = "await (await import('./scripts/lib/command.mjs')).buildCommand(process.argv[1])";
+    await must(process.execPath, ['--input-type=module', '--eval', script, join(built, 'cli')], { cwd });
+  }
+  renameSync(join(cwd, 'dist'), page);
   rmSync(cwd, { recursive: true });
-  return built;
+  return page;
 }

@@ -8,6 +8,7 @@ import { backUp, restore } from './backup.ts';
 import { serving } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
 import {
+  checkBuild,
   checkStores,
   click,
   clickAndLoad,
@@ -23,11 +24,10 @@ import {
   showSandboxes,
   shows,
   switchTo,
-  textOf,
   textsOf,
 } from './tab.ts';
 import { inventory, programs, titles, writeTerm } from './term.ts';
-import { checkWork } from './work.ts';
+import { checkWork, markPaper } from './work.ts';
 
 /** What the old release showed and stored. */
 interface Written {
@@ -46,12 +46,17 @@ const recordsIn = (settings: Written['settings']) =>
       .map(([, value]) => JSON.parse(value)),
   );
 
-const write = (setup: Setup) =>
-  serving({ ...setup, build: setup.oldBuild, isClass: true }, async (url, output) => {
-    const page = await openTab(setup.browser, url);
-    const inventories = await writeTerm(page, /#class=\w+/.exec(output)![0], setup.profile);
-    writeFileSync(writtenFile(setup), JSON.stringify({ inventories, settings: await settingsOf(page) }));
-  });
+export async function writeProfile(
+  setup: Setup,
+  url: string,
+  output: () => string,
+  solve?: (page: Page, source: string) => Promise<void>,
+): Promise<Page> {
+  const page = await openTab(setup.browser, url);
+  const inventories = await writeTerm(page, /#class=\w+/.exec(output())![0], setup.profile, solve);
+  writeFileSync(writtenFile(setup), JSON.stringify({ inventories, settings: await settingsOf(page) }));
+  return page;
+}
 
 async function checkList(page: Page, ...others: string[]): Promise<void> {
   await showSandboxes(page);
@@ -89,13 +94,6 @@ async function checkPrograms(page: Page): Promise<void> {
   await shell(page, 'cat replicaset.ts', programs.solution);
 }
 
-async function markPaper(page: Page): Promise<void> {
-  // In a reused profile the time has run out, and marking starts by itself.
-  await shows(page, /End exam|100%: passed/);
-  if (!/The exam has ended|100%: passed/.test((await textOf(page)) ?? '')) await click(page, 'End exam');
-  await shows(page, /100%: passed/);
-}
-
 /** In the order of opening. */
 const sandboxChecks: Record<string, (page: Page) => Promise<void>> = {
   async [titles.linux](page) {
@@ -114,7 +112,7 @@ const sandboxChecks: Record<string, (page: Page) => Promise<void>> = {
   },
   [titles.marked]: (page) => shows(page, /75%: passed/),
   [titles.practice]: (page) => shows(page, /Create a ConfigMap: 75%/),
-  [titles.unfinished]: markPaper,
+  [titles.unfinished]: (page) => markPaper(page, /100%: passed/),
 };
 
 async function checkTerm(page: Page, written: Written): Promise<void> {
@@ -129,14 +127,15 @@ async function checkTerm(page: Page, written: Written): Promise<void> {
   }
 }
 
-async function upgrade(setup: Setup): Promise<void> {
+/** Restores `oldBackup`, or else one that the current build writes. */
+export async function upgradeTerm(setup: Setup, oldBackup?: string): Promise<void> {
   const written: Written = JSON.parse(readFileSync(writtenFile(setup), 'utf8'));
   const server = { ...setup, build: setup.newBuild, isClass: true };
   const file = await serving(server, async (url) => {
     const page = await openTab(setup.browser, url, phone);
     // First, so that the backup cannot rely on a migration that only opening a lesson or sandbox would run.
-    const saved = await backUp(page, setup.profile);
-    log('upgraded and backed up');
+    const saved = oldBackup ?? (await backUp(page, setup.profile));
+    await checkBuild(page, setup.newBuild);
     await checkTerm(page, written);
     await checkList(page);
     await page.close();
@@ -159,4 +158,11 @@ async function upgrade(setup: Setup): Promise<void> {
   });
 }
 
-export const from5b7677c: Scenario = { write, upgrades: { closed: upgrade } };
+export const from5b7677c: Scenario = {
+  async write(setup) {
+    await serving({ ...setup, build: setup.oldBuild, isClass: true }, (url, output) =>
+      writeProfile(setup, url, output),
+    );
+  },
+  upgrades: { closed: upgradeTerm },
+};

@@ -1,6 +1,6 @@
-// Runs a server or a browser for the duration of a callback.
+// Runs the `drydock` command, and a server or a browser for the duration of a callback.
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,26 +47,37 @@ export async function browsing<T>(name: string, profile: string, work: (browser:
   }
 }
 
+export const currentCommand = 'scripts/drydock.mjs';
+
+/** Returns the output. Fails unless the command succeeds. */
+export function drydock(command: string, ...args: string[]): string {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [command, ...args], { encoding: 'utf8' });
+  expect(status, `drydock ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
+  return stdout;
+}
+
 interface Server {
   build: string;
   port: number;
   /** The server keeps its state here too, so that a reused profile finds its class again. */
   profile: string;
   isClass?: boolean;
+  command?: string;
+  host?: string;
 }
 
-/** `work` gets the page's URL and the server's output. */
+/** `work` gets the page's URL and a function that returns the server's output so far. */
 export async function serving<T>(
-  { build, port, profile, isClass }: Server,
-  work: (url: string, output: string) => Promise<T>,
+  { build, port, profile, isClass, command = currentCommand, host = '127.0.0.1' }: Server,
+  work: (url: string, output: () => string) => Promise<T>,
 ): Promise<T> {
-  const flags = ['--host=127.0.0.1', `--port=${port}`, `--directory=${build}`, '--offline'];
-  const server = spawn(process.execPath, ['scripts/drydock.mjs', ...(isClass ? ['class'] : []), ...flags], {
+  const flags = [`--host=${host}`, `--port=${port}`, `--directory=${build}`, '--offline'];
+  const server = spawn(process.execPath, [command, ...(isClass ? ['class'] : []), ...flags], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, XDG_STATE_HOME: profile, LOCALAPPDATA: profile },
   });
   const exited = once(server, 'exit');
-  const url = `http://127.0.0.1:${port}/`;
+  const url = `http://${host}:${port}/`;
   let output = '';
   server.stdout.on('data', (text) => {
     output += text;
@@ -74,7 +85,7 @@ export async function serving<T>(
   try {
     await expect.poll(() => output.includes(url) || server.exitCode !== null).toBe(true);
     expect(server.exitCode, "the server's exit code").toBeNull();
-    return await work(url, output);
+    return await work(url, () => output);
   } finally {
     server.kill();
     await exited;

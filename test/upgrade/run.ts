@@ -8,13 +8,18 @@ import { firefoxPath } from '../../scripts/lib/browsers.ts';
 import { Tally } from '../../scripts/lib/tally.ts';
 import { buildRelease } from './build-release.ts';
 import { from5b7677c } from './from-5b7677c.ts';
+import { from5e35a364 } from './from-5e35a364.ts';
 import { from471e030 } from './from-471e030.ts';
 import { browserNames, browsing } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
 
 const firstRelease = '471e030';
-const scenarios: Record<string, Scenario> = { [firstRelease]: from471e030, '5b7677c': from5b7677c };
-const commits: Record<string, string> = { '0.3': firstRelease, '0.4': '5b7677c' };
+const scenarios: Record<string, Scenario> = {
+  [firstRelease]: from471e030,
+  '5b7677c': from5b7677c,
+  '5e35a364': from5e35a364,
+};
+const commits: Record<string, string> = { '0.3': firstRelease, '0.4': '5b7677c', '0.5': '5e35a364' };
 const choices = { from: Object.entries(commits).flat(), browser: browserNames, 'old-tab': ['closed', 'open'] };
 
 const { values } = parseArgs({
@@ -51,7 +56,7 @@ const tally = new Tally();
 const scratch = mkdtempSync(join(tmpdir(), 'drydock-upgrade-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 for (const release of releases) {
-  const oldBuild = values.old ?? (await buildRelease(release, values.new));
+  const oldBuild = values.old ?? (await buildRelease(release, values.new, scenarios[release]!.usesCommand));
   for (const name of values.browser) {
     const run = (profile: string, work: (setup: Setup) => Promise<void>) =>
       browsing(name, profile, (browser) =>

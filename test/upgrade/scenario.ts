@@ -13,6 +13,8 @@ export interface Setup {
 
 /** What a learner stores with an old release, and what the current one must show. */
 export interface Scenario {
+  /** Whether it runs the old release's `drydock` command too. */
+  usesCommand?: boolean;
   write(setup: Setup): Promise<void>;
   /** By the state of the old release's tab. Each runs on its own copy of the written profile. */
   upgrades: Record<string, (setup: Setup) => Promise<void>>;

@@ -1,5 +1,7 @@
 // Drives a tab of either release. Puppeteer, because Playwright cannot drive an installed Firefox.
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect as strictExpect } from '@playwright/test';
 import type { Browser, Page } from 'puppeteer-core';
 import { defaultClusterConfig as config } from '../../src/cluster/config/config.ts';
@@ -154,4 +156,11 @@ export async function openLink(page: Page, url: string, name: string): Promise<v
 
 export async function checkStores(page: Page): Promise<void> {
   expect(unlistedNames(await page.evaluate(storedNames)), unlistedMessage).toEqual([]);
+}
+
+/** The old release's service worker could have served its own page, which would pass every other check. */
+export async function checkBuild(page: Page, build: string): Promise<void> {
+  const script = await page.$eval('script[type=module][src]', (element) => element.getAttribute('src'));
+  expect(readFileSync(join(build, 'index.html'), 'utf8')).toContain(script);
+  log('upgraded');
 }

@@ -1,4 +1,4 @@
-// A term's work, written through the interface of 5b7677c. Only the first sandbox boots Linux.
+// A term's work, written through the interface of 0.4 or 0.5. Only the first sandbox boots Linux.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +20,7 @@ import {
   shows,
   submit,
   switchTo,
+  textOf,
 } from './tab.ts';
 import { passFirstTask, writeWork } from './work.ts';
 
@@ -51,7 +52,7 @@ minutes: 5
   - check: ConfigMap/second
 `;
 
-const examTask = `---
+export const examTask = `---
 title: Create a ConfigMap
 summary: One object.
 minutes: 2
@@ -85,6 +86,9 @@ async function importLessons(page: Page, folder: string): Promise<void> {
   const zip = join(folder, 'week-1.zip');
   writeFileSync(zip, zipSync({ 'homework/lesson.md': strToU8(lesson), 'settings/lesson.md': strToU8(examTask) }));
   await setHash(page, '#lessons');
+  // From 0.5, the form starts collapsed.
+  await shows(page, /Open a zip|Open lessons from a teacher/);
+  if (!(await textOf(page))?.includes('Open a zip')) await click(page, 'Open lessons from a teacher');
   await chooseFile(page, 'Open a zip', zip);
   await click(page, 'Week 1 homework');
   await shows(page, /Create the first/);
@@ -102,8 +106,13 @@ async function answer(page: Page, paper: string, mode: string): Promise<void> {
   await shell(page, `kubectl create configmap settings -n ${namespace} --from-literal=mode=${mode}`);
 }
 
-/** Returns the inventory of each sandbox by its title. */
-export async function writeTerm(page: Page, classLink: string, folder: string): Promise<Record<string, string>> {
+/** Returns the inventory of each sandbox by its title. `solve` adds the solution as a second version of the program. */
+export async function writeTerm(
+  page: Page,
+  classLink: string,
+  folder: string,
+  solve = writeProgram,
+): Promise<Record<string, string>> {
   const inventories: Record<string, string> = {};
   async function finish(title: string): Promise<void> {
     await shell(
@@ -138,7 +147,7 @@ export async function writeTerm(page: Page, classLink: string, folder: string): 
 
   await createSandbox(page, titles.solution);
   await setHash(page, '#lesson/assignment-replicaset/2');
-  await writeProgram(page, programs.solution);
+  await solve(page, programs.solution);
   await click(page, 'Test');
   await shows(page, /\(passed\)/);
   await importLessons(page, folder);

@@ -1,7 +1,7 @@
 // Work that every scenario stores: a text file, a binary file, data in a PVC and a lesson's first task.
 
 import type { Page } from 'puppeteer-core';
-import { click, log, setHash, shell, shows } from './tab.ts';
+import { click, log, setHash, shell, shows, textOf } from './tab.ts';
 
 const binary = 'H4sA//6AAAEC';
 const podWithVolume = (image: string) => `apiVersion: v1
@@ -35,4 +35,11 @@ export async function passFirstTask(page: Page): Promise<void> {
   await shell(page, 'kubectl scale replicaset worker --replicas=5');
   await shows(page, /five ready replicas. \(passed\)/);
   await click(page, 'Close the lesson');
+}
+
+export async function markPaper(page: Page, result: RegExp): Promise<void> {
+  // In a reused profile the time has run out, and marking starts by itself.
+  await shows(page, /End exam|The pass mark is/);
+  if (!/The exam has ended|The pass mark is/.test((await textOf(page)) ?? '')) await click(page, 'End exam');
+  await shows(page, result);
 }

@@ -1,0 +1,94 @@
+// A teacher's course and a student's work in it, before and after the teacher exports it with the current release.
+
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from 'puppeteer-core';
+import { currentCommand, drydock, serving } from './processes.ts';
+import type { Setup } from './scenario.ts';
+import {
+  checkBuild,
+  checkStores,
+  click,
+  clickAndLoad,
+  expect,
+  log,
+  openTab,
+  phone,
+  setHash,
+  shell,
+  shows,
+  switchTo,
+} from './tab.ts';
+import { examTask } from './term.ts';
+import { markPaper } from './work.ts';
+
+/** With the same port, this is another origin than the term's. */
+export const courseHost = 'localhost';
+
+const pathsOf = ({ profile }: Setup) => ({ course: join(profile, 'cloud'), site: join(profile, 'site') });
+
+/** Exports the course and opens its site. Returns the output of the export. */
+async function publish(setup: Setup, command: string, work: (page: Page) => Promise<void>): Promise<string> {
+  const { course, site } = pathsOf(setup);
+  const output = drydock(command, 'export', site, `--course=${course}`, '--offline');
+  await serving({ ...setup, build: site, command, host: courseHost, isClass: true }, async (url) => {
+    const page = await openTab(setup.browser, `${url}#lesson/course.campus-web/1`, phone);
+    await work(page);
+    await page.close();
+  });
+  return output;
+}
+
+export async function writeCourse(setup: Setup, command: string): Promise<void> {
+  const { course } = pathsOf(setup);
+  drydock(command, 'init', course);
+  appendFileSync(
+    join(course, 'course.yaml'),
+    'files: ./starter\nexams: [cka]\nexamTasks: [node-not-ready, ./settings]\n',
+  );
+  for (const folder of ['starter', 'settings']) mkdirSync(join(course, folder));
+  for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 1\n');
+  writeFileSync(join(course, 'settings', 'lesson.md'), examTask.replace('ckad: environment', 'cka: workloads'));
+  await publish(setup, command, async (page) => {
+    await shell(page, 'kubectl apply -f campus-web.yaml && test -f edited && echo mine > edited');
+    await shows(page, /wait for its pod. \(passed\)/);
+    await setHash(page, '#exam/cka/final');
+    await clickAndLoad(page, 'Start in a new cluster');
+    await click(page, 'Give up and repair');
+    await shows(page, /its fault is repaired/);
+    const sittings = await page.evaluate(() =>
+      Object.keys(localStorage)
+        .filter((key) => key.endsWith('/exam-sitting'))
+        .map((key) => JSON.parse(localStorage[key])),
+    );
+    expect(sittings).toMatchObject([{ format: 2 }]);
+    await click(page, 'Task 2');
+    await shows(page, /Create the ConfigMap settings/);
+    const namespace = await page.$$eval('[data-name]', (names) => names[1]?.textContent);
+    await shell(page, `kubectl create configmap settings -n ${namespace} --from-literal=mode=fast`);
+    await switchTo(page, 'My sandbox');
+  });
+  log('wrote a course');
+}
+
+export async function upgradeCourse(setup: Setup): Promise<void> {
+  const { course, site } = pathsOf(setup);
+  drydock(currentCommand, 'check', course, '--static');
+  for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
+  const output = await publish(setup, currentCommand, async (page) => {
+    await checkBuild(page, site);
+    await shows(page, /wait for its pod. \(passed\)/);
+    await shell(
+      page,
+      'cat edited untouched; kubectl get deployments -o name',
+      'mine\nweek 2\ndeployment.apps/campus-web\n',
+    );
+    await switchTo(page, 'CKA paper final');
+    // The node's task keeps the marks that it had when it was given up, although the node now works.
+    await markPaper(page, /33%: not passed/);
+    await shows(page, /Task 1 was marked first/);
+    await checkStores(page);
+  });
+  expect(output).not.toContain('Warning');
+  log("the course's progress, files, sandbox and paper are intact");
+}

@@ -1,0 +1,53 @@
+// The term of from-5b7677c.ts, and what 5e35a364 added: its backup, a graded submission, address files and a course.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from 'puppeteer-core';
+import { backUp, keepDownload } from './backup.ts';
+import { commandOf } from './build-release.ts';
+import { courseHost, upgradeCourse, writeCourse } from './course.ts';
+import { upgradeTerm, writeProfile } from './from-5b7677c.ts';
+import { currentCommand, drydock, serving } from './processes.ts';
+import type { Scenario, Setup } from './scenario.ts';
+import { chooseFile, click, expect, log, shows } from './tab.ts';
+
+const files = { backup: 'term.backup', submission: 'submission.json', grades: 'grades.csv' };
+
+const grade = (command: string, { profile }: Setup) =>
+  drydock(command, 'grade', join(profile, files.submission), '--first-seed=1', '--stage=reconcile', '--output=csv');
+
+/** Without the profile's path and the last column's version. */
+const comparable = (csv: string) => csv.replace(/[^,]*submission\.json"?|,[\d.]+(?=\r?$)/gm, '');
+
+async function write(setup: Setup): Promise<void> {
+  const { profile, oldBuild } = setup;
+  const command = commandOf(oldBuild);
+  // An edit would replace the draft, since all sandboxes share the program.
+  async function solve(page: Page, source: string): Promise<void> {
+    writeFileSync(join(profile, 'replicaset.ts'), source);
+    await chooseFile(page, 'Open a submission', join(profile, 'replicaset.ts'));
+    await shows(page, /Your program is now the one from/);
+    await click(page, 'Save submission');
+    await keepDownload(profile, files.submission);
+  }
+  await writeCourse(setup, command);
+  await serving({ ...setup, build: oldBuild, command, isClass: true }, async (url, output) =>
+    backUp(await writeProfile(setup, url, output, solve), profile, files.backup),
+  );
+  writeFileSync(join(profile, files.grades), grade(command, setup));
+}
+
+async function upgrade(setup: Setup): Promise<void> {
+  const { profile, port, newBuild } = setup;
+  await serving({ ...setup, build: newBuild, isClass: true }, (_, output) =>
+    expect.poll(output).toContain(`Work from earlier runs may still be at http://${courseHost}:${port}/`),
+  );
+  const grades = grade(currentCommand, setup);
+  expect(comparable(grades)).toBe(comparable(readFileSync(join(profile, files.grades), 'utf8')));
+  expect(grades).toMatch(/^Ada,.*,passed,/m);
+  log('address files and grades are intact');
+  await upgradeCourse(setup);
+  await upgradeTerm(setup, join(profile, files.backup));
+}
+
+export const from5e35a364: Scenario = { usesCommand: true, write, upgrades: { closed: upgrade } };
