@@ -126,11 +126,18 @@ export async function read<K extends keyof Kinds>(look: Look, kind: K, name: str
   return object;
 }
 
-/** The set-up lists the UIDs in the namespace's annotation `original-uids`. That of an earlier release may not have. */
-export async function notRecreated(look: Look, kind: string, { name, uid = '' }: api.ObjectMeta): Promise<void> {
+/**
+ * The set-up lists the UIDs in the namespace's annotation `original-uids`. That of an earlier release may not have, and
+ * a recreated namespace lacks it. Then an object of start/ must still have the field manager that applied it.
+ */
+export async function notRecreated(look: Look, kind: string, metadata: api.ObjectMeta): Promise<void> {
+  const { name, uid = '', managedFields = [] } = metadata;
   const namespace = await look.get<api.Namespace>(`/api/v1/namespaces/${look.values.ns}`);
   const uids = namespace?.metadata.annotations?.['original-uids']?.split(' ');
-  must(uids?.includes(uid) ?? true, `The ${kind} ${name} was deleted and created again.`);
+  const isOriginal = uids
+    ? uids.includes(uid)
+    : managedFields.some(({ manager }) => manager === 'lesson') || !given(look, kind as keyof Kinds, name);
+  must(isOriginal, `The ${kind} ${name} was deleted and created again.`);
 }
 
 /** An object that was not recreated. */
@@ -244,7 +251,9 @@ export function fileAt(
   const owned = sources.filter((each) => (each.configMap ?? each.secret)?.name === owner);
   for (const each of [...owned, ...sources]) {
     const { name, items } = each.configMap ?? each.secret ?? {};
-    const item = items?.length ? items.find((one) => one.path === inVolume) : { key: inVolume, mode: undefined };
+    const item = items?.length
+      ? items.find((one) => cleanPath(one.path) === inVolume)
+      : { key: inVolume, mode: undefined };
     if (!name || !item) continue;
     const source = `the key ${item.key} of the ${each.configMap ? 'ConfigMap' : 'Secret'} ${name}`;
     return { source, mode: item.mode ?? (projected ?? configMap ?? secret)?.defaultMode };

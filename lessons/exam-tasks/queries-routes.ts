@@ -15,7 +15,7 @@ import type { Look } from '../../src/lessons/check.ts';
 import { HttpHeaders } from '../../src/lib/http/message.ts';
 import { gatewayApiPath } from '../gateway-queries.ts';
 import { has } from '../queries.ts';
-import { all, must, read } from './queries-common.ts';
+import { all, must, read, same } from './queries-common.ts';
 
 export const isBelow = (path: string, prefix = ''): boolean => `${path}/`.startsWith(prefix.replace(/\/*$/, '/'));
 
@@ -32,6 +32,12 @@ function pathsAround(patterns: string[]): Set<string> {
       return [stem || '/', `${stem}/`, `${path}x`, `${stem}/other`, `${stem}/other/page-1.html`];
     }),
   );
+}
+
+/** The controller also accepts the deprecated annotation. */
+export async function hasIngressClass(look: Look, name: string | undefined, wanted: string): Promise<void> {
+  const { metadata, spec } = await read(look, 'Ingress', name);
+  same("The Ingress's class", spec?.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'], wanted);
 }
 
 /** Names each backend "SERVICE:PORT", because the controller's routes keep only the name. */

@@ -1,10 +1,11 @@
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, must, read, same, saved } from '../queries-common.ts';
 import { forwards } from '../queries-network.ts';
-import { ingressSends, ingressServesOnly } from '../queries-routes.ts';
+import { hasIngressClass, ingressSends, ingressServesOnly } from '../queries-routes.ts';
 
 export const checks: Record<string, Check> = {
   api: criterion(async (look, { ns, app, path = '', port }) => {
+    await hasIngressClass(look, app, 'nginx');
     await ingressSends(look, app, `${app}.${ns}.example`, path, { below: `api:${port}` });
     await forwards(look, 'api', port, 80);
   }),

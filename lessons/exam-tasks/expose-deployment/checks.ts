@@ -1,12 +1,12 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, read, rolledOut, same } from '../queries-common.ts';
+import { criterion, must, original, read, rolledOut, same } from '../queries-common.ts';
 import { forwards, selectsDeployments } from '../queries-network.ts';
 import { keepsLabels } from '../queries-unchanged.ts';
 
 async function selectsApp(look: Look, service: string | undefined) {
   const { app = '' } = look.values;
   await selectsDeployments(look, service, app);
-  keepsLabels(await read(look, 'Pod', `${app}-cache`), { app, tier: 'cache' });
+  keepsLabels(await original(look, 'Pod', `${app}-cache`), { app, tier: 'cache' });
 }
 
 export const checks: Record<string, Check> = {

@@ -1,5 +1,6 @@
 import type { Node } from '../../../src/api/generated/types.ts';
 import { nodeSelectorMatches } from '../../../src/client/component-helpers/node-affinity.ts';
+import { cleanPath } from '../../../src/files/path.ts';
 import { clusterObject } from '../queries-cka.ts';
 import { criterion, must, same, sameQuantity } from '../queries-common.ts';
 import { mountsClaim } from '../queries-storage.ts';
@@ -10,7 +11,7 @@ const newNode = { metadata: { name: 'any new node', labels } } as Node;
 export const checks = {
   volume: criterion(async (look, { ns, size, node1 }) => {
     const { spec } = await clusterObject(look, 'PersistentVolume', `${ns}-local`);
-    same('local.path', spec?.local?.path.replace(/\/$/, ''), `/mnt/${ns}`);
+    same('local.path', spec?.local && cleanPath(spec.local.path), `/mnt/${ns}`);
     sameQuantity('The capacity', spec?.capacity?.storage, `${size}Gi`);
     const required = spec?.nodeAffinity?.required;
     const nodes = [...(await look.list<Node>('/api/v1/nodes')), newNode].filter(

@@ -1,13 +1,12 @@
 import type { Service } from '../../../src/api/generated/types.ts';
-import { all, criterion, must, read, rolledOut, same, saved, templateOf } from '../queries-common.ts';
+import { all, criterion, must, rolledOut, same, saved, templateOf } from '../queries-common.ts';
 import { forwards, selectsNewPods, selectsOnly } from '../queries-network.ts';
-import { fromSetUp, unchanged } from '../queries-unchanged.ts';
+import { unchanged } from '../queries-unchanged.ts';
 
 const relative = (name: string) => name.toLowerCase().replace(/\.$/, '');
 
 export const checks = {
   service: criterion(async (look, { app = '', suffix }) => {
-    fromSetUp('StatefulSet', await read(look, 'StatefulSet', app));
     await unchanged(look, 'StatefulSet', app);
     const service = `${app}-${suffix}`;
     await selectsOnly(look, service, await all(look, 'Pod', { matchLabels: { app } }));

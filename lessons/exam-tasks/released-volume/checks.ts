@@ -1,10 +1,11 @@
+import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, same } from '../queries-common.ts';
 import { mountsClaim, volumeOf } from '../queries-storage.ts';
 
 const bound = async (look: Look, { ns, app, 'volume.data': letter }: Record<string, string>) => {
   const { spec } = await volumeOf(look, `${app}-data`);
-  same("The path of the PVC's volume", spec?.hostPath?.path, `/mnt/${ns}-${letter}`);
+  same("The path of the PVC's volume", spec?.hostPath && cleanPath(spec.hostPath.path), `/mnt/${ns}-${letter}`);
   return spec;
 };
 

@@ -2,11 +2,12 @@ import type { IngressClass } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, must } from '../queries-common.ts';
 import { forwards, isOnlyService, selectsDeployments } from '../queries-network.ts';
-import { ingressSends, ingressServesOnly } from '../queries-routes.ts';
+import { hasIngressClass, ingressSends, ingressServesOnly } from '../queries-routes.ts';
 import { unchanged } from '../queries-unchanged.ts';
 
 export const checks: Record<string, Check> = {
-  class: criterion(async (look) => {
+  class: criterion(async (look, { app }) => {
+    await hasIngressClass(look, app, 'nginx');
     for (const { metadata } of await look.list<IngressClass>('/apis/networking.k8s.io/v1/ingressclasses'))
       must(metadata.name === 'nginx', `The IngressClass ${metadata.name} was created.`);
   }),

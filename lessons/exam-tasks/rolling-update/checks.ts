@@ -15,7 +15,7 @@ export const checks: Record<string, Check> = {
     sameImage((await templateOf(look, app)).container, 'nginx:1.27');
     await rolledOut(look, app, 2);
   }),
-  // The history shows the annotations of the ReplicaSets.
+  // The history shows the annotation of each ReplicaSet, or else that of its pod template.
   cause: criterion(async (look, { app }) => {
     const { metadata, spec } = await read(look, 'Deployment', app);
     const revision = 'deployment.kubernetes.io/revision';
@@ -26,9 +26,10 @@ export const checks: Record<string, Check> = {
       latest?.spec?.template?.spec?.containers.some(({ image }) => image?.endsWith('nginx:1.27')),
       'The latest revision does not have the image nginx:1.27.',
     );
+    const key = 'kubernetes.io/change-cause';
     same(
       'The change cause of the latest revision',
-      latest?.metadata.annotations?.['kubernetes.io/change-cause'],
+      latest?.metadata.annotations?.[key] || latest?.spec?.template?.metadata?.annotations?.[key],
       'upgrade to 1.27',
     );
   }),

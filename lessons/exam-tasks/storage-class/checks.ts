@@ -1,3 +1,4 @@
+import { classOf } from '../../../src/client/component-helpers/volumes.ts';
 import { criterion, read, same, sameQuantity } from '../queries-common.ts';
 import { mountsClaim, volumes } from '../queries-storage.ts';
 
@@ -8,9 +9,10 @@ export const checks = {
       if (spec?.storageClassName === `${ns}-disks`)
         same(`The reclaim policy of the volume ${metadata.name}`, spec.persistentVolumeReclaimPolicy, 'Retain');
   }),
-  claim: criterion(async (look, { app, size }) => {
-    const { spec } = await read(look, 'PersistentVolumeClaim', `${app}-data`);
-    sameQuantity('The request', spec?.resources?.requests?.storage, `${size}Mi`);
+  claim: criterion(async (look, { ns, app, size }) => {
+    const claim = await read(look, 'PersistentVolumeClaim', `${app}-data`);
+    same("The PVC's class", classOf(claim), `${ns}-disks`);
+    sameQuantity('The request', claim.spec?.resources?.requests?.storage, `${size}Mi`);
   }),
   mounted: criterion((look, { app, path }) => mountsClaim(look, app, `${app}-data`, path)),
 };

@@ -3,6 +3,7 @@
 
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
+import { cleanPath } from '../../files/path.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { DirectoryListener, FileStore } from '../file-store.ts';
 import type * as node from '../node-os.ts';
@@ -111,9 +112,10 @@ export class HollowOs implements node.NodeOs {
   }
 
   async hostPath(path: string, type: string): Promise<string> {
-    const found = await this.files.stat(path);
-    if (found?.type === type.toLowerCase()) return path;
-    if (!found && type === 'DirectoryOrCreate') await this.files.mkdir(path.replace(/(.)\/+$/, '$1'));
+    const found = await this.files.stat(cleanPath(path));
+    // As on Linux, "file/" names nothing.
+    if (found?.type === type.toLowerCase() && !(type === 'File' && path.endsWith('/'))) return path;
+    if (!found && type === 'DirectoryOrCreate') await this.files.mkdir(cleanPath(path));
     if (type === '' || type === 'DirectoryOrCreate' || type === 'FileOrCreate') return path;
     throw new RuntimeError('FailedPrecondition', `hostPath type check failed: ${path} is not a ${hostPathNoun(type)}`);
   }

@@ -109,7 +109,11 @@ export function historyText(revisions: Revision[], wanted: number): string {
       };
     return describeTemplate(template);
   }
-  const causes = revisions.map((each) => each.object.metadata.annotations?.[changeCause] || '<none>');
+  const causes = revisions.map(({ object }) => {
+    // Upstream copies a ReplicaSet's cause over that of its pod template. A ControllerRevision has no such field.
+    const inTemplate = at(object, 'spec', 'template', 'metadata', 'annotations', changeCause);
+    return object.metadata.annotations?.[changeCause] || inTemplate || '<none>';
+  });
   const lines = ['REVISION\tCHANGE-CAUSE', ...revisions.map((each, i) => `${each.number}\t${causes[i]}`)];
   return alignTabs(`${lines.join('\n')}\n`, { ...tableTabs, minWidth: 0, padding: 2 });
 }
