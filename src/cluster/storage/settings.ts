@@ -70,7 +70,7 @@ export function writeSetting(key: string, value: string): boolean {
   }
 }
 
-/** Writes settings of a sandbox that is not running. The caller holds its lock. */
+/** Writes settings, and archives the large ones, which `readSetting` misses until `loadSettings`. Needs the sandbox's lock. */
 export async function storeSettings(id: string, settings: Settings): Promise<void> {
   const archive = await openArchive(id);
   for (const [key, value] of Object.entries(settings)) {

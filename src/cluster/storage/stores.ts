@@ -59,7 +59,8 @@ const stores: Store[] = [
 
   { owner: 'sandbox', backup: 'private', ...named('localStorage', ['drydock-clusters'], 2) },
   { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig unsaved') },
-  { owner: 'sandbox', backup: 'file', work: true, ...settings('exam-sitting', 2) },
+  { owner: 'sandbox', backup: 'file', work: true, ...settings('exam-sitting', 3) },
+  { owner: 'sandbox', backup: 'file', ...settings('exam-draw') },
   { owner: 'sandbox', backup: 'file', work: true, ...settings('lesson-state', 3) },
   // Files that are not yet in the file system.
   { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },

@@ -4,6 +4,7 @@ import { readImported } from '../format/imported.ts';
 import { readStudent, writeProgress } from '../progress/progress-file.ts';
 import { readProgress } from '../render/view.ts';
 import { curricula, examNames } from './curricula.ts';
+import { readDraw, writeDraw } from './draw.ts';
 import { faultOf } from './faults.ts';
 import { clusterFor, createPaper, drawTasks, forHollowNodes, selectTasks } from './paper.ts';
 import { formatPaperId, parsePaperId } from './paper-id.ts';
@@ -68,7 +69,11 @@ test('the node fault gets a worker that no other task reserves', () => {
 });
 
 test('an unfinished CKA paper in format 1 keeps its tasks, variations, nodes and weights', () => {
-  expect(createPaper(tasksOfSitting(bank, [], earlier.sitting), 'cka', earlier.seed)).toMatchObject(earlier.paper);
+  const paper = createPaper(tasksOfSitting(bank, [], earlier.sitting), 'cka', earlier.seed);
+  expect(paper).toMatchObject(earlier.paper);
+  expect(readDraw(writeDraw(paper), bank, 'cka', 'another seed').map(({ files }) => files)).toEqual(
+    paper.map(({ files }) => files),
+  );
 });
 
 describe('an imported task', () => {

@@ -46,7 +46,7 @@ export function drawPaper(bundled: readonly TaskTemplate[], imports: List, paper
   };
 }
 
-/** Each task gets the ID that it was drawn with, which seeds its variation. Throws if one is missing. */
+/** For a sitting without a stored draw. Each task gets the ID that seeded its variation. Throws if one is missing. */
 export function tasksOfSitting(
   bundled: readonly TaskTemplate[],
   imports: List,

@@ -13,8 +13,10 @@ import {
   switchSandbox,
   writeEntry,
 } from '../../../cluster/storage/list.ts';
+import { settingsOf, storeSettings } from '../../../cluster/storage/settings.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
+import { readDraw, writeDraw } from '../../../lessons/exams/draw.ts';
 import { markPaper } from '../../../lessons/exams/marking.ts';
 import { createPaper, extraWorkerFor, minutesFor, type PaperTask } from '../../../lessons/exams/paper.ts';
 import { isPractice, type PaperId } from '../../../lessons/exams/paper-id.ts';
@@ -38,7 +40,7 @@ import { Repairs } from './repairs.svelte.ts';
 import { resultsOfSitting } from './results.ts';
 
 const initial = {
-  format: 2,
+  format: 3,
   /** Task IDs. Stored when the set-up begins to create objects. */
   tasks: [] as string[],
   /** Of the imported tasks, by ID. */
@@ -56,6 +58,8 @@ const initial = {
   /** Of the fault tasks, by ID. */
   repairs: undefined as Record<string, unknown> | undefined,
 };
+
+const drawSetting = 'drydock/exam-draw';
 
 const readState = (): typeof initial => ({ ...initial, ...readStored(sittingKey, {}) });
 
@@ -81,6 +85,7 @@ export class Sitting {
   readonly #page: Dependencies;
   readonly #session: LessonSession;
   #isPreparing = false;
+  #lacksDraw = false;
   /** The result that was marked in this sandbox, which marking again updates. */
   #resultId: string | undefined;
   /** When this tab began to run a cluster that was set up earlier, in dilated time. */
@@ -135,8 +140,27 @@ export class Sitting {
 
   async #loadTasks(): Promise<void> {
     if (this.tasks.length > 0) return;
-    const templates = tasksOfSitting(await loadAllTasks(), await this.#session.imports.load(), this.state);
-    this.tasks = createPaper(templates, this.paper.exam, this.paper.seed);
+    const { exam, seed } = this.paper;
+    const [all, settings] = await Promise.all([loadAllTasks(), settingsOf(currentSandbox.id)]);
+    const draw = settings[drawSetting];
+    this.tasks = draw
+      ? readDraw(draw, all, exam, seed)
+      : createPaper(tasksOfSitting(all, await this.#session.imports.load(), this.state), exam, seed);
+    this.#lacksDraw = !draw;
+  }
+
+  /** In IndexedDB, because the files of a teacher's tasks could fill localStorage. */
+  #storeDraw(): Promise<void> {
+    return storeSettings(currentSandbox.id, { [drawSetting]: writeDraw(this.tasks) });
+  }
+
+  /** Formats 1 and 2 derive the variations from the current tasks. If this fails, the next page load tries again. */
+  #upgrade(): void {
+    this.#lacksDraw = false;
+    this.#storeDraw().then(
+      () => this.#update({ format: initial.format }),
+      () => {},
+    );
   }
 
   #tick(): void {
@@ -147,6 +171,7 @@ export class Sitting {
     if (!cluster || cluster.readOnly || this.problem || this.#isPreparing) return;
     if (!began) void this.#prepare(cluster);
     else {
+      if (this.#lacksDraw) this.#upgrade();
       this.#resumed ??= dilatedClock.now();
       if (!isMarked && (ended || this.remaining === 0)) void this.mark();
     }
@@ -177,6 +202,8 @@ export class Sitting {
       const worker = extraWorkerFor(templates);
       if (worker && !cluster.processes().some(({ name }) => name === worker))
         throw new Error(`This cluster has no node ${worker}.`);
+      // Full storage must not prevent the exam. The draw is then stored later.
+      await this.#storeDraw().catch(() => (this.#lacksDraw = true));
       await setUpPaper(this.tasks, host, (done) => {
         const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
         if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');

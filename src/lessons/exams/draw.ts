@@ -1,0 +1,50 @@
+// What a sitting drew, as its sandbox stores it (docs/compatibility.md). The set-up runs only once, so the text, marks
+// and solutions must keep to it, whatever the teacher publishes later.
+
+import { attempt } from '../../lib/errors.ts';
+import { isObject } from '../../lib/is-object.ts';
+import type { ExamName } from './curricula.ts';
+import type { PaperTask } from './paper.ts';
+import { chooseValues, createTask } from './task.ts';
+import { readTemplate, type TaskTemplate, type Values } from './template.ts';
+
+interface DrawnTask extends Pick<PaperTask, 'namespace' | 'values' | 'domain' | 'weight'> {
+  id: string;
+  /** A course's or imported task. Bundled ones are not stored, because their checks are code. */
+  copy?: { revisit: string; files: Record<string, string> };
+}
+
+/** Bundled IDs have neither "~" nor ".". */
+const isBundled = (id: string) => /^[\w-]+$/.test(id);
+
+export function writeDraw(tasks: readonly PaperTask[]): string {
+  const drawn = tasks.map(({ template: { id, revisit, files }, namespace, values, domain, weight }): DrawnTask => {
+    const used = [...files].filter(([path]) => !/^(ways|wrong)\//.test(path));
+    const copy = isBundled(id) ? undefined : { revisit, files: Object.fromEntries(used) };
+    return { id, namespace, values, domain, weight, ...(copy && { copy }) };
+  });
+  return JSON.stringify(drawn);
+}
+
+const isTexts = (value: unknown): value is Values =>
+  isObject(value) && Object.values(value).every((each) => typeof each === 'string');
+
+const isDrawn = (task: DrawnTask) =>
+  isTexts({ id: task?.id, namespace: task?.namespace, domain: task?.domain }) &&
+  isTexts(task.values) &&
+  Number.isFinite(task.weight) &&
+  (!task.copy || (typeof task.copy.revisit === 'string' && isTexts(task.copy.files)));
+
+/** `bundled` are the tasks of this release. Throws if the text is damaged, or names a task that is not among them. */
+export function readDraw(text: string, bundled: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {
+  const drawn = attempt((): DrawnTask[] => JSON.parse(text));
+  if (!Array.isArray(drawn) || !drawn.every(isDrawn)) throw new Error('The stored tasks of this paper are damaged.');
+  return drawn.map(({ id, namespace, values, domain, weight, copy }) => {
+    const template = copy
+      ? { ...readTemplate(id, new Map(Object.entries(copy.files))), revisit: copy.revisit }
+      : bundled.find((each) => each.id === id);
+    if (!template) throw new Error(`The task ${id} is not in this release of Drydock.`);
+    // A later release may have given a bundled task another variable.
+    return { ...createTask(template, exam, namespace, { ...chooseValues(template, seed), ...values }), domain, weight };
+  });
+}
