@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -161,6 +161,20 @@ const task = (marker: string) => `- [ ] \`more\` More. ${marker}\n  - check: Pod
 test.for([
   ['a new ID', 'course.yaml', 'id: cloud', 'id: other', /had the course ID "cloud" and now has the course ID "other"/],
   ['a removed lesson', 'course.yaml', '- ./campus-web', '', /lesson course.campus-web is gone/],
+  [
+    'an added cluster',
+    lesson,
+    'minutes: 5',
+    'minutes: 5\ncluster: racks',
+    /was added, so .* another sandbox.* To avoid/,
+  ],
+  [
+    "a course's new cluster",
+    'course.yaml',
+    '# exams',
+    'cluster: racks\n#',
+    /started a bundled lesson .* another sandbox/,
+  ],
   ['an inserted step', lesson, step, `## New\n\n${step}`, /lesson.md:21: this step has moved/],
   ['a marked step', lesson, step, `## New <!-- added in revision 2 -->\n\n${step}`, /^$/],
   ['a reworded step', lesson, step, '## Scale up', /^$/],
@@ -175,7 +189,36 @@ test.for([
   expect(printed.filter((line) => line.startsWith('Warning')).join()).toMatch(warning);
 });
 
-test('warns of a removed exam task, which a started paper may need', async () => {
+test.for([
+  ['images: {a: nginx}', 'images: {a: httpd}', /images changed.* continue in their sandbox/],
+  ['images: {a: nginx}', 'cluster: racks', /cluster changed.* another sandbox/],
+  ['cluster: default', '', /was removed.* another sandbox/],
+  ['cluster: racks', 'cluster: racks # unchanged', /^$/],
+] as const)('warnings about sandboxes after "%s" becomes "%s"', async ([from, to, warning]) => {
+  const { edit, publish, printed } = setUp();
+  edit(lesson, 'minutes: 5', `minutes: 5\n${from}`);
+  await publish();
+  edit(lesson, from, to);
+  await publish();
+  expect(printed.filter((line) => line.startsWith('Warning')).join()).toMatch(warning);
+});
+
+test('tells how a renamed folder keeps its ID', async () => {
+  const { course, target, edit, publish, printed } = setUp();
+  await publish();
+  await publish({ to: `${target}-2` });
+  renameSync(join(course, 'campus-web'), join(course, 'scaling'));
+  edit('course.yaml', './campus-web', './scaling');
+  await publish();
+  expect(printed.at(-1)).toContain('add "renamed: {campus-web: ./scaling}"');
+  edit('course.yaml', '# exams', 'renamed: {campus-web: ./scaling}\n#');
+  await publish();
+  expect(printed.at(-1)).toContain('./scaling now has the ID course.campus-web');
+  await publish({ to: `${target}-2` });
+  expect(printed.at(-1)).not.toContain('Warning');
+});
+
+test('warns of a removed exam task', async () => {
   const { course, publish, printed } = setUp();
   writeFiles(course, {
     'course.yaml': 'title: Cloud\nexams: [ckad]\nexamTasks: [./run]',

@@ -88,7 +88,7 @@ function linkChecker({ site, source }: Target) {
     }
     // The other lessons of an import are unknown.
     if (!source && name.startsWith('~')) return undefined;
-    const id = resolveLessonName(name, lesson.id, ownIds);
+    const id = resolveLessonName(name, lesson.id, ownIds, source?.course.keptIds);
     if (!ids.includes(id))
       return `link to an ${unknownName('lesson', name, ids, 'use its ID or the name of its folder')}`;
     const linked = source?.lessons.find((each) => each.id === id)?.lesson;

@@ -1,12 +1,15 @@
-// Compares a course with its previous export, and warns of changes that cost students their stored progress.
+// Compares a course with its previous export, and warns of changes that affect students' stored work.
 
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { ownIdPrefix } from '../../cluster/storage/course.ts';
+import { isOwnId, ownId } from '../../lessons/courses/own-id.ts';
 import type { PublishedCourse } from '../../lessons/courses/published.ts';
-import { parseLesson, type Question, type Step } from '../../lessons/format/format.ts';
+import { type LessonText, parseLesson, type Question, type Step } from '../../lessons/format/format.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { addedTasks, questionKeys, storedAnswer, storedIndexes } from '../../lessons/progress/revisions.ts';
 import { attempt } from '../../lib/errors.ts';
+import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { courseOfPage } from './page-files.ts';
 import { Problems } from './problems.ts';
 import type { ValidCourse } from './site.ts';
@@ -54,6 +57,38 @@ function* positionWarnings(before: readonly Step[], after: readonly Step[]): Gen
   }
 }
 
+const movedWork =
+  "Their progress and the lesson's files follow them. Their objects and other files stay in the earlier sandbox, which the lesson links to";
+
+function* clusterWarnings({ cluster: before }: LessonText, { cluster: after }: LessonText): Generator<LessonError> {
+  if (JSON.stringify(before) === JSON.stringify(after)) return;
+  const [from, to] = [before, after].map((config) => JSON.stringify(config && { ...config, imageMap: undefined }));
+  if (from === to) {
+    yield warning(
+      1,
+      'images changed. Students who have started are offered to continue in their sandbox with the new images',
+    );
+    return;
+  }
+  const change =
+    before && after ? 'cluster changed' : after ? 'cluster or images was added' : 'cluster or images was removed';
+  yield warning(
+    1,
+    `${change}, so students who have started continue in another sandbox. ${movedWork}. To avoid this, undo the change, and publish it as a new lesson`,
+  );
+}
+
+/** `added` are the folders of the same kind that the previous export did not have. */
+function goneWarning(kind: string, id: string, text: string, added: readonly (OwnLesson | OwnTask)[], loss: string) {
+  const restored = added.find(({ path }) => ownId(path) === id);
+  if (restored)
+    return `./${restored.path} now has the ID ${restored.id}. If you uploaded the previous export, what students did as ${id} stays apart from it`;
+  const titleOf = (source = '') => attempt(() => parseLesson(source).title);
+  const same = added.find(({ files }) => titleOf(files.get('lesson.md')) === titleOf(text));
+  const line = `renamed: {${id.slice(ownIdPrefix.length)}: ./${same?.path ?? 'NEW-NAME'}}`;
+  return `the published ${kind} ${id} is gone, so ${loss}. If you renamed its folder, add "${line}" to avoid this, and export again`;
+}
+
 export function updateWarnings(target: string, read: ValidCourse): string[] {
   const readOld = (path: string) => readFileSync(join(target, path), 'utf8');
   const html = attempt(() => readOld('index.html'));
@@ -66,23 +101,36 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
     ];
   }
   const published: PublishedCourse | undefined = attempt(() => JSON.parse(readOld(previous.path)));
+  if (!published) return [];
+  const { ownLessons = {}, ownTasks = {}, sections = [] } = published;
   const problems = new Problems(dirname(read.file));
-  const lessons = new Map(read.lessons.map((each) => [each.id, each]));
-  for (const [id, { 'lesson.md': text = '' }] of Object.entries(published?.ownLessons ?? {})) {
-    const own = lessons.get(id);
-    if (!own)
-      problems.warn(
-        'course.yaml',
-        `the published lesson ${id} is gone. If you renamed its folder, students lose their progress in it`,
-      );
-    else if (text !== own.files.get('lesson.md')) {
-      const [before, after] = [attempt(() => parseLesson(text).steps), own.lesson.steps];
-      if (before)
-        problems.under(own.path).add('warnings', ...taskWarnings(before, after), ...positionWarnings(before, after));
+  const [newLessons, newTasks] = [read.lessons, read.examTasks].map((folders) =>
+    folders.filter(({ id }) => !(id in ownLessons || id in ownTasks)),
+  );
+  for (const [id, { 'lesson.md': text = '' }] of Object.entries(ownLessons)) {
+    const own = read.lessons.find((each) => each.id === id);
+    const before = attempt(() => parseLesson(text));
+    if (!own) {
+      const loss =
+        'its links stop working and its progress is no longer shown. Students are told where its files and sandboxes are';
+      problems.warn('course.yaml', goneWarning('lesson', id, text, newLessons!, loss));
+    } else if (before) {
+      const { steps } = own.lesson;
+      const warnings = [...taskWarnings(before.steps, steps), ...positionWarnings(before.steps, steps)];
+      problems.under(own.path).add('warnings', ...clusterWarnings(before, own.lesson), ...warnings);
     }
   }
-  for (const id of Object.keys(published?.ownTasks ?? {}))
-    if (!read.examTasks.some((task) => task.id === id))
-      problems.warn('course.yaml', `the published exam task ${id} is gone, so started papers with it cannot be marked`);
+  for (const [id, { 'lesson.md': text = '' }] of Object.entries(ownTasks))
+    if (!read.examTasks.some((task) => task.id === id)) {
+      const loss = 'its links stop working. Started papers keep it, unless they were last opened in Drydock 0.5';
+      problems.warn('course.yaml', goneWarning('exam task', id, text, newTasks!, loss));
+    }
+  // Bundled lessons get sandboxes of their own while the course's cluster is not the default.
+  const [was, is] = [published, read.course].map(({ cluster = 'default' }) => cluster === 'default');
+  if (was !== is && sections.some(({ lessons }) => lessons.some((id) => !isOwnId(id))))
+    problems.warn(
+      'course.yaml',
+      `cluster changed, so students who have started a bundled lesson continue it in another sandbox. ${movedWork}. To avoid this, undo the change, and set cluster in the lessons that need it`,
+    );
   return problems.warnings;
 }

@@ -7,7 +7,7 @@ import { resolveLessonName } from './own-id.ts';
 import type { PublishedCourse } from './published.ts';
 
 const resolverFor = (course: PublishedCourse, from: string) => (name: string) =>
-  resolveLessonName(name, from, { has: (id) => id in course.ownLessons });
+  resolveLessonName(name, from, { has: (id) => id in course.ownLessons }, course.keptIds);
 
 /** Folder names in `after` and in links to lessons become IDs. */
 export function readOwnLesson(course: PublishedCourse, id: string): Lesson {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { readOwnLesson } from './contents.ts';
 import { lessonsOf, parseCourse } from './format.ts';
 import { ownId } from './own-id.ts';
+import { publishCourse } from './published.ts';
 import { checkReferences } from './references.ts';
 
 const full = `format: 1
@@ -70,6 +72,7 @@ test('reads every key, with the line of each entry', () => {
       charts: [{ path: 'charts/shop', line: 13 }],
       cluster: 'racks',
       images: [{ name: 'campus-web:1.0', path: 'images/web', line: 16 }],
+      keptIds: {},
       packages: { python: [{ name: 'humanize==4.9.0', line: 17 }], npm: [{ name: 'dayjs@1.11.10', line: 17 }] },
     },
   });
@@ -151,4 +154,21 @@ test('names the code fence of a pasted course', () => {
   expect(parseCourse('```yaml\ntitle: T\n```\n').errors).toMatchObject([
     { line: 1, problem: expect.stringContaining('code fence') },
   ]);
+});
+
+test('a renamed folder keeps its ID, and others name it by its new or its former name', () => {
+  const text = (renamed: string) =>
+    `title: T\nsections: [{title: A, lessons: [./a/intro, ./web]}]\nrenamed: ${renamed}`;
+  const { course } = parseCourse(text('{Welcome: ./a/intro}'));
+  expect(lessonsOf(course!).map(({ id }) => id)).toEqual(['course.welcome', 'course.web']);
+  const published = publishCourse(course!, {
+    ownLessons: {
+      'course.welcome': {},
+      'course.web': { 'lesson.md': '---\ntitle: T\nsummary: S\nminutes: 5\nafter: [intro, welcome]\n---\n## Step\n' },
+    },
+  });
+  expect(readOwnLesson(published, 'course.web').after).toEqual(['course.welcome', 'course.welcome']);
+  expect(problemsOf(text('{welcome: ./a/intro}')).warnings.join()).not.toContain('intro');
+  expect(problemsOf(text('{intro: ./welcome}')).errors).toEqual([expect.stringContaining('3: ./welcome is not among')]);
+  expect(problemsOf(text('{web: ./a/intro}')).errors).toEqual([expect.stringContaining('duplicate lesson')]);
 });

@@ -7,7 +7,7 @@ import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
-import { isOwnId, ownId } from './own-id.ts';
+import { isOwnId, type KeptIds, keptId, ownId } from './own-id.ts';
 import { type Field, YamlReader } from './yaml-reader.ts';
 
 export const courseFormat = 1;
@@ -40,6 +40,7 @@ export interface Course {
   exams: NameEntry<ExamName>[];
   /** Undefined for all bundled tasks. */
   examTasks: CourseEntry[] | undefined;
+  keptIds: KeptIds;
   files: PathEntry | undefined;
   charts: PathEntry[];
   cluster: ClusterName | undefined;
@@ -57,6 +58,7 @@ const keys = [
   'assignments',
   'exams',
   'examTasks',
+  'renamed',
   'files',
   'charts',
   'cluster',
@@ -79,19 +81,32 @@ function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): P
   return { path, line: field.line };
 }
 
-function readEntry(yaml: YamlReader, field: Field, idOf: (name: string) => string): CourseEntry | undefined {
+function readEntry(
+  yaml: YamlReader,
+  field: Field,
+  idOf: (name: string) => string,
+  keptIds: KeptIds,
+): CourseEntry | undefined {
   const name = yaml.required(field);
   if (!name) return undefined;
   if (isOwnId(name)) return yaml.fail(field, `name the folder of ${name} instead of its ID: write ./FOLDER`);
   if (!/^\.|[/\\]/.test(name)) return { id: idOf(name), line: field.line };
   const folder = readPath(yaml, field);
-  return folder && { ...folder, id: ownId(folder.path) };
+  return folder && { ...folder, id: keptId(folder.path, keptIds) };
+}
+
+function readRenamed(yaml: YamlReader, field: Field) {
+  const folders = yaml.pairs(field, '{old-name: ./new-name}').flatMap((pair) => {
+    const folder = readPath(yaml, { ...pair, name: `the new name of ${pair.name}` });
+    return folder ? { ...folder, id: isOwnId(pair.name) ? pair.name : ownId(pair.name) } : [];
+  });
+  return yaml.unique(folders, ({ path }) => `former name of ./${path} (keep the one that was published first)`);
 }
 
 const describeEntry = (kind: string) => (entry: CourseEntry) =>
   `${kind} "${entry.id}"${entry.path ? " (the ID comes from the folder's name)" : ''}`;
 
-function readSections(yaml: YamlReader, field: Field, assignmentsField: Field): Course['sections'] {
+function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, keptIds: KeptIds): Course['sections'] {
   const example = '{title: Week 1, lessons: [first-deployment]}';
   const sections = yaml.list(field, `[${example}]`, (section) => {
     if (!isMap(section.node)) return yaml.fail(section, `a section must be a map, such as ${example}`);
@@ -99,7 +114,9 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field): 
     return {
       title: yaml.required(title) ?? '',
       line: section.line,
-      lessons: yaml.list(lessons, '[first-deployment, ./my-lesson]', (item) => readEntry(yaml, item, currentId)),
+      lessons: yaml.list(lessons, '[first-deployment, ./my-lesson]', (item) =>
+        readEntry(yaml, item, currentId, keptIds),
+      ),
     };
   });
   yaml.unique(
@@ -107,7 +124,7 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field): 
     ({ title }) => `section "${title}"`,
   );
   const assignments = yaml.list(assignmentsField, '[replicaset]', (item) =>
-    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-')),
+    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-'), keptIds),
   );
   const existing = sections.find(({ title }) => title === assignmentsTitle);
   if (existing) existing.lessons.push(...assignments);
@@ -146,7 +163,16 @@ function readNames<Name extends string>(
 function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Field>): Course {
   const id = yaml.string(fields.id) ?? 'course';
   if (!/^[a-z0-9-]{1,63}$/.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
-  const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) => readEntry(yaml, item, String));
+  const renamed = readRenamed(yaml, fields.renamed);
+  const keptIds = Object.fromEntries(renamed.map(({ path, id }) => [ownId(path), id]));
+  const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) =>
+    readEntry(yaml, item, String, keptIds),
+  );
+  const sections = readSections(yaml, fields.sections, fields.assignments, keptIds);
+  const listed = [...sections.flatMap(({ lessons }) => lessons), ...tasks].map(({ path }) => path && ownId(path));
+  for (const folder of renamed)
+    if (!listed.includes(ownId(folder.path)))
+      yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-NAME"`);
   const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
   const { python, npm } = yaml.fields(fields.packages, ['python', 'npm'], '{python: [humanize==4.9.0]}');
   const clusters = Object.keys(lessonClusters) as ClusterName[];
@@ -154,9 +180,10 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     id,
     title: yaml.required(fields.title) ?? '',
     description: yaml.string(fields.description) ?? '',
-    sections: readSections(yaml, fields.sections, fields.assignments),
+    sections,
     exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
     examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task')) : undefined,
+    keptIds,
     files: fields.files.node ? readPath(yaml, fields.files) : undefined,
     charts: yaml.unique(charts, ({ path }) => `chart ./${path}`),
     cluster: fields.cluster.node ? yaml.choice(fields.cluster, 'cluster', clusters) : undefined,

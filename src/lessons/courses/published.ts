@@ -4,6 +4,7 @@ import type { Texts } from '../../cluster/storage/learner/imported-record.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import type { ExamName } from '../exams/curricula.ts';
 import { type Course, courseFormat } from './format.ts';
+import type { KeptIds } from './own-id.ts';
 
 export interface PublishedCourse extends Pick<Course, 'title' | 'description' | 'cluster'> {
   format: typeof courseFormat;
@@ -15,6 +16,8 @@ export interface PublishedCourse extends Pick<Course, 'title' | 'description' | 
   /** By the ID of its entry, the files of each of the course's own folders: "lesson.md", "start/web.yaml". */
   ownLessons: Record<string, Texts>;
   ownTasks: Record<string, Texts>;
+  /** Missing in the exports of earlier releases. */
+  keptIds?: KeptIds;
   /** The starter files in base64, by path in the home directory. */
   files: Record<string, string>;
   /** The site has course/charts/index.yaml. */
@@ -39,6 +42,7 @@ export function publishCourse(
     examTasks: course.examTasks?.map(({ id }) => id),
     ownLessons,
     ownTasks,
+    keptIds: course.keptIds,
     files: Object.fromEntries([...(files ?? [])].map(([path, bytes]) => [path, base64OfBytes(bytes)])),
     hasCharts: course.charts.length > 0,
   };

@@ -31,12 +31,13 @@ function unknownEntries(kind: string, entries: readonly CourseEntry[], available
     });
 }
 
-function* prerequisiteWarnings(entries: readonly CourseEntry[], { lessons }: Available): Generator<LessonError> {
+function* prerequisiteWarnings(course: Course, { lessons }: Available): Generator<LessonError> {
+  const entries = lessonsOf(course);
   const prerequisites = new Map(lessons.map(({ id, after }) => [id, after]));
   const positions = new Map(entries.map(({ id }, position) => [id, position]));
   for (const [position, entry] of entries.entries())
     for (const name of prerequisites.get(entry.id) ?? []) {
-      const id = resolveLessonName(name, entry.id, positions);
+      const id = resolveLessonName(name, entry.id, positions, course.keptIds);
       const at = positions.get(id) ?? -1;
       const listed = entries[at];
       const warning = (problem: string) => courseError(entry.line, `${nameOf(entry)} builds on ${problem}`);
@@ -66,10 +67,9 @@ function* examErrors({ exams, examTasks }: Course, available: Available): Genera
 }
 
 export function checkReferences(course: Course, available: Available): Record<'errors' | 'warnings', LessonError[]> {
-  const lessons = lessonsOf(course);
-  const unknown = unknownEntries('lesson', lessons, available.lessons);
+  const unknown = unknownEntries('lesson', lessonsOf(course), available.lessons);
   // A misspelt lesson would be reported again by each one that builds on it.
-  const warnings = unknown.length > 0 ? [] : [...prerequisiteWarnings(lessons, available)];
+  const warnings = unknown.length > 0 ? [] : [...prerequisiteWarnings(course, available)];
   const errors = [
     ...unknown,
     ...unknownEntries('exam task', course.examTasks ?? [], available.examTasks),

@@ -17,19 +17,22 @@ export interface ClusterPlan {
   scenario?: Requirements & { loginNode: string; files: LessonFile[]; notes: string[] };
 }
 
+export async function ownerFor(id: string, config: ClusterConfig, scenario?: Lesson['killercoda']): Promise<string> {
+  // A scenario's add-ons are Drydock's choice. If they counted, a release that adds one would orphan started sandboxes.
+  const agreed = scenario ? { ...config, addons: undefined } : config;
+  return `${baseId(id)}@${await digestOf(new TextEncoder().encode(JSON.stringify([agreed, scenario])))}`;
+}
+
 /** Undefined for a lesson that runs in the sandbox. */
 export async function planCluster(lesson: Lesson): Promise<ClusterPlan | undefined> {
   const { id, title, summary, cluster: config, killercoda } = lesson;
   if (!config) return undefined;
-  // A scenario's add-ons are Drydock's choice. If they counted, a release that adds one would orphan started sandboxes.
-  const agreed = killercoda ? { ...config, addons: undefined } : config;
-  const digest = await digestOf(new TextEncoder().encode(JSON.stringify([agreed, killercoda])));
   const plan = {
     title,
     summary,
     config,
     nodes: allNodes(config).map(({ name }) => name),
-    owner: `${baseId(id)}@${digest}`,
+    owner: await ownerFor(id, config, killercoda),
   };
   if (!killercoda) return plan;
   const [{ requirementsOf }, { loadAvailable }] = await Promise.all([

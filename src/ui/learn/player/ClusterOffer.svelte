@@ -7,11 +7,13 @@
   import { useFeatures } from '../../state/features.ts';
   import { progressOf } from '../session/progress.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
+  import FormerWork from './FormerWork.svelte';
   import ScriptText from './ScriptText.svelte';
 
   let { session, plan }: { session: LessonSession; plan: ClusterPlan } = $props();
   const { layout } = useFeatures();
   const scenario = $derived(plan.scenario);
+  const former = $derived(session.formerWork?.canContinue ? session.formerWork.sandbox : undefined);
 </script>
 
 {#snippet names(list: readonly string[])}
@@ -24,6 +26,7 @@
   <div class="body scroll fill-height" tabindex="0">
     <h2>{plan.title}</h2>
     {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+    <FormerWork {session} />
     {#if plan.summary}<p>{plan.summary}</p>{/if}
     <p>
       This {scenario ? 'scenario' : 'lesson'} gets its own sandbox: a cluster with {@render names(plan.nodes)}. Your other sandboxes and their files
@@ -72,7 +75,8 @@
     {/if}
   </div>
   <footer class="wrap-row">
-    <button type="button" class="btn primary" disabled={session.isBusy} onclick={() => session.createSandbox()}>
+    {#if former}<button type="button" class="btn primary" disabled={session.isBusy} onclick={() => session.adoptSandbox(former)}>Continue</button>{/if}
+    <button type="button" class="btn" class:primary={!former} disabled={session.isBusy} onclick={() => session.createSandbox()}>
       {scenario?.files.length ? 'Run scripts in a new cluster' : 'Start in a new cluster'}
     </button>
     <button type="button" class="btn" onclick={() => session.close()}>Cancel</button>

@@ -10,6 +10,7 @@
   import { isSpoiler, tasksPassed } from '../session/steps.ts';
   import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
+  import FormerWork from './FormerWork.svelte';
   import LessonFooter from './LessonFooter.svelte';
   import LessonHeader from './LessonHeader.svelte';
   import PresenterNotes from './PresenterNotes.svelte';
@@ -105,6 +106,7 @@
   <div class="placeholder">
     {#if session.problem}
       <p class="problem" role="alert">The lesson could not be opened. {session.problem}</p>
+      <FormerWork {session} />
       <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
     {:else}
       <p>The lesson opens as soon as the API server is ready.</p>
@@ -117,6 +119,7 @@
     <!-- biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable -->
     <section class="body scroll fill-height" bind:this={body} tabindex="0" aria-label="Lesson text" {@attach (element) => on(element, 'click', onClick)}>
       {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+      <FormerWork {session} />
       {#if session.unknownStep}
         <p class="notice" role="alert">This lesson has no step “{session.unknownStep.slice(0, 80)}”, so step {view.step + 1} is shown. The link may be mistyped or out of date.</p>
       {/if}

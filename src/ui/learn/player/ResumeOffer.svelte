@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Resumption } from '../session/placement.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
+  import FormerWork from './FormerWork.svelte';
 
   let { session, resumption }: { session: LessonSession; resumption: Resumption } = $props();
   const { title, passed, tasks, sandbox } = $derived(resumption);
@@ -12,8 +13,9 @@
   <p>
     You have passed {passed} of {tasks} tasks.
     {#if sandbox}Your objects and files for this lesson are in the sandbox <strong>{sandbox.title}</strong>.
-    {:else}The cluster in which you passed them has been deleted or is not in this browser.{/if}
+    {:else if !session.formerWork}The cluster in which you passed them has been deleted or is not in this browser.{/if}
   </p>
+  <FormerWork {session} />
   <p>If you continue here, Drydock sets up the lesson in this sandbox and replays its solution, if it has one, for the tasks you passed. Your progress is kept.</p>
   <div class="wrap-row">
     {#if sandbox}<button type="button" class="btn primary" onclick={() => session.resume(sandbox.id)}>Return to that sandbox</button>{/if}

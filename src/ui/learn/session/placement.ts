@@ -1,5 +1,6 @@
 // Decides in which sandbox a lesson opens.
 
+import { baseId } from '../../../cluster/storage/learner/imported-id.ts';
 import { upgradeProgress } from '../../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../../cluster/storage/learner/progress-record.ts';
 import {
@@ -41,16 +42,32 @@ function belongsToOtherSource(sandbox: Sandbox, id: string, source: string | und
   return keys.length > 0 && !keys.includes(prefix + source);
 }
 
+type Plan = Pick<ClusterPlan, 'owner'> | undefined;
+
+/** A bundled lesson's sandbox may name it by a former ID. */
+const ownerOf = ({ owner = '' }: Sandbox) => owner.replace(/^[^@]+/, currentId);
+
+const hasClusterOf = (plan: Plan, sandbox: Sandbox) => (plan ? ownerOf(sandbox) === plan.owner : !sandbox.isolated);
+
+/** Where the lesson was last taken, if it has needed another cluster since. `isNewHere`: it has not started here. */
+export function formerSandboxOf(id: string, plan: Plan, host: RecordHost) {
+  const { progress, state } = new LessonRecord(id, host);
+  const sandbox = listSandboxes().find((each) => each.id === progress.sandbox);
+  if (!sandbox || hasClusterOf(plan, sandbox)) return undefined;
+  const wasForLesson = !sandbox.isolated || ownerOf(sandbox).startsWith(`${baseId(id)}@`);
+  return wasForLesson ? { sandbox, isNewHere: !state.started } : undefined;
+}
+
 export function placeLesson(
   lesson: Pick<LessonSummary, 'id' | 'title' | 'tasks' | 'added'>,
-  plan: Pick<ClusterPlan, 'owner'> | undefined,
+  plan: Plan,
   host: RecordHost,
 ): Placement {
   const { id, title } = lesson;
   upgradeProgress();
   const record = new LessonRecord(id, host);
   const isOwn = (each: Sandbox) => each.id === record.progress.sandbox || !belongsToOtherSource(each, id, host.source);
-  const fits = (each: Sandbox) => (plan ? each.owner === plan.owner && isOwn(each) : !each.isolated);
+  const fits = (each: Sandbox) => hasClusterOf(plan, each) && (!plan || isOwn(each));
   const others = listSandboxes().filter((each) => each.id !== currentSandbox.id && fits(each));
   const sandbox = others.find((each) => each.id === record.progress.sandbox);
   const all = requiredTasks(lesson, record.progress);

@@ -2,7 +2,7 @@
 // Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
 import { ownIdPrefix, siteCourse } from '../../../cluster/storage/course.ts';
-import { currentSandbox, findSandbox } from '../../../cluster/storage/list.ts';
+import { currentSandbox, findSandbox, type Sandbox } from '../../../cluster/storage/list.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import { type Answer, progressKey, readProgress } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
@@ -13,6 +13,7 @@ import type { Features } from '../../state/features.ts';
 import { onOtherTab, readStored, removeStored, writeStored } from '../../state/local-storage.ts';
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
+import type { FormerWork } from './former-work.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
 import { findStep, isFromOtherSandbox, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
@@ -31,6 +32,7 @@ export class LessonSession {
   /** The lesson's own cluster, if it needs one. */
   plan = $state.raw<ClusterPlan | undefined>();
   resumption = $state.raw<Resumption | undefined>();
+  formerWork = $state.raw<FormerWork | undefined>();
   /** Why the lesson's sandbox could not be created. */
   sandboxError = $state.raw<unknown>();
   /** Why no lesson could be opened. */
@@ -188,7 +190,7 @@ export class LessonSession {
       if (generation !== this.#generation) return;
       const record = this.imports.find(id);
       if (record && record.id !== id) return this.#load(record.id, this.#requestedStep, intent);
-      const [plan, lessons, { placeLesson }, { createRunHost }] = await Promise.all([
+      const [plan, lessons, { placeLesson, formerSandboxOf }, { createRunHost }] = await Promise.all([
         this.catalog.plan?.(id, imported),
         record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
         import('./placement.ts'),
@@ -205,7 +207,20 @@ export class LessonSession {
       if (intent === 'restore' && place.kind !== 'ask' && !(place.kind === 'here' && place.isCurrent))
         return this.close();
       if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
-      if (place.kind === 'create' || (place.kind === 'ask' && intent !== 'continue')) {
+      const asks = place.kind === 'create' || (place.kind === 'ask' && intent !== 'continue');
+      const former = formerSandboxOf(id, plan, host);
+      if (former) {
+        const { sandbox, isNewHere } = former;
+        const { copyLessonFiles, differsOnlyInImages } = await import('./former-work.ts');
+        // if either fails, the learner is still told where the work is
+        const canContinue =
+          place.kind === 'create' && plan && (await differsOnlyInImages(sandbox, id, plan).catch(() => false));
+        const copies = !asks && isNewHere && !cluster.readOnly;
+        const isCopied = copies && (await copyLessonFiles(id, sandbox, this.#page.files.tree).catch(() => false));
+        if (generation !== this.#generation) return;
+        this.formerWork = { sandbox, canContinue, isCopied };
+      }
+      if (asks) {
         if (place.kind === 'ask') this.resumption = place.resumption;
         this.waiting = false;
         return;
@@ -268,14 +283,26 @@ export class LessonSession {
   }
 
   /** Creates a sandbox for the lesson and switches to it. Earlier ones are kept. */
-  async createSandbox({ resetProgress = false } = {}): Promise<void> {
+  createSandbox({ resetProgress = false } = {}): Promise<void> {
+    return this.#enter(async (plan) => (await import('./placement.ts')).createLessonSandbox(plan), resetProgress);
+  }
+
+  /** Continues in the lesson's former sandbox, with the images that it has now. */
+  adoptSandbox(sandbox: Sandbox): Promise<void> {
+    return this.#enter(async (plan) => {
+      await (await import('./former-work.ts')).adoptSandbox(sandbox, plan);
+      return sandbox.id;
+    });
+  }
+
+  async #enter(prepare: (plan: ClusterPlan) => Promise<string>, resetProgress = false): Promise<void> {
     const { plan } = this;
     if (!plan || this.busy) return;
     const generation = this.#generation;
     this.busy = 'create';
     this.sandboxError = undefined;
     try {
-      const sandbox = await (await import('./placement.ts')).createLessonSandbox(plan);
+      const sandbox = await prepare(plan);
       if (generation !== this.#generation) return;
       this.#run?.close();
       if (resetProgress)
@@ -363,6 +390,7 @@ export class LessonSession {
     this.view = undefined;
     this.plan = undefined;
     this.resumption = undefined;
+    this.formerWork = undefined;
     this.sandboxError = undefined;
     this.waiting = false;
     this.panes.updateAssistance();

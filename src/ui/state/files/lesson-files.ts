@@ -68,14 +68,34 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
     owners[name] = owner;
   }
   // Files that an earlier version of the lesson had may contain the learner's edits.
-  for (const [path, { type }] of files.exists(stash) ? [...files.tree.walk(stash)] : []) {
-    if (type === 'directory') continue;
+  for (const path of stashedFiles(files, stash)) {
     const name = files.freeName(path.slice(stash.length + 1));
     files.move(path, name);
     owners[name] = owner;
   }
   if (files.stored) writeStored('lesson-files', owners);
   else ownersInMemory.set(files, owners);
+}
+
+const stashedFiles = (files: EditorFiles, stash: string): string[] =>
+  files.exists(stash)
+    ? [...files.tree.walk(stash)].flatMap(([path, { type }]) => (type === 'directory' ? [] : path))
+    : [];
+
+/** The storage IDs of the lessons that have files in the stash. */
+export const stashedLessons = (files: EditorFiles): string[] => [
+  ...new Set(stashedFiles(files, lessonStash).map((path) => path.slice(lessonStash.length).split('/')[1] ?? '')),
+];
+
+/** Moves the stash of a lesson that can no longer be opened into a new folder, and returns that folder's name. */
+export function unstashLesson(files: EditorFiles, owner: string, wanted: string): string {
+  const [stash, folder] = [`${lessonStash}/${owner}`, files.freeName(wanted)];
+  for (const path of stashedFiles(files, stash)) {
+    const name = folder + path.slice(stash.length);
+    files.move(path, name);
+    files.show(name);
+  }
+  return folder;
 }
 
 function removeEmptyParents(tree: FileTree, name: string): void {

@@ -1,0 +1,79 @@
+<!-- Tells the learner where their work is, after the teacher changed this lesson's cluster or took a lesson out of the course. -->
+<script lang="ts">
+  import { ownIdPrefix } from '../../../cluster/storage/course.ts';
+  import { currentSandbox, type Sandbox } from '../../../cluster/storage/list.ts';
+  import { leaveFor, sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import { stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';
+  import { setHash } from '../session/lesson-url.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+
+  let { session }: { session: LessonSession } = $props();
+  const { files, layout, connection } = useFeatures();
+  const former = $derived(session.formerWork);
+  let listed = $state.raw<string[] | undefined>();
+  let moved = $state.raw<Record<string, string>>({});
+  // svelte-ignore state_referenced_locally
+  session.catalog.list().then((lessons) => (listed = lessons.map(({ id }) => id)), () => {});
+
+  const isGone = (id: string) => id.startsWith(ownIdPrefix) && listed?.includes(id) === false;
+  const nameOf = (id: string) => id.slice(ownIdPrefix.length);
+  const stashed = $derived(listed && !connection.readOnly ? stashedLessons(files).filter(isGone) : []);
+  // A renamed folder gives a lesson another ID, but usually not another title.
+  const detached = $derived(
+    sandboxes.all.filter(({ owner = '', title }) => {
+      const [id = ''] = owner.split('@');
+      return isGone(id) && (id === session.id || (!session.view && title === session.plan?.title));
+    }),
+  );
+
+  function move(id: string) {
+    moved = { ...moved, [id]: unstashLesson(files, id, nameOf(id)) };
+    layout.show('editor');
+  }
+
+  function open({ id }: Sandbox) {
+    // the Back button must not open the lesson again
+    setHash('');
+    leaveFor({ files }, id).catch(() => {});
+  }
+</script>
+
+{#snippet place(sandbox: Sandbox)}
+  {#if sandbox.id === currentSandbox.id}this sandbox{:else}the sandbox <button type="button" class="text-link" onclick={() => open(sandbox)}>{sandbox.title}</button>{/if}
+{/snippet}
+
+{#if former?.canContinue}
+  <p>This lesson's images have changed. Choose <em>Continue</em> to use them in your sandbox for it, which keeps your objects and files.</p>
+{:else if former}
+  <p>
+    This lesson now needs a different cluster. Your earlier objects and files are kept in {@render place(former.sandbox)}.
+    {#if former.isCopied}The lesson's files were copied here, with your edits.{/if}
+  </p>
+{/if}
+{#each detached as sandbox (sandbox.id)}
+  <p>Your work in a lesson that was renamed or removed is kept in {@render place(sandbox)}.</p>
+{/each}
+{#each stashed as id (id)}
+  <p aria-live="polite">
+    {#if moved[id]}Your files from <code>{nameOf(id)}</code> are now in <code>~/{moved[id]}</code>.
+    {:else}The lesson <code>{nameOf(id)}</code> was renamed or removed, and your files from it were put aside.
+      <button type="button" class="text-link" onclick={() => move(id)}>Move them to my home directory</button>{/if}
+  </p>
+{/each}
+
+<style>
+  p {
+    margin-bottom: 10px;
+    padding: 8px 10px;
+    border-radius: 6px;
+    background: var(--accent-soft);
+    overflow-wrap: anywhere;
+    text-align: left;
+  }
+
+  button {
+    font: inherit;
+    text-align: left;
+  }
+</style>

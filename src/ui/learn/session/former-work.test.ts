@@ -1,0 +1,88 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { defaultClusterConfig, racksConfig } from '../../../cluster/config/config.ts';
+import { withSandboxFiles } from '../../../cluster/storage/files.ts';
+import { requireSandbox, writeEntry } from '../../../cluster/storage/list.ts';
+import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { lessonStash } from '../../../files/path.ts';
+import type { Lesson } from '../../../lessons/format/format.ts';
+import { planCluster } from '../../../lessons/runner/cluster-plan.ts';
+import { EditorFiles } from '../../state/files/files.svelte.ts';
+import { giveLessonFiles, stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';
+import { adoptSandbox, copyLessonFiles, differsOnlyInImages } from './former-work.ts';
+import { formerSandboxOf, placeLesson } from './placement.ts';
+
+beforeEach(() => void stubBrowser());
+afterEach(() => void vi.unstubAllGlobals());
+
+const id = 'course.lab';
+const planFor = async (cluster: object) => (await planCluster({ id, cluster } as Lesson))!;
+const withImage = (image: string) => ({ ...defaultClusterConfig, imageMap: { shop: image } });
+const host = { recall: (key: string) => (key.startsWith('lesson/') ? { sandbox: 'sandbox-1' } : undefined), keep() {} };
+const place = (lesson: string, plan: { owner: string }) =>
+  placeLesson({ id: lesson, title: '', tasks: [] }, plan, host);
+
+function list(owner?: string) {
+  writeEntry({ id: 'sandbox-1', owner, isolated: Boolean(owner), title: 'Lab', created: 0, opened: 0 });
+  return requireSandbox('sandbox-1');
+}
+
+const give = (files: EditorFiles, owner: string, name: string) =>
+  giveLessonFiles(files, {
+    owner,
+    startFiles: [{ name, text: 'given' }],
+    hasProgress: false,
+    overwrite: false,
+    readOnly: false,
+    onStash() {},
+  });
+
+test('finds the sandbox of a lesson that gained, changed or lost its own cluster', () => {
+  const former = (owner?: string) => formerSandboxOf(id, owner ? { owner } : undefined, host)?.sandbox.id;
+  list();
+  expect([former(), former(`${id}@a`)]).toEqual([undefined, 'sandbox-1']);
+  list(`${id}@a`);
+  expect([former(), former(`${id}@a`), former(`${id}@b`)]).toEqual(['sandbox-1', undefined, 'sandbox-1']);
+  list('exam/cka/1');
+  expect(former()).toBeUndefined();
+});
+
+test('a bundled lesson finds the sandbox that it got under its former ID', () => {
+  list('06-the-majority@a');
+  expect(place('etcd-and-raft', { owner: 'etcd-and-raft@a' })).toEqual({ kind: 'switch', id: 'sandbox-1' });
+});
+
+test('a sandbox continues with other images, but not with other nodes', async () => {
+  const sandbox = list((await planFor(withImage('nginx'))).owner);
+  localStorage.setItem('sandbox-1/drydock/config', JSON.stringify(withImage('nginx')));
+  const plans = await Promise.all([withImage('httpd'), defaultClusterConfig, racksConfig()].map(planFor));
+  expect(await Promise.all(plans.map((plan) => differsOnlyInImages(sandbox, id, plan)))).toEqual([true, true, false]);
+  expect(place(id, plans[0]!)).toEqual({ kind: 'create' });
+  await adoptSandbox(sandbox, plans[0]!);
+  expect(place(id, plans[0]!)).toEqual({ kind: 'switch', id: 'sandbox-1' });
+  expect(JSON.parse(localStorage.getItem('sandbox-1/drydock/config')!)).toEqual(withImage('httpd'));
+});
+
+test.each([
+  ['in place', '/home/you/web.yaml', { 'web.yaml': id }],
+  ['in the stash', `${lessonStash}/${id}/web.yaml`, {}],
+])("a lesson's edited file that is %s follows it to another sandbox", async (_, path, owners) => {
+  const sandbox = list(`${id}@a`);
+  await withSandboxFiles(sandbox, (tree) => tree.writeFile(path, 'edited', { parents: true }));
+  localStorage.setItem('sandbox-1/drydock/lesson-files', JSON.stringify(owners));
+  const files = new EditorFiles();
+  expect(await copyLessonFiles(id, sandbox, files.tree)).toBe(true);
+  give(files, id, 'web.yaml');
+  expect(files.get('web.yaml')?.text).toBe('edited');
+  expect(await withSandboxFiles(sandbox, (tree) => tree.stat(path)?.size)).toBe('edited'.length);
+});
+
+test('the files of a lesson that is gone move into a free folder', () => {
+  const files = new EditorFiles();
+  give(files, id, 'app/web.yaml');
+  files.put('app/web.yaml', 'edited');
+  give(files, 'course.next', 'lab');
+  expect(stashedLessons(files)).toEqual([id]);
+  const folder = unstashLesson(files, id, 'lab');
+  expect([files.get(`${folder}/app/web.yaml`)?.text, files.get('lab')?.text]).toEqual(['edited', 'given']);
+  expect(stashedLessons(files)).toEqual([]);
+});

@@ -1,0 +1,52 @@
+// A learner's work in a lesson whose cluster has changed since: it is in a sandbox that the lesson no longer opens in.
+
+import type { ClusterConfig } from '../../../cluster/config/config.ts';
+import { withSandboxFiles } from '../../../cluster/storage/files.ts';
+import { requireSandbox, type Sandbox, writeEntry } from '../../../cluster/storage/list.ts';
+import { settingsOf, storeSettings } from '../../../cluster/storage/settings.ts';
+import { configKey, storedConfig } from '../../../cluster/storage/stored-config.ts';
+import type { FileTree } from '../../../files/file-tree.ts';
+import { lessonStash, pathOf } from '../../../files/path.ts';
+import { storageId } from '../../../lessons/progress/former-ids.ts';
+import { type ClusterPlan, ownerFor } from '../../../lessons/runner/cluster-plan.ts';
+import { attempt } from '../../../lib/errors.ts';
+
+export interface FormerWork {
+  sandbox: Sandbox;
+  /** Only the image substitutions differ, so the lesson can continue there. */
+  canContinue?: boolean;
+  /** The lesson's files were copied from there into this sandbox. */
+  isCopied?: boolean;
+}
+
+async function configOf({ id }: Sandbox): Promise<ClusterConfig> {
+  const settings = await settingsOf(id);
+  return storedConfig((key) => settings[key] ?? null);
+}
+
+export async function differsOnlyInImages(sandbox: Sandbox, id: string, plan: ClusterPlan): Promise<boolean> {
+  const { imageMap } = await configOf(sandbox);
+  return !plan.scenario && sandbox.owner === (await ownerFor(id, { ...plan.config, imageMap }));
+}
+
+/** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */
+export async function adoptSandbox(sandbox: Sandbox, { config, owner }: ClusterPlan): Promise<void> {
+  const changed = { ...(await configOf(sandbox)), imageMap: config.imageMap };
+  await storeSettings(sandbox.id, { [configKey]: JSON.stringify(changed) });
+  writeEntry({ ...requireSandbox(sandbox.id), owner });
+}
+
+/** Copies a lesson's files from another sandbox into the stash, from which it takes them. Returns whether it had any. */
+export async function copyLessonFiles(id: string, from: Sandbox, to: FileTree): Promise<boolean> {
+  const stash = `${lessonStash}/${storageId(id)}`;
+  const setting = (await settingsOf(from.id))['drydock/lesson-files'];
+  const owners = Object.entries(attempt(() => JSON.parse(setting ?? '')) ?? {});
+  return withSandboxFiles(from, (tree) => {
+    // Source paths by destination. The files are in place if this lesson was the last one there.
+    const sources = new Map(tree.stat(stash) ? [...tree.walk(stash)].map(([path]) => [path, path]) : []);
+    for (const [name, owner] of owners) if (owner === storageId(id)) sources.set(`${stash}/${name}`, pathOf(name));
+    const copies = [...sources].filter(([path, source]) => tree.stat(source)?.type === 'file' && !to.stat(path));
+    for (const [path, source] of copies) to.writeFile(path, tree.readFile(source), { parents: true });
+    return copies.length > 0;
+  });
+}
