@@ -52,4 +52,4 @@ for (const line of ['apply -f web.yaml', 'rollout status deployment web']) {
 }
 await measure('full page', full);
 await full.close();
-await server.close(true);
+await server.stop();

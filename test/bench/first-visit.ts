@@ -4,10 +4,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
 import { poll } from '../../src/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { type Fault, startStaticHost } from '../support/static-host.ts';
 import { openBareBrowser } from './bare-browser.ts';
 
 const megabitsPerSecond = 20;
@@ -24,32 +23,26 @@ export interface Transfer {
 }
 
 export function serveThrottled(directory: string, transfers: Transfer[]) {
-  const files = staticMiddleware({ dir: directory });
   let linkFreeAt = 0;
-  return serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    async fetch(request) {
-      const start = performance.now();
-      request.headers.set('accept-encoding', 'gzip');
-      const { body, status, headers } = await files(request, () => new Response('Not found', { status: 404 }));
-      const file = new URL(request.url).pathname + (status === 206 ? ' (ranges)' : '');
-      const transfer = { file, bytes: 0, start, end: start };
-      if (body) transfers.push(transfer);
-      const throttle = new TransformStream<Uint8Array, Uint8Array>({
-        async transform(chunk, controller) {
-          linkFreeAt = Math.max(linkFreeAt, performance.now()) + (8 * chunk.length) / (1000 * megabitsPerSecond);
-          await sleep(Math.max(0, linkFreeAt - performance.now()));
-          transfer.bytes += chunk.length;
-          transfer.end = performance.now();
-          controller.enqueue(chunk);
-        },
-      });
-      return new Response(body?.pipeThrough(throttle), { status, headers });
-    },
-  }).ready();
+  const throttled: Fault = async (request, next) => {
+    const start = performance.now();
+    request.headers.set('accept-encoding', 'gzip');
+    const { body, status, headers } = await next(request);
+    const file = new URL(request.url).pathname + (status === 206 ? ' (ranges)' : '');
+    const transfer = { file, bytes: 0, start, end: start };
+    if (body) transfers.push(transfer);
+    const throttle = new TransformStream<Uint8Array, Uint8Array>({
+      async transform(chunk, controller) {
+        linkFreeAt = Math.max(linkFreeAt, performance.now()) + (8 * chunk.length) / (1000 * megabitsPerSecond);
+        await sleep(Math.max(0, linkFreeAt - performance.now()));
+        transfer.bytes += chunk.length;
+        transfer.end = performance.now();
+        controller.enqueue(chunk);
+      },
+    });
+    return new Response(body?.pipeThrough(throttle), { status, headers });
+  };
+  return startStaticHost(directory, [throttled], { compress: true });
 }
 
 const sum = (list: Transfer[]) => list.reduce((total, { bytes }) => total + bytes, 0);
@@ -89,7 +82,7 @@ export async function measureFirstVisit(directory: string): Promise<void> {
   const kubectl = (line: string) =>
     until(line, async () => (await page.evaluate((text) => window.drydock.kubectl(text), line)).exitCode === 0);
   try {
-    await page.goto(server.url ?? '');
+    await page.goto(server.url);
     await kubectl('apply -f web.yaml');
     console.log(`example applied after ${elapsed().toFixed(1)} s`);
     await kubectl('rollout status deployment web --timeout=60s');
@@ -106,6 +99,6 @@ export async function measureFirstVisit(directory: string): Promise<void> {
     console.log(`${readdirSync(join(directory, 'assets')).length} files in assets/ (aim 400)`);
   } finally {
     await page.close();
-    await server.close(true);
+    await server.stop();
   }
 }

@@ -2,6 +2,7 @@
 
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { cacheControl, only } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -13,7 +14,7 @@ test.setTimeout(600_000);
 
 const title = 'R&D </title> $& Cloud';
 // Only a course's JSON is left to the server and the service worker, so that the tests depend on them.
-const host = useCourseHost((url) => (/\/course\/\w+\.json/.test(url) ? 'no-store' : 'max-age=3600'));
+const host = useCourseHost(only(/\/course\/\w+\.json/, cacheControl('no-store')), cacheControl('max-age=3600'));
 let base: string;
 
 function publishWeek(week: number, lesson: string): void {

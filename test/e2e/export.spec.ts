@@ -5,8 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
-import { serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
+import { startStaticHost } from '../support/static-host.ts';
 import { ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
@@ -52,19 +51,9 @@ test('runs a Linux pod and opens a lesson without a request outside the sub-path
 }) => {
   test.setTimeout(300_000);
   // the server sees the requests of every worker, and the browser those to other origins
-  const requests: string[] = [];
+  const server = await startStaticHost(webRoot);
+  const { requests } = server;
   context.on('request', (request) => requests.push(request.url()));
-  const files = staticMiddleware({ dir: webRoot, compress: false });
-  const server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    fetch(request) {
-      requests.push(request.url);
-      return files(request, () => new Response('Not found', { status: 404 }));
-    },
-  }).ready();
   const base = new URL(subPath, server.url).href;
   try {
     await page.goto(base);
@@ -82,6 +71,6 @@ test('runs a Linux pod and opens a lesson without a request outside the sub-path
     expect(requests).toContainEqual(expect.stringContaining(`${base}images/blobs/`));
     expect(requests.filter((url) => url.startsWith('http') && !url.startsWith(base))).toEqual([]);
   } finally {
-    await server.close(true);
+    await server.stop();
   }
 });
