@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { bootError } from './scripts/lib/boot-error.ts';
 import { chromiumArgs, chromiumPath } from './scripts/lib/browsers.ts';
 import { chunks } from './scripts/lib/chunks.ts';
 import { lessonIndex } from './scripts/lib/lesson-index.ts';
@@ -43,6 +44,7 @@ export default defineConfig({
     svelte(),
     chunks('page'),
     licences.write,
+    bootError(),
     previewFrame(),
     manual(),
     lessonIndex(),

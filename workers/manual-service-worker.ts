@@ -1,5 +1,8 @@
 // Serves the manual offline after its first use. It is separate from the page's service worker, so that neither
-// downloads the other's files. While the server is reachable, every file comes from it.
+// downloads the other's files. While the host has the site, every file comes from it.
+
+import { isFile } from '../src/env/file-response.ts';
+import { isSiteDown } from '../src/env/site-state.ts';
 
 declare const manual: { version: string; files: string[] };
 
@@ -18,14 +21,21 @@ async function activate(): Promise<void> {
   await worker.clients.claim();
 }
 
-async function cached(request: Request): Promise<Response> {
-  const response = await caches.match(request, { cacheName, ignoreSearch: true, ignoreVary: true });
-  const route = `./#/${request.url.slice(worker.registration.scope.length).replace(/\/$/, '')}`;
-  return response ?? (request.mode === 'navigate' ? Response.redirect(route) : new Response(null, { status: 404 }));
+async function respond(request: Request): Promise<Response> {
+  const { scope } = worker.registration;
+  const cached = () => caches.match(request, { cacheName, ignoreSearch: true, ignoreVary: true });
+  const response = await fetch(request).catch(() => undefined);
+  if (!response) {
+    const route = `./#/${request.url.slice(scope.length).replace(/\/$/, '')}`;
+    return (
+      (await cached()) ?? (request.mode === 'navigate' ? Response.redirect(route) : new Response(null, { status: 404 }))
+    );
+  }
+  if (response.type === 'opaqueredirect' || (await isFile(response))) return response;
+  const copy = await cached().catch(() => undefined);
+  return copy && (await isSiteDown(response, new URL('../', scope).href)) ? copy : response;
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(install()));
 worker.addEventListener('activate', (event) => event.waitUntil(activate()));
-worker.addEventListener('fetch', (event) => event.respondWith(fetch(event.request).catch(() => cached(event.request))));
-
-export {};
+worker.addEventListener('fetch', (event) => event.respondWith(respond(event.request)));

@@ -1,10 +1,14 @@
 // Serves the site offline, from the newest completely cached release. scripts/lib/offline.mjs lists the files.
 //
-// Invariants: while the server is reachable the page comes from it, even if browser storage hangs; a release activates
-// once all its files are cached; the previous release and those of open tabs are kept. Other requests, including those
-// of other sites at this origin, are not intercepted.
+// Invariants: while the host has the site, the page comes from it, even if browser storage hangs, and a missing file is
+// missing; a release activates once all its files are cached; the previous release and those of open tabs are kept.
+// Other requests, including those of other sites at this origin, are not intercepted.
 
+import { download, type FetchFile } from '../src/env/download.ts';
 import { reportDownload } from '../src/env/download-status.ts';
+import { DownloadError, isFile, requireFile } from '../src/env/file-response.ts';
+import { hostStatusMeta, isSiteDown, replacesPage } from '../src/env/site-state.ts';
+import { messageOf, wrapError } from '../src/lib/errors.ts';
 
 /** `page`: the text of index.html. `files`: paths of the others, except those cached `onDemand`, at their first use. */
 declare const release: { name: string; page: string; files: string[]; onDemand: string[] };
@@ -19,7 +23,17 @@ const immutable = /^assets\/|^node\/.+\?|^course\/(charts\/)?[\da-f]{16}\./;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
 
 /** Static hosts let the HTTP cache keep a file for minutes or days after it has been replaced. */
-const fetchCurrent = (request: Request | string) => fetch(request, { cache: 'no-cache' });
+const fetchCurrent = (request: Request) => fetch(request, { cache: 'no-cache' });
+
+/** A cache of an earlier release may hold the page that its host sent for a missing file. */
+async function cachedFile(url: string, options?: MultiCacheQueryOptions): Promise<Response | undefined> {
+  try {
+    const response = await caches.match(url, { ignoreVary: true, ...options });
+    return response && (await isFile(response)) ? response : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Includes disabled add-ons: after a deployment, the server no longer has the chunks that an open tab needs. */
 async function install(): Promise<void> {
@@ -28,15 +42,15 @@ async function install(): Promise<void> {
   // Sequential, because a cluster is running meanwhile. Files cached by an interrupted install are skipped.
   for (const [index, file] of files.entries()) {
     if (await cache.match(file)) continue;
-    const response = immutable.test(file)
-      ? ((await caches.match(file)) ?? (await fetch(file)))
-      : await fetchCurrent(file);
-    if (!response.ok) throw new Error(`${file}: ${response.status}`);
-    await cache.put(file, response);
+    const isImmutable = immutable.test(file);
+    const earlier = isImmutable && (await cachedFile(file));
+    const save = async (get: FetchFile) => cache.put(file, await get(file));
+    if (earlier) await cache.put(file, earlier);
+    else await download(save, { cache: isImmutable ? 'default' : 'no-cache' }).catch(wrapError(file));
     if (index % 10 === 0) reportDownload({ page: index / files.length });
   }
   for (const file of release.onDemand) {
-    const used = await caches.match(file, { ignoreVary: true });
+    const used = await cachedFile(file);
     if (used) await cache.put(file, used);
   }
   await cache.put(completeMarker, new Response());
@@ -45,9 +59,9 @@ async function install(): Promise<void> {
 }
 
 /** Deletes a partial cache when the quota is exceeded, because the cluster's disks need the space. */
-async function abortInstall(error: unknown): Promise<never> {
-  reportDownload('failed');
-  if ((error as Error).name === 'QuotaExceededError') await caches.delete(cacheName);
+async function abortInstall(error: Error): Promise<never> {
+  reportDownload({ unsaved: messageOf(error) });
+  if (((error.cause ?? error) as Error).name === 'QuotaExceededError') await caches.delete(cacheName);
   throw error;
 }
 
@@ -74,9 +88,16 @@ async function activate(): Promise<void> {
   await worker.clients.claim();
 }
 
-async function fetchAndCache(request: Request): Promise<Response> {
-  const response = await fetch(request);
-  const copy = response.ok && response.clone();
+/** Passes on whatever the host sent instead of a file. */
+function passOn(error: unknown): Response {
+  if (error instanceof DownloadError && error.response) return error.response;
+  throw error;
+}
+
+/** Browsers do not retry a script, and may remember its failure until the page is reloaded. */
+async function fetchAsset(request: Request, keep: boolean): Promise<Response> {
+  const response = await download((get) => get(request.url));
+  const copy = keep && response.clone();
   // Full or hanging storage must not hold up the response.
   if (copy)
     caches
@@ -86,29 +107,62 @@ async function fetchAndCache(request: Request): Promise<Response> {
   return response;
 }
 
-function respond(request: Request): Promise<Response> | undefined {
-  const { origin, pathname, search } = new URL(request.url);
+async function immutableFile(request: Request, path: string): Promise<Response> {
+  // A node appends parameters that avoid the HTTP cache (src/machine/snapshot/deferred-pages.ts).
+  const cached = () => cachedFile(request.url.replace(/&.*/, ''));
+  // This is a retry, and the cached copy may be what failed.
+  if (request.cache === 'reload')
+    return requireFile(fetch(request)).catch(async (error) => (await cached()) ?? passOn(error));
+  const response = await cached();
+  if (response) return response;
+  return path.startsWith('assets/')
+    ? fetchAsset(request, release.onDemand.includes(path)).catch(passOn)
+    : fetch(request);
+}
+
+async function changingFile(request: Request): Promise<Response> {
+  try {
+    const response = await requireFile(fetchCurrent(request));
+    // A parked domain may respond with plain text.
+    if (request.url.endsWith('.json')) await response.clone().json();
+    return response;
+  } catch (error) {
+    const { response } = error as DownloadError;
+    if (response && !(await isSiteDown(response, worker.registration.scope))) return response;
+    // Without a name, the oldest cache is searched first.
+    return (await cachedFile(request.url, { cacheName })) ?? (await cachedFile(request.url)) ?? passOn(error);
+  }
+}
+
+/** `status` is that of the response which the host sent instead. */
+function cachedPage(status?: number): Response {
+  const meta = status ? `<meta name="${hostStatusMeta}" content="${status}" />` : '';
+  const html = release.page.replace('</head>', `${meta}</head>`);
+  return new Response(html, { headers: { 'content-type': 'text/html; charset=utf-8' } });
+}
+
+async function page(request: Request): Promise<Response> {
+  try {
+    const response = await fetchCurrent(request);
+    return (await replacesPage(response)) ? cachedPage(response.status) : response;
+  } catch {
+    return cachedPage();
+  }
+}
+
+function respond(request: Request): Promise<Response> | Response | undefined {
+  const { origin, pathname, search, searchParams } = new URL(request.url);
   const site = new URL(worker.registration.scope);
   if (request.method !== 'GET' || origin !== site.origin || !pathname.startsWith(site.pathname)) return undefined;
   const path = pathname.slice(site.pathname.length);
   if (request.mode === 'navigate') {
     if (path === 'docs') return fetch(request).catch(() => Response.redirect(new URL('docs/', site)));
-    if (path !== '' && path !== 'index.html') return undefined;
-    return fetchCurrent(request).catch(
-      () => new Response(release.page, { headers: { 'content-type': 'text/html; charset=utf-8' } }),
-    );
+    const from = searchParams.get('from');
+    if ((path !== '' && path !== 'index.html') || from === 'host') return undefined;
+    return from === 'cache' ? cachedPage() : page(request);
   }
-  const cached = (options?: MultiCacheQueryOptions) =>
-    caches.match(request.url, { ignoreVary: true, ...options }).catch(() => undefined);
-  if (release.onDemand.includes(path)) return cached().then((response) => response ?? fetchAndCache(request));
-  if (immutable.test(path + search)) return cached().then((response) => response ?? fetch(request));
-  if (!mayChange.has(path)) return undefined;
-  return fetchCurrent(request).catch(async (error) => {
-    // Without a name, the oldest cache is searched first.
-    const response = (await cached({ cacheName })) ?? (await cached());
-    if (response) return response;
-    throw error;
-  });
+  if (immutable.test(path + search)) return immutableFile(request, path);
+  return mayChange.has(path) ? changingFile(request) : undefined;
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(install().catch(abortInstall)));

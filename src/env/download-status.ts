@@ -8,11 +8,18 @@ export interface CacheProgress {
   node?: number;
 }
 
-/**
- * `failed`: offline caching stopped. `blocked`, `unblocked`: a node cannot download memory pages that it needs.
- * `registry`: a node has begun to download packages from this host.
- */
-type DownloadStatus = CacheProgress | { registry: string } | 'failed' | 'blocked' | 'unblocked';
+/** Each is the cause of a failure, or '' once that has ended. */
+export interface DownloadFailures {
+  /** Offline caching stopped. */
+  unsaved?: string;
+  /** A node cannot download memory pages that it needs. */
+  blocked?: string;
+  /** Nodes are hollow, because the node image's manifest cannot be downloaded. */
+  hollow?: string;
+}
+
+/** `registry`: a node has begun to download packages from this host. */
+type DownloadStatus = CacheProgress & DownloadFailures & { registry?: string };
 
 /** Each site at an origin has its own channel. */
 function openChannel(): BroadcastChannel {

@@ -9,5 +9,5 @@ skipIf(noImage).test('cold pages with a flipped bit are rejected', async () => {
     const bytes = new Uint8Array(await (await fetchPublic(path)).arrayBuffer());
     return new Response(bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1));
   };
-  await expect(loadNodeImage(damaging)).rejects.toThrow('node image: cold-pages.bin is damaged');
+  await expect(loadNodeImage(damaging)).rejects.toThrow('node/cold-pages.bin: the file is damaged');
 });

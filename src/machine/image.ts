@@ -1,7 +1,10 @@
 // Loads the node image that scripts/build-node-image.mjs writes to public/node: a manifest and its files.
 
-import { bodyOf, concat } from '../lib/encoding/bytes.ts';
+import { download, downloadCurrentJson, type FetchFile } from '../env/download.ts';
+import { downloadCauses, isMissing } from '../env/file-response.ts';
+import { bodyOf, concat, isGzip } from '../lib/encoding/bytes.ts';
 import { checksum } from '../lib/encoding/checksum.ts';
+import { wrapError } from '../lib/errors.ts';
 import type { RemoteFile } from './snapshot/deferred-pages.ts';
 
 export interface ImageFile {
@@ -52,7 +55,32 @@ export interface NodeImage {
 /** The file's path on the site, versioned by its content hash. */
 export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${sha256.slice(0, 16)}`;
 
-export type FetchFile = (path: string) => Promise<Response>;
+/** Undefined if the site has no node image. Rejects if the host is unreachable or overloaded. */
+export function downloadManifest(fetchFile: FetchFile): Promise<NodeImageManifest | undefined> {
+  return downloadCurrentJson<NodeImageManifest>('node/manifest.json', fetchFile).catch((error) =>
+    isMissing(error) ? undefined : wrapError('node/manifest.json')(error),
+  );
+}
+
+function isIntact(file: ImageFile, bytes: Uint8Array): boolean {
+  if (file.checksum !== undefined) return checksum(bytes) === file.checksum;
+  const wasDecompressed = file.name.endsWith('.gz') && !isGzip(bytes) && bytes.length > file.size;
+  return wasDecompressed || bytes.length === file.size;
+}
+
+/** Resolves with verified bytes. `onBytes` receives the number downloaded so far, and costs a copy. */
+export function downloadImageFile(
+  file: ImageFile,
+  fetchFile: FetchFile,
+  onBytes?: (sum: number) => void,
+): Promise<ArrayBuffer> {
+  const read = async (response: Response) => {
+    const bytes = onBytes ? (await bodyOf(response, onBytes)).buffer : await response.arrayBuffer();
+    if (!isIntact(file, new Uint8Array(bytes))) throw new Error(downloadCauses.mismatch);
+    return bytes;
+  };
+  return download((get) => get(fileOf(file)).then(read), { fetchFile }).catch(wrapError(`node/${file.name}`));
+}
 
 interface LoadOptions {
   /** Returns the URL from which the emulator will download this file later, or undefined to load it now. */
@@ -68,23 +96,14 @@ export async function loadNodeImage(
   fetchFile: FetchFile,
   { defer, onProgress }: LoadOptions = {},
 ): Promise<NodeImage | undefined> {
-  const manifestResponse = await fetchFile('node/manifest.json');
-  if (!manifestResponse.ok || !(manifestResponse.headers.get('content-type') ?? '').includes('json')) return undefined;
-  const manifest = (await manifestResponse.json()) as NodeImageManifest;
+  const manifest = await downloadManifest(fetchFile);
+  if (!manifest) return undefined;
   const { files } = manifest;
   const url = files.deferredPages && (await defer?.(fileOf(files.deferredPages)));
   const deferredPages = url ? { url, checksum: files.deferredPages?.checksum ?? 0 } : undefined;
   const track = trackProgress(onProgress);
-  const get = async (file: ImageFile) => {
-    const onBytes = track(file);
-    const response = await fetchFile(fileOf(file));
-    if (!response.ok) throw new Error(`node image: ${file.name}: ${response.status} ${response.statusText}`);
-    // counting costs a copy, which a cached image does not need
-    const bytes = url ? (await bodyOf(response, onBytes)).buffer : await response.arrayBuffer();
-    if (file.checksum !== undefined && checksum(new Uint8Array(bytes)) !== file.checksum)
-      throw new Error(`node image: ${file.name} is damaged`);
-    return bytes;
-  };
+  // a cached image needs no progress
+  const get = (file: ImageFile) => downloadImageFile(file, fetchFile, url ? track(file) : undefined);
   const [state, initial, rest, bios, vgaBios, wasm] = await Promise.all([
     get(files.state),
     files.coldPages && get(files.coldPages),

@@ -1,7 +1,7 @@
 // A first visit to a static host on which the background download of the node image stalls.
 
-import { serve } from 'srvx';
-import { staticMiddleware } from 'srvx/static';
+import { errorPage, type Fault, only, startStaticHost } from '../support/static-host.ts';
+import { dist } from './as-release.ts';
 import { apply, patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
@@ -32,39 +32,27 @@ test('pods run before the download ends, survive an outage, and run offline afte
   page,
 }) => {
   test.setTimeout(400_000);
-  const files = staticMiddleware({ dir: process.env['E2E_DIST'] ?? 'dist', compress: false });
-  let outage = false;
   let resumeDownload = () => {};
   const resumed = new Promise<void>((resolve) => {
     resumeDownload = resolve;
   });
-  const server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    async fetch(request) {
-      if (request.url.includes('deferred-pages.bin')) {
-        if (!request.headers.has('range')) await resumed;
-        if (outage) return new Response('Unavailable', { status: 503 });
-      }
-      return files(request, () => new Response('Not found', { status: 404 }));
-    },
-  }).ready();
-  const waiting = page.getByText('A node is waiting for the network');
+  const stall: Fault = (request, next) => resumed.then(() => next(request));
+  const stalledDownload = only(/deferred-pages\.bin\?\w+$/, stall);
+  const server = await startStaticHost(dist, [stalledDownload]);
+  const waiting = page.getByText('A node is waiting for the network. node/deferred-pages.bin: HTTP 503');
   const saving = page.getByText(/Saving for offline use: \d+%/);
   const isRunning = (stdout: string) => /\s1\/1\s+Running\s+0\s/.test(stdout);
   try {
-    await page.goto(server.url ?? '');
+    await page.goto(server.url);
     await waitFor(page, 'get nodes', (stdout) => /\sReady\s/.test(stdout));
     await apply(page, writer);
     await expect(saving).toBeVisible();
     await waitFor(page, 'get pod writer', isRunning);
 
-    outage = true;
+    server.faults = [stalledDownload, only(/deferred-pages/, errorPage(503))];
     const copied = ok(page, 'exec writer -- sh -c "echo saved > /data/note; cp /lib/libm.so.6 /data; sync"');
     await expect(waiting).toBeVisible();
-    outage = false;
+    server.faults = [stalledDownload];
     await copied;
     await expect(waiting).toBeHidden();
     await waitFor(page, 'get pod writer', isRunning);
@@ -74,7 +62,7 @@ test('pods run before the download ends, survive an outage, and run offline afte
     await expect.poll(() => page.evaluate(isCached)).toBe(true);
     await expect(saving).toBeHidden();
   } finally {
-    await server.close(true);
+    await server.stop();
   }
   await page.reload();
   const check = 'exec writer -- sh -c "cmp /lib/libm.so.6 /data/libm.so.6 && cat /data/note"';

@@ -59,9 +59,9 @@ test.beforeEach(() => {
 
 test("a student takes the teacher's lesson, and keeps all work when week 2 is published", async ({ page }) => {
   publish('sections: [{title: Week 1, lessons: [./campus, first-deployment]}]');
-  await page.route('**/course/*.json', (route) => route.fulfill({ status: 503 }), { times: 1 });
+  await page.route('**/course/*.json', (route) => route.fulfill({ status: 403 }), { times: 2 });
   await page.goto(base);
-  await expect(page.getByRole('alert')).toContainText(['The course could not be downloaded (HTTP 503)']);
+  await expect(page.getByRole('alert')).toContainText(['The course could not be downloaded (HTTP 403)']);
   await button(page, 'Try again').click();
 
   const overview = page.getByRole('dialog', { name: 'Learn' });

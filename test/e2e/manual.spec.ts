@@ -1,11 +1,10 @@
 // The manual on a static host, under a sub-path. No cluster is started.
 
 import { expect } from '@playwright/test';
-import { serve } from 'srvx';
+import { errorPage, startStaticHost, subPath } from '../support/static-host.ts';
+import { dist } from './as-release.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
-
-const subPath = '/courses/k8s/';
 
 test.use(fullBrowser);
 
@@ -90,22 +89,9 @@ test('an edited hash scrolls to its target, and Back restores the position', { t
   await expect.poll(() => page.evaluate(() => scrollY)).toBe(300);
 });
 
-test('opens a section under a sub-path, then searches and shows unvisited pages offline', async ({
-  page,
-  context,
-  baseURL,
-}) => {
-  const server = await serve({
-    hostname: '127.0.0.1',
-    port: 0,
-    silent: true,
-    gracefulShutdown: false,
-    fetch: ({ url }) =>
-      fetch(`${baseURL}/${new URL(url).pathname.slice(subPath.length)}`, {
-        headers: { 'accept-encoding': 'identity' },
-      }),
-  }).ready();
-  const manual = new URL(`${subPath}docs/`, server.url).href;
+test('opens a section under a sub-path, then searches and shows unvisited pages offline', async ({ page, context }) => {
+  const server = await startStaticHost(dist, [subPath('/courses/k8s/')]);
+  const manual = `${server.url}courses/k8s/docs/`;
   const problems: string[] = [];
   context.on('request', (request) => request.url().startsWith(manual) || problems.push(request.url()));
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
@@ -116,8 +102,15 @@ test('opens a section under a sub-path, then searches and shows unvisited pages 
     const lesson = page.getByRole('link', { name: 'helm', exact: true });
     await expect(lesson).toHaveJSProperty('href', new URL('../#lesson/helm', manual).href);
     await expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state)).toBe('activated');
+    expect(problems).toEqual([]);
+
+    server.faults = [errorPage(404)];
+    await page.reload();
+    await expect(page.getByRole('heading', { name: 'Differences' })).toBeVisible();
+    // The service worker has requested the site's page, to find out whether it is gone.
+    problems.length = 0;
   } finally {
-    await server.close(true);
+    await server.stop();
   }
 
   await page.reload();

@@ -1,14 +1,18 @@
 // The page's part in loading the node image. The nodes load it themselves (src/machine/image.ts).
 
-import { fileOf, type NodeImageManifest } from '../../machine/image.ts';
+import { fetchFrom } from '../../env/download.ts';
+import { reportDownload } from '../../env/download-status.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { downloadManifest, fileOf, type NodeImageManifest } from '../../machine/image.ts';
 
-/** Undefined while the site has no node image. */
+/** Undefined while the site has no node image, or the host fails to send it, which is reported. */
 export async function findNodeImage(base: string): Promise<NodeImageManifest | undefined> {
   try {
-    const response = await fetch(new URL('node/manifest.json', base), { cache: 'no-cache' });
-    return response.ok ? await response.json() : undefined;
-  } catch {
-    // Unreachable, or a dev server that serves the page for unknown paths.
+    const manifest = await downloadManifest(fetchFrom(base));
+    reportDownload({ hollow: '' });
+    return manifest;
+  } catch (error) {
+    reportDownload({ hollow: messageOf(error) });
     return undefined;
   }
 }

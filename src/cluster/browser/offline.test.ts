@@ -28,7 +28,6 @@ async function visit(before: Record<string, string[]>, { isCourse = false, isFul
     };
     return {
       put,
-      add: put,
       delete: remove,
       match() {},
       keys: () => stored[name]!.map((path) => ({ url: base + path })),
@@ -38,8 +37,10 @@ async function visit(before: Record<string, string[]>, { isCourse = false, isFul
   vi.stubGlobal('caches', { open, has: (name: string) => name in stored });
   vi.stubGlobal('document', { baseURI: base, querySelector: () => isCourse && { content: '', dataset: { id: 'x' } } });
   vi.stubGlobal('navigator', { serviceWorker: { register: () => ({}) } });
-  vi.stubGlobal('fetch', async () =>
-    Response.json({ files: { state: { name: 'state.bin', sha256: 'new', size: 1 } } }),
+  vi.stubGlobal('fetch', async (url: URL) =>
+    String(url).endsWith('.json')
+      ? Response.json({ files: { state: { name: 'state.bin', sha256: 'new', size: 1 } } })
+      : new Response('1'),
   );
   const { registerServiceWorker } = await import('./offline.ts');
   await registerServiceWorker({ processes: () => [] } as unknown as Cluster, base, Promise.resolve());

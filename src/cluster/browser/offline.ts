@@ -1,11 +1,11 @@
 // Caches the site for offline use: the page's files in workers/service-worker.ts, and the node image here. Nodes cache
 // image layers themselves (src/cri/v86/images/blob-cache.ts).
 
+import { download, downloadCurrentJson, fetchFrom } from '../../env/download.ts';
 import { reportDownload } from '../../env/download-status.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import { bodyOf } from '../../lib/encoding/bytes.ts';
-import { checksum } from '../../lib/encoding/checksum.ts';
-import { fileOf, type NodeImageManifest } from '../../machine/image.ts';
+import { messageOf, wrapError } from '../../lib/errors.ts';
+import { downloadImageFile, downloadManifest, fileOf } from '../../machine/image.ts';
 import { backgroundDelayMs } from '../../machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
 import { ownSiteKey } from '../storage/course.ts';
@@ -25,9 +25,7 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
   for (let seconds = 0; seconds < maxStartSeconds && isStarting(); seconds++) await sleep(1000);
   await sleep(backgroundDelayMs);
   try {
-    const registration = await navigator.serviceWorker.register(new URL('service-worker.js', base));
-    // browsers look for a newer one when they like, and not while the old one has work
-    if (registration.active) await registration.update();
+    const registration = await register(new URL('service-worker.js', base).href);
     const installed = isInstalled(registration);
     await nodeImage;
     // On a first visit, caching the page alone must not show as complete.
@@ -36,6 +34,23 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
   }
+}
+
+async function register(url: string): Promise<ServiceWorkerRegistration> {
+  const attempt = async () => {
+    const registration = await navigator.serviceWorker.register(url);
+    // browsers look for a newer one when they like, and not while the old one has work
+    if (registration.active) await registration.update();
+    return registration;
+  };
+  return attempt().catch(async () => {
+    // The browser neither retries nor gives the cause as data.
+    await download((get) => get(url), { cache: 'no-cache' }).catch((error) => {
+      if (!navigator.serviceWorker.controller) reportDownload({ unsaved: `service-worker.js: ${messageOf(error)}` });
+      throw error;
+    });
+    return attempt();
+  });
 }
 
 async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<boolean> {
@@ -62,7 +77,7 @@ async function evict(name: string, base: string, except: string[] = []): Promise
 
 /** Drops a partial cache when storage is full: the cluster's disks need the space. */
 async function freeSpace(base: string, error: unknown): Promise<void> {
-  reportDownload('failed');
+  reportDownload({ unsaved: messageOf(error) });
   if ((error as Error).name === 'QuotaExceededError') await evict(cacheNames(base).own, base);
 }
 
@@ -71,20 +86,19 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
   const cache = await caches.open(own);
   const address = (path: string) => new URL(path, base).href;
   const [manifest, index] = ['node/manifest.json', 'images/index.json'].map(address) as [string, string];
-  const described = await fetch(manifest);
-  const { files }: NodeImageManifest = await described.clone().json();
+  const fetchFile = fetchFrom(base);
+  const described = await downloadManifest(fetchFile);
+  if (!described) throw new Error('the site has no node image');
+  const { files } = described;
   const wanted = Object.values(files).map((file) => address(fileOf(file)));
   const total = Object.values(files).reduce((sum, { size }) => sum + size, 0);
   let done = 0;
   for (const file of Object.values(files)) {
     const url = address(fileOf(file));
     if (!(await cache.match(url))) {
-      const response = await fetch(url);
-      const bytes = await bodyOf(response, (sum) =>
+      const bytes = await downloadImageFile(file, fetchFile, (sum) =>
         reportDownload({ node: (done + Math.min(sum, file.size)) / total }),
       );
-      if (!response.ok || (file.checksum !== undefined && checksum(bytes) !== file.checksum))
-        throw new Error(`cannot download ${file.name}`);
       await cache.put(url, new Response(bytes));
     }
     done += file.size;
@@ -92,8 +106,9 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
   reportDownload({ node: 1 });
   // the previous release may be unable to read this image
   if (!(await installed)) return;
-  await cache.put(manifest, described);
-  await cache.add(index);
+  const images = await downloadCurrentJson(index).catch(wrapError('images/index.json'));
+  await cache.put(manifest, Response.json(described));
+  await cache.put(index, Response.json(images));
   await evict(own, base, [manifest, index, ...wanted]);
   await evict(former, base);
 }

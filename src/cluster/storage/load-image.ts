@@ -4,8 +4,8 @@ import { emulationName } from '../../api/emulation.ts';
 import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
 import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
 import { platformUse, supersededNotice } from '../../cri/v86/images/platform.ts';
+import type { FetchFile } from '../../env/download.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import type { FetchFile } from '../../machine/image.ts';
 import { currentSandbox } from './list.ts';
 import { imageDiskOf } from './names.ts';
 
@@ -23,7 +23,7 @@ export async function loadedImages(): Promise<string[]> {
 export async function loadImage(
   file: File,
   openDisk = openIndexedDbDisk,
-  fetchAsset: FetchFile = (path) => fetch(path),
+  fetchAsset: FetchFile = (path, init) => fetch(path, init),
 ): Promise<string> {
   const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
   checkArchiveSize(file.size);

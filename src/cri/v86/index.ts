@@ -2,12 +2,13 @@
 
 import type { Cancel } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
+import { type FetchFile, fetchFrom } from '../../env/download.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
-import { type FetchFile, loadNodeImage, type NodeImage } from '../../machine/image.ts';
+import { loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
 import { setGuestDate } from '../../machine/time/guest-date.ts';
 import { withHostTimers } from '../../machine/time/host-timers.ts';
@@ -81,8 +82,7 @@ export interface V86Node {
  */
 export async function createV86Node(env: Env, options: V86NodeOptions): Promise<V86Node> {
   const { assets, progress = () => {} } = options;
-  const fetchAsset: FetchFile =
-    typeof assets === 'function' ? assets : (path) => fetch(new URL(path, withSlash(assets)));
+  const fetchAsset = typeof assets === 'function' ? assets : fetchFrom(withSlash(assets));
   progress('Loading the node image');
   const image = await loadNodeImage(fetchAsset, {
     defer:

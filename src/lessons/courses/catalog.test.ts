@@ -41,7 +41,8 @@ afterAll(() => {
 });
 
 test('reports a failed download, and tries again', async () => {
-  fetch.mockResolvedValueOnce(new Response('', { status: 404 })).mockResolvedValueOnce(new Response('<html>'));
+  // Each download makes two attempts.
+  for (const status of [404, 404, 200, 200]) fetch.mockResolvedValueOnce(new Response('<html>', { status }));
   await expect(lessonCatalog.list()).rejects.toThrow('could not be downloaded (HTTP 404)');
   await expect(lessonCatalog.list()).rejects.toThrow('not a course');
   expect(await lessonCatalog.list()).toHaveLength(5);

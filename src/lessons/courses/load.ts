@@ -1,15 +1,13 @@
 // Loads the page's course: the one that the site publishes, or else Drydock's own.
 
 import { siteCourse } from '../../cluster/storage/course.ts';
+import { download } from '../../env/download.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { PublishedCourse } from './published.ts';
 
 let loading: Promise<PublishedCourse> | undefined;
 
-async function download(url: string): Promise<PublishedCourse> {
-  const response = await fetch(url);
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  // Some hosts respond with index.html for a missing file.
+async function readCourse(response: Response): Promise<PublishedCourse> {
   const course = await response.json().catch(() => undefined);
   if (!course?.sections) throw new Error('the response is not a course');
   return course;
@@ -18,7 +16,8 @@ async function download(url: string): Promise<PublishedCourse> {
 /** After a failure, the next call tries again. */
 export async function loadCourse(): Promise<PublishedCourse> {
   if (!siteCourse) return (await import('./bundled.ts')).bundledCourse;
-  loading ??= download(siteCourse.url).catch((cause) => {
+  const { url } = siteCourse;
+  loading ??= download((get) => get(url).then(readCourse)).catch((cause) => {
     loading = undefined;
     throw new Error(`The course could not be downloaded (${messageOf(cause)}).`, { cause });
   });

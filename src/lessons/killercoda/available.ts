@@ -3,12 +3,12 @@
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
 import { chooseImage } from '../../cri/v86/images/catalogue.ts';
-import type { FetchFile } from '../../machine/image.ts';
+import type { FetchFile } from '../../env/download.ts';
 import { hasCommand } from '../../shell/registry.ts';
 import { nodePrograms } from './node-programs.ts';
 import type { Available } from './requirements.ts';
 
-export async function loadAvailable(fetchAsset: FetchFile = (path) => fetch(path)): Promise<Available> {
+export async function loadAvailable(fetchAsset: FetchFile = (path, init) => fetch(path, init)): Promise<Available> {
   const registry = new BundledRegistry(fetchAsset);
   const images = await Promise.all([registry.manifests(), registry.pending()]).catch(() => undefined);
   return {

@@ -1,10 +1,11 @@
 // Downloads the snapshot pages that a node started without. Runs in the emulator's Web Worker.
 //
 // The emulator cannot suspend an instruction, so a page that is needed before the download ends is fetched with a
-// synchronous range request.
-// Invariants: only verified bytes are returned; failures are retried forever, so the guest waits and never crashes.
+// synchronous range request. If that fails, the whole file is requested: some hosts and proxies slice the gzip stream.
+// Invariants: only verified bytes are returned; failures are reported and retried forever, so the guest never crashes.
 
 import { reportDownload } from '../../env/download-status.ts';
+import { downloadCauses } from '../../env/file-response.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
 import type { DeferredPages } from './cold-pages.ts';
@@ -18,9 +19,10 @@ export interface RemoteFile {
 export const backgroundDelayMs = 10_000;
 const maxBackoffMs = 300_000;
 const rangeTimeoutMs = 15_000;
+const wholeTimeoutMs = 120_000;
 
 export function openDeferredPages(file: RemoteFile): DeferredPages {
-  /** Set if the server ignored a Range header, until `download` hands it over. */
+  /** Set if `read` has received the whole file, until `download` hands it over. */
   let whole: Uint8Array | undefined;
   const verified = (bytes: Uint8Array | undefined, sum: number) =>
     bytes && checksum(bytes) === sum ? bytes : undefined;
@@ -28,15 +30,24 @@ export function openDeferredPages(file: RemoteFile): DeferredPages {
     read(from, to, sum) {
       if (whole) return whole.subarray(from, to);
       for (let attempt = 1; ; attempt++) {
-        const body = getRange(file.url, from, to, attempt * rangeTimeoutMs);
-        whole = verified(body, file.checksum);
-        const bytes = whole?.subarray(from, to) ?? verified(body, sum);
+        // Under the file's own URL, the HTTP cache would queue these requests behind the background download.
+        const range = getSync(`${file.url}&range`, attempt * rangeTimeoutMs, `bytes=${from}-${to - 1}`);
+        let bytes = verified(range.body, sum);
+        whole = bytes ? undefined : verified(range.body, file.checksum);
+        let last = range;
+        if (!bytes && !whole) {
+          // The nodes share each attempt through the HTTP cache, and the next one cannot get a cached failure.
+          last = getSync(`${file.url}&whole=${attempt}`, attempt * wholeTimeoutMs);
+          whole = verified(last.body, file.checksum);
+        }
+        bytes ??= whole?.subarray(from, to);
         if (bytes) {
-          if (attempt > 1) reportDownload('unblocked');
+          if (attempt > 1) reportDownload({ blocked: '' });
           return bytes;
         }
-        reportDownload('blocked');
-        block(Math.min(250 * attempt, 5000));
+        reportDownload({ blocked: `node/deferred-pages.bin: ${last.cause}` });
+        // A wrong file costs a whole download each time.
+        block(Math.min(125 * 2 ** attempt, last.body ? 30_000 : 5000));
       }
     },
     async download() {
@@ -62,20 +73,24 @@ async function get(url: string, cache: RequestCache): Promise<Uint8Array | undef
   }
 }
 
-function getRange(url: string, from: number, to: number, timeout: number): Uint8Array | undefined {
+/** `cause` explains the failure if there is no `body`, or a wrong one. */
+function getSync(url: string, timeout: number, range?: string): { body?: Uint8Array; cause: string } {
   const request = new XMLHttpRequest();
-  // under the same URL, the HTTP cache would queue this request behind the background download
-  request.open('GET', `${url}&range`, false);
-  request.setRequestHeader('Range', `bytes=${from}-${to - 1}`);
-  request.setRequestHeader('Cache-Control', 'no-cache');
+  request.open('GET', url, false);
+  if (range) {
+    request.setRequestHeader('Range', range);
+    request.setRequestHeader('Cache-Control', 'no-cache');
+  }
   request.responseType = 'arraybuffer';
   request.timeout = timeout;
   try {
     request.send();
-    return new Uint8Array(request.response);
   } catch {
-    return undefined;
+    return { cause: downloadCauses.unreachable };
   }
+  if (request.status >= 300) return { cause: downloadCauses.status(request.status) };
+  const isHtml = request.getResponseHeader('content-type')?.includes('html');
+  return { body: new Uint8Array(request.response), cause: isHtml ? downloadCauses.webPage : downloadCauses.mismatch };
 }
 
 function block(milliseconds: number): void {

@@ -2,6 +2,7 @@
 
 import type { Descriptor } from '../../cri/v86/images/bundled-registry.ts';
 import { repositoryOf, tagsOf } from '../../cri/v86/images/catalogue.ts';
+import { downloadCurrentJson } from '../../env/download.ts';
 import type { Suggestion } from './completion.ts';
 
 let cached: Suggestion[] | undefined;
@@ -10,8 +11,8 @@ let cached: Suggestion[] | undefined;
 export async function bundledImages(): Promise<Suggestion[]> {
   if (cached) return cached;
   try {
-    const response = await fetch(new URL('images/index.json', document.baseURI));
-    const { manifests } = (await response.json()) as { manifests: Descriptor[] };
+    const url = new URL('images/index.json', document.baseURI).href;
+    const { manifests } = await downloadCurrentJson<{ manifests: Descriptor[] }>(url);
     // Every valid spelling is listed, or Enter after "nginx" would accept a longer one.
     const names = manifests.flatMap((entry) => {
       const repository = repositoryOf(entry).replace(/^docker\.io\/(library\/)?/, '');

@@ -11,6 +11,7 @@
   import StorageFullBanner from '../sandboxes/StorageFullBanner.svelte';
   import { provideFeatures } from '../state/features.ts';
   import ClusterBanners from './ClusterBanners.svelte';
+  import HostBanners from './HostBanners.svelte';
   import IncomingLinks from './IncomingLinks.svelte';
   import PaneGrid from './PaneGrid.svelte';
   import StuckBanner from './StuckBanner.svelte';
@@ -55,6 +56,7 @@
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
   {#if showsOtherSite || siteCourse}{#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}{/if}
   {@render clusterNotice(false)}
+  <HostBanners />
   <LoadFailureBanner />
   {#if overflow !== 'empty'}<StorageFullBanner isUnsaved={overflow === 'unsaved'} />{/if}
   <ClusterBanners {restart} />

@@ -4,8 +4,7 @@
   import { debounced } from '../state/page-time.ts';
 
   let progress = $state.raw<CacheProgress>({});
-  let failed = $state(false);
-  let blocked = $state(false);
+  let unsaved = $state('');
   let registry = $state('');
   const fractions = $derived(Object.values(progress));
   const percent = $derived(Math.floor(100 * Math.min(1, ...fractions)));
@@ -13,34 +12,31 @@
   // a sender can end without notice, as when its node is stopped
   const expire = debounced(60_000, () => {
     progress = {};
-    failed = false;
-    blocked = false;
+    unsaved = '';
     registry = '';
   });
 
   $effect(() =>
     watchDownloads((status) => {
-      if (status === 'failed') failed = fractions.length > 0;
-      else if (typeof status === 'string') blocked = status === 'blocked';
-      else if ('registry' in status) registry = status.registry;
-      else progress = { ...progress, ...status };
+      const { page, node, blocked, hollow } = status;
+      // HostBanners reports these.
+      if ((blocked ?? hollow) !== undefined) return;
+      progress = { ...progress, ...(page !== undefined && { page }), ...(node !== undefined && { node }) };
+      unsaved = status.unsaved ?? unsaved;
+      registry = status.registry ?? registry;
       expire();
     }),
   );
 </script>
 
-{#if blocked}
-  <p class="blocked" role="alert" title="The node resumes when it can download the rest of its image. If you are online and this persists, reload the page.">
-    A node is waiting for the network
-  </p>
-{:else if registry}
-  <p class="optional" role="status">Packages from {registry}</p>
-{:else if failed}
-  <p class="optional" role="status" title="The download failed or browser storage is full. The next visit tries again.">Not saved for offline use</p>
+{#if registry}
+  <p role="status">Packages from {registry}</p>
+{:else if unsaved}
+  <p role="status" title="{unsaved}. The next visit tries again.">Not saved for offline use: {unsaved}</p>
 {:else if percent < 100}
-  <p class="optional">Saving for offline use: {percent}%</p>
+  <p>Saving for offline use: {percent}%</p>
 {:else if progress.page === 1}
-  <p class="optional">Saved for offline use</p>
+  <p>Saved for offline use</p>
 {/if}
 
 <style>
@@ -56,22 +52,9 @@
     color: var(--bar-ink-2);
   }
 
-  .blocked {
-    color: #e6b450;
-  }
-
   @media (max-width: 820px) {
-    .optional {
+    p {
       display: none;
-    }
-
-    .blocked {
-      position: absolute;
-      inset: 100% 0 auto;
-      z-index: 5;
-      padding: 2px 12px;
-      background: var(--bar);
-      pointer-events: none;
     }
   }
 </style>

@@ -1,14 +1,15 @@
 <!-- Reports failed dynamic imports. Every dialog has one too, because a modal dialog makes the page's banner inert. -->
 <script lang="ts">
-  import { loadFailures, reload } from './load-failures.ts';
+  import { loadFailureCauses, loadFailures, reload } from './load-failures.ts';
 
   const [file, ...others] = $derived([...loadFailures].filter(Boolean).reverse());
+  const cause = $derived(loadFailureCauses.get(file ?? ''));
 </script>
 
 {#if loadFailures.size > 0}
   <div class="sized banner" role="alert" {@attach (element) => element.closest('dialog')?.scrollTo(0, 0)}>
     <p>
-      <strong>Part of Drydock could not be loaded</strong>{file ? ` (${file}${others.length > 0 ? ` and ${others.length} more` : ''})` : ''}. You may be offline, or the site may have been updated.
+      <strong>Part of Drydock could not be loaded</strong>{file ? ` (${file}${others.length > 0 ? ` and ${others.length} more` : ''}${cause ? `: ${cause}` : ''})` : ''}. You may be offline, or the site may have been updated.
     </p>
     <button type="button" class="btn" onclick={reload}>Reload</button>
   </div>

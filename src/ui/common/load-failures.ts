@@ -2,8 +2,9 @@
 // error branch of their own. Browsers may cache such a failure until the page is reloaded, so entries are never
 // removed.
 
-import { SvelteSet } from 'svelte/reactivity';
-import { messageOf } from '../../lib/errors.ts';
+import { SvelteMap, SvelteSet } from 'svelte/reactivity';
+import { scriptProblem } from '../../env/script-problem.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 
 /** The messages of Chromium and Firefox, of WebKit, and of Vite's preloader. There is no error type to test for. */
 const importFailure = /dynamically imported module|Importing a module script failed|Unable to preload CSS/;
@@ -11,15 +12,28 @@ const importFailure = /dynamically imported module|Importing a module script fai
 /** File names. WebKit does not report one, which is recorded as ''. */
 export const loadFailures = new SvelteSet<string>();
 
+/** By file name, if the host still fails to send the file. */
+export const loadFailureCauses = new SvelteMap<string, string>();
+
 let hasUnsavedEdits = async () => false;
+
+function recordFile(url = ''): void {
+  const file = /([^/?]+)(\?.*)?$/.exec(url)?.[1] ?? '';
+  if (file && !loadFailures.has(file))
+    void scriptProblem(url).then((cause) => cause && loadFailureCauses.set(file, cause));
+  loadFailures.add(file);
+}
 
 function record(error: unknown): void {
   const message = messageOf(error);
-  if (importFailure.test(message)) loadFailures.add(/\/([^/?\s]+)(\?\S*)?$/.exec(message)?.[1] ?? '');
+  if (importFailure.test(message)) recordFile(/\S*\/\S+$/.exec(message)?.[0]);
 }
 
 /** Starts recording, for the life of the page. */
 export function watchLoadFailures(): void {
+  // The page's own style sheets have loaded or failed before its script runs.
+  for (const { sheet, href } of document.querySelectorAll<HTMLLinkElement>('link[href^="./assets/"][rel=stylesheet]'))
+    if (!attempt(() => sheet?.cssRules.length)) recordFile(href);
   // A build also reports the failures that their caller catches. The dev server has no such event.
   addEventListener('vite:preloadError', (event) => 'payload' in event && record(event.payload));
   addEventListener('unhandledrejection', ({ reason }) => record(reason));

@@ -1,6 +1,7 @@
 // The manual's search box. Docsify's own plugin ranks by substring matches and cannot wait for its index.
 
 import MiniSearch from 'minisearch';
+import { downloadCurrentJson } from '../../env/download.ts';
 
 const stopWord = /^(an?|are|can|do|does|how|i|in|is|my|of|the|to|what)$/i;
 const processTerm = (word: string) => (stopWord.test(word) ? null : word.toLowerCase().replace(/(?<=...)s$/, ''));
@@ -9,7 +10,7 @@ const index = new MiniSearch({ fields, storeFields: fields, processTerm, tokeniz
 let loading: Promise<void> | undefined;
 
 async function search(query: string): Promise<(Node | string)[]> {
-  loading ??= fetch('search.json').then(async (response) => index.addAll(await response.json()));
+  loading ??= downloadCurrentJson<object[]>('search.json').then((sections) => index.addAll(sections));
   try {
     await loading;
   } catch {

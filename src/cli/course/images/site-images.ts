@@ -6,7 +6,7 @@ import { imageRepository, parseImageReference } from '../../../cri/image-referen
 import { blobFolder, blobParts } from '../../../cri/v86/images/blob-parts.ts';
 import type { Descriptor } from '../../../cri/v86/images/bundled-registry.ts';
 import { chooseImage, courseEntry, type ImageRequest } from '../../../cri/v86/images/catalogue.ts';
-import type { FetchFile } from '../../../machine/image.ts';
+import type { FetchFile } from '../../../env/download.ts';
 import { readSiteFile, type SiteFiles, siteFetch } from '../site-files.ts';
 
 export interface CourseImage {

@@ -2,8 +2,10 @@
 // Invariants: content is verified against its digest; manifests and configs are fetched once; fetched content is cached
 // for offline use.
 
+import { download, downloadCurrentJson, type FetchFile } from '../../../env/download.ts';
+import { DownloadError } from '../../../env/file-response.ts';
 import { bodyOf, concat, hexOf } from '../../../lib/encoding/bytes.ts';
-import type { FetchFile } from '../../../machine/image.ts';
+import { wrapError } from '../../../lib/errors.ts';
 import type { BlobCache } from './blob-cache.ts';
 import { blobFolder, blobParts } from './blob-parts.ts';
 
@@ -114,20 +116,23 @@ export class BundledRegistry implements ImageSource {
     return this.blobCache ? this.blobCache.get(digest, fetch) : fetch();
   }
 
-  private async fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
-    const parts: Uint8Array<ArrayBuffer>[] = [];
-    for (const { name, start } of blobParts({ digest, size: this.layerSizes.get(digest) ?? 0 })) {
-      const response = await this.fetchAsset(`${blobFolder}/${name}`);
-      if (!response.ok) throw new Error(`failed to copy: unexpected status code ${response.status} for ${digest}`);
-      parts.push(await bodyOf(response, (sum) => onBytes?.(start + sum)));
-    }
-    return verifyDigest(concat(parts), digest);
+  private fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
+    const read = async (get: FetchFile) => {
+      const parts: Uint8Array<ArrayBuffer>[] = [];
+      for (const { name, start } of blobParts({ digest, size: this.layerSizes.get(digest) ?? 0 }))
+        parts.push(await bodyOf(await get(`${blobFolder}/${name}`), (sum) => onBytes?.(start + sum)));
+      return verifyDigest(concat(parts), digest);
+    };
+    return download(read, { fetchFile: this.fetchAsset }).catch((error) => {
+      if (!(error instanceof DownloadError)) throw error;
+      const { response, message } = error;
+      const cause = response && !response.ok ? `unexpected status code ${response.status}` : message;
+      throw new Error(`failed to copy: ${cause} for ${digest}`, { cause: error });
+    });
   }
 
-  private async fetchIndex(): Promise<ImageIndex> {
-    const response = await this.fetchAsset('images/index.json');
-    if (!response.ok) throw new Error(`unexpected status code ${response.status} ${response.statusText}`);
-    return (await response.json()) as ImageIndex;
+  private fetchIndex(): Promise<ImageIndex> {
+    return downloadCurrentJson<ImageIndex>('images/index.json', this.fetchAsset).catch(wrapError('images/index.json'));
   }
 
   private document<T>(digest: string): Promise<T> {
