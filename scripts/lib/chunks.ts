@@ -12,7 +12,7 @@ const optional =
 const startup = [
   /\/ui\/figure\/(main|mount)\.ts$/,
   /\/(page-cluster|offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
-  /\/(Terminals|Scrubber|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
+  /\/(Terminals|Scrubber|Shortcuts|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
   /\/kubectl\/commands\/(apply|get|rollout)\b/,
   /\/addons\/(coredns|kube-proxy)\//,
 ];
