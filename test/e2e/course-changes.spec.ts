@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { cacheControl } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -10,7 +11,7 @@ import { test } from './fixtures.ts';
 test.use({ viewport: { width: 800, height: 900 } });
 test.setTimeout(600_000);
 
-const host = useCourseHost(() => 'no-store');
+const host = useCourseHost(cacheControl('no-store'));
 const publish = () => `${host.drydock('export', 'www', '--course=course', '--offline')}`;
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const press = (page: Page, name: string) => Promise.all([page.waitForEvent('load'), button(page, name).click()]);
