@@ -163,9 +163,12 @@ test("a backup names the lessons that another course's may be mistaken for, and 
   const backup = await cloud.openBackup((await cloud.createBackup()).file);
   const { site: _, ...early } = backup;
   expect([backup, early].map((each) => cloud.originOf(each).foreignLessons)).toEqual([[], ['lab']]);
+  // Two teachers may both keep the default ID, and publish at the same path.
+  vi.stubGlobal('location', new URL('https://elsewhere.test/cloud/'));
+  expect(cloud.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: false });
 
   const other = await visit('/networks/', 'course');
-  expect(other.originOf(backup).foreignLessons).toEqual(['lab']);
+  expect(other.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: true });
   await other.restoreBackup(other.selectData(backup, { personal: true, courseLessons: false }));
   expect(other.keysUnder('drydock/lesson/').filter((key) => !key.includes('~'))).toEqual(['drydock/lesson/probes']);
   await other.restoreBackup(await other.openBackup(await other.packBackup(early)));

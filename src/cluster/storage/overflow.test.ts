@@ -64,15 +64,47 @@ test('if IndexedDB is full too, the work is reported as unsaved, and a backup ha
 });
 
 test('a held value neither replaces a newer one nor returns after it is deleted', async () => {
+  const names = ['drydock/exam-sitting', 'drydock/class'] as const;
   const tab = await openTab();
   const full = fillLocalStorage();
-  for (const name of [key, 'drydock/class']) tab.writeSetting(name, record('x'));
+  for (const name of names) tab.writeSetting(name, '"held"');
   await tab.syncOverflow();
   full.mockRestore();
-  localStorage.setItem(key, record('x', 'y'));
-  tab.siteStorage.removeItem('drydock/class');
+  localStorage.setItem(names[0], '"newer"');
+  tab.siteStorage.removeItem(names[1]);
   await tab.syncOverflow();
   const next = await openTab();
   await next.syncOverflow();
-  expect([key, 'drydock/class'].map(next.readSetting)).toEqual([record('x', 'y'), null]);
+  expect(names.map(next.readSetting)).toEqual(['"newer"', null]);
+});
+
+test('held progress is merged with what a tab that cannot see it stores', async () => {
+  localStorage.setItem(key, record('x'));
+  const tab = await openTab();
+  const full = fillLocalStorage();
+  tab.writeSetting(key, record('x', 'y'));
+  await tab.syncOverflow();
+  full.mockRestore();
+  localStorage.setItem(key, record('x', 'z'));
+  const passedIn = (text: string | null) => JSON.parse(text ?? '').passed;
+  expect(passedIn(tab.readSetting(key))).toEqual(['x', 'y', 'z']);
+  await (await openTab()).syncOverflow();
+  expect(passedIn(localStorage.getItem(key))).toEqual(['x', 'y', 'z']);
+});
+
+test('a tab is notified of what another tab holds or deletes, but not of its own changes', async () => {
+  const [writer, reader] = [await openTab(), await openTab()];
+  fillLocalStorage();
+  const seen: string[] = [];
+  for (const [role, tab] of Object.entries({ writer, reader }))
+    tab.overflowEvents.addEventListener('storage', (event) => {
+      const { key: name } = event as StorageEvent;
+      seen.push(`${role} ${name} ${tab.readSetting(name ?? '')}`);
+    });
+  const sync = () => writer.syncOverflow().then(reader.syncOverflow).then(reader.syncOverflow);
+  writer.writeSetting('drydock/class', '1');
+  await sync();
+  writer.siteStorage.removeItem('drydock/class');
+  await sync();
+  expect(seen).toEqual(['reader drydock/class 1', 'reader drydock/class null']);
 });

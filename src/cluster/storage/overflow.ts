@@ -6,7 +6,10 @@
 
 import type { DBSchema } from 'idb';
 import { attempt } from '../../lib/errors.ts';
+import { sitePrefix } from './course.ts';
+import { combineProgress } from './learner/combine-progress.ts';
 import { learnerDatabase } from './learner/learner-database.ts';
+import { readProgress } from './learner/progress-record.ts';
 
 interface Held {
   /** In localStorage. */
@@ -30,7 +33,7 @@ const changes = new Map<string, Held | undefined>();
 let hasFailed = false;
 let queue = Promise.resolve();
 
-/** Dispatches "change" when `overflowState` may have changed. */
+/** Dispatches "change" when `overflowState` may have changed, and "storage" with each `key` that another tab changed. */
 export const overflowEvents = new EventTarget();
 
 export const overflowState = (): OverflowState =>
@@ -38,12 +41,17 @@ export const overflowState = (): OverflowState =>
 
 export const heldNames = (): string[] => [...held.keys()];
 
-/** A tab has stored a newer value, and has not removed this one yet. */
-const isOutdated = ({ name, replaces }: Held) => ![replaces, null].includes(localStorage.getItem(name));
+const parseProgress = (text: string) => readProgress(attempt(() => JSON.parse(text)));
 
+/** Undefined if there is none, or localStorage has a newer one. */
 export function heldValue(name: string): string | undefined {
   const entry = held.get(name);
-  return entry && !isOutdated(entry) ? entry.value : undefined;
+  if (!entry) return undefined;
+  const stored = localStorage.getItem(name);
+  if (stored === null || stored === entry.replaces) return entry.value;
+  // A tab of an earlier release cannot see held progress, so its newer record may lack passes.
+  if (!name.startsWith(`${sitePrefix}drydock/lesson/`)) return undefined;
+  return JSON.stringify(combineProgress(parseProgress(entry.value), parseProgress(stored)));
 }
 
 function change(name: string, entry: Held | undefined): void {
@@ -77,9 +85,13 @@ async function sync(): Promise<void> {
     () => true,
   );
   const stored = await database.readAll().catch(() => [...held.values()]);
+  const before = new Map(held);
   held.clear();
   for (const [name, entry] of new Map([...stored.map((each) => [each.name, each] as const), ...changes]))
     if (entry) held.set(name, entry);
+  for (const key of new Set([...before.keys(), ...held.keys()]))
+    if (before.get(key)?.value !== held.get(key)?.value)
+      overflowEvents.dispatchEvent(Object.assign(new Event('storage'), { key }));
   overflowEvents.dispatchEvent(new Event('change'));
 }
 
@@ -92,10 +104,11 @@ export function syncOverflow(): Promise<void> {
 /** Moves what now fits to localStorage. */
 export async function drainOverflow(): Promise<void> {
   await syncOverflow();
-  for (const entry of [...held.values()])
+  for (const name of heldNames())
     attempt(() => {
-      if (!isOutdated(entry)) localStorage.setItem(entry.name, entry.value);
-      release(entry.name);
+      const value = heldValue(name);
+      if (value !== undefined) localStorage.setItem(name, value);
+      release(name);
     });
 }
 

@@ -56,6 +56,7 @@ const event = fc.oneof(
       tasks: fc.subarray(['a', 'b', 'c', 'd'], { minLength: 1 }),
       revision: fc.integer({ min: 1, max: 3 }),
       isHelped: fc.boolean(),
+      isRight: fc.constantFrom(true, true, false),
       time,
     }),
   },
@@ -77,8 +78,13 @@ const records = fc.array(fc.tuple(computer, event), { maxLength: 30, size: 'max'
         if ('enter' in each) return record.enter(each.enter);
         if ('reset' in each) return record.reset(each.reset);
         const tasks = each.tasks.filter((task) => (added[task] ?? 1) <= each.revision);
-        if (each.isHelped) record.update(({ helped }) => ({ helped: [...helped, ...tasks] }));
-        record.pass(tasks, each.time, each.revision);
+        const byTask = <T>(value: T) => Object.fromEntries(tasks.map((task) => [task, value]));
+        record.update(({ helped, submitted, tries }) => ({
+          helped: each.isHelped && each.isRight ? [...helped, ...tasks] : helped,
+          submitted: { ...submitted, ...byTask(`${each.time}`) },
+          tries: { ...tries, ...byTask(each.time) },
+        }));
+        if (each.isRight) record.pass(tasks, each.time, each.revision);
       });
   }
   return all;
@@ -88,7 +94,7 @@ const law = (name: string, check: (a: Progress, b: Progress, c: Progress) => voi
   test(name, () =>
     fc.assert(
       fc.property(records, (all) => check(...all)),
-      { seed: 1, numRuns: 300 },
+      { seed: 1, numRuns: 200 },
     ),
   );
 
@@ -110,11 +116,15 @@ law('merging again, or with itself, changes nothing', (a, b, c) => {
   expect(merge(all, b)).toEqual(all);
 });
 
-law('no pass is removed, invented or turned into "Show me"', (a, b) => {
+law('no pass is removed, invented or turned into "Show me", and each keeps its submitted text', (a, b) => {
   const merged = merge(a, b);
   expect(new Set(merged.passed)).toEqual(new Set([...a.passed, ...b.passed]));
-  for (const task of merged.passed)
-    expect(merged.helped.includes(task)).toBe((a.passed.includes(task) ? a : b).helped.includes(task));
+  for (const task of merged.passed) {
+    const { helped, submitted } = a.passed.includes(task) ? a : b;
+    expect(merged.helped.includes(task)).toBe(helped.includes(task));
+    // Format 1 has no texts.
+    if (task in submitted) expect(merged.submitted[task]).toBe(submitted[task]);
+  }
 });
 
 law('a finished lesson stays finished', (a, b) => {

@@ -35,9 +35,8 @@
     void operation.run('Reading…', async () => {
       backup = await openBackup(file);
       selected = backup.sandboxes.map(({ entry }) => entry.id);
-      const { isSomeoneElses, foreignLessons } = originOf(backup);
-      // A backup that names no site is most likely from this one.
-      wanted = { personal: !isSomeoneElses, courseLessons: foreignLessons.length === 0 || backup.site === undefined };
+      const { isSomeoneElses, isOtherCourse, foreignLessons } = originOf(backup);
+      wanted = { personal: !isSomeoneElses, courseLessons: foreignLessons.length === 0 || !isOtherCourse };
       return '';
     });
   }
@@ -81,7 +80,7 @@
     <p>Restoring adds a backup's sandboxes, progress, imported lessons and preferences. Nothing here is removed: if a sandbox has changed, you get both versions.</p>
   {/if}
   {#if backup && !result}
-    {@const { author, isSomeoneElses, foreignLessons } = originOf(backup)}
+    {@const { author, isSomeoneElses, isOtherCourse, foreignLessons } = originOf(backup)}
     <h3>Backup of {new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}{author ? `, by ${author}` : ''}</h3>
     <ul class="scroll" aria-label="Sandboxes to restore">
       {#each backup.sandboxes as { entry, file } (entry.id)}
@@ -94,7 +93,7 @@
     <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.personal} />This is my own work. Add its progress, exam results, programs and class details to mine.</label>
     {#if wanted.personal && foreignLessons.length > 0}
       <p class="warning">
-        {backup.site === undefined ? 'This backup does not say which course it is from.' : `This backup is from another site: ${siteTitle(backup.site)}.`}
+        {backup.site === undefined ? 'This backup does not say which course it is from.' : `This backup is from another site: ${isOtherCourse ? siteTitle(backup.site) : backup.origin}.`}
         Its lessons ({formatList(foreignLessons, 5, 5)}) may differ from those with the same names here.
       </p>
       <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.courseLessons} />They are the same lessons. Add their progress too.</label>

@@ -1,6 +1,7 @@
 // Stores JSON values in localStorage under "drydock/". Never throws if storage is blocked or full.
 
 import { keysUnder, scopedKey, unscopedKey } from '../../cluster/storage/list.ts';
+import { overflowEvents } from '../../cluster/storage/overflow.ts';
 import { readSetting, writeSetting } from '../../cluster/storage/settings.ts';
 import { keyOfName, siteStorage } from '../../cluster/storage/site-storage.ts';
 
@@ -39,10 +40,14 @@ export function storedKeys(under: string): string[] {
 
 /** Calls back when another tab writes or removes a key. */
 export function onOtherTab(callback: (key: string) => void): () => void {
-  const listener = (event: StorageEvent) => {
-    const key = unscopedKey(keyOfName(event.key));
+  const listener = (event: Event) => {
+    const key = unscopedKey(keyOfName((event as StorageEvent).key));
     if (key) callback(key.slice(prefix.length));
   };
   addEventListener('storage', listener);
-  return () => removeEventListener('storage', listener);
+  overflowEvents.addEventListener('storage', listener);
+  return () => {
+    removeEventListener('storage', listener);
+    overflowEvents.removeEventListener('storage', listener);
+  };
 }

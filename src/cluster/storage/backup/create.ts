@@ -33,7 +33,14 @@ async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Pro
 /** Works when storage is full. The file stays readable for ten minutes. */
 export async function createBackup(options: TransferOptions = {}): Promise<{ file: Blob; sandboxes: number }> {
   const { signal, onProgress, onWarning } = options;
-  const backup: Backup = { created: Math.round(wallNow()), site: siteKey, learner: {}, sandboxes: [], warnings: [] };
+  const backup: Backup = {
+    created: Math.round(wallNow()),
+    site: siteKey,
+    origin: location.origin,
+    learner: {},
+    sandboxes: [],
+    warnings: [],
+  };
   const warn = (message: string) => {
     backup.warnings.push(message);
     onWarning?.(message);

@@ -27,6 +27,8 @@ export interface Backup {
   created: number;
   /** The key of the site that it was made on (course.ts). Missing in early backups. */
   site?: string;
+  /** That site's origin, which its key does not include. */
+  origin?: string;
   /** By `LearnerKind`. */
   learner: Record<string, unknown>;
   /** The current one first. */
@@ -77,7 +79,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
   const manifest = take(Number(manifestSize));
   if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
   const text = await manifest.text();
-  const { created, site, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
+  const { created, site, origin, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
   if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
     throw damagedBackupError();
   const saved = sandboxes.map((each): SavedSandbox => {
@@ -90,6 +92,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
   return {
     created,
     ...(typeof site === 'string' && { site }),
+    ...(typeof origin === 'string' && { origin }),
     learner,
     sandboxes: saved,
     warnings: warnings.flatMap((each) => textOf(each) ?? []),

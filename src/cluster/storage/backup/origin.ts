@@ -25,11 +25,14 @@ export function originOf(backup: Backup) {
   const courseLessons = progressIn(backup).flatMap(([key]) =>
     key.startsWith(courseLessonPrefix) ? key.slice(courseLessonPrefix.length) : [],
   );
+  const isSameSite = backup.site === siteKey && backup.origin === location.origin;
   return {
     author: names[0],
     isSomeoneElses: names.length > 0 && own.length > 0 && !names.some(isOwn),
     /** The folders of the course's own lessons that have progress, unless it is known to be this course. */
-    foreignLessons: backup.site === siteKey ? [] : courseLessons.sort(),
+    foreignLessons: isSameSite ? [] : courseLessons.sort(),
+    /** Otherwise it is most likely this course, at an earlier address or release. */
+    isOtherCourse: (backup.site ?? siteKey) !== siteKey,
   };
 }
 
