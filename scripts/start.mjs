@@ -3,9 +3,10 @@
 //
 //   npm start [-- --port=4173 --host=127.0.0.1 --open --course=../my-course --allow=registry.lan:5000 --registry-mirror=https://mirror.lan --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
 
-import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { copyTree } from './lib/copy.mjs';
 import { bin, ensureDependencies, ensureGenerated, must, root, run } from './lib/run.mjs';
 
 /** Resolves to a function that starts the server if that must wait for the images, which a course may build on. */
@@ -35,7 +36,7 @@ function publish(folder, mark) {
   if (!existsSync(source) || read(join(source, mark)) === read(join(target, mark))) return;
   const fresh = `${target}.new`;
   rmSync(fresh, { recursive: true, force: true });
-  cpSync(source, fresh, { recursive: true });
+  copyTree(source, fresh);
   rmSync(target, { recursive: true, force: true });
   renameSync(fresh, target);
 }

@@ -8,19 +8,10 @@
 
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, relative, sep } from 'node:path';
+import { copyTree } from '../lib/copy.mjs';
 import { root } from '../lib/run.mjs';
 
 export { root };
@@ -103,7 +94,7 @@ export function recipeHash(paths, ...more) {
 function keep(name, directory) {
   const earlier = existsSync(built) ? readdirSync(built).filter((each) => each.replace(/-[^-]*$/, '') === name) : [];
   if (earlier.length === 0) return;
-  cpSync(directory, join(built, basename(directory)), { recursive: true });
+  copyTree(directory, join(built, basename(directory)));
   for (const each of earlier) rmSync(join(built, each), { recursive: true });
   say(name, 'rebuilt in images/built: update images/committed.json, and commit both with the recipe');
 }

@@ -1,6 +1,15 @@
 // The order of the build: first the node, with the images that need no download, so that the page can start; then the other images, each published when it is done.
 
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -77,7 +86,7 @@ function installNode({ rootfs, layouts, snapshot }) {
   rmSync(next, { recursive: true, force: true });
   mkdirSync(next, { recursive: true });
   const put = (name, from) => {
-    cpSync(from, join(next, name));
+    copyFileSync(from, join(next, name));
     return { name, size: statSync(from).size, sha256: sha256(readFileSync(from)) };
   };
   const copyrights = [join(kernel, 'copyright'), join(rootfs, 'copyright')].map((file) => readFileSync(file, 'utf8'));

@@ -1,17 +1,18 @@
 // Bundling on a fresh clone, before any file is generated.
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { copyTree } from './copy.mjs';
 
 test('npm start’s server can be bundled first', () => {
   const root = join(import.meta.dirname, '..', '..');
   const clone = mkdtempSync(join(tmpdir(), 'drydock-clone-'));
   onTestFinished(() => rmSync(clone, { recursive: true, force: true }));
   for (const name of ['package.json', 'tsconfig.json', 'scripts', 'src', 'workers'])
-    cpSync(join(root, name), join(clone, name), { recursive: true });
+    copyTree(join(root, name), join(clone, name));
   rmSync(join(clone, 'src', 'api', 'generated'), { recursive: true, force: true });
   // A real directory, because bundles are cached in it.
   mkdirSync(join(clone, 'node_modules'));

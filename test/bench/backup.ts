@@ -2,12 +2,13 @@
 // peak memory of a backup, and of restoring it into an empty profile. Each runs in a new browser, with hollow nodes.
 // --profile=FOLDER keeps the filled profile for later runs with the same browser and port.
 
-import { cpSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Page } from 'puppeteer-core';
+import { copyTree } from '../../scripts/lib/copy.mjs';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { backUp, restore } from '../upgrade/backup.ts';
 import { browsing, serving } from '../upgrade/processes.ts';
@@ -62,7 +63,7 @@ await serving({ build: String(directory), port, profile: scratch }, async (url) 
   const filled = String(profilePath ?? join(scratch, 'filled'));
   if (!existsSync(filled)) await browsing(String(name), filled, async (browser) => fill(await openTab(browser, url)));
   // The lock is a dangling link.
-  cpSync(filled, source, { recursive: true, filter: existsSync });
+  copyTree(filled, source, existsSync);
   const file = await measure('Back up', source, url, (page) => backUp(page, source));
   console.log(`  ${(statSync(file).size / 1e6).toFixed(0)} MB`);
   for (const label of ['Restore', 'Restore again'])

@@ -1,9 +1,10 @@
 // npm run bench:course -- [COUNT...]: the time and peak memory of `drydock export` for 10 and 100 lessons of a
 // course's own, into a new directory and again after an edit. Each lesson has eight steps. Needs a built page.
 
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { copyTree } from '../../scripts/lib/copy.mjs';
 import { measureCommand } from './measure-command.ts';
 
 const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [10, 100];
@@ -24,7 +25,7 @@ for (const count of counts) {
     lengthen(join(example, 'lesson.md'), '## ');
     lengthen(join(example, 'solution/steps.txt'), '');
     const paths = Array.from({ length: count }, (_, i) => `./lesson-${i}`);
-    for (const path of paths) cpSync(example, join(folder, path), { recursive: true });
+    for (const path of paths) copyTree(example, join(folder, path));
     const sections = [{ title: 'All', lessons: ['cluster-architecture', 'first-deployment', ...paths] }];
     writeFileSync(join(folder, 'course.yaml'), JSON.stringify({ title: 'Benchmark', sections }));
     for (const kind of ['new site', 'update']) {

@@ -4,9 +4,10 @@
 //   node test/e2e/serve-package.mjs FOLDER PORT
 
 import { execFileSync, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { buildCommand } from '../../scripts/lib/command.mjs';
+import { copyTree } from '../../scripts/lib/copy.mjs';
 import { root } from '../../scripts/lib/run.mjs';
 
 const [name = '', port = ''] = process.argv.slice(2);
@@ -19,7 +20,7 @@ for (const each of [user, bin, source]) mkdirSync(each, { recursive: true });
 
 await buildCommand();
 for (const each of ['package.json', 'README.md', 'LICENSE', 'NOTICE', 'cli', 'dist', 'types'])
-  cpSync(join(root, each), join(source, each), { recursive: true });
+  copyTree(join(root, each), join(source, each));
 const npm = (...args) => execFileSync('npm', [...args, '--loglevel=error'], { stdio: ['ignore', 'ignore', 'inherit'] });
 npm('pack', source, '--ignore-scripts', '--pack-destination', folder);
 const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));

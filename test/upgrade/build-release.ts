@@ -1,8 +1,9 @@
 // Builds an earlier release from Git history, once.
 
-import { cpSync, existsSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { cacheDirectory } from '../../scripts/lib/browsers.ts';
+import { copyTree } from '../../scripts/lib/copy.mjs';
 import { must } from '../../scripts/lib/run.mjs';
 
 const lockedPackages = (checkout: string): Record<string, { version?: string }> =>
@@ -30,8 +31,7 @@ export async function buildRelease(release: string, currentBuild: string, withCo
   if (hasPackagesOf(cwd)) symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'), 'junction');
   else await must('npm', ['ci', '--ignore-scripts'], { cwd });
   // The release rebuilds these only if they differ from its own.
-  for (const images of ['node', 'images'])
-    cpSync(join(currentBuild, images), join(cwd, 'public', images), { recursive: true });
+  for (const images of ['node', 'images']) copyTree(join(currentBuild, images), join(cwd, 'public', images));
   await must('npm', ['run', 'image', '--', '--ready'], { cwd });
   await must('npm', ['run', 'build', '--', '--logLevel=warn'], { cwd });
   if (withCommand) {

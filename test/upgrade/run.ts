@@ -1,10 +1,11 @@
 // npm run test:upgrade: opens a browser profile written by a released build with the current one. See docs/testing.md.
 
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { firefoxPath } from '../../scripts/lib/browsers.ts';
+import { copyTree } from '../../scripts/lib/copy.mjs';
 import { Tally } from '../../scripts/lib/tally.ts';
 import { buildRelease } from './build-release.ts';
 import { from5b7677c } from './from-5b7677c.ts';
@@ -76,12 +77,12 @@ for (const release of releases) {
       const draft = mkdtempSync(join(scratch, name));
       await run(draft, scenarios[release]!.write);
       // The lock is a dangling link.
-      cpSync(draft, written, { recursive: true, filter: existsSync });
+      copyTree(draft, written, existsSync);
     }
     for (const [tab, upgrade] of values['write-only'] ? [] : upgradesOf(release)) {
       console.log(`${name}: upgrading from ${release} with the old tab ${tab}`);
       const copy = mkdtempSync(join(scratch, name));
-      cpSync(written, copy, { recursive: true });
+      copyTree(written, copy);
       const title = `${name} from ${release}, old tab ${tab}`;
       await run(copy, upgrade).then(
         () => tally.record(true, title),

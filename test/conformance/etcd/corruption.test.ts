@@ -1,11 +1,12 @@
 // Seeded damage to the files of a data directory. DRYDOCK_CORRUPTION_SEEDS=N DRYDOCK_CORRUPTION_FROM=S runs N seeds
 // from S.
 
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { copyTree } from '../../../scripts/lib/copy.mjs';
 import { DamagedDataError, type RecoveryOptions, startMembers } from '../../../src/bridge/headless/etcd-startup.ts';
 import type { Disk } from '../../../src/env/disk.ts';
 import { readFrames } from '../../../src/env/disk-frames.ts';
@@ -96,7 +97,7 @@ test.each(seeds)(
     const random = seededRandom(seed);
     const [count, damaged] = seed % 4 === 0 ? [1, 1] : [3, seed % 4];
     const directory = join(root, `seed-${seed}`);
-    cpSync(join(root, `${count}-${random.next() < 0.5 ? 'log' : 'snapshot'}`), directory, { recursive: true });
+    copyTree(join(root, `${count}-${random.next() < 0.5 ? 'log' : 'snapshot'}`), directory);
     onTestFinished(() => rmSync(directory, { recursive: true, maxRetries: 3 }));
     const first = randomInt(random, count);
     const victims = namesOf(count)
