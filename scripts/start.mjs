@@ -3,10 +3,11 @@
 //
 //   npm start [-- --port=4173 --host=127.0.0.1 --open --course=../my-course --allow=registry.lan:5000 --registry-mirror=https://mirror.lan --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
 
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { copyTree } from './lib/copy.mjs';
+import { renameWhenClosed } from './lib/rename.mjs';
 import { bin, ensureDependencies, ensureGenerated, must, root, run } from './lib/run.mjs';
 
 /** Resolves to a function that starts the server if that must wait for the images, which a course may build on. */
@@ -37,8 +38,9 @@ function publish(folder, mark) {
   const fresh = `${target}.new`;
   rmSync(fresh, { recursive: true, force: true });
   copyTree(source, fresh);
-  rmSync(target, { recursive: true, force: true });
-  renameSync(fresh, target);
+  // on Windows, a file that is being served cannot be removed at once
+  rmSync(target, { recursive: true, force: true, maxRetries: 10 });
+  renameWhenClosed(fresh, target);
 }
 
 function fail(error) {

@@ -8,10 +8,11 @@
 
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, relative, sep } from 'node:path';
 import { copyTree } from '../lib/copy.mjs';
+import { renameWhenClosed } from '../lib/rename.mjs';
 import { root } from '../lib/run.mjs';
 
 export { root };
@@ -63,7 +64,7 @@ export const sha256 = (bytes) => createHash('sha256').update(bytes).digest('hex'
 /** Writes a file so that no reader sees a part of it. */
 export function writeAtomically(path, content) {
   writeFileSync(`${path}.partial`, content);
-  renameSync(`${path}.partial`, path);
+  renameWhenClosed(`${path}.partial`, path);
 }
 
 /** Every file below the given paths but tests: relative to the repository, with forward slashes, sorted. */
@@ -126,7 +127,7 @@ async function fill(directory, make) {
   process.once('exit', discard);
   try {
     await make(half);
-    renameSync(half, directory);
+    renameWhenClosed(half, directory);
   } finally {
     process.off('exit', discard);
     discard();

@@ -1,19 +1,11 @@
 // The order of the build: first the node, with the images that need no download, so that the page can start; then the other images, each published when it is done.
 
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { bundle } from '../lib/bundle.mjs';
+import { renameWhenClosed } from '../lib/rename.mjs';
 import { ContainerImages } from './container-images.mjs';
 import { assembled, images, locked, program, recipeHash, root, say, sha256 } from './context.mjs';
 import { inputsHash, snapshotSources, wasmPath } from './inputs.ts';
@@ -118,9 +110,9 @@ function installNode({ rootfs, layouts, snapshot }) {
     preloaded: preloaded(layouts),
   };
   rmSync(place, { recursive: true, force: true });
-  renameSync(next, place);
+  renameWhenClosed(next, place);
   writeFileSync(join(place, 'manifest.json.next'), JSON.stringify(manifest, null, 1));
-  renameSync(join(place, 'manifest.json.next'), join(place, 'manifest.json'));
+  renameWhenClosed(join(place, 'manifest.json.next'), join(place, 'manifest.json'));
   const total = Object.values(manifest.files).reduce((sum, file) => sum + file.size, 0);
   say('image', `ready: ${(total / 1048576).toFixed(1)} MiB in public/node, kernel ${manifest.kernelVersion}`);
 }

@@ -7,12 +7,12 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { join, relative } from 'node:path';
+import { renameWhenClosed } from './rename.mjs';
 import { ensureGenerated, root } from './run.mjs';
 
 const cache = join(root, 'node_modules', '.cache', 'drydock');
@@ -31,7 +31,7 @@ function changedAt(file) {
 function writeAtomically(path, content) {
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, content);
-  renameSync(temporary, path);
+  renameWhenClosed(temporary, path);
 }
 
 const quickJs = 'node_modules/@jitl/quickjs-wasmfile-release-sync/dist/';
