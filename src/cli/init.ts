@@ -4,8 +4,8 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { withErrorContext } from '../lib/errors.ts';
-import { shellQuote } from '../lib/shell-quote.ts';
 import { exampleCourse } from './course/example.ts';
+import { quotePath } from './quote.ts';
 
 /** Starts with a letter, so that YAML reads it as a string. */
 function idFor(directory: string): string {
@@ -29,7 +29,7 @@ export function initCourse(args: string[]): void {
     writeFileSync(file, text, { flag: 'wx' });
     console.log(`Created ${file}`);
   }
-  const quoted = process.platform === 'win32' ? `"${directory}"` : shellQuote(directory);
+  const quoted = quotePath(directory);
   console.log(`
 Preview it, and reload after each edit:  drydock --course=${quoted} --open
 Test its lessons:                        drydock check ${quoted}

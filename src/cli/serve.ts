@@ -6,6 +6,7 @@ import { withDependencies } from '../addons/registry.ts';
 import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
 import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
+import { quotePath } from './quote.ts';
 import { parseServeOptions } from './serve-flags.ts';
 
 /** Runs until a signal arrives. Rejects if the cluster cannot start. */
@@ -33,7 +34,8 @@ export async function serve(args: string[]): Promise<void> {
   process.on('SIGINT', stop);
   if (Array.isArray(options.addons)) await reportAddons(cluster, options.addons);
   process.stdout.write(`Kubernetes API at ${cluster.url}\n`);
-  if (options.kubeconfigOut) process.stdout.write(`kubectl --kubeconfig=${options.kubeconfigOut} get nodes\n`);
+  if (options.kubeconfigOut)
+    process.stdout.write(`kubectl --kubeconfig=${quotePath(options.kubeconfigOut)} get nodes\n`);
   else process.stdout.write(`token of kubernetes-admin: ${cluster.adminToken}\n`);
   if (docker) process.stdout.write(`Docker commands are logged to ${docker.log}\n`);
 }

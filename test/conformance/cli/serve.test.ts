@@ -14,7 +14,7 @@ const binary = found.path ?? '';
 const hasEtcd = spawnSync('etcd', ['--version']).status === 0;
 
 const home = mkdtempSync(join(tmpdir(), 'drydock-serve-'));
-const kubeconfig = join(home, 'kubeconfig');
+const kubeconfig = join(home, 'kube config');
 const running = new Set<ChildProcess>();
 
 afterAll(() => {
@@ -75,6 +75,7 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
     writeFileSync(tokens, 'sesame,alibaba,1,"thieves,guests"\n');
     const { child, exit, output } = await serve('--hollow-nodes=2', `--token-auth-file=${tokens}`);
     expect(output()).toMatch(/^Kubernetes API at https:\/\/127\.0\.0\.1:\d+$/m);
+    expect(output()).toContain(`kubectl --kubeconfig='${kubeconfig}' get nodes`);
     await eventually(['get', 'nodes'], /node-1 +Ready[\s\S]*node-2 +Ready/);
     await kubectl('create', 'deployment', 'web', '--image=nginx', '--replicas=2');
     expect((await kubectl('rollout', 'status', 'deployment/web', '--timeout=60s')).output).toContain(

@@ -1,0 +1,4 @@
+import { shellQuote } from '../lib/shell-quote.ts';
+
+/** Quotes a path for a command that the user will paste. cmd.exe has no single quotes. */
+export const quotePath = (path: string): string => (process.platform === 'win32' ? `"${path}"` : shellQuote(path));
