@@ -1,6 +1,9 @@
 // What the runner reads from Git.
 
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { copyTree } from '../lib/copy.mjs';
 import { root } from '../lib/run.mjs';
 
 export const git = (cwd: string, ...args: string[]): string =>
@@ -10,6 +13,14 @@ const pathsIn = (output: string) => [...new Set(output.split('\0').filter(Boolea
 
 export const untrackedFiles = (cwd: string): string[] =>
   pathsIn(git(cwd, 'ls-files', '-z', '--others', '--exclude-standard'));
+
+/** Makes a fresh clone that also has the uncommitted changes and untracked files. */
+export function cloneWithChanges(target: string, cwd = root): void {
+  git(cwd, 'clone', '--shared', '--no-checkout', '.', target);
+  git(target, 'read-tree', 'HEAD');
+  for (const file of [...pathsIn(git(cwd, 'ls-files', '-z')), ...untrackedFiles(cwd)])
+    copyTree(join(cwd, file), join(target, file), existsSync);
+}
 
 /** The files that differ from `revision`, committed or not. Includes deleted and untracked files. */
 export const changedSince = (revision: string, cwd = root): string[] => [

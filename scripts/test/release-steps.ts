@@ -40,12 +40,13 @@ const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const dockerSpecs = ['docker-hosts', 'own-kubectl'].map(spec);
 const imageTests = 'src/cri/v86/images/image-set.integration.test.ts';
 const prometheusTests = 'test/addons/prometheus/linux.integration.test.ts';
+const windowsTests = 'test/windows/wine.integration.test.ts';
 const corpusTitle = 'pasted snippets of';
 const examsCheck = 'scripts/exams-check.ts';
 
 /** The release-only tests that no other step runs. Vitest files and serial specs share state, so they run whole. */
 function releaseOnlySteps(): Step[] {
-  const covered = [...packageSpecs, ...dockerSpecs, imageTests, prometheusTests];
+  const covered = [...packageSpecs, ...dockerSpecs, imageTests, prometheusTests, windowsTests];
   const sources = readSources();
   // lessons-check runs the lessons' scenarios
   const files = releaseOnlyFiles(sources).filter(
@@ -116,6 +117,8 @@ export function releaseSteps(seed?: number): Step[] {
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
     step('database', longSuite('nodes/database')),
     step('prometheus', onLinux(...vitest('integration', '--bail=1', prometheusTests))),
+    step('windows', { command: vitest('integration', windowsTests), after: ['build'] }),
+    step('newest-node', inPage('scripts/test/newest-node.ts', '--port={port}')),
     ...suite('corpus', chunks(snippetFiles(), 3), (files) =>
       playwright(spec('paste'), `--grep=${corpusTitle} (${files.join('|')})`),
     ),

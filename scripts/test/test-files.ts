@@ -6,7 +6,7 @@ import { root } from '../lib/run.mjs';
 export const testPatterns = {
   unit: ['{src,scripts,test/assignments,test/compatibility,test/lessons,test/support}/**/*.test.ts'],
   slow: ['{src,scripts}/**/*.slow.test.ts'],
-  integration: ['{src,scripts,test/addons,test/killercoda}/**/*.integration.test.ts'],
+  integration: ['{src,scripts,test/addons,test/killercoda,test/windows}/**/*.integration.test.ts'],
   lessons: ['lessons/**/*.test.ts'],
   simulation: ['test/simulation/**/*.test.ts'],
   conformance: ['test/conformance/**/*.test.ts'],

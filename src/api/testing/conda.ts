@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import maxSatisfying from 'semver/ranges/max-satisfying.js';
 
 export type Found = { path: string; missing?: undefined } | { path?: undefined; missing: string };
 
@@ -29,13 +30,13 @@ function lock(path: string): void {
   }
 }
 
-function make(folder: string, binary: string, spec: string): void {
+function make(folder: string, binary: string, ...spec: string[]): void {
   mkdirSync(join(folder, '..'), { recursive: true });
   lock(`${folder}.lock`);
   const work = `${folder}.${process.pid}`;
   try {
     if (existsSync(binary)) return;
-    const args = ['create', '-y', '-q', '-p', work, '-c', 'conda-forge', spec];
+    const args = ['create', '-y', '-q', '-p', work, '-c', 'conda-forge', ...spec];
     execFileSync('micromamba', args, { stdio: ['ignore', 'ignore', 'pipe'], timeout: 600_000 });
     // The rename makes the installation atomic.
     renameSync(work, folder);
@@ -45,17 +46,38 @@ function make(folder: string, binary: string, spec: string): void {
   }
 }
 
-/** The path of a program in a package's bin/, installed on first use, or the reason that it is unavailable. */
+function unavailable(name: string, error: unknown): Found {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return { missing: `neither ${name} nor micromamba is installed` };
+  return { missing: `micromamba could not install ${name}: ${message.split('\n', 2).join(' ')}` };
+}
+
+/**
+ * The path of a package's program, installed on first use, or the reason that it is unavailable.
+ * A name that ends in `.exe` selects the package for Windows.
+ */
 export function condaProgram(name: string, packageName: string, version: string): Found {
   const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   const folder = join(cache, 'drydock', `${name}-${version}`);
-  const path = join(folder, 'bin', name);
+  const forWindows = name.endsWith('.exe');
+  const path = join(folder, forWindows ? '' : 'bin', name);
   try {
-    if (!existsSync(path)) make(folder, path, `${packageName}=${version}`);
+    if (!existsSync(path))
+      make(folder, path, `${packageName}=${version}`, ...(forWindows ? ['--platform=win-64'] : []));
     return { path };
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return { missing: `neither ${name} nor micromamba is installed` };
-    return { missing: `micromamba could not install ${name}: ${message.split('\n', 2).join(' ')}` };
+    return unavailable(name, error);
+  }
+}
+
+/** Like `condaProgram`, in the newest version that conda-forge has now. */
+export function newestCondaProgram(name: string, packageName: string): Found {
+  try {
+    const args = ['search', '--json', '-c', 'conda-forge', packageName];
+    const output = execFileSync('micromamba', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 });
+    const versions: string[] = JSON.parse(output).result.pkgs.map((each: { version: string }) => each.version);
+    return condaProgram(name, packageName, maxSatisfying(versions, '*') as string);
+  } catch (error) {
+    return unavailable(name, error);
   }
 }

@@ -1,0 +1,2 @@
+/** Writes the package into `folder`, and resolves with its path. */
+export function packBuilt(folder: string): Promise<string>;
