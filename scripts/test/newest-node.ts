@@ -3,7 +3,8 @@
 //
 //   npx tsx scripts/test/newest-node.ts [--port=N] [STEP...]
 
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -18,7 +19,7 @@ const { values, positionals } = parseArgs({ options: { port: { type: 'string' } 
 const tally = new Tally();
 const logs = join(process.env.DRYDOCK_TEST_OUTPUT ?? join(root, 'test-logs', 'newest-node'), 'steps');
 
-function testWith(node: string, cwd: string): void {
+async function testWith(node: string, cwd: string): Promise<void> {
   // The outer runner's variables would select the release tier, and npm's would name the outer Node.js and npm.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(DRYDOCK_TEST_|E2E_|npm_)/.test(name));
   const env = {
@@ -30,7 +31,7 @@ function testWith(node: string, cwd: string): void {
   const version = execFileSync('npm', ['exec', '--call', 'node --version'], { cwd, env, encoding: 'utf8' }).trim();
   // Other release steps share the cores, so the quick tier's own time limit is too short.
   const args = ['test', '--', '--jobs=1', '--timeout=70', ...positionals];
-  const { status } = spawnSync('npm', args, { cwd, env, stdio: 'inherit' });
+  const [status] = await once(spawn('npm', args, { cwd, env, stdio: 'inherit' }), 'exit');
   copyTree(join(cwd, 'test-logs'), logs, existsSync);
   tally.record(status === 0, `npm test with Node.js ${version}; its logs are in ${logs}`);
 }
@@ -42,7 +43,7 @@ else {
   // npm gets the signal too, and the clone is removed once it has stopped
   process.on('SIGINT', () => {});
   try {
-    testWith(node.path, clone);
+    await testWith(node.path, clone);
   } finally {
     rmSync(clone, { recursive: true, force: true });
   }
