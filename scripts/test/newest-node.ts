@@ -39,9 +39,7 @@ async function testWith(node: string, cwd: string): Promise<void> {
 const node = newestCondaProgram('node', 'nodejs');
 if (node.path === undefined) tally.skip('npm test', node.missing);
 else {
-  const clone = mkdtempSync(join(tmpdir(), 'drydock-clone-'));
-  // npm gets the signal too, and the clone is removed once it has stopped
-  process.on('SIGINT', () => {});
+  const clone = mkdtempSync(join(process.env.DRYDOCK_TEST_SCRATCH ?? tmpdir(), 'drydock-clone-'));
   try {
     await testWith(node.path, clone);
   } finally {

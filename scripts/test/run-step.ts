@@ -61,6 +61,8 @@ async function attempt(step: Step, options: StepOptions, files?: string[], port?
     DRYDOCK_TEST_OUTPUT: folder,
     DRYDOCK_TEST_DURATIONS: join(files ? scratch : folder, 'durations.json'),
     PLAYWRIGHT_JSON_OUTPUT_FILE: report,
+    // for large temporary files: it is removed even if the step is killed
+    DRYDOCK_TEST_SCRATCH: scratch,
     XDG_STATE_HOME: scratch,
     ...step.env,
   };

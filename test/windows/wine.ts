@@ -21,7 +21,7 @@ export function missingPrerequisite(): string | undefined {
 export const hostPath = (path: string) => win32.join('Z:', path);
 
 export class Windows {
-  private readonly prefix = mkdtempSync(join(tmpdir(), 'drydock-wine-'));
+  private readonly prefix = mkdtempSync(join(process.env['DRYDOCK_TEST_SCRATCH'] ?? tmpdir(), 'drydock-wine-'));
   private readonly env: NodeJS.ProcessEnv;
   /** The user's folder, as a path of this machine. It also holds the caches and temporary files. */
   readonly home = join(this.prefix, 'drive_c', 'users', user);
