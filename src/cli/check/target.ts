@@ -3,7 +3,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { lessonsOf } from '../../lessons/courses/format.ts';
-import { keptId } from '../../lessons/courses/own-id.ts';
+import { ownId } from '../../lessons/courses/own-id.ts';
 import { attempt } from '../../lib/errors.ts';
 import { findInside, normalizePath } from '../course/folder.ts';
 import { readOwnFolder } from '../course/own-lesson.ts';
@@ -39,8 +39,9 @@ function readOneFolder(given: string, site: string): Target {
   const source = parsed(read);
   // Mistakes in other lessons do not affect this one.
   if (read) problems.errors.push(...read.errors.filter((each) => each.startsWith(`${read.file}:`)));
-  const id = keptId(folder, source?.course.keptIds);
-  if (source && ![...lessonsOf(source.course), ...(source.course.examTasks ?? [])].some((each) => each.id === id))
+  const entries = source ? [...lessonsOf(source.course), ...(source.course.examTasks ?? [])] : [];
+  const id = entries.find((each) => each.path === path)?.id ?? ownId(folder);
+  if (source && !entries.some((each) => each.id === id))
     problems.warn('course.yaml', `./${path} is not listed, so students will not see it`);
   const own = problems.under(path).attempt('lesson.md', 1, () => readOwnFolder(root ?? folder, { id, path }, problems));
   return { site, directory, source, isWholeCourse: false, folders: own ? [own] : [], problems };

@@ -172,3 +172,29 @@ test('a renamed folder keeps its ID, and others name it by its new or its former
   expect(problemsOf(text('{intro: ./welcome}')).errors).toEqual([expect.stringContaining('3: ./welcome is not among')]);
   expect(problemsOf(text('{web: ./a/intro}')).errors).toEqual([expect.stringContaining('duplicate lesson')]);
 });
+
+const withRenamed = (renamed: string) =>
+  `title: T\nsections: [{title: A, lessons: [./a, ./b]}]\nexamTasks: [./tasks/a]\nrenamed: {${renamed}}`;
+
+test.each([
+  ['a: ./b, b: ./a', 'b a a'],
+  ['old: ./a', 'old b a'],
+  ['old: ./tasks/a', 'a b old'],
+  ['01: ./a, 1.10: ./b', '01 1.10 a'],
+  ['course.Old Name: ./a, ./week/old/: ./b/', 'old-name old a'],
+])('renamed: {%s} gives two lessons and a task the IDs %s', (renamed, names) => {
+  const { course, errors } = parseCourse(withRenamed(renamed));
+  expect(errors).toEqual([]);
+  const ids = [...lessonsOf(course!), ...course!.examTasks!].map(({ id }) => id);
+  expect(ids).toEqual(names.split(' ').map((name) => `course.${name}`));
+});
+
+test.each([
+  ['x: ./a, y: ./a', 'duplicate former name of ./a'],
+  ['b: ./a', 'duplicate lesson "course.b" (the ID comes from the folder\'s name, or from renamed)'],
+  ['x: ./a, y: ./other/a', './other/a is not among'],
+  ['x: ./y, y: ./a', './y is not among'],
+  ['"": ./a', 'the former name of ./a is missing'],
+])('rejects renamed: {%s}', (renamed, problem) => {
+  expect(parseCourse(withRenamed(renamed)).errors).toMatchObject([{ problem: expect.stringContaining(problem) }]);
+});

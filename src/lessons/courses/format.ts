@@ -1,13 +1,14 @@
 // Parses course.yaml, as described in docs/courses.md. references.ts then checks its IDs against the lessons and tasks.
 
 import { isMap } from 'yaml';
+import { ownIdPrefix } from '../../cluster/storage/course.ts';
 import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
 import { parseImageReference } from '../../cri/image-reference.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
-import { isOwnId, type KeptIds, keptId, ownId } from './own-id.ts';
+import { isOwnId, type KeptIds, ownId } from './own-id.ts';
 import { type Field, YamlReader } from './yaml-reader.ts';
 
 export const courseFormat = 1;
@@ -81,32 +82,40 @@ function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): P
   return { path, line: field.line };
 }
 
+/** The renamed folders, with the IDs of their former names. */
+type Renamed = readonly (PathEntry & { id: string })[];
+
 function readEntry(
   yaml: YamlReader,
   field: Field,
   idOf: (name: string) => string,
-  keptIds: KeptIds,
+  renamed: Renamed,
 ): CourseEntry | undefined {
   const name = yaml.required(field);
   if (!name) return undefined;
   if (isOwnId(name)) return yaml.fail(field, `name the folder of ${name} instead of its ID: write ./FOLDER`);
   if (!/^\.|[/\\]/.test(name)) return { id: idOf(name), line: field.line };
   const folder = readPath(yaml, field);
-  return folder && { ...folder, id: keptId(folder.path, keptIds) };
+  return folder && { ...folder, id: renamed.find(({ path }) => path === folder.path)?.id ?? ownId(folder.path) };
 }
 
-function readRenamed(yaml: YamlReader, field: Field) {
+function readRenamed(yaml: YamlReader, field: Field): Renamed {
   const folders = yaml.pairs(field, '{old-name: ./new-name}').flatMap((pair) => {
     const folder = readPath(yaml, { ...pair, name: `the new name of ${pair.name}` });
-    return folder ? { ...folder, id: isOwnId(pair.name) ? pair.name : ownId(pair.name) } : [];
+    if (!folder) return [];
+    const id = ownId(isOwnId(pair.name) ? pair.name.slice(ownIdPrefix.length) : pair.name);
+    if (id === ownIdPrefix) yaml.fail(pair, `the former name of ./${folder.path} is missing`);
+    return { ...folder, id };
   });
   return yaml.unique(folders, ({ path }) => `former name of ./${path} (keep the one that was published first)`);
 }
 
-const describeEntry = (kind: string) => (entry: CourseEntry) =>
-  `${kind} "${entry.id}"${entry.path ? " (the ID comes from the folder's name)" : ''}`;
+function describeEntry(kind: string, renamed: Renamed) {
+  const origin = ` (the ID comes from the folder's name${renamed.length > 0 ? ', or from renamed' : ''})`;
+  return ({ id, path }: CourseEntry) => `${kind} "${id}"${path ? origin : ''}`;
+}
 
-function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, keptIds: KeptIds): Course['sections'] {
+function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, renamed: Renamed): Course['sections'] {
   const example = '{title: Week 1, lessons: [first-deployment]}';
   const sections = yaml.list(field, `[${example}]`, (section) => {
     if (!isMap(section.node)) return yaml.fail(section, `a section must be a map, such as ${example}`);
@@ -115,7 +124,7 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, k
       title: yaml.required(title) ?? '',
       line: section.line,
       lessons: yaml.list(lessons, '[first-deployment, ./my-lesson]', (item) =>
-        readEntry(yaml, item, currentId, keptIds),
+        readEntry(yaml, item, currentId, renamed),
       ),
     };
   });
@@ -124,14 +133,14 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, k
     ({ title }) => `section "${title}"`,
   );
   const assignments = yaml.list(assignmentsField, '[replicaset]', (item) =>
-    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-'), keptIds),
+    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-'), renamed),
   );
   const existing = sections.find(({ title }) => title === assignmentsTitle);
   if (existing) existing.lessons.push(...assignments);
   else if (assignments.length > 0)
     sections.push({ title: assignmentsTitle, line: assignmentsField.line, lessons: assignments });
   const entries = sections.flatMap(({ lessons }) => lessons);
-  const unique = new Set(yaml.unique(entries, describeEntry('lesson')));
+  const unique = new Set(yaml.unique(entries, describeEntry('lesson', renamed)));
   return sections.map((section) => ({ ...section, lessons: section.lessons.filter((each) => unique.has(each)) }));
 }
 
@@ -164,15 +173,17 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
   const id = yaml.string(fields.id) ?? 'course';
   if (!/^[a-z0-9-]{1,63}$/.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
   const renamed = readRenamed(yaml, fields.renamed);
-  const keptIds = Object.fromEntries(renamed.map(({ path, id }) => [ownId(path), id]));
   const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) =>
-    readEntry(yaml, item, String, keptIds),
+    readEntry(yaml, item, String, renamed),
   );
-  const sections = readSections(yaml, fields.sections, fields.assignments, keptIds);
-  const listed = [...sections.flatMap(({ lessons }) => lessons), ...tasks].map(({ path }) => path && ownId(path));
-  for (const folder of renamed)
-    if (!listed.includes(ownId(folder.path)))
-      yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-NAME"`);
+  const sections = readSections(yaml, fields.sections, fields.assignments, renamed);
+  const keptIds: KeptIds = {};
+  for (const folder of renamed) {
+    const isIt = ({ path }: CourseEntry) => path === folder.path;
+    if (sections.some(({ lessons }) => lessons.some(isIt))) keptIds[ownId(folder.path)] = folder.id;
+    else if (!tasks.some(isIt))
+      yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-PATH"`);
+  }
   const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
   const { python, npm } = yaml.fields(fields.packages, ['python', 'npm'], '{python: [humanize==4.9.0]}');
   const clusters = Object.keys(lessonClusters) as ClusterName[];
@@ -182,7 +193,7 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     description: yaml.string(fields.description) ?? '',
     sections,
     exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
-    examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task')) : undefined,
+    examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task', renamed)) : undefined,
     keptIds,
     files: fields.files.node ? readPath(yaml, fields.files) : undefined,
     charts: yaml.unique(charts, ({ path }) => `chart ./${path}`),

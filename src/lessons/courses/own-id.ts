@@ -16,10 +16,8 @@ export const ownId = (path: string): string =>
     .replace(/(?!\w)[\p{L}\p{M}\p{N}]/gu, (letter) => letter.codePointAt(0)!.toString(36))
     .replace(/[^\w.-]+/g, '-');
 
-/** The IDs that renamed folders keep, by the ID that their new names would give them. */
+/** The IDs that renamed lessons keep, by the ID that their new folder names would give them. */
 export type KeptIds = Record<string, string>;
-
-export const keptId = (path: string, keptIds: KeptIds = {}): string => keptIds[ownId(path)] ?? ownId(path);
 
 /** Resolves a name in `after` or `revisit` of `from`. In a course's own lesson or task, its other folders come first. */
 export function resolveLessonName(
@@ -28,6 +26,7 @@ export function resolveLessonName(
   courseIds: { has(id: string): boolean },
   keptIds: KeptIds | undefined,
 ): string {
-  const own = keptId(name.replace(/^~/, ''), keptIds);
+  const named = ownId(name.replace(/^~/, ''));
+  const own = keptIds?.[named] ?? named;
   return isOwnId(from) && own !== from && courseIds.has(own) ? own : currentId(name);
 }

@@ -98,11 +98,12 @@ export class YamlReader {
     return [];
   }
 
-  /** The values of a map, named by their keys. */
+  /** The values of a map, named by their keys as they are written. */
   pairs(field: Field, example: string): Field[] {
     const { name, node } = field;
     if (node && !isMap(node)) this.fail(field, `${name} must be a map, such as ${example}`);
-    const fields = isMap(node) ? node.items.map(({ key, value }) => this.#field(String(key), value, key)) : [];
+    const written = (key: unknown) => (isScalar(key) ? key.source : undefined) ?? String(key);
+    const fields = isMap(node) ? node.items.map(({ key, value }) => this.#field(written(key), value, key)) : [];
     return this.unique(fields, (each) => `key "${each.name}"`);
   }
 
