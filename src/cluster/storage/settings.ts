@@ -10,7 +10,8 @@ import { isSandboxKey, isWork, storeOfSetting } from './stores.ts';
 export type Settings = Record<string, string>;
 
 const placeholder = '@';
-const maxInlineLength = 1024;
+/** Even an inline setting has a limit, because it may come from a file. */
+const isLarge = (key: string, value: string) => value.length > (storeOfSetting(key).inline ? 32_768 : 1024);
 /** The current sandbox's settings at the last `loadSettings`. */
 let loaded: Settings = {};
 
@@ -74,15 +75,15 @@ export function writeSetting(key: string, value: string): boolean {
 export async function storeSettings(id: string, settings: Settings): Promise<void> {
   const archive = await openArchive(id);
   for (const [key, value] of Object.entries(settings)) {
-    const isLarge = value.length > maxInlineLength;
-    if (isLarge) await archive.put(key, new TextEncoder().encode(value));
-    siteStorage.setItem(scopedKey(key, id), isLarge ? placeholder : value);
+    const isArchived = isLarge(key, value);
+    if (isArchived) await archive.put(key, new TextEncoder().encode(value));
+    siteStorage.setItem(scopedKey(key, id), isArchived ? placeholder : value);
   }
 }
 
 /** The values in localStorage that `storeSettings` would archive. */
 export const largeSettings = (id: string): Settings =>
-  Object.fromEntries(Object.entries(inlineSettings(id)).filter(([, value]) => value.length > maxInlineLength));
+  Object.fromEntries(Object.entries(inlineSettings(id)).filter(([key, value]) => isLarge(key, value)));
 
 /** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
 export const isPortable = (key: string): boolean => storeOfSetting(key).backup === 'file';

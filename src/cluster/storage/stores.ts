@@ -18,6 +18,8 @@ type Store = {
   volatile?: true;
   /** A sandbox's setting that records the learner's work. */
   work?: true;
+  /** A sandbox's setting that other sandboxes read synchronously, so it should stay in localStorage. */
+  inline?: true;
 } & (
   | { owner: 'learner'; backup: LearnerKind }
   /** 'file': in sandbox files and backups. 'private': only in backups. Otherwise it stays in this browser. */
@@ -59,7 +61,7 @@ const stores: Store[] = [
 
   { owner: 'sandbox', backup: 'private', ...named('localStorage', ['drydock-clusters'], 2) },
   { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig unsaved') },
-  { owner: 'sandbox', backup: 'file', work: true, ...settings('exam-sitting', 3) },
+  { owner: 'sandbox', backup: 'file', work: true, inline: true, ...settings('exam-sitting', 3) },
   { owner: 'sandbox', backup: 'file', ...settings('exam-draw') },
   { owner: 'sandbox', backup: 'file', work: true, ...settings('lesson-state', 3) },
   // Files that are not yet in the file system.

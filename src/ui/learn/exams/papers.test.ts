@@ -39,3 +39,20 @@ test.each([
   },
   20_000,
 );
+
+test('a marked paper with a long sitting is still finished after its settings are archived', async () => {
+  stubBrowser();
+  const { scopedKey } = await import('../../../cluster/storage/list.ts');
+  const { largeSettings, storeSettings } = await import('../../../cluster/storage/settings.ts');
+  const { createExamSandbox, unfinishedPapers } = await import('./papers.ts');
+  const start = async (isMarked: boolean) => {
+    const id = await createExamSandbox({ exam: 'ckad', seed: 'a', selection: '~' });
+    const tasks = Array.from({ length: 16 }, (_, i) => `~task-${i}`);
+    const origins = Object.fromEntries(tasks.map((title) => [title, { source: 'tasks.zip', title, digest: 'abc' }]));
+    localStorage.setItem(scopedKey('drydock/exam-sitting', id), JSON.stringify({ tasks, origins, isMarked }));
+    await storeSettings(id, largeSettings(id));
+    return id;
+  };
+  const [, running] = [await start(true), await start(false)];
+  expect(unfinishedPapers().map(({ sandbox }) => sandbox.id)).toEqual([running]);
+}, 20_000);
