@@ -58,7 +58,7 @@ function* positionWarnings(before: readonly Step[], after: readonly Step[]): Gen
 }
 
 const movedWork =
-  "Their progress and the lesson's files follow them. Their objects and other files stay in the earlier sandbox, which the lesson links to";
+  "Their progress and the lesson's files follow them. Their objects and other files stay in the earlier sandbox";
 
 function* clusterWarnings({ cluster: before }: LessonText, { cluster: after }: LessonText): Generator<LessonError> {
   if (JSON.stringify(before) === JSON.stringify(after)) return;

@@ -47,7 +47,7 @@
   <p>This lesson's images have changed. Choose <em>Continue</em> to use them in your sandbox for it, which keeps your objects and files.</p>
 {:else if former}
   <p>
-    This lesson now needs a different cluster. Your earlier objects and files are kept in {@render place(former.sandbox)}.
+    This lesson needs a different cluster from the one you last used for it. Your earlier objects and files are kept in {@render place(former.sandbox)}.
     {#if former.isCopied}The lesson's files were copied here, with your edits.{/if}
   </p>
 {/if}

@@ -11,8 +11,16 @@ import { giveLessonFiles, stashedLessons, unstashLesson } from '../../state/file
 import { adoptSandbox, copyLessonFiles, differsOnlyInImages } from './former-work.ts';
 import { formerSandboxOf, placeLesson } from './placement.ts';
 
-beforeEach(() => void stubBrowser());
-afterEach(() => void vi.unstubAllGlobals());
+let files: EditorFiles;
+beforeEach(() => {
+  stubBrowser();
+  files = new EditorFiles();
+});
+afterEach(async () => {
+  // or a delayed write would reach the storage of the next test file
+  await files.flush();
+  vi.unstubAllGlobals();
+});
 
 const id = 'course.lab';
 const planFor = async (cluster: object) => (await planCluster({ id, cluster } as Lesson))!;
@@ -26,7 +34,7 @@ function list(owner?: string) {
   return requireSandbox('sandbox-1');
 }
 
-const give = (files: EditorFiles, owner: string, name: string) =>
+const give = (owner: string, name: string) =>
   giveLessonFiles(files, {
     owner,
     startFiles: [{ name, text: 'given' }],
@@ -69,18 +77,16 @@ test.each([
   const sandbox = list(`${id}@a`);
   await withSandboxFiles(sandbox, (tree) => tree.writeFile(path, 'edited', { parents: true }));
   localStorage.setItem('sandbox-1/drydock/lesson-files', JSON.stringify(owners));
-  const files = new EditorFiles();
   expect(await copyLessonFiles(id, sandbox, files.tree)).toBe(true);
-  give(files, id, 'web.yaml');
+  give(id, 'web.yaml');
   expect(files.get('web.yaml')?.text).toBe('edited');
   expect(await withSandboxFiles(sandbox, (tree) => tree.stat(path)?.size)).toBe('edited'.length);
 });
 
 test('the files of a lesson that is gone move into a free folder', () => {
-  const files = new EditorFiles();
-  give(files, id, 'app/web.yaml');
+  give(id, 'app/web.yaml');
   files.put('app/web.yaml', 'edited');
-  give(files, 'course.next', 'lab');
+  give('course.next', 'lab');
   expect(stashedLessons(files)).toEqual([id]);
   const folder = unstashLesson(files, id, 'lab');
   expect([files.get(`${folder}/app/web.yaml`)?.text, files.get('lab')?.text]).toEqual(['edited', 'given']);
