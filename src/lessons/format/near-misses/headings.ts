@@ -24,13 +24,12 @@ export function* headingNearMisses(
   isExamTask: boolean,
 ): Generator<LessonError> {
   let inNotes = false;
-  let awaitsSolution = isExamTask;
+  const awaitsSolution = isExamTask && !lines.some(({ text }) => solutionHeading.test(text));
   for (const line of title ? [title, ...lines] : lines) {
     const { text, heading, number } = line;
     if (line.literal) continue;
     const warning = (problem: string) => new LessonError('lesson.md', number, problem);
     if (heading?.depth === 3) inNotes = title !== undefined && notesHeading.test(heading.text);
-    if (solutionHeading.test(text)) awaitsSolution = false;
     const label = labelOf(line);
     const [, hashes, rest] = /^ {0,3}(#{2,6}(?=[^\s#])|＃{2,6})\s*(.+)/.exec(text) ?? [];
     if (!inNotes && notes.test(label))

@@ -67,9 +67,15 @@ test.each([
     'invalid task',
   ]),
   [`${task}- \`b\` B\n  - check: Pod/b`, 10, 'below its task'],
-  ...['- chek: Pod/b', '- checks: Pod/b', '- check Pod/b', '-check: Pod/b', '- check:Pod/b', '- **check:** Pod/b'].map(
-    (line) => [`- [ ] \`a\` A\n  ${line}`, 8, '"  - check: ..."'],
-  ),
+  ...[
+    '- chek: Pod/b',
+    '- checks: Pod/b',
+    '- check Pod/b',
+    'check: Pod/b',
+    '-check: Pod/b',
+    '- check:Pod/b',
+    '- **check:** Pod/b',
+  ].map((line) => [`- [ ] \`a\` A\n  ${line}`, 8, '"  - check: ..."']),
   [`${task}  - hints: Look.`, 9, '"  - hint: ..."'],
   [`${task}  - point: 2`, 9, '"  - points: ..."'],
   [`${task}- points: 2`, 9, '"  - points: ..."'],
@@ -101,6 +107,9 @@ test.each([
   `\`\`\`\`markdown\n##Title\n### Prediction: Why?${choices}\n\`\`\`Bash\n'''\n\`\`\`\n\`\`\`\`\n<!--\n##Title\n-->`,
   '```none\na\n```\n```ssh\na\n```\n\n    ##indented code',
   `${task}  - ports: 80\n  - lint: none\n  - check the logs\n\nText.\n\n  - hint: Still the task's.`,
+  'Rate yourself:\n\n- ( ) Beginner\n- ( ) Expert',
+  `### For the teacher\nAsk the class:${choices}`,
+  `${task}  - hint: Look at the mount\n    point: it is wrong.`,
   '## New <!-- added in revision 2 -->\nText <!-- added by Ann -->',
   ...[
     'Secret/a data.key = YQ== | It isn’t “a” == b.',
@@ -131,14 +140,15 @@ test("an exam task's solution", () => {
     '### Answer',
   ])
     expect(inStep(heading, exam), heading).toEqual(one(8, '"### Solution"'));
-  expect(inStep('### solution\n#### Answer', exam)).toEqual([]);
+  for (const body of ['### solution\n#### Answer', '**Answer:**\nWrite it to a file.\n### Solution'])
+    expect(inStep(body, exam), body).toEqual([]);
 });
 
 test.each([
   ['title: Lab #1', 4, 'the value is "Lab": write "Lab #1"'],
   ['title: Ready? #2', 4, '"Ready? #2"'],
   ['title: Lab # 1', 4, '"Lab # 1"'],
-  ['title: Start with # to comment.', 4, '"Start with # to comment."'],
+  ['title: T\ngoals:\n  - Start with # to comment.', 6, '"Start with # to comment."'],
   ['title: Pods: basics\npart: Week #2', 5, '"Week #2"'],
   ['title: A long\n  lab #1', 5, '"A long lab #1"'],
   ['title: T\npart: #2', 5, 'write "#2"'],
@@ -150,6 +160,7 @@ test.each([
   ['title: "Lab #1" #draft\nauthor: Ann #1\nafter: #none\n  - probes #todo'],
   ['title: C# basics # draft\ngoals: #todo\n  - |\n    fix #7\n#1 comment'],
   ['title: Pods: lab #1'],
+  ['title: Pods # shown in the list.\npart: Basics    #1 of 3'],
 ] as [string, number?, string?][])('front matter %j', (yaml, line, advice = '') => {
   expect(inStep('', `summary: S\nminutes: 1 #roughly\n${yaml}`)).toEqual(line ? one(line, advice) : []);
 });

@@ -2,7 +2,7 @@
 
 import { LessonError } from '../lesson-error.ts';
 import type { SourceLine } from '../source-lines.ts';
-import { choiceItem, isTask, questionHeading, readChoices } from '../step-text.ts';
+import { choiceItem, isTask, notesHeading, questionHeading, readChoices } from '../step-text.ts';
 import { intendedName } from './typo.ts';
 
 const warning = ({ number }: SourceLine, problem: string) => new LessonError('lesson.md', number, problem);
@@ -57,11 +57,13 @@ export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLi
       if (!title) yield warning(line, 'a question must be in a step: add a "## " heading above it');
       else if (merged) yield warning(merged, invalidChoice);
       else if (problem) yield warning(after, problem);
-    } else if (!isReported && looksLikeChoice(line)) {
+    } else if (!isReported && looksLikeChoice(line) && !notesHeading.test(heading?.heading?.text ?? '')) {
       const above = [lines[index - 1], heading].find((each) => each && !each.item && kindOf(each.text));
       const choices = lines.slice(index, index + 10).filter(looksLikeChoice);
-      if (!(line.item && choices.some(isUnmarked)) && !(choices.length > 1 && (above || choices.some(isUnmarked))))
-        continue;
+      const unmarked = choices.filter(isUnmarked).length;
+      // Without a right choice or a question's heading, this is a poll.
+      const isPoll = !above && unmarked === choices.length;
+      if (isPoll || !(unmarked > 0 ? line.item || choices.length > 1 : above && choices.length > 1)) continue;
       isReported = true;
       if (isQuestion && above === heading)
         yield warning(line, 'this choice is shown as text: put the choices together, directly below their heading');

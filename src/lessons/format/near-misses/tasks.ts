@@ -20,7 +20,9 @@ function intendedField({ text }: SourceLine): string | undefined {
     /^\s+(?:[-*+–—•]\s*)?[*_]*(\w+)[*_]*\s*[:：]/.exec(text) ??
     /^\s+[-*+]\s+(check(?=\s+[A-Z]\w+[/[])|points(?=[\s=]+\d+\s*$))/.exec(text) ??
     [];
-  return word && intendedName(word, fields);
+  const name = word && intendedName(word, fields);
+  // Wrapped prose can begin a line with a similar word: "the mount / point: ...".
+  return /^\s+\w/.test(text) && name !== word?.toLowerCase() ? undefined : name;
 }
 
 export function* taskNearMisses(lines: readonly SourceLine[], isStep: boolean): Generator<LessonError> {

@@ -15,8 +15,10 @@ const frontMatterKeys = `title summary minutes part after goals paths addons ass
 const lineAt = (source: string, offset = 0) => source.slice(0, offset).split('\n').length;
 
 /** "#1", "# 1" and the rest of a sentence belong to the text. "# autumn" is an ordinary comment. */
-const continuesText = (value: string, comment: string) =>
-  /^#(?:\d| \d+(?:$|[:.]))/.test(comment) || (!/[.!?]$/.test(value) && /^#(?:[^\s#]| \p{Ll}.*[.?]$)/u.test(comment));
+function continuesText(value: string, comment: string, isTitle: boolean): boolean {
+  if (/^#(?:\d| \d+(?:$|[:.]))/.test(comment)) return true;
+  return !/[.!?]$/.test(value) && (/^#[^\s#]/.test(comment) || (!isTitle && /^# \p{Ll}.*[.?]$/u.test(comment)));
+}
 
 /** `document` was parsed from `parsed`, which is `written` with quotes added to some values. */
 export function cutValues(file: string, written: string, parsed: string, document: Document): LessonError[] {
@@ -25,12 +27,14 @@ export function cutValues(file: string, written: string, parsed: string, documen
   visit(document, {
     Scalar(role, node, path) {
       if (role === 'key' || node.type?.startsWith('BLOCK')) return;
-      if (!path.some((each) => isPair(each) && textKeys.includes(String(each.key)))) return;
+      const key = path.map((each) => (isPair(each) ? String(each.key) : '')).find((each) => textKeys.includes(each));
+      if (!key) return;
       const line = lineAt(parsed, node.range?.[1]);
-      const [, before = '', comment] = /^(.*?\S)[ \t]+(#.*?)\s*$/.exec(lines[line - 1] ?? '') ?? [];
+      // More space than one sets a comment apart.
+      const [, before = '', comment] = /^(.*?\S) (#.*)/.exec(lines[line - 1]?.trimEnd() ?? '') ?? [];
       const value = node.source ?? '';
       const isCut = value ? before.endsWith(value) || value.endsWith(before.trim()) : /[:-]$/.test(before);
-      if (!comment || !isCut || !continuesText(value, comment)) return;
+      if (!comment || !isCut || !continuesText(value, comment, key === 'title' || key === 'part')) return;
       const fix = JSON.stringify(`${value} ${comment}`.trim());
       found.push(new LessonError(file, line, `"#" starts a comment, so the value is "${value}": write ${fix}`));
     },
