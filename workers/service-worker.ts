@@ -6,7 +6,7 @@
 
 import { download, type FetchFile } from '../src/env/download.ts';
 import { reportDownload } from '../src/env/download-status.ts';
-import { DownloadError, isFile, requireFile } from '../src/env/file-response.ts';
+import { DownloadError, hasWrongType, isFile, requireFile } from '../src/env/file-response.ts';
 import { hostStatusMeta, isSiteDown, replacesPage } from '../src/env/site-state.ts';
 import { messageOf, wrapError } from '../src/lib/errors.ts';
 
@@ -25,11 +25,11 @@ const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index
 /** Static hosts let the HTTP cache keep a file for minutes or days after it has been replaced. */
 const fetchCurrent = (request: Request) => fetch(request, { cache: 'no-cache' });
 
-/** A cache of an earlier release may hold the page that its host sent for a missing file. */
+/** A cache may hold a type that the host has since corrected or, up to 0.5, the page sent for a missing file. */
 async function cachedFile(url: string, options?: MultiCacheQueryOptions): Promise<Response | undefined> {
   try {
     const response = await caches.match(url, { ignoreVary: true, ...options });
-    return response && (await isFile(response)) ? response : undefined;
+    return response && !hasWrongType(url, response) && (await isFile(response)) ? response : undefined;
   } catch {
     return undefined;
   }
@@ -96,7 +96,7 @@ function passOn(error: unknown): Response {
 
 /** Browsers do not retry a script, and may remember its failure until the page is reloaded. */
 async function fetchAsset(request: Request, keep: boolean): Promise<Response> {
-  const response = await download((get) => get(request.url));
+  const response = await download((get) => get(request.url), { fetchFile: (_, init) => fetch(request, init) });
   const copy = keep && response.clone();
   // Full or hanging storage must not hold up the response.
   if (copy)
@@ -144,7 +144,7 @@ function cachedPage(status?: number): Response {
 async function page(request: Request): Promise<Response> {
   try {
     const response = await fetchCurrent(request);
-    return (await replacesPage(response)) ? cachedPage(response.status) : response;
+    return (await replacesPage(response, worker.registration.scope)) ? cachedPage(response.status) : response;
   } catch {
     return cachedPage();
   }
@@ -157,8 +157,10 @@ function respond(request: Request): Promise<Response> | Response | undefined {
   const path = pathname.slice(site.pathname.length);
   if (request.mode === 'navigate') {
     if (path === 'docs') return fetch(request).catch(() => Response.redirect(new URL('docs/', site)));
+    if (path !== '' && path !== 'index.html') return undefined;
     const from = searchParams.get('from');
-    if ((path !== '' && path !== 'index.html') || from === 'host') return undefined;
+    // A sign-in returns to this URL, which the student may then bookmark.
+    if (from === 'host') return fetchCurrent(request).catch(() => cachedPage());
     return from === 'cache' ? cachedPage() : page(request);
   }
   if (immutable.test(path + search)) return immutableFile(request, path);

@@ -23,6 +23,8 @@ let network: (path: string, init?: RequestInit) => Promise<Response>;
 let held: LockInfo[];
 let workers = 0;
 
+const served = (body: string) => new Response(body, { headers: { 'content-type': 'text/javascript' } });
+
 /** Starts the worker of a release below `at`. */
 async function start(name: string, files: string[], at = origin) {
   const urlOf = (file: string) => new URL(file, at).href;
@@ -85,7 +87,7 @@ async function release(name: string, files: string[], at?: string) {
 beforeEach(() => {
   stores = new Map();
   held = [];
-  network = async (path) => new Response(path);
+  network = async (path) => served(path);
 });
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -93,7 +95,7 @@ const cacheNames = () => [...stores.keys()].map((name) => name.split(' ').at(-1)
 
 test('the release before stays for its tabs, not one that never arrived whole', async () => {
   await release('one', ['assets/1.js']);
-  network = async (path) => (path.includes('2b') ? Promise.reject(new TypeError('offline')) : new Response(path));
+  network = async (path) => (path.includes('2b') ? Promise.reject(new TypeError('offline')) : served(path));
   await expect((await start('two', ['assets/2a.js', 'assets/2b.js'])).install()).rejects.toThrow(
     'assets/2b.js: the host cannot be reached',
   );
@@ -102,7 +104,7 @@ test('the release before stays for its tabs, not one that never arrived whole', 
   expect(cacheNames()).toEqual(['one', 'three']);
   network = () => Promise.reject(new TypeError('offline'));
   expect(await (await ask('assets/1.js')).text()).toBe('assets/1.js');
-  network = async (path) => new Response(path);
+  network = async (path) => served(path);
   await release('four', ['assets/4.js']);
   expect(cacheNames()).toEqual(['three', 'four']);
 });
@@ -157,7 +159,7 @@ test('an older release is kept until its last tab closes', async () => {
 test('the versions of a course do not pile up, and the newest is served offline', async () => {
   held = [{ name: `${origin}assets/page.js` }];
   const publish = (name: string) => {
-    network = async () => new Response(name);
+    network = async () => served(name);
     return release(name, ['assets/page.js', 'course/charts/index.yaml']);
   };
   await (await publish('one')).ask('assets/engine.js');
@@ -196,10 +198,10 @@ describe('on a static host', () => {
       writeFileSync(join(site, name), content);
     const host = await startStaticHost(site);
     onTestFinished(() => host.stop().then(() => rmSync(site, { recursive: true })));
-    network = (path, init) => realFetch(new URL(path, host.url), init);
-    const worker = await release('one', ['assets/1.js', 'course/index.yaml'], host.url);
+    network = (path, init) => realFetch(new URL(path.replace(origin, ''), host.url), init);
+    const worker = await release('one', ['assets/1.js', 'course/index.yaml']);
     host.faults = faults;
-    return { ...worker, host, update: () => release('two', ['assets/2.js'], host.url) };
+    return { ...worker, host, update: () => release('two', ['assets/2.js']) };
   }
 
   test.each([404, 410, 403, 429, 500, 503, 200])('the cache replaces a site that responds with %i', async (status) => {
@@ -221,6 +223,27 @@ describe('on a static host', () => {
     const { ask } = await visit(errorPage(401));
     expect((await ask('', 'navigate')).status).toBe(401);
     expect(await text(ask('?from=cache', 'navigate'))).toBe('<head></head>one');
+  });
+
+  test('?from=host shows a sign-in page, and still works offline afterwards', async () => {
+    const { ask } = await visit(errorPage(403));
+    expect((await ask('?from=host', 'navigate')).status).toBe(403);
+    network = () => Promise.reject(new TypeError('offline'));
+    expect(await text(ask('?from=host', 'navigate'))).toBe('<head></head>one');
+  });
+
+  test.each(['localhost', '127.0.0.1', '[::1]'])('another program can use the same port of %s', async (hostname) => {
+    const { ask } = await release('one', ['icon.svg'], `http://${hostname}:4173/`);
+    network = async (path) => new Response('another app', { status: path.endsWith('/') ? 200 : 404 });
+    expect(await text(ask('', 'navigate'))).toBe('another app');
+    expect((await ask('icon.svg')).status).toBe(404);
+  });
+
+  test('a script that was cached with a wrong type is replaced once the host is fixed', async () => {
+    const { update, ask, host } = await visit(contentType('text/plain'));
+    await update();
+    host.faults = [];
+    expect((await ask('assets/2.js')).headers.get('content-type')).toContain('javascript');
   });
 
   test.each<[string, Fault]>([
@@ -249,9 +272,9 @@ describe('on a static host', () => {
   });
 
   test('such a page in the cache of an earlier release is ignored', async () => {
-    const { ask, storage, host } = await visit();
+    const { ask, storage } = await visit();
     const cached = new Response(page, { headers: { 'content-type': 'text/html' } });
-    await (await storage.open(`drydock page ${host.url} zero`)).put('assets/2.js', cached);
+    await (await storage.open(`drydock page ${origin} zero`)).put('assets/2.js', cached);
     expect(await text(ask('assets/2.js'))).toBe('two');
   });
 });

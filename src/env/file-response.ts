@@ -27,6 +27,12 @@ async function isWebPage(response: Response): Promise<boolean> {
 
 export const isFile = async (response: Response): Promise<boolean> => response.ok && !(await isWebPage(response));
 
+/** Browsers refuse a script or style sheet of another type. */
+export function hasWrongType(url: string, { headers }: Response): boolean {
+  const expected = url.endsWith('.js') ? 'script' : url.endsWith('.css') ? 'css' : '';
+  return !(headers.get('content-type') ?? '').includes(expected);
+}
+
 /** Rejects with a DownloadError unless the response is the requested file, which must not be HTML. */
 export async function requireFile(request: Promise<Response>): Promise<Response> {
   const response = await request.catch((error) => {

@@ -7,16 +7,19 @@ import { isTransient } from './file-response.ts';
 export const hostStatusMeta = 'drydock-host-status';
 
 /** Whether this is another page than the index.html of any release, such as an error page or a parked domain's. */
-export async function replacesPage(response: Response): Promise<boolean> {
+export async function replacesPage(response: Response, site: string): Promise<boolean> {
   // A redirect and a 401 may be the way to sign in.
   if (response.type === 'opaqueredirect' || response.status === 401) return false;
-  return !response.ok || !/Loading Drydock|class="?boot\b/.test(await response.clone().text());
+  if (!response.ok) return true;
+  // Other programs use the same port, and the owner of this computer can start Drydock again.
+  if (['localhost', '127.0.0.1', '[::1]'].includes(new URL(site).hostname)) return false;
+  return !/Loading Drydock|class="?boot\b/.test(await response.clone().text());
 }
 
 /** Whether a cached file should replace this response, which is not the file. `site` is the page's URL. */
 export async function isSiteDown({ status }: Response, site: string): Promise<boolean> {
   if (isTransient(status)) return true;
   return fetch(site, { cache: 'no-cache' })
-    .then(replacesPage)
+    .then((response) => replacesPage(response, site))
     .catch(() => true);
 }

@@ -32,8 +32,10 @@
         <strong>This site's host is failing (HTTP {status}).</strong>
       {:else if status < 300}
         <strong>This site was replaced by another page.</strong>
-      {:else}
+      {:else if status === 404 || status === 410}
         <strong>This site is no longer available (HTTP {status}).</strong>
+      {:else}
+        <strong>This site's host denies access (HTTP {status}).</strong>
       {/if}
       You are using the copy saved in this browser, and your work is still here. Back it up to keep it.
       <a href="?from=host" target="_blank">Open the host's page</a>

@@ -25,11 +25,12 @@ async function explain(entry: string): Promise<void> {
   );
 }
 
-// Load errors do not bubble.
+// Load errors do not bubble. Hosts and extensions add scripts, which the CSP or an ad blocker may refuse.
 addEventListener(
   'error',
   ({ target }) => {
-    if (target instanceof HTMLScriptElement) void explain(target.src);
+    const assets = new URL('assets/', document.baseURI).href;
+    if (target instanceof HTMLScriptElement && target.src.startsWith(assets)) void explain(target.src);
   },
   { capture: true },
 );
