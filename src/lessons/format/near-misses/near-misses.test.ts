@@ -77,6 +77,7 @@ test.each([
     '- **check:** Pod/b',
   ].map((line) => [`- [ ] \`a\` A\n  ${line}`, 8, '"  - check: ..."']),
   [`${task}  - hints: Look.`, 9, '"  - hint: ..."'],
+  [`${task}  - __hint__: Look.`, 9, '"  - hint: ..."'],
   [`${task}  - point: 2`, 9, '"  - points: ..."'],
   [`${task}- points: 2`, 9, '"  - points: ..."'],
 

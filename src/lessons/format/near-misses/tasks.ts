@@ -17,7 +17,7 @@ const looksLikeTask = ({ text, item = '' }: SourceLine) =>
 /** The field that an indented line was meant to be: "- chek:", "- **hint:**", "-check:" or "- points 2". */
 function intendedField({ text }: SourceLine): string | undefined {
   const [, word] =
-    /^\s+(?:[-*+–—•]\s*)?[*_]*(\w+)[*_]*\s*[:：]/.exec(text) ??
+    /^\s+(?:[-*+–—•]\s*)?[*_]*([A-Za-z]+)[*_]*\s*[:：]/.exec(text) ??
     /^\s+[-*+]\s+(check(?=\s+[A-Z]\w+[/[])|points(?=[\s=]+\d+\s*$))/.exec(text) ??
     [];
   const name = word && intendedName(word, fields);
