@@ -142,8 +142,6 @@ test.describe('on hollow nodes', () => {
   test('an update is cached only when it is whole, and outlasts the site', release, async ({ page }) => {
     const worker = /assets\/etcd-/;
     const lazy = /assets\/utility-/;
-    // On localhost itself, another page would be another program's.
-    host.url = host.url.replace('127.0.0.1', 'course.localhost');
     host.faults = [only(/service-worker/, atFirst(1, overloaded(503))), only(worker, errorPage(500)), asRelease(1)];
     await page.goto(host.url);
     const failure = alert(page, 'The worker could not be loaded');
@@ -177,7 +175,6 @@ test.describe('on hollow nodes', () => {
       [410, 'This site is no longer available (HTTP 410)'],
       [403, "This site's host denies access (HTTP 403)"],
       [503, "This site's host is failing (HTTP 503)"],
-      [200, 'This site was replaced by another page'],
     ] as const) {
       host.faults = [errorPage(status)];
       await page.goto(host.url);
@@ -189,6 +186,10 @@ test.describe('on hollow nodes', () => {
     await page.getByRole('button', { name: 'Back up everything' }).click();
     expect((await saved).suggestedFilename()).toMatch(/\.backup$/);
     await page.goto(`${host.url}?from=host`);
+    await expect(page.getByRole('heading')).toHaveText('Error 503');
+    // On this computer, another page is that of another program.
+    host.faults = [errorPage(200)];
+    await page.goto(host.url);
     await expect(page.getByRole('heading')).toHaveText('This domain is for sale');
   });
 });
