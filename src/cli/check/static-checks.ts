@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { ownIdPrefix } from '../../cluster/storage/course.ts';
 import { meantBy } from '../../kubectl/advice/versions.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { resolveLessonName } from '../../lessons/courses/own-id.ts';
@@ -23,7 +24,7 @@ import { readLessonIndex } from '../course/lesson-index.ts';
 import type { Problems } from '../course/problems.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
 import { loadImageOrigin, missingImages } from './image-names.ts';
-import { solutionFile } from './job.ts';
+import { type Own, solutionFile } from './job.ts';
 import { pathsReadBy } from './read-paths.ts';
 import type { Target } from './target.ts';
 
@@ -77,9 +78,33 @@ function* starterFilesInSolution(contents: Contents, { source }: Target): Genera
   }
 }
 
-function linkChecker({ site, source }: Target) {
+/** Resolves a lesson's name as it is written in the lesson or task `from`. */
+type FindLesson = (name: string, from: string) => { id: string; unknown: string | undefined };
+
+function lessonFinder({ site, source }: Target): FindLesson {
   const ownIds = new Set(source ? lessonsOf(source.course).map(({ id }) => id) : []);
   const ids = [...ownIds, ...readLessonIndex(site).lessons.map(({ id }) => id)];
+  const names = [...ids, ...Object.keys(source?.course.keptIds ?? {})].map((id) => id.replace(ownIdPrefix, ''));
+  return (name, from) => {
+    const id = resolveLessonName(name, from, ownIds, source?.course.keptIds);
+    const advice = 'use its ID or the name of its folder';
+    return { id, unknown: ids.includes(id) ? undefined : unknownName('lesson', name, [...names, ...ids], advice) };
+  };
+}
+
+function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: FindLesson): Generator<LessonError> {
+  // Without a course, a name may mean another lesson of the import. Reading a whole course has checked `after`.
+  if (!source || (isWholeCourse && 'lesson' in own)) return;
+  const [key, names] = 'lesson' in own ? ['after', own.lesson.after] : ['revisit', [own.template.revisit]];
+  const lines = (own.files.get('lesson.md') ?? '').split('\n');
+  const line = lines.findIndex((each) => each.startsWith(`${key}:`)) + 1 || 1;
+  for (const name of names) {
+    const unknown = name && find(name, own.id).unknown;
+    if (unknown) yield new LessonError('lesson.md', line, `"${key}" names an ${unknown}`);
+  }
+}
+
+function linkChecker({ site, source }: Target, find: FindLesson) {
   return (href: string, { lesson }: Contents): string | undefined => {
     const [, name, step] = /^#lesson\/([^/]+)(?:\/(.+))?/.exec(attempt(() => decodeURI(href)) ?? href) ?? [];
     if (!name) {
@@ -88,9 +113,8 @@ function linkChecker({ site, source }: Target) {
     }
     // The other lessons of an import are unknown.
     if (!source && name.startsWith('~')) return undefined;
-    const id = resolveLessonName(name, lesson.id, ownIds, source?.course.keptIds);
-    if (!ids.includes(id))
-      return `link to an ${unknownName('lesson', name, ids, 'use its ID or the name of its folder')}`;
+    const { id, unknown } = find(name, lesson.id);
+    if (unknown) return `link to an ${unknown}`;
     const linked = source?.lessons.find((each) => each.id === id)?.lesson;
     if (!step || !linked) return undefined;
     const links = stepLinks(linked);
@@ -103,9 +127,11 @@ function linkChecker({ site, source }: Target) {
 /** Adds to the target's problems, possibly more than once. */
 export async function checkFiles(target: Target): Promise<void> {
   const originOf = await loadImageOrigin(target.site, target.source?.course);
-  const checkLink = linkChecker(target);
+  const findLesson = lessonFinder(target);
+  const checkLink = linkChecker(target, findLesson);
   for (const own of target.folders) {
     const problems = target.problems.under(own.path);
+    problems.add('warnings', ...unknownLessons(own, target, findLesson));
     if ('lesson' in own) {
       problems.add('errors', ...planScenarios(own.lesson, checksOf(own.lesson), false).errors);
       problems.add('warnings', ...starterFilesInSolution(own, target));

@@ -58,6 +58,15 @@ function alternativesOf(name: string, value: unknown): Values[] | undefined {
   return items.flat().every(([, text]) => typeof text === 'string') ? items.map(Object.fromEntries) : undefined;
 }
 
+/** The names that `@{NAME}` can have in a task with this front matter. */
+export function variableNames(yaml: string): Set<string> {
+  const { vary } = readFields(yaml);
+  const values = Object.entries(isObject(vary) ? vary : {}).flatMap(
+    ([name, value]) => alternativesOf(name, value) ?? [],
+  );
+  return new Set([...builtIn, ...values.flatMap(Object.keys)]);
+}
+
 export const isExamTask = (files: ReadonlyMap<string, string>): boolean =>
   /^domains:/m.test(outline(files.get('lesson.md') ?? '').yaml);
 

@@ -101,7 +101,9 @@ describe('parseLesson', () => {
       `${front}## A\n- [ ] \`x\` a\n  - check: Pod web\n  - check: Pod/web a=\n`,
       /^lesson\.md:9: expected a value after =/,
     ],
-    [`${front}## A\n### Quiz: b?\n- ( ) c\n- ( ) d\n`, /^lesson\.md:7: a question needs choices/],
+    [`${front}## A\n### Quiz: b?\n- ( ) c\n- ( ) d\n`, /^lesson\.md:7: none of .* 2 choices is marked as right/],
+    [`${front}## A\n### Quiz: b?\n- (x) c\n`, /^lesson\.md:7: this question has only one choice/],
+    [`${front}## A\n### Quiz: b?\nText.\n- ( ) c\n- (x) d\n`, /^lesson\.md:7: a question needs choices/],
   ])('reports the line and cause of an error: %#', (source, message) => {
     expect(() => parseLesson(source)).toThrow(message);
   });

@@ -121,6 +121,14 @@ export function readChoices(lines: readonly SourceLine[]) {
   return { choices, answer: answer.join('\n').trim(), code, length };
 }
 
+function choicesProblem(choices: Question['choices']): string | undefined {
+  const syntax = '"- ( ) wrong" and "- (x) right"';
+  if (choices.length === 0) return `a question needs choices directly below its heading: ${syntax}`;
+  if (choices.length === 1) return `this question has only one choice: list two or more together, as ${syntax}`;
+  if (choices.some(({ right }) => right)) return undefined;
+  return `none of this question's ${choices.length} choices is marked as right: start the right one with "- (x)"`;
+}
+
 /** Adds the item to `tasks` if it is a task, or a field of the last one. Returns whether it was. */
 function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
   const [, id, title] = taskItem.exec(item) ?? [];
@@ -153,10 +161,8 @@ export function parseStep({ first: _, lines, ...heading }: Section): Step {
     const [, kind, ask] = questionHeading.exec(subheading ?? '') ?? [];
     if (kind && ask) {
       const { choices, answer, code, length } = readChoices(lines.slice(index + 1));
-      if (choices.length < 2 || !choices.some(({ right }) => right)) {
-        const problem = 'a question needs choices directly below its heading: "- ( ) wrong" and "- (x) right"';
-        throw new LessonError('lesson.md', line.number, problem);
-      }
+      const problem = choicesProblem(choices);
+      if (problem) throw new LessonError('lesson.md', line.number, problem);
       flushText();
       blocks.push({
         question: { kind: /quiz/i.test(kind) ? 'quiz' : 'predict', ask, choices, answer, ...additionOf(line) },

@@ -1,7 +1,7 @@
 // Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
 
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
-import { isExamTask } from '../exams/template.ts';
+import { isExamTask, variableNames } from '../exams/template.ts';
 import { answerVariable } from './condition.ts';
 import { outline, parseLesson } from './format.ts';
 import { imagePath, isSvg, svgError } from './images.ts';
@@ -10,6 +10,7 @@ import { fenceNearMisses } from './near-misses/fences.ts';
 import { headingNearMisses } from './near-misses/headings.ts';
 import { questionNearMisses } from './near-misses/questions.ts';
 import { taskNearMisses } from './near-misses/tasks.ts';
+import { variableNearMisses } from './near-misses/variables.ts';
 import { frontMatterNearMisses } from './near-misses/yaml.ts';
 import { type Reference, referencesOf } from './references.ts';
 import type { SourceLine } from './source-lines.ts';
@@ -80,6 +81,7 @@ export function warningsOf(files: Files): LessonError[] {
     ...frontMatterNearMisses(yaml),
     ...checkLines(intro, isExam),
     ...sections.flatMap(({ lines, first }) => [...checkLines(lines, isExam, first)]),
+    ...(isExam ? variableNearMisses([...intro, ...sections.flatMap(({ lines }) => lines)], variableNames(yaml)) : []),
     ...referencesOf(source).flatMap((each) => (each.type === 'image' ? checkImage : checkLink)(each, files) ?? []),
     ...withoutField.map(({ id, line }) =>
       warning(line, `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`),

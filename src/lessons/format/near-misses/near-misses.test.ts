@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: shell variables in lessons
 import { expect, test } from 'vitest';
 import { parseCourse } from '../../courses/format.ts';
 import { warningsOf } from '../warnings.ts';
@@ -36,6 +37,8 @@ test.each([
   ),
   [`${quiz}\nOr:\n\n- ( ) Maybe.`, 13, 'put the choices together'],
   [`${quiz}\n**Answer:** Because.`, 11, 'start its lines with "> "'],
+  [`${quiz}\nBecause it is.`, 11, 'before they answer: start it with "> "'],
+  [`${quiz}**Yes**, it is.\n\n> A quote`, 10, 'before they answer'],
   [`${quiz}> It is the second\nchoice.`, 11, 'start it with "> "'],
   [`${quiz}- ( ) Only if it\nrestarts.\n> Because.`, 11, 'indent it'],
 
@@ -121,6 +124,60 @@ test.each([
   ].map((check) => `${task}  - check: ${check}`),
 ])('accepts %j', (body) => {
   expect(inStep(body)).toEqual([]);
+});
+
+test.each([
+  ['hint Run the command above.', 'hint'],
+  ['Hint - run `ls`', 'hint'],
+  ['**hint** Look.', 'hint'],
+  ['answer IP address', 'answer'],
+  ['check no Pod/b', 'check'],
+  ['check 3+ Pod[app=web]', 'check'],
+  ['check http://web/ ~ Welcome', 'check'],
+  ['check ~/a.txt', 'check'],
+  ['points 2', 'points'],
+])('a field without its colon: %s', (item, field) => {
+  expect(inStep(`${task}  - ${item}`)).toEqual(one(9, `"  - ${field}: ..."`));
+});
+
+test.each([
+  `${task}  - answer in one word\n  - hints are below\n  - points to the Service`,
+  '- Advice\n  - hint at the cause',
+  '### Predict: Why?\n- ( ) No.\n- (x) Yes.\n\nNow try it.',
+  `${quiz}\n---\n\nNext topic.`,
+  `${quiz}\n### Next\nText.`,
+  `${quiz}\n\`\`\`\nls\n\`\`\``,
+])('accepts the prose in %j', (body) => {
+  expect(inStep(body)).toEqual([]);
+});
+
+/** The body starts at line 9. */
+const inExam = (body: string) =>
+  inStep(body, `${front}\ndomains: {ckad: design}\nvary: {word: [a, b], fault: [{image: c}]}`);
+
+test.each([
+  ...['${word}', '$word', '{{word}}', '{{ word }}', '{word}', '@word', '@{ word }'].flatMap((written) => [
+    [`Set it to ${written}.`, 9, 'word'],
+    [`Set it to \`${written}\`.`, 9, 'word'],
+    [`${task}  - check: ConfigMap/a data.b = ${written}`, 11, 'word'],
+  ]),
+  ['Use {fault.image}.', 9, 'fault.image'],
+  ['Write `~/${ns}/a.txt`.', 9, 'ns'],
+  ['Write `~/{ns}/a.txt`.', 9, 'ns'],
+  ['Run `kubectl get pod {word}`.', 9, 'word'],
+  ['```\nkubectl get pod {{word}}\n```', 10, 'word'],
+] as [string, number, string][])("an exam task's variable in %j", (body, line, name) => {
+  expect(inExam(body)).toEqual(one(line, `write @{${name}}`));
+});
+
+test.each([
+  'Run `echo ${word} $word`.\n```\necho ${word}\n${word}\n```',
+  'Run `export word=a`, and print `${word}`.',
+  'The environment variable `word` is `$word`.',
+  "```\ncurl -d @word -w '%{word}' web\nprint(f'a {word} b')\n```",
+  'Mail ann@word or @word.example about ${HOME}, {other} and @words.\n<!-- {word} -->',
+])('accepts %j in an exam task', (body) => {
+  expect(inExam(body)).toEqual([]);
 });
 
 test('questions and notes before the first step', () => {

@@ -22,7 +22,7 @@ function kindOf(text: string): string | undefined {
 }
 
 /** `next` is the first line that the parser did not take as part of the question, which ends with `last`. */
-function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean): string | undefined {
+function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean, isWholeQuiz: boolean): string | undefined {
   if (next.literal || next.heading || isTask(next.item ?? '')) return undefined;
   const isAdjacent = next.number === last.number + 1;
   // Checkboxes are reported as invalid tasks.
@@ -31,6 +31,9 @@ function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean): strin
     return 'the answer is shown as text: start its lines with "> "';
   if (isAdjacent && /^\p{Ll}/u.test(next.text) && /[^.!?]$/.test(last.text.trim()))
     return `this line is shown as text, outside the question: ${hasAnswer ? 'start it with "> "' : 'indent it'}`;
+  // Lists, images, tables, rules and HTML are not prose.
+  if (isWholeQuiz && !hasAnswer && !next.item && !/^\s*(?:[#|<]|!\[|\[[^\]]*\]:|[-*_\s]+$)/.test(next.text))
+    return 'students see this text before they answer: start it with "> " if it explains the quiz, or else add a "> " explanation above it';
   return undefined;
 }
 
@@ -52,7 +55,11 @@ export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLi
         .slice(index + 1, next)
         .find((each) => looksLikeChoice(each) && !choiceItem.test(each.item ?? ''));
       const [last = line, after] = [lines[next - 1], lines[next]];
-      const problem = after && cutShort(last, after, answer !== '');
+      // The text after a prediction is hidden until the learner has chosen. Text between choices is reported below.
+      const isWholeQuiz =
+        kindOf(line.heading.text) === 'Quiz' &&
+        !lines.slice(next).find((each) => each.heading || looksLikeChoice(each))?.item;
+      const problem = after && cutShort(last, after, answer !== '', isWholeQuiz);
       [isQuestion, isReported] = [true, Boolean(!title || merged || problem)];
       if (!title) yield warning(line, 'a question must be in a step: add a "## " heading above it');
       else if (merged) yield warning(merged, invalidChoice);

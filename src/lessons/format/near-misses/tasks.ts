@@ -8,6 +8,16 @@ import { intendedName } from './typo.ts';
 
 const fields = ['check', 'hint', 'points', 'answer'];
 
+/** "check" and "answer" also begin sentences, so they count only before a condition or a label. */
+const withoutColon = new RegExp(
+  String.raw`^\s+[-*+]\s+[*_]*(${[
+    String.raw`[Hh]int(?=[*_]*[\s;.,=])`,
+    String.raw`[Pp]oints(?=[\s;=-]+\d+\s*$)`,
+    String.raw`check(?=[\s;]+(?:(?:no |\d+\+? )?(?:[A-Z][\w.]+[/[]|~/|[\w-]+:/)|happened |\$answer))`,
+    String.raw`answer(?=[\s;]+(?:[A-Z]|\w+\s*$))`,
+  ].join('|')})`,
+);
+
 /** Without an ID after it, only a bullet distinguishes a checkbox from other brackets. */
 const looksLikeTask = ({ text, item = '' }: SourceLine) =>
   /^\[[\sx]?\](?![([])/i.test(item) ||
@@ -16,10 +26,7 @@ const looksLikeTask = ({ text, item = '' }: SourceLine) =>
 
 /** The field that an indented line was meant to be: "- chek:", "- **hint:**", "-check:" or "- points 2". */
 function intendedField({ text }: SourceLine): string | undefined {
-  const [, word] =
-    /^\s+(?:[-*+–—•]\s*)?[*_]*([A-Za-z]+)[*_]*\s*[:：]/.exec(text) ??
-    /^\s+[-*+]\s+(check(?=\s+[A-Z]\w+[/[])|points(?=[\s=]+\d+\s*$))/.exec(text) ??
-    [];
+  const [, word] = /^\s+(?:[-*+–—•]\s*)?[*_]*([A-Za-z]+)[*_]*\s*[:：]/.exec(text) ?? withoutColon.exec(text) ?? [];
   const name = word && intendedName(word, fields);
   // Wrapped prose can begin a line with a similar word: "the mount / point: ...".
   return /^\s+\w/.test(text) && name !== word?.toLowerCase() ? undefined : name;
