@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { addonClient, waitForAddons } from '../addons/manager/operations.ts';
 import { withDependencies } from '../addons/registry.ts';
 import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
+import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
 import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import { quotePath } from './quote.ts';
@@ -17,6 +18,7 @@ export async function serve(args: string[]): Promise<void> {
     process.stdout.write(await (await import('../bridge/docker/docker-node.ts')).dryRun(docker.sockets));
     return;
   }
+  stopTimeWhileSuspended();
   const cluster = await startHeadless(options);
   let stopping = false;
   const stop = () => {

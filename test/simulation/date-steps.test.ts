@@ -126,6 +126,6 @@ test('CronJobs follow the date, without a burst', async () => {
   expect([await runs('minutely'), await runs('hourly')]).toEqual([1, 0]);
   // A short step over the hour starts its runs at once.
   stepTo(hour, 2000);
-  await pass(1);
+  await pass(2);
   expect([await runs('minutely'), await runs('hourly')]).toEqual([2, 1]);
 });

@@ -37,6 +37,8 @@ const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 const manyMissed = 100;
 /** A run that a step of the date has skipped starts at once only if it was due within this many ms. */
 const justDueMs = 10_000;
+/** Lets the API servers step too, so that no Job is dated before its scheduled time. */
+const afterStepMs = 1000;
 
 export const initCronJobController: InitController = ({
   env,
@@ -247,7 +249,7 @@ export const initCronJobController: InitController = ({
       const schedule = cron.spec.suspend ? undefined : attempt(() => scheduleOf(cron));
       if (!schedule) continue;
       const { due = -Infinity, next } = dueTime(cron, schedule, now);
-      if (now - due < justDueMs) queue.addAfter(keyOf(cron), 0);
+      if (now - due < justDueMs) queue.addAfter(keyOf(cron), afterStepMs);
       else if (next !== undefined) queue.addAfter(keyOf(cron), next - now + 100);
     }
   }

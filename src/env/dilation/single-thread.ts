@@ -7,6 +7,17 @@ import { followTicks } from './thread.ts';
 
 const tickMs = 1000;
 
+/** Stops time while the process does not run, as when it is suspended or the computer sleeps. Never slows it down. */
+export function stopTimeWhileSuspended(): void {
+  const renew = () => {
+    const real = realNow();
+    dilatedClock.set({ cluster: dilatedClock.now(), real, rate: 1, until: real + 2 * tickMs });
+  };
+  renew();
+  // A server that fails to start must still exit.
+  (setInterval(renew, tickMs) as { unref?(): void }).unref?.();
+}
+
 /** Call it before the cluster starts. Its timer keeps the thread alive until that is terminated. */
 export function dilateThisThread(): void {
   const policy = new SlowdownPolicy(1);
