@@ -155,13 +155,16 @@ export async function locked(work) {
       if (error.code !== 'EEXIST') throw error;
     }
     let owner = 0;
+    let age = 0;
     try {
       owner = Number(readFileSync(lock, 'utf8'));
+      age = Date.now() - statSync(lock).mtimeMs;
     } catch {
       continue;
     }
     // containers give the same numbers again and again: the lock of a build that was killed in one may carry ours
-    if (owner === process.pid || (owner && !alive(owner))) rmSync(lock, { force: true });
+    // a lock stays empty if its build was killed before it wrote its number
+    if (owner === process.pid || (owner ? !alive(owner) : age > 10_000)) rmSync(lock, { force: true });
     else {
       if (!told) say('image', 'another build is running: waiting for it');
       await new Promise((resolve) => setTimeout(resolve, 1000));

@@ -4,14 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
-test('a lock that a killed build left under the number of this process keeps nobody waiting', () => {
+test.each([
+  ['under the number of this process', 'String(process.pid)'],
+  ['empty', "''"],
+])('a lock that a killed build left %s keeps nobody waiting', (_, content) => {
   const folder = mkdtempSync(join(tmpdir(), 'drydock-cache-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const script = `
-    import { mkdirSync, writeFileSync } from 'node:fs';
+    import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
     import { cache, locked } from ${JSON.stringify(new URL('./context.mjs', import.meta.url).href)};
     mkdirSync(cache, { recursive: true });
-    writeFileSync(cache + '/lock', String(process.pid));
+    writeFileSync(cache + '/lock', ${content});
+    utimesSync(cache + '/lock', 0, 0);
     await locked(async () => console.log('mine'));`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
     env: { ...process.env, XDG_CACHE_HOME: folder },
