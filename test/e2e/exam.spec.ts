@@ -101,7 +101,11 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await other.goto('/?cluster=sandbox-0123456789ab');
   await expect(other.getByRole('dialog')).toContainText('stored in another browser');
   await button(other, 'Continue').click();
+  await other.setViewportSize({ width: 390, height: 400 });
   await offer(other, unfinished);
+  await expect(button(other, 'Open cluster')).toBeInViewport({ ratio: 1 });
+  await other.setViewportSize({ width: 390, height: 844 });
+  await other.getByLabel('Count its unfinished exam as mine').check();
   await andLoad(other, button(other, 'Open cluster').click());
   await expect(button(other, 'Task 1 weight 100% flagged')).toBeVisible();
   await expect(other).toHaveURL(/\?cluster=lesson#exam\/ckad\/week-3\/~$/);
@@ -117,6 +121,21 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await button(other, 'All exams').click();
   await expect(other.getByText(/%, passed/)).toHaveText(['100%, passed', '75%, passed']);
   await other.close();
+
+  const classmate = await browser.newPage();
+  const stored = () =>
+    classmate.evaluate(() => Object.keys(localStorage).filter((key) => key.includes('exam-results/')));
+  await classmate.goto('/');
+  await offer(classmate, unfinished);
+  await andLoad(classmate, button(classmate, 'Open cluster').click());
+  await ok(classmate, `get configmap settings -n ${namespace}`);
+  classmate.once('dialog', (dialog) => void dialog.accept());
+  await button(classmate, 'End exam').click();
+  await expect(classmate.getByText('75%: passed')).toBeVisible();
+  expect(await stored()).toEqual([]);
+  await button(classmate, 'It is my own work: add the result').click();
+  expect(await stored()).toHaveLength(1);
+  await classmate.close();
 });
 
 test('giving up the fault of a CKA paper repairs the cluster and keeps its marks', { tag: '@release' }, async ({

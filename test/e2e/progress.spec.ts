@@ -127,6 +127,12 @@ test('on full storage, progress reaches the class, a backup and the next load', 
   await page.reload();
   await expect(banner).toBeVisible();
   expect((await progress(page)).passed).toEqual([]);
+  await page.goto('/#exam/ckad/full');
+  await button(page, 'Start in a new cluster').click();
+  const exam = page.getByRole('region', { name: 'Exam', exact: true });
+  await expect(exam.getByRole('alert')).toContainText('localStorage');
+  await expect(exam.getByRole('button', { name: /^Save to a file/ })).toBeInViewport({ ratio: 1 });
+  await expect(exam).not.toContainText(/disk space|Browser storage:/);
   await page.evaluate(() => localStorage.removeItem('e2e-filler'));
   await expect(banner).toBeHidden();
   expect((await progress(page)).passed).toEqual(['deployment-stored']);

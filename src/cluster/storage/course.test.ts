@@ -16,7 +16,10 @@ async function visit(url: string, id?: string) {
   vi.resetModules();
   vi.stubGlobal('location', new URL(url, 'https://drydock.test/'));
   const querySelector = () => id && { content: 'course/0.json', dataset: { id } };
-  vi.stubGlobal('document', Object.assign(new EventTarget(), { baseURI: location.href, querySelector }));
+  vi.stubGlobal(
+    'document',
+    Object.assign(new EventTarget(), { baseURI: location.href, title: `Title of ${id}`, querySelector }),
+  );
   await (await import('./enter.ts')).enterSandbox();
   return {
     ...(await import('./backup/create.ts')),
@@ -163,12 +166,19 @@ test("a backup names the lessons that another course's may be mistaken for, and 
   const backup = await cloud.openBackup((await cloud.createBackup()).file);
   const { site: _, ...early } = backup;
   expect([backup, early].map((each) => cloud.originOf(each).foreignLessons)).toEqual([[], ['lab']]);
+  const { origin: _origin, ...withoutOrigin } = backup;
+  expect(cloud.originOf(withoutOrigin).foreignLessons).toEqual([]);
   // Two teachers may both keep the default ID, and publish at the same path.
   vi.stubGlobal('location', new URL('https://elsewhere.test/cloud/'));
   expect(cloud.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: false });
 
   const other = await visit('/networks/', 'course');
   expect(other.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: true });
+  const namesakes = [['course.lab', 'course.web'], ['course.web'], undefined].map(
+    (ids) => other.originOf(backup, ids).namesakes,
+  );
+  expect(namesakes).toEqual([['lab'], [], ['lab']]);
+  expect(other.siteTitle(backup.site!, backup.courseTitle)).toBe('Course “Title of course” at /cloud/');
   await other.restoreBackup(other.selectData(backup, { personal: true, courseLessons: false }));
   expect(other.keysUnder('drydock/lesson/').filter((key) => !key.includes('~'))).toEqual(['drydock/lesson/probes']);
   await other.restoreBackup(await other.openBackup(await other.packBackup(early)));
@@ -189,4 +199,24 @@ test("a classmate's backup is recognised by its name, and can be restored withou
   expect(verdicts).toEqual([false, false, true]);
   const { merged } = await site.restoreBackup(site.selectData(backup, { personal: false, courseLessons: true }));
   expect(merged).toEqual(['imported lessons']);
+});
+
+test("someone else's sitting stays theirs in a file, a backup and later copies", async () => {
+  const theirs = await visit('/');
+  const { id, title } = await work(theirs, 'theirs');
+  theirs.siteStorage.setItem(theirs.scopedKey('drydock/exam-sitting', id), '{"began":1,"tasks":[],"flagged":[]}');
+  const [file, backup] = [await theirs.exportSandbox(id), await theirs.openBackup((await theirs.createBackup()).file)];
+  stubBrowser();
+  const site = await visit('/');
+  const { added } = await site.restoreBackup(backup, { isForeign: true });
+  const opened = await site.importSandbox(file, { title: 'Theirs', isForeign: true });
+  const copies = [
+    added.find((each) => each.title === title)!,
+    opened,
+    await site.duplicateSandbox(opened.id),
+    await site.importSandbox(file, { title: 'Mine' }),
+  ];
+  const marks = copies.map((each) => site.inlineSettings(each.id)['drydock/exam-foreign']);
+  expect(marks).toEqual(['true', 'true', 'true', undefined]);
+  expect((await site.restoreBackup(backup, { isForeign: true })).added).toEqual([]);
 });

@@ -16,7 +16,7 @@ import { readSandbox } from './export.ts';
 import { withSandboxFiles } from './files.ts';
 import { lessonsIn } from './learner/imported-lessons.ts';
 import { localLessonIds, renameLessons } from './learner/lesson-ids.ts';
-import { sittingIn } from './learner/sitting.ts';
+import { sittingIn, withForeignSitting } from './learner/sitting.ts';
 import {
   currentSandbox,
   homeSandbox,
@@ -139,12 +139,14 @@ const isolationOf = ({ isolated, owner, loginNode }: Sandbox) => ({ isolated, ow
 interface ImportOptions extends TransferOptions, Pick<Sandbox, 'title' | 'source'> {
   /** The sandbox whose earlier state the file holds. */
   forkOf?: Sandbox | undefined;
+  /** The learner has not said that it is their own work. */
+  isForeign?: boolean;
 }
 
 /** A sandbox from a file, link or fork. Progress in it is ignored. */
 export async function importSandbox(
   file: Blob,
-  { title, source, forkOf, ...options }: ImportOptions,
+  { title, source, forkOf, isForeign, ...options }: ImportOptions,
 ): Promise<Sandbox> {
   const saved = await unpackSandbox(file);
   const content = 'store' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
@@ -163,7 +165,7 @@ export async function importSandbox(
   return addSandbox(
     details,
     async (sandbox) => {
-      await writeContent(sandbox, content);
+      await writeContent(sandbox, isForeign ? withForeignSitting(content) : content);
       if (data) await importData(file, data, sandbox.id, options);
       if (parent) await inherit(parent.id, sandbox.id);
     },

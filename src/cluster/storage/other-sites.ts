@@ -34,8 +34,8 @@ export function acknowledgeEarlierWork(): void {
   writeSetting(acknowledgedKey, JSON.stringify(earlierSiteKeys()));
 }
 
-export function siteTitle(key: string): string {
-  return key ? `Course “${key.slice(pathOf(key).length)}” at ${pathOf(key)}` : 'Drydock without a course';
+export function siteTitle(key: string, name = key.slice(pathOf(key).length)): string {
+  return key ? `Course “${name}” at ${pathOf(key)}` : 'Drydock without a course';
 }
 
 /** Makes this tab use a site's data from its next load. */

@@ -52,7 +52,7 @@ export class PageStorage implements ClusterStorage {
     ]);
     const content = await unpackSandbox(file);
     const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
-    const sandbox = await importSandbox(file, { ...options, title });
+    const sandbox = await importSandbox(file, { ...options, title, isForeign: !progress });
     if (progress && 'store' in content) await mergeProgress(content.kept, sandbox.id);
     return sandbox;
   }

@@ -388,6 +388,17 @@ describe('sandboxes', () => {
     expect(await markers()).toEqual(['main']);
   });
 
+  test('a full localStorage is told apart from a full disk', async () => {
+    const file = await fileWith('a');
+    // The first write reserves the ID in localStorage, and the second creates a database.
+    const fullAt = (at: number) => {
+      faults.inject({ fault: 'full', at });
+      return importSandbox(file, { title: 'a' });
+    };
+    await expect(fullAt(0)).rejects.toMatchObject({ isLocalStorage: true, message: expect.stringMatching(/5 MB/) });
+    await expect(fullAt(1)).rejects.toMatchObject({ name: 'NoSpaceError', isLocalStorage: false });
+  });
+
   test('when storage is full, importing says so and deleting works', async () => {
     const { id } = await importFile('a');
     for (let at = 0; at < 20; at++) {

@@ -1,5 +1,6 @@
 // This site's part of localStorage. A course stores every key under its prefix, except the learner's preferences.
 
+import { hasErrorName } from '../../env/indexeddb-connection.ts';
 import { attempt } from '../../lib/errors.ts';
 import { coursePrefix, sitePrefix } from './course.ts';
 import { heldNames, heldValue, hold, release } from './overflow.ts';
@@ -8,11 +9,21 @@ import { storeOfSetting } from './stores.ts';
 const storedName = (key: string) =>
   sitePrefix && storeOfSetting(key).backup !== 'preferences' ? sitePrefix + key : key;
 
+/** localStorage has a small quota of its own, but browsers report it under the same name as IndexedDB's. */
+export class LocalStorageFullError extends Error {
+  override readonly name = 'QuotaExceededError';
+}
+
 /** Throws if storage is blocked or full. */
 export const siteStorage = {
   getItem: (key: string) => heldValue(storedName(key)) ?? localStorage.getItem(storedName(key)),
   setItem(key: string, value: string): void {
-    localStorage.setItem(storedName(key), value);
+    try {
+      localStorage.setItem(storedName(key), value);
+    } catch (cause) {
+      if (!hasErrorName(cause, ['QuotaExceededError'])) throw cause;
+      throw new LocalStorageFullError("this site's localStorage, which holds only about 5 MB, is full", { cause });
+    }
     release(storedName(key));
   },
   removeItem(key: string): void {

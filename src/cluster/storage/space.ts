@@ -9,7 +9,7 @@ import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { scopedKey } from './list.ts';
 import { filesDatabaseOf } from './names.ts';
 import { settingKeys } from './settings.ts';
-import { siteStorage } from './site-storage.ts';
+import { LocalStorageFullError, siteStorage } from './site-storage.ts';
 import { databasesOf } from './stores.ts';
 
 export class NoSpaceError extends Error {
@@ -17,20 +17,24 @@ export class NoSpaceError extends Error {
   /** Bytes, if known. */
   readonly needed: number | undefined;
   readonly free: number | undefined;
+  /** If so, free disk space does not help. */
+  readonly isLocalStorage: boolean;
 
-  constructor(sizes?: { needed: number; free: number }) {
+  constructor(sizes?: { needed: number; free: number }, cause?: LocalStorageFullError) {
     super(
       sizes
         ? `its data needs ${formatMegabytes(sizes.needed)}, but this browser has only ${formatMegabytes(sizes.free)} free for this site`
-        : "no space left in this browser's storage for this site",
+        : (cause?.message ?? "no space left in this browser's storage for this site"),
     );
     this.needed = sizes?.needed;
     this.free = sizes?.free;
+    this.isLocalStorage = cause !== undefined;
   }
 }
 
 /** For `catch`: gives the quota errors of all stores one type. */
 export function rethrowNoSpace(error: unknown): never {
+  if (error instanceof LocalStorageFullError) throw new NoSpaceError(undefined, error);
   const isFull = hasErrorName(error, ['QuotaExceededError', 'FullDiskError']);
   throw isFull || (error instanceof FileError && error.code === 'ENOSPC') ? new NoSpaceError() : error;
 }

@@ -71,6 +71,7 @@ const stores: Store[] = [
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
     'files file-open file-tabs file-tree applied rendered-open',
     'lesson-open lesson-shown lesson-last lesson-files',
+    'exam-foreign',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
   { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
   { owner: 'sandbox', ...settings('election clock volumes docker etcd') },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { version } from '../../lib/version.ts';
 import { type LessonSummary, readProgress } from '../render/view.ts';
-import { newestOf, readStudent, toCsv, withDistinctNames, writeProgress } from './progress-file.ts';
+import { newestOf, readStudent, readStudentFile, toCsv, withDistinctNames, writeProgress } from './progress-file.ts';
 
 const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => ({
   id,
@@ -34,6 +34,15 @@ test("a student's file round-trips to the teacher", () => {
     '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",B (of 1),B: shown,B: minutes,Drydock version\r\n' +
       `Ada,1970-01-01T00:00:00.000Z,2,1,5,,,,${version}\r\n'=1+1,,,,,,,,${version}\r\n`,
   );
+});
+
+test('names the kind of file that was handed in instead, whatever its size', async () => {
+  const read = (name: string, size: number) => readStudentFile(name, new Blob([new Uint8Array(size)]), lessons);
+  await expect(read('ann.sandbox', 100)).rejects.toThrow('is a sandbox file');
+  await expect(read('Ann.BACKUP', 300_000)).rejects.toThrow('is a backup');
+  await expect(read('ann.json', 100)).rejects.toThrow('not valid JSON');
+  const misnamed = new Blob(['{"drydock":"progress","name":"Ann","lessons":{}}']);
+  expect((await readStudentFile('ann.backup', misnamed, lessons)).name).toBe('Ann');
 });
 
 test('rejects other files and ignores invalid entries', () => {

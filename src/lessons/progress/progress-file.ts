@@ -127,6 +127,23 @@ function byLocalId(entries: Record<string, unknown>, lessons: readonly LessonSum
   return byId;
 }
 
+const otherKinds = new Map([
+  ['sandbox', 'a sandbox file'],
+  ['backup', 'a backup'],
+  ['zip', 'a ZIP archive'],
+]);
+
+/** Like `readStudent`, but the error names the kind of file that was handed in instead. */
+export async function readStudentFile(name: string, file: Blob, lessons: readonly LessonSummary[]): Promise<Student> {
+  try {
+    if (file.size > 200_000) throw new Error('is not a progress file');
+    return readStudent(new Uint8Array(await file.arrayBuffer()), lessons);
+  } catch (error) {
+    const kind = otherKinds.get(name.split('.').at(-1)!.toLowerCase());
+    throw kind ? new Error(`is ${kind}, not a progress file from “Hand in my progress”`) : error;
+  }
+}
+
 /** Reads a student's file. Throws if it is not a progress file. */
 export function readStudent(file: string | Uint8Array, lessons: readonly LessonSummary[]): Student {
   let content: unknown;

@@ -53,7 +53,7 @@
       {/each}
     </fieldset>
     {#if stored}<label><input type="checkbox" bind:checked={startOver} />Start over in a new sandbox, and keep “{stored.title}”</label>{/if}
-    {#if operation.error}<div><SandboxError error={operation.error} /></div>{/if}
+    {#if operation.error}<SandboxError error={operation.error} />{/if}
     <footer>
       <small class="text-secondary">It runs in a sandbox of its own. The current one is kept, and you can go back at any time.</small>
       <button type="submit" class="btn primary" disabled={operation.busy || (stored?.id === currentSandbox.id && !startOver)}>{operation.status || 'Open cluster'}</button>

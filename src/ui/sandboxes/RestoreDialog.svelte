@@ -9,6 +9,7 @@
   import { currentSandbox } from '../../cluster/storage/list.ts';
   import { siteTitle } from '../../cluster/storage/other-sites.ts';
   import { formatList } from '../../explain/explanation.ts';
+  import { loadCourse } from '../../lessons/courses/load.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -23,6 +24,7 @@
   let dialog: Dialog;
   let chooser: HTMLInputElement;
   let backup = $state.raw<Backup>();
+  let lessonsHere = $state.raw<string[]>();
   let selected = $state<string[]>([]);
   let result = $state.raw<Restored>();
   let wanted = $state({ personal: true, courseLessons: true });
@@ -33,6 +35,7 @@
     result = undefined;
     chooser.value = '';
     void operation.run('Reading…', async () => {
+      lessonsHere = await loadCourse().then(({ ownLessons }) => Object.keys(ownLessons), () => undefined);
       backup = await openBackup(file);
       selected = backup.sandboxes.map(({ entry }) => entry.id);
       const { isSomeoneElses, isOtherCourse, foreignLessons } = originOf(backup);
@@ -50,7 +53,7 @@
   const restore = (whole: Backup) =>
     operation.run('Restoring…', async () => {
       const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
-      result = await operation.transfer((options) => restoreBackup({ ...selectData(whole, wanted), sandboxes }, { ...options, onCommit: () => (operation.cancel = undefined) }), files.flush());
+      result = await operation.transfer((options) => restoreBackup({ ...selectData(whole, wanted), sandboxes }, { ...options, isForeign: !wanted.personal, onCommit: () => (operation.cancel = undefined) }), files.flush());
       if (!wanted.personal || !wanted.courseLessons) for (const { id } of result.added) closeLessonIn(id);
       return summaryOf(result);
     });
@@ -80,7 +83,7 @@
     <p>Restoring adds a backup's sandboxes, progress, imported lessons and preferences. Nothing here is removed: if a sandbox has changed, you get both versions.</p>
   {/if}
   {#if backup && !result}
-    {@const { author, isSomeoneElses, isOtherCourse, foreignLessons } = originOf(backup)}
+    {@const { author, isSomeoneElses, isOtherCourse, foreignLessons, namesakes } = originOf(backup, lessonsHere)}
     <h3>Backup of {new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}{author ? `, by ${author}` : ''}</h3>
     <ul class="scroll" aria-label="Sandboxes to restore">
       {#each backup.sandboxes as { entry, file } (entry.id)}
@@ -91,12 +94,15 @@
     </ul>
     {#if isSomeoneElses}<p class="warning">The name in this backup is not the one that you use here.</p>{/if}
     <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.personal} />This is my own work. Add its progress, exam results, programs and class details to mine.</label>
-    {#if wanted.personal && foreignLessons.length > 0}
+    {#if wanted.personal && (isOtherCourse ? foreignLessons : namesakes).length > 0}
       <p class="warning">
-        {backup.site === undefined ? 'This backup does not say which course it is from.' : `This backup is from another site: ${isOtherCourse ? siteTitle(backup.site) : backup.origin}.`}
-        Its lessons ({formatList(foreignLessons, 5, 5)}) may differ from those with the same names here.
+        {backup.site === undefined ? 'This backup does not say which course it is from.' : `This backup is from another site: ${isOtherCourse ? siteTitle(backup.site, backup.courseTitle) : backup.origin}.`}
+        {#if namesakes.length > 0}Its lessons ({formatList(namesakes, 5, 5)}) may differ from those with the same names here.
+        {:else}Its own lessons are not here, so their progress is left out.{/if}
       </p>
-      <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.courseLessons} />They are the same lessons. Add their progress too.</label>
+      {#if namesakes.length > 0}
+        <label class="hstack option"><input type="checkbox" disabled={operation.busy} bind:checked={wanted.courseLessons} />They are the same lessons. Add their progress too.</label>
+      {/if}
     {/if}
     {#each backup.warnings as warning, i (i)}<p class="warning">{warning}</p>{/each}
     <p>Restore only a backup that you trust: its scripts, such as a <code>.bashrc</code>, run in its sandboxes.</p>

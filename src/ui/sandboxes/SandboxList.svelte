@@ -18,7 +18,7 @@
   import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
 
   /** `cleanup` offers only saving and deleting. */
-  let { operation, cleanup = false }: { operation: Operation; cleanup?: boolean } = $props();
+  let { operation, cleanup = false, showQuota = true }: { operation: Operation; cleanup?: boolean; showQuota?: boolean } = $props();
   const { files } = useFeatures();
   const sizes = new SvelteMap<string, string>();
   let estimate = $state.raw<StorageEstimate>();
@@ -81,7 +81,7 @@
     <SandboxRow {sandbox} {cleanup} isCurrent={isCurrent(sandbox)} size={sizes.get(sandbox.id)} busy={operation.busy} actions={actionsOf(sandbox)} />
   {/each}
 </ul>
-{#if estimate?.quota}
+{#if showQuota && estimate?.quota}
   <p class="text-secondary">Sizes include each sandbox's trash. Browser storage: {formatSize(estimate.usage ?? 0)} of {formatSize(estimate.quota)} used after compression, including cached downloads.</p>
 {/if}
 <OperationStatus {operation} />

@@ -20,7 +20,7 @@
   const { files, layout } = useFeatures();
   const operation = new Operation();
   // svelte-ignore state_referenced_locally
-  const { file, origin, source, settings, note, sentences, warnings, manifests, omissions, title: suggested } = offer;
+  const { file, origin, source, settings, hasExam, note, sentences, warnings, manifests, omissions, title: suggested } = offer;
   const newProgress = countNewProgress(settings);
   const importedLessons = lessonsIn(settings).length;
   let title = $state(suggested);
@@ -45,7 +45,7 @@
 
   const create = () =>
     operation.run('Opening…', async () => {
-      const details = { title: title.trim() || suggested, ...(source && { source }), ...(origin === 'fork' && { forkOf: currentSandbox }) };
+      const details = { title: title.trim() || suggested, ...(source && { source }), ...(origin === 'fork' && { forkOf: currentSandbox }), isForeign: origin !== 'fork' && !withProgress };
       const { id } = sandboxes.all.find((each) => each.id === createdId) ?? (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
       if (newProgress > 0 && !withProgress) closeLessonIn(id);
@@ -62,6 +62,12 @@
     });
 </script>
 
+{#snippet omitted()}
+  <ul class="omissions" aria-label="Not included">
+    {#each omissions as omission (omission)}<li>{omission}</li>{/each}
+  </ul>
+{/snippet}
+
 <Dialog title={isFull ? 'Not enough space' : 'Open this cluster?'} variant="prompt" oncancel={operation.onEscape} {onclose}>
   {#if !isFull}
     {#if note}<blockquote>{note}</blockquote>{/if}
@@ -76,18 +82,24 @@
         <pre class="mono scroll">{manifests}</pre>
       </details>
     {/if}
-    <h3 id="omissions-title">Not included</h3>
-    <ul class="omissions" aria-labelledby="omissions-title">
-      {#each omissions as omission (omission)}<li>{omission}</li>{/each}
-    </ul>
+    {#if layout.narrow}
+      <details><summary>Not included</summary>{@render omitted()}</details>
+    {:else}
+      <h3>Not included</h3>
+      {@render omitted()}
+    {/if}
     {#if existing}
       <p>You already opened this link as <strong>{existing.title}</strong>. Continue there, or start again in a new copy.</p>
     {:else}
       <p>It opens as a new sandbox. <strong>{sandboxes.currentTitle}</strong> is kept{layout.shows('bar') ? ': to return, click the name in the top bar' : ''}.</p>
       <label class="hstack">Name <input class="field fill-width" maxlength={maxTitleLength} placeholder={suggested} bind:value={title} onkeydown={({ key, isComposing }) => key === 'Enter' && !isComposing && create()} /></label>
     {/if}
-    {#if newProgress > 0}
-      <label class="hstack"><input type="checkbox" bind:checked={withProgress} />This is my own work. Add its lesson progress to mine ({counted(newProgress, 'lesson')}).</label>
+    {#if newProgress > 0 || hasExam}
+      <label class="hstack">
+        <input type="checkbox" bind:checked={withProgress} />This is my own work.
+        {#if newProgress > 0}Add its lesson progress to mine ({counted(newProgress, 'lesson')}).{/if}
+        {#if hasExam}Count its unfinished exam as mine.{/if}
+      </label>
     {/if}
     {#if newResults > 0}
       <label class="hstack"><input type="checkbox" bind:checked={withResults} />Add {counted(newResults, 'exam result')} from this file to mine, with the solutions.</label>
@@ -164,8 +176,18 @@
     margin-top: 10px;
   }
 
+  input,
+  summary {
+    scroll-margin-bottom: 80px;
+  }
+
+  /* The offsets cover the dialog's padding. */
   footer {
+    position: sticky;
+    bottom: -20px;
     gap: 8px;
-    margin-top: 18px;
+    margin: 6px -24px -20px;
+    padding: 12px 24px 20px;
+    background: var(--surface);
   }
 </style>

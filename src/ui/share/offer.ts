@@ -1,5 +1,6 @@
 // Reads a link, file or fork for the dialog that confirms it. Nothing is stored or run.
 
+import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
 import { currentSandbox } from '../../cluster/storage/list.ts';
 import { type SandboxContent, unpackSandbox } from '../../cluster/storage/sandbox-file.ts';
 import type { SandboxRecipe } from '../../cluster/storage/sandbox-recipe.ts';
@@ -16,6 +17,8 @@ export interface Offer {
   source: string | undefined;
   /** The settings of a saved file, which hold its lesson progress. */
   settings: SandboxContent['kept'];
+  /** Whether it is a saved file with an exam that is not marked yet. */
+  hasExam: boolean;
   note: string;
   sentences: string[];
   warnings: string[];
@@ -39,12 +42,14 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
   const content = await unpackSandbox(file);
   // Web Crypto is missing over plain HTTP.
   const digest = origin === 'link' && (await crypto.subtle?.digest('SHA-256', await file.arrayBuffer()));
+  const sitting = origin === 'fork' ? undefined : sittingIn(content);
   return {
     file,
     origin,
     title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
     source: digest ? hexOf(new Uint8Array(digest, 0, 16)) : undefined,
     settings: 'store' in content && origin !== 'fork' ? content.kept : {},
+    hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',
     sentences: contentsOf(content),
     warnings: warningsOf(content, origin),

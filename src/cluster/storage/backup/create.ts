@@ -5,7 +5,7 @@
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { siteKey } from '../course.ts';
+import { courseTitle, siteKey } from '../course.ts';
 import { warnIfArriving } from '../export.ts';
 import { currentSandbox, listSandboxes, type Sandbox } from '../list.ts';
 import { migrateSetAside } from '../migrate.ts';
@@ -37,6 +37,7 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
     created: Math.round(wallNow()),
     site: siteKey,
     origin: location.origin,
+    ...(courseTitle && { courseTitle }),
     learner: {},
     sandboxes: [],
     warnings: [],

@@ -29,6 +29,7 @@ export interface Backup {
   site?: string;
   /** That site's origin, which its key does not include. */
   origin?: string;
+  courseTitle?: string;
   /** By `LearnerKind`. */
   learner: Record<string, unknown>;
   /** The current one first. */
@@ -79,7 +80,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
   const manifest = take(Number(manifestSize));
   if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
   const text = await manifest.text();
-  const { created, site, origin, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
+  const { created, site, origin, courseTitle, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
   if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
     throw damagedBackupError();
   const saved = sandboxes.map((each): SavedSandbox => {
@@ -93,6 +94,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
     created,
     ...(typeof site === 'string' && { site }),
     ...(typeof origin === 'string' && { origin }),
+    ...(typeof courseTitle === 'string' && { courseTitle: courseTitle.slice(0, 200) }),
     learner,
     sandboxes: saved,
     warnings: warnings.flatMap((each) => textOf(each) ?? []),

@@ -18,19 +18,23 @@ const namesIn = (read: (key: string) => unknown): string[] =>
     typeof name === 'string' && name.trim() ? name.trim().slice(0, 80) : [],
   );
 
-export function originOf(backup: Backup) {
+/** `lessonsHere`: the IDs of this course's own lessons, if they are known. */
+export function originOf(backup: Backup, lessonsHere?: readonly string[]) {
   const names = namesIn((key) => fieldsOf(backup.learner['class'])[key]);
   const own = namesIn((key) => attempt(() => JSON.parse(readSetting(key) ?? '')));
   const isOwn = (name: string) => own.some((each) => each.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
   const courseLessons = progressIn(backup).flatMap(([key]) =>
     key.startsWith(courseLessonPrefix) ? key.slice(courseLessonPrefix.length) : [],
   );
-  const isSameSite = backup.site === siteKey && backup.origin === location.origin;
+  const isSameSite = backup.site === siteKey && (backup.origin ?? location.origin) === location.origin;
+  const foreignLessons = isSameSite ? [] : courseLessons.sort();
   return {
     author: names[0],
     isSomeoneElses: names.length > 0 && own.length > 0 && !names.some(isOwn),
     /** The folders of the course's own lessons that have progress, unless it is known to be this course. */
-    foreignLessons: isSameSite ? [] : courseLessons.sort(),
+    foreignLessons,
+    /** Those whose names this course uses too. */
+    namesakes: foreignLessons.filter((name) => lessonsHere?.includes(ownIdPrefix + name) ?? true),
     /** Otherwise it is most likely this course, at an earlier address or release. */
     isOtherCourse: (backup.site ?? siteKey) !== siteKey,
   };

@@ -8,6 +8,7 @@ import type { TransferOptions } from '../../cluster.ts';
 import { addSandbox, writeContent } from '../import.ts';
 import { readRecords } from '../learner/imported-record.ts';
 import { type LessonIds, localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
+import { withForeignSitting } from '../learner/sitting.ts';
 import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../list.ts';
 import { importData } from '../sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file.ts';
@@ -31,6 +32,8 @@ export interface Restored {
 interface RestoreOptions extends TransferOptions {
   /** Called when aborting no longer has an effect. */
   onCommit?(): void;
+  /** The learner has not said that it is their own work. */
+  isForeign?: boolean;
 }
 
 /** From IDs in the file to IDs in this browser. */
@@ -72,10 +75,10 @@ async function write(
   saved: SavedSandbox,
   sandbox: Sandbox,
   lessons: LessonIds,
-  options: TransferOptions,
+  options: RestoreOptions,
 ): Promise<void> {
-  const content = await contentOf(saved);
-  await writeContent(sandbox, renameLessons(content, lessons));
+  const content = renameLessons(await contentOf(saved), lessons);
+  await writeContent(sandbox, options.isForeign ? withForeignSitting(content) : content);
   if (content.data) await importData(saved.file, content.data, sandbox.id, options);
   for (const [key, value] of Object.entries(saved.settings))
     if (storeOfSetting(key).backup === 'private')

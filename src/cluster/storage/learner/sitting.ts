@@ -19,6 +19,14 @@ export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: str
   return { paper: content.owner?.startsWith('exam/') ? content.owner : '', isMarked: Boolean(isMarked) };
 }
 
+/** Set in a sandbox whose sitting may be someone else's. Its result is stored only if the learner asks. */
+export const foreignSetting = 'drydock/exam-foreign';
+
+export const withForeignSitting = <T extends SandboxContent | SandboxRecipe>(content: T): T =>
+  'store' in content && sittingSetting in content.kept
+    ? { ...content, kept: { ...content.kept, [foreignSetting]: 'true' } }
+    : content;
+
 /** Identifies an imported task in any browser, which its ID does not. */
 export interface TaskOrigin {
   source: string;

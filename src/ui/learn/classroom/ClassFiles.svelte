@@ -1,6 +1,6 @@
 <!-- For teachers: shows students' progress files as a table. Nothing is uploaded. -->
 <script lang="ts">
-  import { newestOf, readStudent, type Student, toCsv, withDistinctNames } from '../../../lessons/progress/progress-file.ts';
+  import { newestOf, readStudentFile, type Student, toCsv, withDistinctNames } from '../../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../../common/local-files.ts';
@@ -20,8 +20,7 @@
     const errors: string[] = [];
     for (const { name: file, file: content } of found)
       try {
-        if (content.size > 200_000) throw new Error('is not a progress file');
-        read.push(readStudent(new Uint8Array(await content.arrayBuffer()), lessons));
+        read.push(await readStudentFile(file, content, lessons));
       } catch (error) {
         errors.push(`${file} ${messageOf(error)}.`);
       }

@@ -34,6 +34,14 @@
   {#if sitting.problem}<p class="text-error" role="alert">{sitting.problem}</p>{/if}
 {/snippet}
 
+{#snippet notice()}
+  {@render problem()}
+  {#if sitting.isWithheld}
+    <p>This work came from a file, so the result is not among yours and is not handed in.</p>
+    <p><button type="button" class="btn" onclick={() => sitting.claim()}>It is my own work: add the result</button></p>
+  {/if}
+{/snippet}
+
 {#snippet markButton()}
   <button type="button" class="btn primary" disabled={sitting.isMarking || connection.readOnly} onclick={() => sitting.mark()}>
     {sitting.isMarking ? 'Marking…' : isMarked ? 'Mark again' : 'Mark my work'}
@@ -41,7 +49,7 @@
 {/snippet}
 
 {#if isMarked && sitting.result}
-  <Results {session} result={sitting.result} notice={problem} action={practice || countUnchecked(sitting.result.tasks) > 0 ? markButton : undefined} />
+  <Results {session} result={sitting.result} {notice} action={practice || countUnchecked(sitting.result.tasks) > 0 ? markButton : undefined} />
 {:else if isMarked && !practice}
   <ExamFrame {title}><p>This paper has been marked, but its result is not in this browser.</p></ExamFrame>
 {:else if !began || !task}
@@ -70,6 +78,7 @@
       {#if !practice}<span class="timer mono" class:text-error={sitting.remaining < 600_000} role="timer" aria-label="Time left">{ended ? 'Ended' : timeLeft}</span>{/if}
     {/snippet}
     {#if connection.readOnly}<p class="text-secondary">Another tab runs this cluster. End the exam there.</p>{/if}
+    {#if sitting.isForeign}<p class="text-secondary">This work came from a file. Its result becomes yours only if you add it after marking.</p>{/if}
     {#if practice}
       {@render problem()}
       <h3>{task.template.title}</h3>

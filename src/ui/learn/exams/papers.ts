@@ -1,6 +1,7 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
 import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
+import { foreignSetting } from '../../../cluster/storage/learner/sitting.ts';
 import {
   currentSandbox,
   findSandbox,
@@ -67,9 +68,14 @@ function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
 export const storedSitting = ({ id }: Sandbox): { isMarked?: boolean; current?: number; tasks?: string[] } =>
   attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '')) ?? {};
 
-/** Papers that were started and have not been marked. */
+export const isForeign = ({ id }: Sandbox): boolean =>
+  Boolean(attempt(() => siteStorage.getItem(scopedKey(foreignSetting, id))));
+
+/** Papers that the learner started, and that have not been marked. */
 export const unfinishedPapers = () =>
-  examSandboxes().filter(({ sandbox, paper }) => !isPractice(paper) && !storedSitting(sandbox).isMarked);
+  examSandboxes().filter(
+    ({ sandbox, paper }) => !isPractice(paper) && !storedSitting(sandbox).isMarked && !isForeign(sandbox),
+  );
 
 /** Deletes a sandbox if it is disposable and no other tab has it open. */
 export async function disposeOf(id: string): Promise<void> {

@@ -4,16 +4,18 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { storeResult, unusedResultId } from '../../../cluster/storage/learner/exam-results.ts';
-import type { TaskOrigin } from '../../../cluster/storage/learner/sitting.ts';
+import { foreignSetting, type TaskOrigin } from '../../../cluster/storage/learner/sitting.ts';
 import {
   currentSandbox,
   findSandbox,
   keepSandbox,
   requireSandbox,
+  scopedKey,
   switchSandbox,
   writeEntry,
 } from '../../../cluster/storage/list.ts';
 import { settingsOf, storeSettings } from '../../../cluster/storage/settings.ts';
+import { siteStorage } from '../../../cluster/storage/site-storage.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
 import { readDraw, writeDraw } from '../../../lessons/exams/draw.ts';
@@ -35,7 +37,14 @@ import { onOtherTab, readStored, writeStored } from '../../state/local-storage.t
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { createExamHost } from './exam-host.ts';
-import { createExamSandbox, disposeOf, disposeOfOtherPracticeSandboxes, loadAllTasks, loadBank } from './papers.ts';
+import {
+  createExamSandbox,
+  disposeOf,
+  disposeOfOtherPracticeSandboxes,
+  isForeign,
+  loadAllTasks,
+  loadBank,
+} from './papers.ts';
 import { Repairs } from './repairs.svelte.ts';
 import { resultsOfSitting } from './results.ts';
 
@@ -81,6 +90,9 @@ export class Sitting {
   prepared = $state<number | undefined>();
   problem = $state('');
   isMarking = $state(false);
+  isForeign = $state(isForeign(currentSandbox));
+  /** Whether `result` is only in this tab, because the sitting may be someone else's. */
+  isWithheld = $state(false);
   now = $state(pageNow());
   readonly #page: Dependencies;
   readonly #session: LessonSession;
@@ -285,19 +297,32 @@ export class Sitting {
         result.notes.push(
           `The cluster was too slow for ${counted(unchecked, 'check')}, so the score may be too low. Mark again in the exam's sandbox.`,
         );
-      this.#resultId ??= unusedResultId(currentSandbox.id);
-      const isStored = storeResult(this.#resultId, result);
-      if (!isStored) result.notes.push('Browser storage is full, so this result is not stored.');
       this.result = result;
       this.state = { ...this.state, isMarked: true };
-      // otherwise it is marked again after a reload
-      if (isStored) this.#update({});
+      this.#store(result);
       examMode.on = false;
     } catch (error) {
       this.problem = messageOf(error);
     } finally {
       this.isMarking = false;
     }
+  }
+
+  /** Unless the result is stored, the sitting is marked again after a reload. */
+  #store(result: ExamResult): void {
+    this.isWithheld = this.isForeign;
+    if (this.isWithheld) return;
+    this.#resultId ??= unusedResultId(currentSandbox.id);
+    if (storeResult(this.#resultId, result)) this.#update({});
+    else
+      this.result = { ...result, notes: [...result.notes, 'Browser storage is full, so this result is not stored.'] };
+  }
+
+  /** The learner says that a withheld result is their own. */
+  claim(): void {
+    siteStorage.removeItem(scopedKey(foreignSetting));
+    this.isForeign = false;
+    if (this.result) this.#store(this.result);
   }
 
   /** Starts the control plane's stopped processes, or restores its static pods, and marks again. */
