@@ -173,6 +173,15 @@ test('a renamed folder keeps its ID, and others name it by its new or its former
   expect(problemsOf(text('{web: ./a/intro}')).errors).toEqual([expect.stringContaining('duplicate lesson')]);
 });
 
+test('a renamed folder does not take the name of another with the same name', () => {
+  const { course } = parseCourse(
+    'title: T\nsections: [{title: A, lessons: [./a/intro, ./b/intro, ./web]}]\nrenamed: {old: ./a/intro}',
+  );
+  const web = { 'lesson.md': '---\ntitle: T\nsummary: S\nminutes: 5\nafter: [intro, old]\n---\n## Step\n' };
+  const published = publishCourse(course!, { ownLessons: { 'course.old': {}, 'course.intro': {}, 'course.web': web } });
+  expect(readOwnLesson(published, 'course.web').after).toEqual(['course.intro', 'course.old']);
+});
+
 const withRenamed = (renamed: string) =>
   `title: T\nsections: [{title: A, lessons: [./a, ./b]}]\nexamTasks: [./tasks/a]\nrenamed: {${renamed}}`;
 

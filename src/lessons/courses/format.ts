@@ -180,8 +180,13 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
   const keptIds: KeptIds = {};
   for (const folder of renamed) {
     const isIt = ({ path }: CourseEntry) => path === folder.path;
-    if (sections.some(({ lessons }) => lessons.some(isIt))) keptIds[ownId(folder.path)] = folder.id;
-    else if (!tasks.some(isIt))
+    const namesakes = sections
+      .flatMap(({ lessons }) => lessons)
+      .filter(({ path }) => path !== undefined && ownId(path) === ownId(folder.path));
+    if (namesakes.some(isIt)) {
+      // A name that two folders share belongs to the one that was not renamed.
+      if (namesakes.length === 1) keptIds[ownId(folder.path)] = folder.id;
+    } else if (!tasks.some(isIt))
       yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-PATH"`);
   }
   const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
