@@ -35,6 +35,9 @@ async function cachedFile(url: string, options?: MultiCacheQueryOptions): Promis
   }
 }
 
+/** Without a name, the oldest cache is searched first. */
+const newestCachedFile = async (url: string) => (await cachedFile(url, { cacheName })) ?? cachedFile(url);
+
 /** Includes disabled add-ons: after a deployment, the server no longer has the chunks that an open tab needs. */
 async function install(): Promise<void> {
   const { files } = release;
@@ -109,14 +112,14 @@ async function fetchAsset(request: Request, keep: boolean): Promise<Response> {
 
 async function immutableFile(request: Request, path: string): Promise<Response> {
   // A node appends parameters that avoid the HTTP cache (src/machine/snapshot/deferred-pages.ts).
-  const cached = () => cachedFile(request.url.replace(/&.*/, ''));
+  const cached = () => newestCachedFile(request.url.replace(/&.*/, ''));
   // This is a retry, and the cached copy may be what failed.
   if (request.cache === 'reload')
     return requireFile(fetch(request)).catch(async (error) => (await cached()) ?? passOn(error));
   const response = await cached();
   if (response) return response;
   return path.startsWith('assets/')
-    ? fetchAsset(request, release.onDemand.includes(path)).catch(passOn)
+    ? fetchAsset(request, release.onDemand.includes(path) || release.files.includes(path)).catch(passOn)
     : fetch(request);
 }
 
@@ -129,8 +132,7 @@ async function changingFile(request: Request): Promise<Response> {
   } catch (error) {
     const { response } = error as DownloadError;
     if (response && !(await isSiteDown(response, worker.registration.scope))) return response;
-    // Without a name, the oldest cache is searched first.
-    return (await cachedFile(request.url, { cacheName })) ?? (await cachedFile(request.url)) ?? passOn(error);
+    return (await newestCachedFile(request.url)) ?? passOn(error);
   }
 }
 

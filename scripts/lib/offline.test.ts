@@ -244,6 +244,8 @@ describe('on a static host', () => {
     await update();
     host.faults = [];
     expect((await ask('assets/2.js')).headers.get('content-type')).toContain('javascript');
+    host.faults = [only(/assets/, missing)];
+    await expect.poll(async () => (await ask('assets/2.js')).headers.get('content-type')).toContain('javascript');
   });
 
   test.each<[string, Fault]>([
