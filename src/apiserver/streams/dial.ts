@@ -5,6 +5,7 @@ import { validationDates } from '../../lib/async/date-steps.ts';
 import { openChannelConnection } from '../../lib/http/channel-connection.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
+import type { ConnectOptions, TlsConnection } from '../../lib/tls/index.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { passOn, requestKubelet } from './kubelet.ts';
@@ -28,33 +29,39 @@ export async function dialFrom(
   });
 }
 
-/** Starts TLS on a connection to a Service's pod. Rejects with the messages of Go's crypto/tls. */
-export async function secured(
-  { config, env }: Pick<Core, 'config' | 'env'>,
+const rejected = 'tls: failed to verify certificate: x509: certificate';
+
+/** Rejects with the messages of Go's crypto/tls. */
+export async function startTls(
+  { env }: Pick<Core, 'env'>,
   connection: Duplex,
-  serverName: string,
-  ca: string | undefined,
-): Promise<Duplex> {
-  if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
-  if (ca === undefined) return connection;
+  trust: Pick<ConnectOptions, 'serverName' | 'ca' | 'verify'>,
+): Promise<TlsConnection> {
   const { connectTls } = await loadModule(() => import('../../lib/tls/index.ts'));
-  const rejected = 'tls: failed to verify certificate: x509: certificate';
   const messages: Partial<Record<TlsFailure, string>> = {
     untrusted: `${rejected} signed by unknown authority`,
     expired: `${rejected} has expired or is not yet valid`,
-    'name-mismatch': `${rejected} is not valid for ${serverName}`,
+    'name-mismatch': `${rejected} is not valid for ${trust.serverName}`,
     'invalid-ca': 'unable to load root certificates: unable to parse bytes as PEM block',
     'not-tls': 'http: server gave HTTP response to HTTPS client',
     closed: 'EOF',
   };
-  const secure = await connectTls(connection, {
-    ...validationDates(env.clock),
-    serverName,
-    ca,
-    alpn: ['http/1.1'],
-  }).catch((error) => {
+  return connectTls(connection, { ...validationDates(env.clock), ...trust, alpn: ['http/1.1'] }).catch((error) => {
     throw error instanceof TlsError ? new Error(messages[error.reason] ?? `tls: ${error.message}`) : error;
   });
+}
+
+/** Starts TLS on a connection to a Service's pod, and verifies its certificate. */
+export async function secured(
+  core: Pick<Core, 'config' | 'env'>,
+  connection: Duplex,
+  serverName: string,
+  ca: string | undefined,
+): Promise<Duplex> {
+  const { config } = core;
+  if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
+  if (ca === undefined) return connection;
+  const secure = await startTls(core, connection, { serverName, ca });
   if (secure.peer?.dnsNames.length) return secure;
   await secure.writable.abort();
   throw new Error(`${rejected} relies on legacy Common Name field, use SANs instead`);

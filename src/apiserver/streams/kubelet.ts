@@ -1,7 +1,7 @@
 // Requests forwarded to a kubelet: logs, exec, attach, port-forward, and proxies to nodes, pods and Services.
 //
 // The kubelet serves upstream's paths at http://<node>:10250, with channel streams (src/lib/http/channel-stream.ts).
-// Its /dial?host=&port= endpoint opens a raw TCP connection, over which the server sends plain HTTP/1.1 to pods.
+// Its /dial?host=&port= endpoint opens a raw TCP connection, over which the server sends HTTP/1.1 to pods.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { ApiError, newBadRequest, newInternalError, newServiceUnavailable } from '../../api/status.ts';
@@ -9,7 +9,7 @@ import { channelStreamType } from '../../lib/http/channel-stream.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 
-const port = 10250;
+export const kubeletPort = 10250;
 
 /** Throws BadRequest if the pod is not scheduled. */
 export function nodeOf({ metadata, spec }: Pod): string {
@@ -39,7 +39,7 @@ export async function requestKubelet(
   context: RequestContext,
   init: RequestInit = {},
 ): Promise<Response> {
-  const url = `http://${node}:${port}${pathAndQuery}`;
+  const url = `http://${node}:${kubeletPort}${pathAndQuery}`;
   try {
     return await core.env.network.fetch(url, { signal: context.request.signal, ...init });
   } catch (error) {

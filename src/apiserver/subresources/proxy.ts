@@ -2,8 +2,9 @@
 // pkg/registry/core/service).
 
 import { unwrap, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/endpoints/visitor.ts';
-import type { EndpointSlice, Pod, Service } from '../../api/generated/types.ts';
+import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { randomInt } from '../../env/random.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
 import { exchangeHttp } from '../../lib/http/fetch-client.ts';
@@ -12,15 +13,17 @@ import type { Served } from '../registry/served.ts';
 import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core, SpecialHandler } from '../server/core.ts';
-import { dialFrom } from '../streams/dial.ts';
-import { connectStream, requestKubelet } from '../streams/kubelet.ts';
+import { dialFrom, startTls } from '../streams/dial.ts';
+import { connectStream, kubeletPort, requestKubelet } from '../streams/kubelet.ts';
 import { admitConnect } from './admission.ts';
 
-/** "https:web:http" or "web:80" or "web". */
-function splitName(text: string): { name: string; port: string; scheme: string } {
+/** Parses "https:web:http", "web:80" or "web". Throws BadRequest. */
+function splitName(kind: string, text: string): { name: string; port: string; tls: boolean } {
   const parts = text.split(':');
-  if (parts.length === 3) return { scheme: parts[0] || 'http', name: parts[1] ?? '', port: parts[2] ?? '' };
-  return { scheme: 'http', name: parts[0] ?? '', port: parts[1] ?? '' };
+  const [scheme = '', name, port = ''] = parts.length === 3 ? parts : ['', ...parts];
+  if (!name || parts.length > 3 || !/^(https?)?$/.test(scheme))
+    throw newBadRequest(`invalid ${kind} request ${JSON.stringify(text)}`);
+  return { name, port, tls: scheme === 'https' };
 }
 
 // Hop-by-hop headers, and credentials that would let the backend impersonate the client or any other user.
@@ -57,31 +60,33 @@ async function admittedPath(core: Pick<Core, 'admission'>, context: RequestConte
 async function relay(
   core: Pick<Core, 'env'>,
   context: RequestContext,
-  node: string,
-  host: string,
-  port: number,
+  { node, address, port }: Omit<Endpoint, 'appProtocol'>,
+  tls: boolean,
   path: string,
 ): Promise<Response> {
   const { request, url } = context;
   // Like a connection upgrade upstream: raw bytes are tunnelled between the client and the backend.
   if (request.headers.get('content-type') === channelStreamType)
-    return connectStream(core, context, node, `/dial?host=${encodeURIComponent(host)}&port=${port}`);
+    return connectStream(core, context, node, `/dial?host=${encodeURIComponent(address)}&port=${port}`);
+  const backend = `${address}:${port}`;
+  const transparent = request.headers.has(visitorHeader);
   const headers = headersFor(request);
-  headers.set('host', `${host}:${port}`);
+  headers.set('host', backend);
+  if (!transparent) headers.set('x-forwarded-uri', url.pathname);
   for (const [name, value] of unwrap(request.headers)) if (wrappedHeaders.includes(name)) headers.set(name, value);
   const body = await readBody(request);
   try {
-    const connection = await dialFrom(core, context, node, host, port);
-    return await exchangeHttp(
-      connection,
-      {
-        method: request.method,
-        path: `/${path}${url.search}`,
-        headers,
-        body,
-      },
-      request.headers.has(visitorHeader) ? wrapCookies : undefined,
+    const connection = await dialFrom(core, context, node, address, port);
+    const response = await exchangeHttp(
+      tls ? await startTls(core, connection, { verify: 'none' }) : connection,
+      { method: request.method, path: `/${path}${url.search}`, headers, body },
+      transparent ? wrapCookies : undefined,
     );
+    const isHtml = /^text\/html\s*(;|$)/.test(response.headers.get('content-type') ?? '');
+    if (transparent || !(isHtml || response.headers.has('location'))) return response;
+    const { rewriteLinks } = await loadModule(() => import('./proxy-links.ts'));
+    const prefix = url.pathname.split('/', context.info.namespace ? 8 : 6).join('/');
+    return await rewriteLinks(response, prefix, backend);
   } catch (error) {
     throw newServiceUnavailable(`error trying to reach service: ${(error as Error).message}`);
   }
@@ -98,12 +103,12 @@ function portNumber(port: string): number {
 export const podProxy: SpecialHandler = (core, context, served) =>
   (async () => {
     const path = await admittedPath(core, context, served);
-    const { name, port } = splitName(context.info.name);
+    const { name, port, tls } = splitName('pod', context.info.name);
     const pod = (await core.catalog.registry('', 'pods').get(context.info.namespace, name)).object as unknown as Pod;
     if (!pod.status?.podIP || !pod.spec.nodeName) throw newBadRequest(`address not allowed`);
     const [first] = pod.spec.containers.flatMap(({ ports = [] }) => ports);
     const target = port === '' ? (first?.containerPort ?? 80) : portNumber(port);
-    return relay(core, context, pod.spec.nodeName, pod.status.podIP, target, path);
+    return relay(core, context, { node: pod.spec.nodeName, address: pod.status.podIP, port: target }, tls, path);
   })();
 
 interface Endpoint {
@@ -151,17 +156,21 @@ export async function pickEndpoint(
 export const serviceProxy: SpecialHandler = (core, context, served) =>
   (async () => {
     const path = await admittedPath(core, context, served);
-    const { name, port } = splitName(context.info.name);
+    const { name, port, tls } = splitName('service', context.info.name);
     const chosen = await pickEndpoint(core, context, context.info.namespace, name, port);
-    return relay(core, context, chosen.node, chosen.address, chosen.port, path);
+    return relay(core, context, chosen, tls, path);
   })();
 
 export const nodeProxy: SpecialHandler = (core, context, served) =>
   (async () => {
     const { info, url, request } = context;
     const path = await admittedPath(core, context, served);
-    const { name } = splitName(info.name);
-    await core.catalog.registry('', 'nodes').get('', name);
+    const { name, port, tls } = splitName('node', info.name);
+    const { status } = (await core.catalog.registry('', 'nodes').get('', name)).object as unknown as Node;
+    if (port !== '' && port !== String(kubeletPort)) {
+      const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? name;
+      return relay(core, context, { node: name, address, port: portNumber(port) }, tls, path);
+    }
     const body = await readBody(request);
     const response = await requestKubelet(core, name, `/${path}${url.search}`, context, {
       method: request.method,

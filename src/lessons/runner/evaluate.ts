@@ -1,5 +1,6 @@
 // Evaluates conditions (condition.ts) against the cluster. A failure message states what was found.
 
+import { visitorHeader } from '../../api/endpoints/visitor.ts';
 import { apiPath } from '../../api/paths.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -151,7 +152,7 @@ async function checkObjects(context: Look, condition: ObjectCondition): Promise<
 async function checkUrl({ fetch }: Look, condition: UrlCondition): Promise<Verdict> {
   const { url, service, port, namespace, path, is } = condition;
   const target = apiPath`/api/v1/namespaces/${namespace}/services/${service}`;
-  const response = await fetch(`${target}:${port}/proxy/${path}`);
+  const response = await fetch(`${target}:${port}/proxy/${path}`, { headers: { [visitorHeader]: '' } });
   const text = await response.text();
   if (is.operator === '=')
     return String(response.status) === is.value || `${url} returns ${response.status}, not ${is.value}.`;

@@ -1,0 +1,74 @@
+// Rewrites the redirects and HTML links of a proxied response so that they lead back through the proxy
+// (apimachinery/pkg/util/proxy transport.go). Unlike upstream, it leaves the rest of a tag as it was written.
+
+import { byteString, bytesOfBinary, gunzip } from '../../lib/encoding/bytes.ts';
+import { newResponse } from '../../lib/http/new-response.ts';
+
+/** The elements in which each attribute is a URL. */
+const urlAttributes = new Map(
+  Object.entries({
+    action: 'form',
+    background: 'body',
+    cite: 'blockquote del ins q',
+    classid: 'object',
+    codebase: 'applet object',
+    data: 'object',
+    formaction: 'button input',
+    href: 'a area base link',
+    icon: 'command',
+    longdesc: 'frame iframe img',
+    manifest: 'html',
+    poster: 'video',
+    profile: 'head',
+    src: 'audio embed frame iframe img input script source video',
+    usemap: 'img input object',
+  }).map(([name, elements]) => [name, elements.split(' ')]),
+);
+/** Elements whose content is text, even if it looks like markup. */
+const rawText = /^(iframe|noembed|noframes|noscript|script|style|textarea|title|xmp)$/;
+const attribute = /([^\s=/]+)(?:(\s*=\s*)(?:"([^"]*)"|'([^']*)'|(\S*)))?/g;
+
+function rewriteHtml(html: string, rewrite: (url: string) => string): string {
+  const markup = /<!--.*?(?:-->|$)|<([a-z][^\s/>]*)((?:=\s*"[^"]*"|=\s*'[^']*'|[^>])*)/gis;
+  let result = '';
+  let copied = 0;
+  for (let tag = markup.exec(html); tag; tag = markup.exec(html)) {
+    const element = tag[1]?.toLowerCase() ?? '';
+    const attributes = tag[2] ?? '';
+    result += html.slice(copied, markup.lastIndex - attributes.length);
+    result += attributes.replace(attribute, (whole, name: string, equals, double, single, bare) => {
+      if (!equals || !urlAttributes.get(name.toLowerCase())?.includes(element)) return whole;
+      const quote = double !== undefined ? '"' : single !== undefined ? "'" : '';
+      return name + equals + quote + rewrite(double ?? single ?? bare) + quote;
+    });
+    copied = markup.lastIndex;
+    if (!rawText.test(element)) continue;
+    const end = new RegExp(`</${element}|$`, 'gi');
+    end.lastIndex = copied;
+    markup.lastIndex = end.exec(html)?.index ?? html.length;
+  }
+  return result + html.slice(copied);
+}
+
+/**
+ * Puts `prefix` before absolute paths, and in place of the origin in URLs of `backend` (host:port).
+ * The response must be a redirect or HTML.
+ */
+export async function rewriteLinks(response: Response, prefix: string, backend: string): Promise<Response> {
+  const rewrite = (url: string) => {
+    const [, host = backend, path = ''] = /^(?:(?:[a-z][a-z\d+.-]*:)?\/\/([^/?#]*))?(.*)/is.exec(url) ?? [];
+    if (host !== backend || !path.startsWith('/')) return url;
+    return path.startsWith(prefix) ? path : prefix + path;
+  };
+  const { status, headers, body } = response;
+  const location = headers.get('location');
+  if (location) headers.set('location', rewrite(location));
+  const encoding = headers.get('content-encoding');
+  if (location || !body || (encoding && encoding !== 'gzip')) return response;
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  // A byte string preserves any character encoding.
+  const html = byteString(encoding ? await gunzip(bytes) : bytes);
+  headers.delete('content-encoding');
+  headers.delete('content-length');
+  return newResponse(bytesOfBinary(rewriteHtml(html, rewrite)), { status, headers });
+}
