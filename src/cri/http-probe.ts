@@ -13,6 +13,7 @@ export interface ProbeResponse {
 
 export const redirects = new Set([301, 302, 303, 307, 308]);
 export const maxRedirects = 10;
+export const probeNotTls = 'http: server gave HTTP response to HTTPS client';
 export const probeTimedOut = 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
 
 /** `send` makes one request, and resolves with the response or an error message. */
@@ -33,6 +34,7 @@ export async function followProbe(
       port: portOf(url),
       path: target,
     });
+    if (response === probeNotTls) return { ...failure(response), notTls: true };
     if (typeof response === 'string') return failure(response);
     const next =
       redirects.has(response.code) && response.location ? resolveLocation(response.location, shown) : undefined;

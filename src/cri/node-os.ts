@@ -204,4 +204,6 @@ export interface ProbeOutcome {
    * refused".
    */
   message: string;
+  /** An HTTPS request got a plain HTTP response. */
+  notTls?: true;
 }

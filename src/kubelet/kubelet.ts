@@ -150,6 +150,7 @@ export class Kubelet implements PodSyncer {
       service: this.service,
       hooks: { env, runtime, os, podIp: '' },
       waitForProxies: options.waitForProxies,
+      log: options.log,
       event: containerEvent,
     };
     this.podRuntime = new PodRuntime({

@@ -20,6 +20,20 @@ describe('pod termination', () => {
     expect(await world.events('web-4')).toContain('Killing Stopping container main');
   });
 
+  test('logs why a preStop hook failed', async () => {
+    const world = await NodeWorld.start();
+    const journal: unknown[] = [];
+    await world.node('node-1', { kubelet: { log: (_severity, _source, ...entry) => journal.push(entry) } });
+    const lifecycle = { preStop: { exec: { command: ['sh', '-c', 'echo refused; exit 1'] } } };
+    await world.create(pods, boundPod('hooked', { image: 'nginx', lifecycle }));
+    await world.until('hooked', running);
+    await world.call(world.client.delete(pods, { namespace: 'default', name: 'hooked' }));
+    await world.simulation.run(3000);
+    const err = "command 'sh -c echo refused; exit 1' exited with 1: refused\n";
+    expect(journal).toContainEqual(['PreStop hook failed', { err, pod: 'default/hooked', containerName: 'main' }]);
+    expect(await world.events('hooked')).toContain('FailedPreStopHook PreStopHook failed');
+  });
+
   test('reports the final status of a pod that has a finalizer', async () => {
     const { world } = await sharedWorld();
     const pod = boundPod('held', { image: 'nginx' }, { restartPolicy: 'Never' });

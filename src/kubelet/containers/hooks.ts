@@ -2,11 +2,12 @@
 // Timeouts use the node's clock: the runtime limits exec hooks to the container's remaining grace period.
 
 import type { Container, LifecycleHandler } from '../../api/generated/types.ts';
-import type { NodeOs } from '../../cri/node-os.ts';
+import type { HttpProbe, NodeOs, ProbeOutcome } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { resolvePort } from './ports.ts';
+import type { ContainerEvents } from './start-error.ts';
 
 export interface HookContext {
   env: Env;
@@ -17,6 +18,10 @@ export interface HookContext {
 
 const decoder = new TextDecoder();
 
+/** Unlike a probe, an HTTP hook succeeds with any response status. */
+const hasResponse = ({ success, message }: ProbeOutcome) =>
+  success || message.startsWith('HTTP probe failed with statuscode');
+
 /** Runs a handler to completion. On failure, rejects with the message for the Event. */
 export async function runHook(
   context: HookContext,
@@ -24,6 +29,7 @@ export async function runHook(
   containerId: string,
   handler: LifecycleHandler,
   timeoutSeconds: number,
+  events: ContainerEvents,
 ): Promise<void> {
   if (handler.exec) {
     const command = handler.exec.command ?? [];
@@ -36,17 +42,25 @@ export async function runHook(
     const { host, path = '/', port, scheme = 'HTTP', httpHeaders = [] } = handler.httpGet;
     const number = resolvePort(container, port);
     if (number === undefined) throw new Error(`failed to find port "${port}"`);
-    const outcome = await context.os.probeHttp({
+    const request: HttpProbe = {
       scheme: scheme.toLowerCase() === 'https' ? 'https' : 'http',
       host: host || context.podIp,
       port: number,
       path: path.startsWith('/') ? path : `/${path}`,
       headers: httpHeaders,
       timeoutSeconds,
-    });
-    // Unlike a probe, an HTTP hook succeeds with any response status.
-    if (!outcome.success && !outcome.message.startsWith('HTTP probe failed with statuscode'))
+    };
+    const outcome = await context.os.probeHttp(request);
+    if (hasResponse(outcome)) return;
+    // Unlike a probe, a hook falls back to plain HTTP, without its credentials.
+    const headers = httpHeaders.filter(({ name }) => name.toLowerCase() !== 'authorization');
+    if (!outcome.notTls || !hasResponse(await context.os.probeHttp({ ...request, scheme: 'http', headers })))
       throw new Error(outcome.message);
+    events(
+      'Warning',
+      'LifecycleHTTPFallback',
+      `request to HTTPS lifecycle hook ${request.host}:${number} got HTTP response, retry with HTTP succeeded`,
+    );
     return;
   }
   if (handler.sleep) {

@@ -7,16 +7,19 @@ import type { Container, LifecycleHandler, Pod } from '../../api/generated/types
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
+import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
-import { findSpecContainer, gracePeriodOf, isRestartableInit } from '../pods/pod.ts';
+import { findSpecContainer, gracePeriodOf, isRestartableInit, podKey } from '../pods/pod.ts';
 import { containerNameLabel, gracePeriodAnnotation, preStopAnnotation, type RuntimePod } from '../pods/runtime-pod.ts';
 import type { CallContext, RuntimeService } from '../runtime-service.ts';
 import { type HookContext, runHook } from './hooks.ts';
+import type { ContainerEvents } from './start-error.ts';
 
 export interface Killer {
   service: RuntimeService;
   hooks: HookContext;
   waitForProxies: KubeletOptions['waitForProxies'];
+  log: KubeletOptions['log'];
   event(pod: Pod, container: string, type: 'Normal' | 'Warning', reason: string, message: string): void;
 }
 
@@ -46,16 +49,19 @@ export async function killContainer(
   const name = status.labels[containerNameLabel] ?? status.metadata.name;
   const container = pod && findSpecContainer(pod, name)?.container;
   let grace = options.graceSeconds ?? graceOf(pod, container, status, options.reason);
-  if (pod) killer.event(pod, name, 'Normal', 'Killing', options.message || `Stopping container ${name}`);
+  const events: ContainerEvents = (...event) => pod && killer.event(pod, name, ...event);
+  events('Normal', 'Killing', options.message || `Stopping container ${name}`);
   const handler = preStopOf(container, status);
   const clock = killer.hooks.os.clock ?? killer.hooks.env.clock;
   if (handler && grace > 0 && status.state === 'running') {
     const began = monotonic(clock);
     try {
-      await runHook(killer.hooks, container ?? { name }, status.id, handler, grace);
+      await runHook(killer.hooks, container ?? { name }, status.id, handler, grace, events);
     } catch (error) {
-      if (pod) killer.event(pod, name, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
-      void error;
+      // The hook's output may be secret, so only the journal has it.
+      events('Warning', 'FailedPreStopHook', 'PreStopHook failed');
+      const fields = { err: messageOf(error), ...(pod && { pod: podKey(pod) }), containerName: name };
+      killer.log?.('E', 'kuberuntime_container.go', 'PreStop hook failed', fields);
     }
     grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
   } else if (

@@ -145,7 +145,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const postStart = container.lifecycle?.postStart;
   if (postStart) {
     try {
-      await abortable(runHook(request.hooks, container, id, postStart, 3600), ending);
+      await abortable(runHook(request.hooks, container, id, postStart, 3600, events), ending);
     } catch (error) {
       ending.throwIfAborted(); // Pod termination will stop the container.
       events('Warning', 'FailedPostStartHook', 'PostStartHook failed');

@@ -7,6 +7,7 @@ import {
   followProbe,
   maxRedirects,
   type ProbeResponse,
+  probeNotTls,
   probeTimedOut,
   readProbeResponse,
   redirects,
@@ -83,7 +84,7 @@ async function requestHttps(
 export function wgetError(output: string, host: string, port: number): string {
   if (/connection refused/i.test(output)) return `dial tcp ${host}:${port}: connect: connection refused`;
   if (/no route to host/i.test(output)) return `dial tcp ${host}:${port}: connect: no route to host`;
-  if (/bad TLS record/i.test(output)) return 'http: server gave HTTP response to HTTPS client';
+  if (/bad TLS record/i.test(output)) return probeNotTls;
   const alert = /alert code \d+\): (.*)/.exec(output)?.[1];
   if (alert) return `remote error: tls: ${alert}`;
   return (
