@@ -1,24 +1,27 @@
-// Generates a pod's /etc/hosts and /etc/resolv.conf.
+// Generates /etc/hosts and /etc/resolv.conf.
 
 import type { PodSandboxConfig } from './runtime.ts';
 
-/** /etc/hosts as kubelet writes it. */
-export function hostsFile(config: PodSandboxConfig, ip: string, hostname: string): string {
-  const names = config.fqdn && !config.hostNetwork ? [config.fqdn, config.fqdn.split('.')[0]] : [hostname];
-  const lines = [
-    '# Kubernetes-managed hosts file.',
-    '127.0.0.1\tlocalhost',
-    '::1\tlocalhost ip6-localhost ip6-loopback',
-    'fe00::0\tip6-localnet',
-    'fe00::0\tip6-mcastprefix',
-    'fe00::1\tip6-allnodes',
-    'fe00::2\tip6-allrouters',
-    [ip, ...names].join('\t'),
-  ];
-  if (config.hostAliases.length > 0) lines.push('', '# Entries added by HostAliases.');
-  for (const alias of config.hostAliases) lines.push(`${alias.ip}\t${alias.hostnames.join('\t')}`);
-  return `${lines.join('\n')}\n`;
+/** /etc/hosts as kubelet writes it. A host-network pod gets a copy of the node's file, `nodeHosts`. */
+export function hostsFile(config: PodSandboxConfig, ip: string, nodeHosts?: Uint8Array): string {
+  const names = config.fqdn ? [config.fqdn, config.fqdn.split('.')[0]] : [config.hostname];
+  const entries = config.hostNetwork
+    ? `# Kubernetes-managed hosts file (host network).\n${new TextDecoder().decode(nodeHosts)}`
+    : `# Kubernetes-managed hosts file.
+127.0.0.1\tlocalhost
+::1\tlocalhost ip6-localhost ip6-loopback
+fe00::0\tip6-localnet
+fe00::0\tip6-mcastprefix
+fe00::1\tip6-allnodes
+fe00::2\tip6-allrouters
+${[ip, ...names].join('\t')}
+`;
+  const aliases = config.hostAliases.map((alias) => `${[alias.ip, ...alias.hostnames].join('\t')}\n`).join('');
+  return aliases ? `${entries}\n# Entries added by HostAliases.\n${aliases}` : entries;
 }
+
+/** A node's /etc/hosts, until the user edits it. */
+export const initialNodeHosts = (ip: string, name: string): string => `127.0.0.1 localhost\n${ip} ${name}\n`;
 
 /** /etc/resolv.conf with the pod's DNS settings. */
 export function resolvConf({ dns }: PodSandboxConfig): string {

@@ -24,6 +24,7 @@ import type {
   VolumeDirectory,
   VolumeFile,
 } from '../node-os.ts';
+import { initialNodeHosts } from '../pod-files.ts';
 import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../runtime.ts';
 import { bridge, type PodSandboxes } from './containers/pod-sandboxes.ts';
 import { asProcess, dial, tcpProbe } from './containers/process.ts';
@@ -198,7 +199,7 @@ export class V86Os implements NodeOs {
         steps.push('route-delete', route.podCidr);
     for (const route of config.routes) steps.push('route', route.podCidr, route.via);
     await this.machine.agent.batch(steps);
-    if (!previous) await this.files.initializeEtc(`127.0.0.1 localhost\n${config.nodeIp} ${config.nodeName}\n`);
+    if (!previous) await this.files.initializeEtc(initialNodeHosts(config.nodeIp, config.nodeName));
     if (config.podCidr && config.podCidr !== previous?.podCidr)
       await this.applyNftables(masquerade(config) + connectionAttemptRules);
     this.network = config;

@@ -33,12 +33,12 @@ export class SandboxSetup {
   private async prepare(sandbox: Inspected): Promise<void> {
     const node = await this.host.node();
     const config = sandboxConfigOf(sandbox);
-    const ip = sandboxStatus(sandbox).ip || node.ip;
+    const [nodeHosts] = config.hostNetwork ? await node.agent.read(['/etc/hosts']) : [];
     const hostname = config.hostNetwork ? this.host.nodeName : config.hostname;
     const directory = this.host.pathInNode(node, await this.host.podFiles(sandbox.Id));
     const steps = ['mkdir', directory, '755'];
     const texts = {
-      hosts: hostsFile(config, ip, hostname),
+      hosts: hostsFile(config, sandboxStatus(sandbox).ip, nodeHosts),
       hostname: `${hostname}\n`,
       'resolv.conf': resolvConf(config),
     };

@@ -3,11 +3,12 @@
 import { parseIpv4 } from '../../../api/names.ts';
 import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
+import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { wrapError } from '../../../lib/errors.ts';
 import type { ConnectionInfo } from '../../../lib/socket.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
-import { hostsFile, resolvConf } from '../../pod-files.ts';
+import { hostsFile, initialNodeHosts, resolvConf } from '../../pod-files.ts';
 import type { ContainerConfig } from '../../runtime.ts';
 import { type HollowFiles, resolveMount } from '../files.ts';
 import type { Sandbox } from '../hosting.ts';
@@ -36,7 +37,8 @@ export function containerHost(
   const { sandbox, config, signal, log, exit, fail } = container;
   const { name, namespace, uid } = sandbox.config.metadata;
   const netns = network.namespaceOf(sandbox);
-  const hosts = hostsFile(sandbox.config, netns.ip, sandbox.config.hostname);
+  const nodeHosts = files.read('/etc/hosts') ?? toBytes(initialNodeHosts(netns.ip, env.name));
+  const hosts = hostsFile(sandbox.config, netns.ip, nodeHosts);
   const rootFiles = new Map([
     ['/etc/hosts', hosts],
     ['/etc/resolv.conf', resolvConf(sandbox.config)],
@@ -118,7 +120,7 @@ export function containerHost(
 
 async function resolve(name: string, hosts: string, searches: string[], network: PodNetwork): Promise<string[]> {
   if (parseIpv4(name) !== undefined) return [name];
-  for (const [ip = '', ...names] of hosts.split('\n').map((line) => line.split('\t')))
+  for (const [ip = '', ...names] of hosts.split('\n').map((line) => line.replace(/#.*/, '').trim().split(/\s+/)))
     if (names.includes(name) && parseIpv4(ip) !== undefined) return [ip];
   const candidates = name.endsWith('.')
     ? [name.slice(0, -1)]

@@ -101,6 +101,7 @@ export class PodSandboxes {
       if (config.shareProcessNamespace) namespaces.push('sharepid', '1');
       for (const [key, value] of Object.entries(config.sysctls))
         namespaces.push('sysctl', `${key.replaceAll('.', '/')}=${value}`);
+      const [nodeHosts] = config.hostNetwork ? await this.agent.read(['/etc/hosts']) : [];
       const [created] = await Promise.all([
         this.agent.open(['sandbox', ...namespaces]).result,
         this.agent.batch([
@@ -115,7 +116,7 @@ export class PodSandboxes {
           'file',
           `${directory}/hosts`,
           '644',
-          hostsFile(config, ip || network.nodeIp, hostname),
+          hostsFile(config, ip, nodeHosts),
           'file',
           `${directory}/resolv.conf`,
           '644',
