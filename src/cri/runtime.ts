@@ -261,7 +261,7 @@ export interface LogLine {
   /** RFC 3339 with nanoseconds, as CRI log files carry it. */
   timestamp: string;
   stream: 'stdout' | 'stderr';
-  /** With its newline, if it had one. */
+  /** Lacks a newline if it is a 16 KiB part of a longer line, or the unfinished last line of its stream. */
   content: Uint8Array;
 }
 

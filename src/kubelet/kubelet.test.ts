@@ -110,6 +110,24 @@ describe('a pod', () => {
     );
   });
 
+  test.each([
+    ['unfinished', 'DONE', 'DONE'],
+    ['wide', 'é'.repeat(1500), 'é'.repeat(1024)],
+  ])(
+    'takes the last 2048 bytes of the log as they are for its termination message: %s',
+    async (name, text, message) => {
+      const { world } = await sharedWorld();
+      const command = ['sh', '-c', `echo -n ${text}; exit 1`];
+      await world.create(
+        pods,
+        boundPod(name, { command, terminationMessagePolicy: 'FallbackToLogsOnError' }, { restartPolicy: 'Never' }),
+      );
+      expect(status(await world.until(name, (p) => p.status?.phase === 'Failed'))?.state?.terminated?.message).toBe(
+        message,
+      );
+    },
+  );
+
   test('fails after activeDeadlineSeconds', async () => {
     const { world } = await sharedWorld();
     await world.create(pods, boundPod('late', { image: 'nginx' }, { activeDeadlineSeconds: 5 }));

@@ -3,7 +3,7 @@
 // container: id bundle log cgroup tty stdin once. STARTED "pid" N when its process runs; RESULT "ok" "exit" code | "signal" n, "oom" 0|1; if crun
 // refused, RESULT "error" "0" crun's words. CONTROL signal (number) goes to the process, kill to all of its cgroup. DATA counts as its standard output.
 // attach: id stdin. DATA both ways until the container ends; CLOSE detaches.
-// Log lines are written as the CRI asks: "<RFC 3339 nanoseconds> stdout|stderr F|P <text>"; P marks a piece of a line longer than 16 KiB.
+// Log lines are written as the CRI asks: "<RFC 3339 nanoseconds> stdout|stderr F|P <text>"; P marks text without a newline: part of a line longer than 16 KiB, or the end of the stream.
 #include "agent.h"
 #include "container.h"
 #include <signal.h>
@@ -142,11 +142,23 @@ static void pass_on(struct container *c, int which, const uint8_t *bytes, size_t
   update_reading(c);
 }
 
+// As containerd does, logs an unfinished line only when its stream ends.
+static void end_line(struct container *c, int which) {
+  struct buffer *line = &c->lines[which];
+  if (!buffer_length(line)) return;
+  write_line(c, which ? "stderr" : "stdout", line->data + line->start, buffer_length(line), 'P');
+  buffer_consume(line, buffer_length(line));
+}
+
 static void read_source(struct container *c, struct watch *w, int which) {
   uint8_t bytes[CHUNK];
   ssize_t n = read(w->fd, bytes, sizeof bytes);
   if (n > 0) pass_on(c, which, bytes, n);
-  else if (n == 0 || (errno != EAGAIN && errno != EINTR)) watch_close(w);
+  else if (n == 0 || (errno != EAGAIN && errno != EINTR)) {
+    watch_close(w);
+    end_line(c, which);
+    flush_log(c);
+  }
 }
 
 static void ended(struct child *child, int status) {
@@ -164,8 +176,7 @@ static void ended(struct child *child, int status) {
       take_output(c, &c->lines[i], i ? "stderr" : "stdout", bytes, n);
       for (struct attachment *a = c->attachments; a; a = a->next) stream_data(a->stream, i ? T_DATA_ERR : T_DATA, bytes, n);
     }
-    if (buffer_length(&c->lines[i]))
-      write_line(c, i ? "stderr" : "stdout", c->lines[i].data + c->lines[i].start, buffer_length(&c->lines[i]), 'F');
+    end_line(c, i);
   }
   flush_log(c);
   char number[12];

@@ -33,7 +33,7 @@ test('logs end at the given time, and come from the container that was running t
   const stamp = (second: number) => `2026-01-01T00:00:${String(second).padStart(2, '0')}.000000000Z`;
   const logs: Record<string, string> = {
     now: `${stamp(30)} again\n${stamp(40)} and on\n`,
-    previous: `${stamp(10)} first\n${stamp(20)} second\n`,
+    previous: `${stamp(10)} first\n${stamp(20)} unfinished`,
   };
   const fetch = async (to: string) => {
     const query = new URL(to, 'http://cluster').searchParams;
@@ -50,7 +50,7 @@ test('logs end at the given time, and come from the container that was running t
   expect(await at(45, '&tailLines=5')).toBe('again\nand on\n');
   expect(await at(45, '&tailLines=0')).toBe('');
   expect(await at(45, '&sinceSeconds=10')).toBe('and on\n');
-  expect(await at(25)).toBe('first\nsecond\n');
+  expect(await at(25)).toBe('first\nunfinished');
   expect(await at(15)).toBe('first\n');
   expect(await at(15, '&timestamps=true')).toBe(`${stamp(10)} first\n`);
 

@@ -87,13 +87,14 @@ async function logAt(fetch: Fetch, url: URL, time: number, init?: RequestInit): 
   const then = lines.filter((line) => timeOfLine(line) >= from && timeOfLine(line) <= time);
   then.splice(0, then.length - tail);
   const shown = stamped ? then : then.map((line) => line.slice(line.indexOf(' ') + 1));
-  return new Response(shown.map((line) => `${line}\n`).join(''), { headers: { 'content-type': 'text/plain' } });
+  return new Response(shown.join(''), { headers: { 'content-type': 'text/plain' } });
 }
 
 /** Parses a log line's timestamp prefix. */
 const timeOfLine = (line: string) => Date.parse(line.slice(0, line.indexOf(' ')));
 
-const linesIn = (text: string) => text.split('\n').filter((line) => line !== '');
+/** Each with its newline, which the last may lack. */
+const linesIn = (text: string): string[] => text.match(/[^\n]+\n?/g) ?? [];
 
 function status(code: number, reason: string, message: string): Response {
   const body = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };

@@ -29,6 +29,29 @@ export function testProcesses({
     });
   });
 
+  test('an unfinished line is logged when the container exits, without a newline', async () => {
+    await withPod(async (pod) => {
+      const id = await start(pod, ['sh', '-c', 'echo -n "Name: "; echo -n x; echo asked >&2; sleep 1000']);
+      for await (const { stream } of subject.runtime.logs(id, { follow: true })) if (stream === 'stderr') break;
+      expect(await logText(id)).toBe('asked\n');
+      const followed = logText(id, { follow: true });
+      await subject.runtime.stopContainer(id, 0);
+      await exited(id);
+      expect(await followed).toBe('asked\nName: x');
+      expect(await logText(id, { tailLines: 1 })).toBe('Name: x');
+    });
+  });
+
+  test('a long line is logged in parts of 16 KiB', async () => {
+    await withPod(async (pod) => {
+      const id = await start(pod, ['sh', '-c', `echo ${'x'.repeat(2 * 16384 + 5)}`]);
+      await exited(id);
+      const sizes = [];
+      for await (const { content } of subject.runtime.logs(id, {})) sizes.push(content.length);
+      expect(sizes).toEqual([16384, 16384, 6]);
+    });
+  });
+
   test('logs can be followed until exit and read afterwards', async () => {
     await withPod(async (pod) => {
       const id = await start(pod, ['sh', '-c', 'echo begin; sleep 1; echo end']);
@@ -123,6 +146,18 @@ export function testProcesses({
       expect(text).toContain('options ndots:5');
       expect(text).toContain(`inet ${ip}`);
     });
+  });
+
+  real("a host-network pod's /etc/hosts is a copy of the node's, with the aliases", async () => {
+    const config = sandboxConfig({ hostNetwork: true, hostAliases: [{ ip: '10.1.2.3', hostnames: ['db'] }] });
+    const node = decoder.decode((await subject.os.run(['cat', '/etc/hosts'])).stdout);
+    await withPod(async (pod) => {
+      const id = await start(pod, ['cat', '/etc/hosts']);
+      await exited(id);
+      const [header, ...rest] = (await logText(id)).split('\n');
+      expect(header).toBe('# Kubernetes-managed hosts file (host network).');
+      expect(rest.join('\n')).toBe(`${node}\n# Entries added by HostAliases.\n10.1.2.3\tdb\n`);
+    }, config);
   });
 
   real('a missing command cannot be started', async () => {

@@ -3,34 +3,47 @@
 // Invariant: a follower sees every line that is kept, once, in order, and ends when the log is closed (the container
 // ended) or its signal aborts.
 
+import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import type { LogLine, LogOptions } from '../runtime.ts';
 
 const maxLines = 2000;
+const maxLineBytes = 16 * 1024;
+const empty = new Uint8Array();
 
 export class ContainerLog {
   private lines: { at: number; line: LogLine }[] = [];
   /** Number of lines dropped from the front. */
   private dropped = 0;
+  private unfinished = { stdout: empty, stderr: empty };
   private closed = false;
   private wake: (() => void)[] = [];
 
+  /** As in containerd, text is logged at a newline, in parts of `maxLineBytes`, and when the container ends. */
   append(at: number, stream: LogLine['stream'], text: string): void {
-    const encoder = new TextEncoder();
-    for (const content of text.match(/[^\n]*\n|[^\n]+$/g) ?? []) {
-      const timestamp = `${new Date(at).toISOString().slice(0, 23)}000000Z`;
-      this.lines.push({ at, line: { timestamp, stream, content: encoder.encode(content) } });
+    let rest = concat([this.unfinished[stream], toBytes(text)]);
+    for (;;) {
+      const end = rest.subarray(0, maxLineBytes + 1).indexOf(0x0a) + 1 || (rest.length > maxLineBytes && maxLineBytes);
+      if (!end) break;
+      this.add(at, stream, rest.slice(0, end));
+      rest = rest.subarray(end);
     }
-    const excess = this.lines.length - maxLines;
-    if (excess > 0) {
-      this.lines.splice(0, excess);
-      this.dropped += excess;
-    }
+    this.unfinished[stream] = rest.length > 0 ? rest : empty;
     this.notify();
   }
 
-  close(): void {
+  close(at: number): void {
+    if (this.closed) return;
+    for (const stream of ['stdout', 'stderr'] as const)
+      if (this.unfinished[stream].length > 0) this.add(at, stream, this.unfinished[stream].slice());
     this.closed = true;
     this.notify();
+  }
+
+  private add(at: number, stream: LogLine['stream'], content: Uint8Array): void {
+    const timestamp = `${new Date(at).toISOString().slice(0, 23)}000000Z`;
+    if (this.lines.push({ at, line: { timestamp, stream, content } }) <= maxLines) return;
+    this.lines.shift();
+    this.dropped++;
   }
 
   async *read(options: LogOptions): AsyncGenerator<LogLine> {

@@ -230,7 +230,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const container = this.containers.get(containerId);
     if (!container) return;
     if (container.status.state === 'running') this.end(container, 137, 9);
-    container.log.close();
+    container.log.close(this.env.clock.now());
     this.containers.delete(containerId);
     this.publish('deleted', container);
   }
@@ -460,7 +460,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     status.reason = exitCode === 0 ? 'Completed' : 'Error';
     status.finishedAt = this.env.clock.now();
     status.pid = 0;
-    container.log.close();
+    container.log.close(status.finishedAt);
     for (const done of container.onExit.splice(0)) done();
     this.publish('stopped', container);
   }

@@ -4,6 +4,7 @@ import type { Container, Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { CliError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';
+import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { isNotFound } from '../cli/errors.ts';
@@ -91,18 +92,20 @@ async function copy(
 ): Promise<void> {
   const path = apiPath`/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/log`;
   const response = await kube.client.request(path, { query: { container, ...query }, accept: '*/*' });
-  const decoder = new TextDecoder();
-  let rest = '';
-  for await (const chunk of chunksOf(response, kube.signal)) {
-    if (prefix === '') {
-      kube.out(chunk);
-      continue;
+  // Only whole lines are printed, so that those of concurrent logs do not mix.
+  const pending: Uint8Array[] = [];
+  const print = () => kube.out(concat([toBytes(prefix), ...pending.splice(0)]));
+  for await (let chunk of chunksOf(response, kube.signal)) {
+    for (;;) {
+      const end = (prefix ? chunk.indexOf(0x0a) : chunk.lastIndexOf(0x0a)) + 1;
+      if (end === 0) break;
+      pending.push(chunk.subarray(0, end));
+      print();
+      chunk = chunk.subarray(end);
     }
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
-    rest = lines.pop()!;
-    for (const line of lines) kube.out(`${prefix}${line}\n`);
+    if (chunk.length > 0) pending.push(chunk);
   }
-  if (rest !== '') kube.out(`${prefix}${rest}`);
+  if (pending.length > 0) print();
 }
 
 export const command: Command = {

@@ -4,6 +4,7 @@
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
+import { concat } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { terminationFileAnnotation, terminationPolicyAnnotation } from '../pods/runtime-pod.ts';
 
@@ -48,14 +49,12 @@ export class TerminationMessages {
   }
 
   private async tail(containerId: string): Promise<string> {
-    let text = '';
-    const decoder = new TextDecoder();
+    const parts: Uint8Array[] = [];
     try {
-      for await (const line of this.runtime.logs(containerId, { tailLines: maxLogLines }))
-        text += decoder.decode(line.content);
+      for await (const line of this.runtime.logs(containerId, { tailLines: maxLogLines })) parts.push(line.content);
     } catch (error) {
       return `Error reading termination message from logs: ${messageOf(error)}`;
     }
-    return text.slice(-maxLogBytes);
+    return new TextDecoder().decode(concat(parts).subarray(-maxLogBytes));
   }
 }

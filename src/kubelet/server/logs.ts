@@ -2,8 +2,8 @@
 // and validateContainerLogStatus.
 // Invariants: a followed log ends when the container exits or the client disconnects; limitBytes is exact.
 
+import { logFormatter } from '../../cri/log-format.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
-import { concat } from '../../lib/encoding/bytes.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import { findPod, HttpError, type ServerParts } from './parts.ts';
 
@@ -42,7 +42,7 @@ export function containerLogs(
     : sinceSeconds === undefined
       ? undefined
       : parts.clock.now() - sinceSeconds * 1000;
-  const timestamps = query.get('timestamps') === 'true';
+  const format = logFormatter(query.get('timestamps') === 'true');
   const only = query.get('stream');
   const ending = new AbortController();
   signal.addEventListener('abort', () => ending.abort(), { once: true });
@@ -54,7 +54,6 @@ export function containerLogs(
       signal: ending.signal,
     })
     [Symbol.asyncIterator]();
-  const encoder = new TextEncoder();
   let left = limitBytes ?? Number.POSITIVE_INFINITY;
   const body = new ReadableStream<Uint8Array>({
     async pull(controller) {
@@ -65,10 +64,9 @@ export function containerLogs(
           controller.close();
           return;
         }
+        const chunk = format(value);
         if (only && only !== 'All' && only.toLowerCase() !== value.stream) continue;
-        const prefix = timestamps ? encoder.encode(`${value.timestamp} `) : new Uint8Array();
-        const chunk = concat([prefix, value.content]);
-        controller.enqueue(chunk.subarray(0, Math.min(chunk.length, left)));
+        controller.enqueue(chunk.slice(0, left));
         left -= chunk.length;
         return;
       }

@@ -3,9 +3,10 @@ import { pods } from '../../client/resources.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import { boundPod, NodeWorld } from '../testing/node-world.ts';
 
+const longLine = 'x'.repeat(20_000);
 let shared: Promise<NodeWorld> | undefined;
 
-/** A node with one pod that printed four lines, one that restarted and one whose image is missing. */
+/** A node with one pod that printed four lines, two that restarted and one whose image is missing. */
 function world(): Promise<NodeWorld> {
   shared ??= (async () => {
     const world = await NodeWorld.start();
@@ -13,6 +14,7 @@ function world(): Promise<NodeWorld> {
     const script = 'echo one; echo two >&2; sleep 5; echo three; echo four; sleep 1000';
     await world.create(pods, boundPod('talk', { command: ['sh', '-c', script] }));
     await world.create(pods, boundPod('again', { command: ['sh', '-c', 'echo a life; exit 1'] }));
+    await world.create(pods, boundPod('long', { command: ['sh', '-c', `echo ${longLine}; echo -n end; exit 1`] }));
     await world.create(pods, boundPod('absent', { image: 'nothing-like-it' }));
     const initContainers = [{ name: 'first', image: 'nothing-like-it' }];
     await world.create(pods, boundPod('unprepared', {}, { initContainers }));
@@ -70,6 +72,16 @@ describe('logs', () => {
     expect((await logs('?timestamps=true&tailLines=1')).text).toMatch(/^\d{4}-\d\d-\d\dT[\d:]+\.\d{9}Z four\n$/);
     expect((await logs('?sinceSeconds=10')).text).toBe('');
     expect((await logs('?sinceSeconds=3600')).text).toBe('one\ntwo\nthree\nfour\n');
+  });
+
+  test('have one timestamp for a long line, and no newline after an unfinished one', async () => {
+    const read = async (query: string) =>
+      (await logs(`?previous=true&${query}`, 'long')).text.replace(/\d\S{28}Z /g, 'TIME ');
+    expect(await read('')).toBe(`${longLine}\nend`);
+    expect(await read('timestamps=true')).toBe(`TIME ${longLine}\nTIME end`);
+    expect(await read('limitBytes=20002')).toBe(`${longLine}\ne`);
+    // As upstream, tailLines counts the parts of a line.
+    expect(await read('tailLines=2')).toBe(`${longLine.slice(16384)}\nend`);
   });
 
   test('come from the previous container with previous=true', async () => {
@@ -140,7 +152,7 @@ test('port-forward and dial report connection errors', async () => {
 
 test('serves /healthz, /pods and /stats/summary, and rejects unknown paths', async () => {
   expect(await get('/healthz')).toMatchObject({ code: 200, text: 'ok' });
-  expect(JSON.parse((await get('/pods')).text).items).toHaveLength(4);
+  expect(JSON.parse((await get('/pods')).text).items).toHaveLength(5);
   const summary = JSON.parse((await get('/stats/summary')).text);
   expect(summary.node.nodeName).toBe('node-1');
   expect(summary.pods.map((pod: { podRef: { name: string } }) => pod.podRef.name)).toEqual(['talk']);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ContainerStatus, CoreV1Event, Pod } from '../../api/generated/types.ts';
 import { ContainerLog } from '../../cri/hollow/log.ts';
+import { logFormatter } from '../../cri/log-format.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import { later } from '../state/page-time.ts';
 import { type Filter, maxEntries, maxLineLength } from './buffer.ts';
@@ -28,11 +29,12 @@ async function serve(path: string, { signal }: RequestInit): Promise<Response> {
     sinceTime: Date.parse(query.get('sinceTime') ?? at(0)),
     signal: signal!,
   });
+  const format = logFormatter(true);
   const body = new ReadableStream({
     async pull(controller) {
       const { done, value } = await lines.next();
       if (done) return controller.close();
-      controller.enqueue(Buffer.concat([Buffer.from(`${value.timestamp} `), value.content]));
+      controller.enqueue(format(value));
     },
   });
   return new Response(body);
@@ -40,7 +42,7 @@ async function serve(path: string, { signal }: RequestInit): Promise<Response> {
 
 function run(name: string) {
   const instance = new ContainerLog();
-  instances.get(name)?.[0]?.close();
+  instances.get(name)?.[0]?.close(start);
   instances.set(name, [instance, ...(instances.get(name) ?? [])]);
   return (seconds: number, text: string) => instance.append(start + seconds * 1000, 'stdout', `${text}\n`);
 }
@@ -106,13 +108,27 @@ test('reads previous instances and restarts once, even if the status lags behind
   await settle();
   log.follow([pod('a', { lastState: exited('2', 2) })]);
   third(3, 'third');
-  instances.get('a')![0]!.close();
+  instances.get('a')![0]!.close(start);
   await settle();
   log.follow([pod('a', { state: { waiting: {} }, lastState: exited('3', 3) })]);
   await settle(10_000);
   const exit = 'Exited with code 1';
   expect(texts()).toEqual(['first', exit, 'same', 'same', exit, 'third', 'third', exit]);
   expect(openStreams()).toBe(0);
+});
+
+test('shows an unfinished last line once, when the container has exited', async () => {
+  run('a')(1, 'first');
+  const instance = instances.get('a')![0]!;
+  instance.append(start + 2000, 'stdout', 'Password: ');
+  log.follow([pod('a')]);
+  await settle();
+  expect(texts()).toEqual(['first']);
+  instance.close(start + 3000);
+  await settle();
+  log.follow([pod('a', { state: exited('1', 3) })]);
+  await settle(10_000);
+  expect(texts()).toEqual(['first', 'Password: ', 'Exited with code 1']);
 });
 
 test('keeps the last lines of a deleted pod, and closes its stream', async () => {
@@ -169,7 +185,7 @@ test('reports a node that does not respond, until it does', async () => {
 
 test('reads once while the cluster is paused', async () => {
   run('a')(1, 'line');
-  instances.get('a')![0]!.close();
+  instances.get('a')![0]!.close(start);
   log.follow([pod('a')], { paused: true });
   await settle(60_000);
   expect([texts(), requests.length]).toEqual([['line'], 2]);

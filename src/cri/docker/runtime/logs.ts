@@ -33,13 +33,23 @@ export async function* logLines(response: IncomingMessage, tty: boolean): AsyncG
   for await (const chunk of response as AsyncIterable<Buffer>) {
     rest = Buffer.concat([rest, chunk]);
     for (let end = rest.indexOf(newline); end >= 0; end = rest.indexOf(newline)) {
-      const line = parseLine(rest.subarray(0, end + 1), 'stdout');
+      yield* partsOf(rest.subarray(0, end + 1));
       rest = rest.subarray(end + 1);
-      if (line) yield line;
     }
   }
-  const last = parseLine(rest, 'stdout');
-  if (last) yield last;
+  yield* partsOf(rest);
+}
+
+/** A terminal's log has no frames, but the parts of a long line all begin with the same timestamp. */
+function* partsOf(bytes: Buffer): Generator<LogLine> {
+  const stamp = bytes.subarray(0, bytes.indexOf(space) + 1);
+  for (let at = 0; stamp.length > 0 && at < bytes.length; ) {
+    const next = bytes.indexOf(stamp, at + stamp.length);
+    const end = next < 0 ? bytes.length : next;
+    const line = parseLine(bytes.subarray(at, end), 'stdout');
+    if (line) yield line;
+    at = end;
+  }
 }
 
 function parseLine(bytes: Uint8Array, stream: LogLine['stream']): LogLine | undefined {

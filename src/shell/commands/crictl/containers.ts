@@ -2,6 +2,7 @@
 
 import { parseDuration, parseTime } from '../../../api/time.ts';
 import { bool, int, text } from '../../../command/flags.ts';
+import { logFormatter } from '../../../cri/log-format.ts';
 import type { ContainerConfig, ContainerStatus, ExecOptions } from '../../../cri/runtime.ts';
 import { out } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
@@ -117,15 +118,15 @@ async function logs(context: NodeContext): Promise<void> {
   const sinceTime = since ? (parseTime(since) ?? now - Number(parseDuration(since))) : undefined;
   if (Number.isNaN(sinceTime)) throw new Error(`failed to parse value as time or duration: "${since}"`);
   const tailLines = flags.int('tail') < 0 ? undefined : flags.int('tail');
+  const format = logFormatter(flags.bool('timestamps'));
   for await (const line of node.runtime.logs(container.id, {
     follow: flags.bool('follow'),
     tailLines,
     sinceTime,
     signal: run.signal,
   })) {
-    const write = run.outputs.get(line.stream === 'stdout' ? 1 : 2);
-    if (flags.bool('timestamps')) await write?.(`${line.timestamp} `);
-    await write?.(line.content);
+    const bytes = format(line);
+    await run.outputs.get(line.stream === 'stdout' ? 1 : 2)?.(bytes);
   }
 }
 
