@@ -101,6 +101,9 @@ export class Flags {
   int(name: string): number {
     return Number.parseInt(this.string(name) || '0', 10);
   }
+  int64(name: string): bigint {
+    return BigInt(this.string(name));
+  }
   /** Milliseconds. */
   duration(name: string): number {
     return parseDuration(this.string(name) || '0') ?? 0;

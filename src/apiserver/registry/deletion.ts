@@ -5,6 +5,9 @@ import type { KubeObject } from '../object.ts';
 import type { DeleteOptions } from './preconditions.ts';
 import type { Strategy } from './strategy.ts';
 
+/** Capped at Go's longest Duration, 292 years: an int64 of seconds can exceed the range of a date. */
+const millisecondsOf = (seconds: number) => Math.min(seconds, 9_223_372_036) * 1000;
+
 /** `done`: the object can be removed as soon as it has been marked. */
 export type DeletionPlan = { action: 'keep' } | { action: 'mark' | 'remove'; object: KubeObject; done?: boolean };
 
@@ -57,7 +60,7 @@ export function planDeletion(
     const ends = Date.parse(metadata.deletionTimestamp);
     if (grace !== undefined && grace > 0 && left > 0) {
       // Counted from the first delete request. If that has elapsed, one second remains so that watchers can react.
-      const wanted = ends - (left - grace) * 1000;
+      const wanted = ends - millisecondsOf(left) + millisecondsOf(grace);
       metadata.deletionTimestamp = rfc3339(Math.max(wanted, now));
       metadata.deletionGracePeriodSeconds = wanted < now ? 1 : grace;
       return { action: 'mark', object };
@@ -71,7 +74,7 @@ export function planDeletion(
 
   if (grace === undefined && !held) return { action: 'remove', object };
   const seconds = grace ?? 0;
-  metadata.deletionTimestamp = rfc3339(now + seconds * 1000);
+  metadata.deletionTimestamp = rfc3339(now + millisecondsOf(seconds));
   if (strategy.markForDeletion) strategy.markForDeletion(object, metadata.deletionTimestamp);
   else {
     metadata.deletionGracePeriodSeconds = seconds;

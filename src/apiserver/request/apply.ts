@@ -11,6 +11,7 @@ import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { bodyText, type Content } from './body.ts';
 import { addStrictWarning, otherTypes, readOther, toCustomObject, toTypedObject } from './decode.ts';
+import { checkLargeIntegers } from './large-integers.ts';
 import { fieldManagerOptions, type Writer } from './managed-fields.ts';
 import { loadYaml, yaml } from './yaml.ts';
 
@@ -22,7 +23,7 @@ export async function readConfiguration(
   warnings: Set<string>,
 ): Promise<KubeObject> {
   const { value, strictErrors } = await readYamlPatch(bodyText(content));
-  const config = deepCopy(value ?? {}) as KubeObject;
+  const config = deepCopy(checkLargeIntegers(value ?? {}, warnings)) as KubeObject;
   const { apiVersion = '', kind = '', metadata } = config;
   if (apiVersion !== resource.apiVersion || kind !== resource.kind) {
     const named = parseGroupVersion(apiVersion);

@@ -20,6 +20,7 @@ import { applyDefaults, prune } from '../crd/structural.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { type BodyType, bodyText, type Content } from './body.ts';
+import { checkLargeIntegers } from './large-integers.ts';
 import { decodeProtobuf } from './protobuf/decode.ts';
 import { yaml } from './yaml.ts';
 
@@ -56,11 +57,12 @@ function keepReset(value: unknown, { metadata }: KubeObject): void {
 /** Decodes plain data by the schema of `resource`. Throws BadRequest, or the error built by `refuse`. */
 export function toTypedObject(
   resource: ResourceInfo,
-  document: RawDocument,
+  { value, strictErrors }: RawDocument,
   validation: FieldValidation,
   warnings: Set<string>,
   refuse?: (why: string) => Error,
 ): KubeObject {
+  const document = { value: checkLargeIntegers(value, warnings), strictErrors };
   if (resource.custom) return toCustomObject(resource, document, validation, warnings, refuse);
   const decoded = decodeRequest<KubeObject>(document, resource, validation, refuse);
   for (const warning of decoded.warnings) addStrictWarning(warning, warnings);

@@ -2,6 +2,7 @@
 
 import { newBadRequest } from '../../api/status.ts';
 import { parseDuration } from '../../api/time.ts';
+import { parseInt64 } from '../../api/util/int64.ts';
 
 /** Any value but "0" and "false" is true, even an empty one. An absent parameter is false. */
 export function isTrue(query: URLSearchParams, name: string): boolean {
@@ -15,8 +16,8 @@ export function integerOf(query: URLSearchParams, name: string): number | undefi
   if (text === null) return undefined;
   const refuse = (why: string) => newBadRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`);
   if (!/^[+-]?\d+$/.test(text)) throw refuse('invalid syntax');
-  const value = BigInt(text.replace('+', ''));
-  if (BigInt.asIntN(64, value) !== value) throw refuse('value out of range');
+  const value = parseInt64(text);
+  if (value === undefined) throw refuse('value out of range');
   return Number(value);
 }
 

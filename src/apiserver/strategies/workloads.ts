@@ -2,6 +2,7 @@
 
 import type { CronJob, DaemonSet, Job, JobSpec, StatefulSet } from '../../api/generated/types.ts';
 import { quantityMilliValue, tryParseQuantity } from '../../api/quantity.ts';
+import { parseInt64 } from '../../api/util/int64.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -50,11 +51,11 @@ const job: Strategy = {
 const templateGeneration = 'deprecated.daemonset.template.generation';
 
 /** Counts template changes. A field in the original DaemonSet API, now an annotation. */
-function setTemplateGeneration(object: KubeObject, generation: number): void {
+function setTemplateGeneration(object: KubeObject, generation: bigint): void {
   object.metadata.annotations = { ...object.metadata.annotations, [templateGeneration]: `${generation}` };
 }
-const templateGenerationOf = ({ metadata }: KubeObject): number =>
-  Number(metadata.annotations?.[templateGeneration] ?? 0) || 0;
+const templateGenerationOf = ({ metadata }: KubeObject): bigint =>
+  parseInt64(metadata.annotations?.[templateGeneration]) ?? 0n;
 
 /** Prepends a kind's own warnings to its pod template warnings. */
 function alsoWarning(resource: string, own: NonNullable<Strategy['warnings']>): Pick<Strategy, 'warnings'> {
@@ -129,10 +130,11 @@ export const workloadStrategies: Record<string, Strategy> = {
     prepareForUpdate(object, old) {
       const template = (each: KubeObject) => (each as unknown as DaemonSet).spec.template;
       const before = templateGenerationOf(old);
-      setTemplateGeneration(object, deepEqual(template(object), template(old)) ? before : before + 1);
+      setTemplateGeneration(object, deepEqual(template(object), template(old)) ? before : before + 1n);
     },
     prepareForCreate(object) {
-      setTemplateGeneration(object, Math.max(templateGenerationOf(object), 1));
+      const given = templateGenerationOf(object);
+      setTemplateGeneration(object, given > 0 ? given : 1n);
     },
   },
   replicationcontrollers: {

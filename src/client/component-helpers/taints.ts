@@ -1,6 +1,7 @@
 // Which taints a pod tolerates. Upstream: k8s.io/component-helpers/scheduling/corev1.
 
 import type { Taint, Toleration } from '../../api/generated/types.ts';
+import { parseInt64 } from '../../api/util/int64.ts';
 
 export function tolerates(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;
@@ -11,8 +12,8 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
   const value = taint.value ?? '';
   if (operator === 'Equal') return (toleration.value ?? '') === value;
   // Comparison of numbers (KEP-5471).
-  const [bound, actual] = [Number(toleration.value), Number(value)];
-  if (!Number.isInteger(bound) || !Number.isInteger(actual) || value === '') return false;
+  const [bound, actual] = [parseInt64(toleration.value), parseInt64(value)];
+  if (bound === undefined || actual === undefined) return false;
   return operator === 'Lt' ? actual < bound : operator === 'Gt' && actual > bound;
 }
 

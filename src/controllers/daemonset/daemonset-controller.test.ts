@@ -150,6 +150,17 @@ describe('a DaemonSet', () => {
     expect(revisions.map(({ revision }) => revision).sort()).toEqual([2, 3]);
   });
 
+  test('a revision after one above 2^53 has a higher number', async () => {
+    const cluster = await start();
+    await settled(cluster, 3);
+    const [first] = await cluster.list(controllerRevisions);
+    await cluster.do(cluster.client.update(controllerRevisions, { ...first!, revision: 2 ** 60 }));
+    await cluster.change(daemonSets, 'agent', setImage('agent:2'));
+    await settled(cluster, 3);
+    const revisions = await cluster.list(controllerRevisions);
+    expect(revisions.map(({ revision }) => revision > 2 ** 60).sort()).toEqual([false, true]);
+  });
+
   test('with maxSurge, the new pod is available before the old one is deleted', async () => {
     const cluster = await start({
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 2 } },

@@ -15,7 +15,7 @@ import {
   referenceTo,
 } from '../../client/index.ts';
 import { computeHash } from '../shared/hash.ts';
-import { isRevisionOf, revisionData, revisionHashLabel } from '../shared/revision-history.ts';
+import { isRevisionOf, nextRevision, revisionData, revisionHashLabel } from '../shared/revision-history.ts';
 
 export interface History {
   current: ControllerRevision;
@@ -41,7 +41,7 @@ export async function syncHistory(
   const { trace } = context;
   const equal = all.filter((each) => isRevisionOf(each, set.spec.template));
   const old = all.filter((each) => !equal.includes(each));
-  const number = (old.at(-1)?.revision ?? 0) + 1;
+  const number = nextRevision(old.at(-1));
   let current = equal.at(-1);
   if (!current) return { current: await snapshot(client, set, number, context), old };
   for (const duplicate of equal.slice(0, -1)) {

@@ -114,6 +114,24 @@ describe('a Deployment', () => {
     ]);
   });
 
+  test('counts on exactly from a revision above 2^53', async () => {
+    const key = 'deployment.kubernetes.io/revision';
+    const cluster = await start();
+    await settled(cluster);
+    const [first] = await cluster.list(replicaSets);
+    await cluster.change(replicaSets, first!.metadata.name, ({ metadata }) => {
+      metadata.annotations = { ...metadata.annotations, [key]: '3546343826724305832' };
+    });
+    for (const [tag, revision] of [
+      ['web:2', '3546343826724305833'],
+      ['web:1', '3546343826724305834'],
+    ] as const) {
+      await cluster.change(deployments, 'web', setImage(tag));
+      await settled(cluster);
+      expect((await cluster.get(deployments, 'web')).metadata.annotations?.[key]).toBe(revision);
+    }
+  });
+
   test('a rollback finds the old ReplicaSet and gives it a new revision', async () => {
     const cluster = await start();
     await settled(cluster);

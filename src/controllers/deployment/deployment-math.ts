@@ -2,6 +2,7 @@
 
 import { elapsedWithoutSlowStart } from '../../api/emulation.ts';
 import type { Deployment, DeploymentStatus, Pod, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
+import { revisionAnnotation } from '../../api/helpers/deployment-revision.ts';
 import { parseTime } from '../../api/time.ts';
 import { scaledValue } from '../../api/util/int-or-string.ts';
 import { semanticEqual } from '../../client/equality.ts';
@@ -9,7 +10,7 @@ import type { Instant } from '../../lib/async/date-steps.ts';
 import { progressingCondition } from './deployment-conditions.ts';
 
 export const annotations = {
-  revision: 'deployment.kubernetes.io/revision',
+  revision: revisionAnnotation,
   revisionHistory: 'deployment.kubernetes.io/revision-history',
   desiredReplicas: 'deployment.kubernetes.io/desired-replicas',
   maxReplicas: 'deployment.kubernetes.io/max-replicas',
@@ -73,11 +74,6 @@ function withoutHash(template: PodTemplateSpec | undefined): unknown {
 export function byCreation(a: ReplicaSet, b: ReplicaSet): number {
   const [x, y] = [a, b].map((each) => parseTime(each.metadata.creationTimestamp ?? '') ?? 0) as [number, number];
   return x - y || (a.metadata.name < b.metadata.name ? -1 : 1);
-}
-
-export function revisionOf(replicaSet: ReplicaSet): number {
-  const text = replicaSet.metadata.annotations?.[annotations.revision] ?? '';
-  return /^[0-9]+$/.test(text) ? Number(text) : 0;
 }
 
 /** The oldest ReplicaSet whose template matches the Deployment's. */

@@ -4,6 +4,7 @@
 // Deployment. A rollback (restoring an old template) reuses the old ReplicaSet with a new revision.
 
 import type { ReplicaSet } from '../../api/generated/types.ts';
+import { byRevision, revisionOf } from '../../api/helpers/deployment-revision.ts';
 import {
   ApiError,
   type Draft,
@@ -27,7 +28,6 @@ import {
   maxSurge,
   newReplicaSetSize,
   podTemplateHashLabel,
-  revisionOf,
   wantedReplicas,
 } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
@@ -49,13 +49,13 @@ const maxHistoryLength = 2000;
 export async function syncRevisions(sync: DeploymentSync, create: boolean): Promise<Revisions> {
   const existing = findNewReplicaSet(sync.deployment, sync.replicaSets);
   const old = sync.replicaSets.filter((each) => each.metadata.uid !== existing?.metadata.uid).sort(byCreation);
-  const revision = Math.max(0, ...old.map(revisionOf)) + 1;
+  const revision = String(revisionOf(old.toSorted(byRevision).at(-1)) + 1n);
   if (existing) return { newOne: await refresh(sync, existing, revision), old };
   return { newOne: create ? await createNew(sync, old, revision) : undefined, old };
 }
 
-async function refresh(sync: DeploymentSync, existing: ReplicaSet, revision: number): Promise<ReplicaSet> {
-  const wanted = replicaSetAnnotations(sync, existing, String(revision), true);
+async function refresh(sync: DeploymentSync, existing: ReplicaSet, revision: string): Promise<ReplicaSet> {
+  const wanted = replicaSetAnnotations(sync, existing, revision, true);
   const minReadySeconds = sync.deployment.spec.minReadySeconds ?? 0;
   if (!sameAnnotations(existing, wanted) || (existing.spec?.minReadySeconds ?? 0) !== minReadySeconds) {
     const changed = structuredClone(existing);
@@ -63,7 +63,7 @@ async function refresh(sync: DeploymentSync, existing: ReplicaSet, revision: num
     changed.spec = { ...changed.spec!, minReadySeconds };
     await sync.plan(
       `update ReplicaSet ${existing.metadata.name} to revision ${wanted[annotations.revision]}`,
-      { revision: revisionOf(existing) },
+      { revision: String(revisionOf(existing)) },
       { verb: 'update', name: existing.metadata.name, field: 'metadata.annotations' },
     );
     const updated = await sync.client.update(replicaSetResource, changed, { trace: sync.context.trace });
@@ -79,7 +79,7 @@ async function refresh(sync: DeploymentSync, existing: ReplicaSet, revision: num
   return existing;
 }
 
-async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: number): Promise<ReplicaSet | undefined> {
+async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: string): Promise<ReplicaSet | undefined> {
   const { deployment, client, recorder } = sync;
   const { trace } = sync.context;
   const { name, namespace } = deployment.metadata;
@@ -103,7 +103,7 @@ async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: numb
   };
   const size = newReplicaSetSize(deployment, [...old, draft as ReplicaSet], draft as ReplicaSet);
   draft.spec!.replicas = size;
-  draft.metadata.annotations = replicaSetAnnotations(sync, draft as ReplicaSet, String(revision), false);
+  draft.metadata.annotations = replicaSetAnnotations(sync, draft as ReplicaSet, revision, false);
   await sync.plan(
     `create ReplicaSet ${draft.metadata.name} with ${size} replicas`,
     { replicaSets: old.length, revision },
@@ -139,7 +139,7 @@ async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: numb
       { trace },
     );
   }
-  let dirty = noteRevision(sync, String(revision));
+  let dirty = noteRevision(sync, revision);
   if (!existed && hasProgressDeadline(deployment)) {
     progress(sync, 'NewReplicaSetCreated', `Created new replica set "${created.metadata.name}"`);
     dirty = true;
@@ -187,7 +187,7 @@ function replicaSetAnnotations(
     if (!ownAnnotations.has(key)) out[key] = value;
   }
   const before = out[annotations.revision];
-  if (revisionOf(replicaSet) < Number(revision)) {
+  if (revisionOf(replicaSet) < BigInt(revision)) {
     out[annotations.revision] = revision;
     if (before !== undefined && exists) {
       const history = [...(out[annotations.revisionHistory]?.split(',') ?? []), before];
@@ -215,7 +215,7 @@ export async function cleanupHistory(sync: DeploymentSync, old: readonly Replica
   const alive = old.filter((each) => !each.metadata.deletionTimestamp);
   const excess = alive.length - limit;
   if (excess <= 0) return;
-  alive.sort((a, b) => revisionOf(a) - revisionOf(b) || byCreation(a, b));
+  alive.sort((a, b) => byRevision(a, b) || byCreation(a, b));
   for (const each of alive.slice(0, excess)) {
     const observed = (each.status?.observedGeneration ?? 0) >= (each.metadata.generation ?? 0);
     if ((each.status?.replicas ?? 0) !== 0 || wantedReplicas(each) !== 0 || !observed) continue;

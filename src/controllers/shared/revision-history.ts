@@ -46,6 +46,10 @@ export function isRevisionOf(revision: ControllerRevision, template: PodTemplate
   return semanticEqual(revision.data, revisionData(template));
 }
 
+/** The number after that of the newest revision. Above 2^53, where adding 1 has no effect, the step is larger. */
+export const nextRevision = ({ revision }: Pick<ControllerRevision, 'revision'> = { revision: 0 }): number =>
+  revision + Math.max(1, Math.floor(revision * Number.EPSILON));
+
 /** Oldest first: by number, then by age and name. */
 function byRevision(a: ControllerRevision, b: ControllerRevision): number {
   const [x, y] = [a, b].map(({ metadata }) => parseTime(metadata.creationTimestamp ?? '') ?? 0) as [number, number];

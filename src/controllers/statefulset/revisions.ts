@@ -14,7 +14,7 @@ import {
   statefulSets,
 } from '../../client/index.ts';
 import { hashRevisionData } from '../shared/hash.ts';
-import { isRevisionOf, revisionData } from '../shared/revision-history.ts';
+import { isRevisionOf, nextRevision, revisionData } from '../shared/revision-history.ts';
 import { revisionOf } from './stateful-pod.ts';
 
 const hashLabel = 'controller.kubernetes.io/hash';
@@ -35,7 +35,7 @@ export async function syncRevisions(
   const { trace } = context;
   const { currentRevision, collisionCount = 0 } = set.status ?? {};
   const newest = all.at(-1);
-  const number = (newest?.revision ?? 0) + 1;
+  const number = nextRevision(newest);
   const equal = all.filter((each) => isRevisionOf(each, set.spec.template)).at(-1);
   const known = all.find(({ metadata }) => metadata.name === currentRevision);
   if (equal) {

@@ -114,7 +114,7 @@ const status: Command = {
       try {
         for await (const { object } of watchObject(kube, info, signal)) {
           if (!object) throw new CliError(`object has been deleted`);
-          const { message, complete } = statusOf(object, flags.int('revision'));
+          const { message, complete } = statusOf(object, flags.int64('revision'));
           if (message !== last) kube.out(message);
           last = message;
           done = complete;
@@ -143,7 +143,7 @@ const history: Command = {
   ],
   async run(context) {
     const { kube, flags } = context;
-    const revision = flags.int('revision');
+    const revision = flags.int64('revision');
     if (revision < 0) throw new CliError(`revision must be a positive integer: ${revision}`);
     for (const info of await targetsOf(context)) {
       const revisions = await revisionsOf(kube, info);
@@ -174,13 +174,13 @@ const undo: Command = {
   ],
   async run(context) {
     const { kube, flags } = context;
-    const wanted = flags.int('to-revision');
+    const wanted = flags.int64('to-revision');
     const dryRun = dryRunOf(kube, flags);
     const print = await resultPrinter(kube, flags, dryRun);
     for (const info of await targetsOf(context)) {
       if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(info.resource.kind))
         throw new CliError(`no rollbacker has been implemented for ${JSON.stringify(info.resource.kind)}`);
-      const revisions = (await revisionsOf(kube, info)).sort((a, b) => a.number - b.number);
+      const revisions = await revisionsOf(kube, info);
       const target = wanted > 0 ? revisions.find((each) => each.number === wanted) : revisions.at(-2);
       if (!target) {
         if (wanted > 0) throw new CliError(`unable to find specified revision ${wanted} in history`);

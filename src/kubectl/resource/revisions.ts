@@ -1,6 +1,7 @@
 // The revisions of a workload: a deployment's replica sets, the ControllerRevisions of the others.
 
 import type { Deployment, PodTemplateSpec } from '../../api/generated/types.ts';
+import { revisionAnnotation, revisionOf } from '../../api/helpers/deployment-revision.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
 import { CliError } from '../../command/errors.ts';
@@ -14,12 +15,11 @@ import { at, clone, type KubeObject, type ListObject } from '../object.ts';
 import type { Info } from './builder.ts';
 
 export interface Revision {
-  number: number;
+  number: bigint;
   object: KubeObject;
 }
 
 const changeCause = 'kubernetes.io/change-cause';
-const revisionKey = 'deployment.kubernetes.io/revision';
 
 /** All revisions, oldest first. */
 export async function revisionsOf(kube: Kube, info: Info): Promise<Revision[]> {
@@ -27,11 +27,11 @@ export async function revisionsOf(kube: Kube, info: Info): Promise<Revision[]> {
     const { all } = await replicaSetsOf({ kube }, info.object as unknown as Deployment);
     return all
       .map((set) => ({
-        number: Number(set.metadata.annotations?.[revisionKey] ?? 0),
+        number: revisionOf(set),
         object: { ...set, apiVersion: 'apps/v1', kind: 'ReplicaSet' } as unknown as KubeObject,
       }))
       .filter((each) => each.number > 0)
-      .sort((a, b) => a.number - b.number);
+      .sort((a, b) => Number(a.number - b.number));
   }
   if (info.object.kind === 'DaemonSet' || info.object.kind === 'StatefulSet') {
     const selector = formatLabelSelector(at(info.object, 'spec', 'selector') as never);
@@ -43,8 +43,8 @@ export async function revisionsOf(kube: Kube, info: Info): Promise<Revision[]> {
     );
     return list.items
       .filter((each) => each.metadata.ownerReferences?.some((owner) => owner.uid === info.object.metadata.uid))
-      .map((object) => ({ number: Number(object['revision'] ?? 0), object }))
-      .sort((a, b) => a.number - b.number);
+      .map((object) => ({ number: BigInt(Number(object['revision'] ?? 0)), object }))
+      .sort((a, b) => Number(a.number - b.number));
   }
   throw new CliError(`no history viewer has been implemented for ${JSON.stringify(info.resource.kind)}`);
 }
@@ -63,7 +63,7 @@ export function templateOf(object: KubeObject): Json {
 /** Annotations that describe the Deployment itself and not one of its revisions. */
 const unversionedAnnotations = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
-  revisionKey,
+  revisionAnnotation,
   'deployment.kubernetes.io/revision-history',
   'deployment.kubernetes.io/desired-replicas',
   'deployment.kubernetes.io/max-replicas',
@@ -89,7 +89,7 @@ export const objectAtRevision = (workload: KubeObject, { object }: Revision): Ku
   workload.kind === 'Deployment' ? object : { ...workload, spec: { ...workload.spec, template: templateOf(object) } };
 
 /** What `rollout history` prints: the table of revisions, or one revision's template. */
-export function historyText(revisions: Revision[], wanted: number): string {
+export function historyText(revisions: Revision[], wanted: bigint): string {
   if (revisions.length === 0) return 'No rollout history found.';
   if (wanted > 0) {
     const found = revisions.find((each) => each.number === wanted);

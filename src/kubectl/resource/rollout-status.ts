@@ -1,19 +1,20 @@
 // The progress messages of `rollout status`.
 
+import { revisionOf } from '../../api/helpers/deployment-revision.ts';
 import { CliError } from '../../command/errors.ts';
 import { at, type KubeObject } from '../object.ts';
 
 const number = (object: KubeObject, ...path: string[]): number => Number(at(object, ...path) ?? 0);
 
 /** The line to print (newline at its end) and whether the rollout is complete. Throws when it has failed. */
-export function statusOf(object: KubeObject, revision = 0): { message: string; complete: boolean } {
+export function statusOf(object: KubeObject, revision = 0n): { message: string; complete: boolean } {
   const { name = '', generation = 0 } = object.metadata;
   const seen = number(object, 'status', 'observedGeneration') >= generation;
   const waiting = (message: string) => ({ message, complete: false });
   const done = (message: string) => ({ message, complete: true });
   const label = JSON.stringify(name);
   if (object.kind === 'Deployment') {
-    const own = Number(object.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0);
+    const own = revisionOf(object);
     if (revision > 0 && own !== revision)
       throw new CliError(`desired revision (${revision}) is different from the running revision (${own})`);
     if (!seen) return waiting('Waiting for deployment spec update to be observed...\n');

@@ -103,3 +103,18 @@ test('rollout undo restores the change cause of the revision', async () => {
   expect(await step('rollout undo deploy/shop')).toMatch(/\n2 +newer\n3 +<none>\n/);
   expect(await step('rollout undo deploy/shop')).toMatch(/\n3 +<none>\n4 +newer\n/);
 });
+
+test('rollout tells revisions above 2^53 apart', async () => {
+  const ns = await cluster.namespace();
+  const [first, second, third] = ['3546343826724305832', '3546343826724305833', '3546343826724305834'];
+  await kubectl(ns, 'create deploy shop --image=nginx:1.22 --replicas=0');
+  await kubectl(ns, 'rollout status deploy/shop');
+  await kubectl(ns, `annotate rs --all --overwrite deployment.kubernetes.io/revision=${first}`);
+  await kubectl(ns, 'set image deploy/shop nginx=nginx:1.26');
+  await kubectl(ns, 'rollout status deploy/shop');
+  await kubectl(ns, `rollout status deploy/shop --revision=${second}`);
+  expect(await kubectl(ns, `rollout history deploy/shop --revision=${second}`)).toContain('nginx:1.26');
+  await kubectl(ns, `rollout undo deploy/shop --to-revision=${first}`);
+  await kubectl(ns, 'rollout status deploy/shop');
+  expect((await kubectl(ns, 'rollout history deploy/shop')).match(/^\d+/gm)).toEqual([second, third]);
+});

@@ -9,6 +9,7 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '../../../api/generated/types.ts';
+import { byRevision, revisionOf } from '../../../api/helpers/deployment-revision.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, keyOf, ownedBy } from '../../cluster-reader.ts';
@@ -36,8 +37,7 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const { metadata, spec, status = {} } = deployment;
   const wanted = spec?.replicas ?? 1;
   const sets = ownedBy(await reader.list<ReplicaSet>('ReplicaSet', metadata.namespace), deployment);
-  const revision = (set: ReplicaSet) => Number(set.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0);
-  const newest = [...sets].sort((a, b) => revision(b) - revision(a))[0];
+  const newest = [...sets].sort((a, b) => byRevision(b, a))[0];
   const current = (status.updatedReplicas ?? 0) >= wanted && (status.replicas ?? 0) === wanted;
   const generation = status.observedGeneration ?? 0;
   if (spec?.paused && (!current || generation < (metadata.generation ?? 0) || !newest))
@@ -59,12 +59,10 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
       ? ` The ${pluralize(old, 'pod')} of the previous revision ${old === 1 ? 'is' : 'are'} still ready.`
       : '';
   // The revision just before this one may have failed too.
-  const working = sets
-    .filter((set) => set !== newest && set.status?.readyReplicas)
-    .sort((a, b) => revision(b) - revision(a))[0];
+  const working = sets.filter((set) => set !== newest && set.status?.readyReplicas).sort((a, b) => byRevision(b, a))[0];
   if (!working || why.state !== 'stuck' || spec?.paused || old <= 0)
     return { ...why, sentence: why.sentence + oldPodsNote };
-  const back = `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revision(working)}`;
+  const back = `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revisionOf(working)}`;
   const changes = revisionChanges(working, newest);
   const pending = pods.find((pod) => !pod.spec.nodeName && pod.metadata.name === why.about?.name);
   const deadlock = pending && (await rolloutDeadlock(reader, deployment, pending, await podsOf(reader, working)));
@@ -75,8 +73,8 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
     facts: [
       ...(why.facts ?? []),
       changes
-        ? `The pod spec differs from that of the working revision ${revision(working)} in ${changes}.`
-        : `The pod spec is the same as in the working revision ${revision(working)}.`,
+        ? `The pod spec differs from that of the working revision ${revisionOf(working)} in ${changes}.`
+        : `The pod spec is the same as in the working revision ${revisionOf(working)}.`,
       `To roll back to the last working revision: ${back}`,
     ],
   };

@@ -1,7 +1,8 @@
 // Keeps large graphs legible: merges similar objects into groups, and splits a graph into applications.
 
+import { byRevision } from '../../../api/helpers/deployment-revision.ts';
 import { groupBy } from '../../../lib/group-by.ts';
-import { indirectPodOwnerKinds, revisionOf } from './summary.ts';
+import { indirectPodOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, type ObjectGraph, reachable } from './types.ts';
 
 const maxUngrouped = 4;
@@ -71,9 +72,7 @@ export function components({ nodes, edges }: ObjectGraph): ObjectGraph[] {
   const { sources, targets, outgoing } = indexEdges(edges);
   const ordered = nodes.toSorted(
     (a, b) =>
-      compareText(createdAt(a), createdAt(b)) ||
-      revisionOf(a.objects[0]) - revisionOf(b.objects[0]) ||
-      compareText(a.id, b.id),
+      compareText(createdAt(a), createdAt(b)) || byRevision(a.objects[0], b.objects[0]) || compareText(a.id, b.id),
   );
   const roots = new Map<string, string>();
   for (const { id } of ordered)

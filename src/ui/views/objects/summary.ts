@@ -1,6 +1,7 @@
 // What a node's card says, including desired beside actual state. Pods are counted, because a status can be stale.
 
 import type * as api from '../../../api/generated/types.ts';
+import { revisionOf } from '../../../api/helpers/deployment-revision.ts';
 import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { splitKind } from '../../../api/qualified-kind.ts';
@@ -41,9 +42,6 @@ export const podOwnerKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSe
 export const indirectPodOwnerKinds = ['Deployment', 'CronJob'];
 
 export const isActive = (pod: api.Pod): boolean => !pod.metadata.deletionTimestamp && !isPodTerminal(pod);
-
-export const revisionOf = (object: KubeObject | undefined): number =>
-  Number(object?.metadata.annotations?.['deployment.kubernetes.io/revision']) || 0;
 
 const shortKinds = new Map<string, string>([
   ['HorizontalPodAutoscaler', 'HPA'],

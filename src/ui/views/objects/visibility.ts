@@ -2,9 +2,9 @@
 
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
 import type { ReplicaSet } from '../../../api/generated/types.ts';
+import { byRevision } from '../../../api/helpers/deployment-revision.ts';
 import { groupBy } from '../../../lib/group-by.ts';
 import type { KubeObject } from '../../state/kube.ts';
-import { revisionOf } from './summary.ts';
 import type { Objects } from './types.ts';
 
 const ownerUid = ({ metadata }: KubeObject) => metadata.ownerReferences?.[0]?.uid;
@@ -27,7 +27,7 @@ export function visibleObjects(
   const replicaSets = (objects.get('ReplicaSet') ?? []).filter(ownerUid) as ReplicaSet[];
   const old = new Set<KubeObject>(
     [...groupBy(replicaSets, ownerUid).values()]
-      .flatMap((siblings) => siblings.sort((a, b) => revisionOf(b) - revisionOf(a)).slice(2))
+      .flatMap((siblings) => siblings.sort((a, b) => byRevision(b, a)).slice(2))
       .filter(({ spec, metadata }) => spec?.replicas === 0 && !withPods.has(metadata.uid)),
   );
   const all = [...objects].flatMap(([kind, list]) =>
