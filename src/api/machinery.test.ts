@@ -21,7 +21,7 @@ import {
   subQuantity,
 } from './quantity.ts';
 import { findKind, resources } from './resources.ts';
-import { fieldSelectorMatches, parseFieldSelector, selectableFields } from './selection/fields.ts';
+import { parseFieldSelector } from './selection/fields.ts';
 import {
   formatSelector,
   labelSelectorAsSelector,
@@ -142,9 +142,6 @@ test('field selectors', () => {
     { field: 'metadata.name', operator: '=', value: 'a,b' },
     { field: 'spec.nodeName', operator: '!=', value: 'n1' },
   ]);
-  const fields = selectableFields('pods', { metadata: { name: 'a,b', namespace: 'd' }, spec: { nodeName: 'n2' } });
-  expect(fieldSelectorMatches(selector, fields)).toBe(true);
-  expect(fields['spec.hostNetwork']).toBe('false');
   expect(() => parseFieldSelector('a')).toThrow("invalid selector: 'a'; can't understand 'a'");
 });
 

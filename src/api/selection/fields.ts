@@ -1,9 +1,7 @@
 // Field selectors: `metadata.name=web,spec.nodeName!=node-1` (k8s.io/apimachinery/pkg/fields).
 //
 // A selector is a list of terms, all of which must hold. Each resource defines its selectable fields
-// (supportedFieldSelectors).
-
-import { newBadRequest } from '../status.ts';
+// (ToSelectableFields, AddFieldLabelConversionFunc).
 
 interface FieldTerm {
   readonly field: string;
@@ -35,10 +33,10 @@ function unescapeValue(text: string): string {
     if (c === '\\') {
       const next = text[++i];
       if (next === undefined || !'\\,='.includes(next))
-        throw new Error(`invalid field selector: unexpected escape in value ${JSON.stringify(text)}`);
+        throw new Error(`invalid field selector: invalid escape sequence: \\${next ?? ''}`);
       out += next;
     } else if (c === ',' || c === '=') {
-      throw new Error(`invalid field selector: unescaped character in value: ${JSON.stringify(c)}`);
+      throw new Error(`invalid field selector: unescaped character in value: ${c.charCodeAt(0)}`);
     } else out += c;
   }
   return out;
@@ -47,10 +45,10 @@ function unescapeValue(text: string): string {
 /** Parses the text form. Throws an Error with upstream's message. */
 export function parseFieldSelector(text: string): FieldSelector {
   const out: FieldTerm[] = [];
-  for (const part of splitTerms(text)) {
+  for (const part of splitTerms(text).sort()) {
     if (part === '') continue;
     const match = /!=|==|=/.exec(part);
-    if (!match) throw new Error(`invalid selector: '${part}'; can't understand '${part}'`);
+    if (!match) throw new Error(`invalid selector: '${text}'; can't understand '${part}'`);
     const operator = match[0] === '!=' ? '!=' : '=';
     out.push({
       field: part.slice(0, match.index),
@@ -58,107 +56,87 @@ export function parseFieldSelector(text: string): FieldSelector {
       value: unescapeValue(part.slice(match.index + match[0].length)),
     });
   }
-  return out.sort((a, b) => (a.field < b.field ? -1 : a.field > b.field ? 1 : 0));
+  return out;
 }
-
-/** `fields` are an object's selectable fields. An absent one counts as "". */
-export const fieldSelectorMatches = (selector: FieldSelector, fields: Readonly<Record<string, string>>): boolean =>
-  selector.every(({ field, operator, value }) => ((fields[field] ?? '') === value) === (operator === '='));
 
 /** The exact value that the selector requires of a field, if any (RequiresExactMatch). */
 export const requiresExactMatch = (selector: FieldSelector, field: string): string | undefined =>
   selector.find((term) => term.field === field && term.operator === '=')?.value;
 
-type FieldReader = (object: never) => string;
-const text = (value: unknown): string => (value === undefined || value === null ? '' : String(value));
-const read =
-  (...names: string[]): FieldReader =>
-  (object) => {
-    let value: unknown = object;
-    for (const name of names) value = (value as Record<string, unknown> | undefined | null)?.[name];
-    return text(value);
-  };
-const flag =
-  (...names: string[]): FieldReader =>
-  (object) =>
-    read(...names)(object) || 'false';
-const number =
-  (...names: string[]): FieldReader =>
-  (object) =>
-    read(...names)(object) || '0';
+type FieldReader = (object: object) => string;
 
-const involved = ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath'];
-const eventFields = (reference: string): Record<string, FieldReader> => ({
-  ...Object.fromEntries(involved.map((name) => [`${reference}.${name}`, read(reference, name)])),
-  reason: read('reason'),
-  type: read('type'),
+function read(path: string, unset = ''): FieldReader {
+  const names = path.split('.');
+  return (object) => String(names.reduce((value, name) => value?.[name as keyof object], object) ?? unset);
+}
+
+/** Fields that are named after their path. */
+const byPath = (...paths: string[]) => Object.fromEntries(paths.map((path) => [path, read(path)]));
+
+/** Events of both groups are stored, and so matched, as core Events. */
+const eventFields = (reference: string, reporter: string): Record<string, FieldReader> => ({
+  ...Object.fromEntries(
+    ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath'].map((name) => [
+      `${reference}.${name}`,
+      read(`involvedObject.${name}`),
+    ]),
+  ),
+  ...byPath('reason', 'type'),
+  [reporter]: read('reportingComponent'),
 });
 
-/** Fields beside metadata.name and metadata.namespace, by "plural.group". */
+const replicas = { 'status.replicas': read('status.replicas', '0') };
+
+/** Fields beside metadata.name and metadata.namespace, by "plural.group". They are read from the stored version. */
 const extraFields: Record<string, Record<string, FieldReader>> = {
   pods: {
-    'spec.nodeName': read('spec', 'nodeName'),
-    'spec.restartPolicy': read('spec', 'restartPolicy'),
-    'spec.schedulerName': read('spec', 'schedulerName'),
-    'spec.serviceAccountName': read('spec', 'serviceAccountName'),
-    'spec.hostNetwork': flag('spec', 'hostNetwork'),
-    'status.phase': read('status', 'phase'),
-    'status.podIP': read('status', 'podIP'),
-    'status.nominatedNodeName': read('status', 'nominatedNodeName'),
+    ...byPath('spec.nodeName', 'spec.restartPolicy', 'spec.schedulerName', 'spec.serviceAccountName'),
+    ...byPath('status.phase', 'status.podIP', 'status.nominatedNodeName'),
+    'spec.host': read('spec.nodeName'),
+    'spec.hostNetwork': read('spec.hostNetwork', 'false'),
+    // Upstream accepts it, but gives it no value.
+    'status.podIPs': () => '',
   },
-  nodes: { 'spec.unschedulable': flag('spec', 'unschedulable') },
-  namespaces: { 'status.phase': read('status', 'phase') },
-  secrets: { type: read('type') },
-  services: { 'spec.clusterIP': read('spec', 'clusterIP'), 'spec.type': read('spec', 'type') },
-  replicationcontrollers: { 'status.replicas': number('status', 'replicas') },
-  'replicasets.apps': { 'status.replicas': number('status', 'replicas') },
-  'jobs.batch': { 'status.successful': number('status', 'succeeded') },
-  'certificatesigningrequests.certificates.k8s.io': { 'spec.signerName': read('spec', 'signerName') },
-  'resourceslices.resource.k8s.io': {
-    'spec.nodeName': read('spec', 'nodeName'),
-    'spec.driver': read('spec', 'driver'),
-  },
+  nodes: { 'spec.unschedulable': read('spec.unschedulable', 'false') },
+  namespaces: byPath('status.phase'),
+  secrets: byPath('type'),
+  services: byPath('spec.clusterIP', 'spec.type'),
+  replicationcontrollers: replicas,
+  'replicasets.apps': replicas,
+  'jobs.batch': { 'status.successful': read('status.succeeded', '0') },
+  'certificatesigningrequests.certificates.k8s.io': byPath('spec.signerName'),
+  'resourceslices.resource.k8s.io': byPath('spec.nodeName', 'spec.driver'),
   events: {
-    ...eventFields('involvedObject'),
-    reportingComponent: read('reportingComponent'),
-    source: (object: { source?: { component?: string }; reportingComponent?: string }) =>
-      object.source?.component || object.reportingComponent || '',
-  } as Record<string, FieldReader>,
-  'events.events.k8s.io': { ...eventFields('regarding'), reportingController: read('reportingController') },
+    ...eventFields('involvedObject', 'reportingComponent'),
+    source: (event) => read('source.component')(event) || read('reportingComponent')(event),
+  },
+  'events.events.k8s.io': eventFields('regarding', 'reportingController'),
 };
 
-/** The fields of `object` that a selector on this resource may name, with their values. */
-export function selectableFields(qualifiedResource: string, object: object): Record<string, string> {
-  const metadata = (object as { metadata?: { name?: string; namespace?: string } }).metadata;
-  const out: Record<string, string> = {
-    'metadata.name': metadata?.name ?? '',
-    'metadata.namespace': metadata?.namespace ?? '',
-  };
-  for (const [field, reader] of Object.entries(extraFields[qualifiedResource] ?? {}))
-    out[field] = reader(object as never);
-  return out;
+const metadataFields = byPath('metadata.name', 'metadata.namespace');
+
+/** How to read a field that a selector on this resource may name, or undefined for any other field. */
+export function fieldReader(qualifiedResource: string, field: string): FieldReader | undefined {
+  return [metadataFields, extraFields[qualifiedResource] ?? {}].find((fields) => Object.hasOwn(fields, field))?.[field];
 }
 
-/**
- * Throws BadRequest with upstream's text when the selector names a field that the resource does not offer. `custom`: it
- * is a custom resource.
- */
-export function checkFieldSelector(
-  qualifiedResource: string,
-  selector: FieldSelector,
-  extra: readonly string[] = [],
-  custom = false,
-): void {
-  for (const { field } of selector) {
-    if (field === 'metadata.name' || field === 'metadata.namespace' || extra.includes(field)) continue;
-    if (Object.hasOwn(extraFields[qualifiedResource] ?? {}, field)) continue;
-    throw newBadRequest(custom ? labelUnsupported(field) : fieldLabelError(qualifiedResource, field));
-  }
+interface Selected {
+  /** "plural.group". */
+  name: string;
+  namespaced: boolean;
+  custom: boolean;
 }
 
-const labelUnsupported = (field: string): string => `field label not supported: ${field}`;
-
-function fieldLabelError(qualifiedResource: string, field: string): string {
-  if (extraFields[qualifiedResource]) return labelUnsupported(field);
-  return `${JSON.stringify(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
+/** Upstream's message if it rejects the field, which it also does for some that have a reader here. */
+export function fieldLabelError({ name, namespaced, custom }: Selected, field: string): string | undefined {
+  const quoted = JSON.stringify(field);
+  // Without a label conversion function, even the fields that a kind's storage provides are rejected.
+  if (!custom && (!extraFields[name] || name === 'replicasets.apps'))
+    return Object.hasOwn(metadataFields, field)
+      ? undefined
+      : `${quoted} is not a known field selector: only "metadata.name", "metadata.namespace"`;
+  if (fieldReader(name, field) && (namespaced || field !== 'metadata.namespace')) return undefined;
+  if (name === 'jobs.batch') return `field label ${quoted} not supported for Job`;
+  const kind = name === 'resourceslices.resource.k8s.io' ? ' for resource.k8s.io/v1, Kind=ResourceSlice' : '';
+  return `field label not supported${kind}: ${field}`;
 }

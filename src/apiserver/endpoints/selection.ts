@@ -1,14 +1,9 @@
 // Combines the label and field selectors of a list or watch into one predicate.
 
-import {
-  checkFieldSelector,
-  type FieldSelector,
-  fieldSelectorMatches,
-  requiresExactMatch,
-  selectableFields,
-} from '../../api/selection/fields.ts';
+import { leniencyHint } from '../../api/leniency.ts';
+import { type FieldSelector, fieldLabelError, fieldReader, requiresExactMatch } from '../../api/selection/fields.ts';
 import { type Selector, selectorMatches } from '../../api/selection/labels.ts';
-import { qualifiedResource } from '../../api/status.ts';
+import { newBadRequest, qualifiedResource } from '../../api/status.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -31,11 +26,17 @@ export function selectionOf(
   strategy: Strategy,
   labelSelector: Selector,
   fieldSelector: FieldSelector,
+  warnings: Set<string>,
 ): Selection {
-  const resourceName = qualifiedResource(resource.groupResource);
-  const extra = resource.selectableFields;
-  checkFieldSelector(resourceName, fieldSelector, extra, resource.custom);
-  const onlyMetadata = fieldSelector.every(({ field }) => field.startsWith('metadata.'));
+  const name = qualifiedResource(resource.groupResource);
+  const terms = fieldSelector.map(({ field, operator, value }) => {
+    const declared = resource.selectableFields.includes(field);
+    const read = declared ? (object: KubeObject) => strategy.fields?.(object)[field] : fieldReader(name, field);
+    const error = declared ? undefined : fieldLabelError({ ...resource, name }, field);
+    if (!read) throw newBadRequest(error ?? '');
+    if (error) warnings.add(leniencyHint(error));
+    return (object: KubeObject) => (read(object) === value) === (operator === '=');
+  });
   return {
     all: labelSelector.length === 0 && fieldSelector.length === 0,
     name: requiresExactMatch(fieldSelector, 'metadata.name'),
@@ -45,12 +46,7 @@ export function selectionOf(
     },
     matches(object) {
       if (labelSelector.length > 0 && !selectorMatches(labelSelector, object.metadata.labels)) return false;
-      if (fieldSelector.length === 0) return true;
-      const { name, namespace } = object.metadata;
-      const fields = onlyMetadata
-        ? { 'metadata.name': name, 'metadata.namespace': namespace ?? '' }
-        : { ...selectableFields(resourceName, object), ...strategy.fields?.(object) };
-      return fieldSelectorMatches(fieldSelector, fields);
+      return terms.every((holds) => holds(object));
     },
   };
 }

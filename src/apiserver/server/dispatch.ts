@@ -160,7 +160,13 @@ async function listAll(core: Core, context: RequestContext, served: Served): Pro
   const options = readListOptions(context.url.searchParams, false);
   if (context.background && !options.continue) options.resourceVersion ||= '0';
   const { resource, registry } = served;
-  const selection = selectionOf(resource, registry.strategy, options.labelSelector, options.fieldSelector);
+  const selection = selectionOf(
+    resource,
+    registry.strategy,
+    options.labelSelector,
+    options.fieldSelector,
+    context.warnings,
+  );
   const { namespace } = context.info;
   const unstored = unstoredReaderOf(resource);
   const result = unstored
@@ -206,7 +212,7 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
     clock: core.env.clock,
     registry,
     namespace: context.info.namespace,
-    selection: selectionOf(resource, registry.strategy, options.labelSelector, fieldSelector),
+    selection: selectionOf(resource, registry.strategy, options.labelSelector, fieldSelector, context.warnings),
     options,
     representation: await representationOf(core, served, context, accept),
     signal: context.request.signal,
