@@ -1,6 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { until } from '../testing/definitions.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
+import { openApiV2 } from './openapi-v2.ts';
 
 let api: Harness;
 beforeAll(async () => {
@@ -149,7 +150,9 @@ test('follows the creation and deletion of CRDs', async () => {
   await until(api, '/apis/example.com/v1', true);
   const pear = async () => (await api.call('GET', '/openapi/v2')).body.definitions['com.example.v1.Pear'];
   await expect.poll(async () => (await pear())?.properties.spec.properties.n).toEqual({});
-  const { paths } = (await api.call('GET', '/openapi/v3/apis/example.com/v1')).body;
+  const { paths, components } = (await api.call('GET', '/openapi/v3/apis/example.com/v1')).body;
+  const { creationTimestamp } = components.schemas['io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'].properties;
+  expect(creationTimestamp.description).toMatch(/^CreationTimestamp is/);
   expect(Object.keys(paths)).toEqual([
     '/apis/example.com/v1/namespaces/{namespace}/pears',
     '/apis/example.com/v1/namespaces/{namespace}/pears/{name}',
@@ -158,4 +161,12 @@ test('follows the creation and deletion of CRDs', async () => {
   expect(paths['/apis/example.com/v1/namespaces/{namespace}/pears'].delete.operationId).toBe(
     'deleteExampleComV1CollectionNamespacedPear',
   );
+});
+
+test('a kind that preserves unknown fields is an object without properties, so that kubectl accepts any field', () => {
+  const kinds = { 'x-kubernetes-group-version-kind': [{ group: 'example.com', version: 'v1', kind: 'Pear' }] };
+  const pear = { type: 'object', properties: { kind: {} }, 'x-kubernetes-preserve-unknown-fields': true, ...kinds };
+  expect(openApiV2([{ components: { schemas: { pear } } }], '')['definitions']).toEqual({
+    pear: { type: 'object', ...kinds },
+  });
 });

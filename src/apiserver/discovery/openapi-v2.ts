@@ -7,9 +7,20 @@ import { ProtobufWriter } from '../request/protobuf/writer.ts';
 
 type Fields = Record<string, unknown>;
 
-/** Converts a schema to v2, which has no allOf wrapper around references, no nullable and no oneOf. */
+interface Constraints {
+  type?: string;
+  nullable?: boolean;
+  required?: string[];
+  properties?: Record<string, Constraints>;
+  additionalProperties?: Constraints;
+}
+
+const gvks = 'x-kubernetes-group-version-kind';
+
+/** Converts a schema to v2, which has no allOf wrapper around references, no nullable, oneOf or defaults. */
 function schemaV2(schema: unknown): Fields {
   if (!isObject(schema)) return {};
+  const { type, nullable, required, properties, additionalProperties } = schema as Constraints;
   const out: Fields = {};
   for (const [key, value] of Object.entries(schema)) {
     if (key === 'allOf' && Array.isArray(value) && value.length === 1 && isObject(value[0]) && '$ref' in value[0])
@@ -18,18 +29,17 @@ function schemaV2(schema: unknown): Fields {
     else if (key === 'properties' && isObject(value))
       out[key] = Object.fromEntries(Object.entries(value).map(([name, property]) => [name, schemaV2(property)]));
     else if (key === 'items' || (key === 'additionalProperties' && isObject(value))) out[key] = schemaV2(value);
-    else if (key === 'default' && isObject(value) && Object.keys(value).length === 0) continue;
-    else if (!['nullable', 'oneOf', 'anyOf', 'not', 'allOf'].includes(key)) out[key] = value;
+    else if (!['default', 'nullable', 'oneOf', 'anyOf', 'not', 'allOf'].includes(key)) out[key] = value;
   }
-  // A value that may be null, or one of several types, has no type in version 2.
-  if (
-    schema['nullable'] === true ||
-    schema['x-kubernetes-int-or-string'] === true ||
-    schema['x-kubernetes-preserve-unknown-fields'] === true
-  ) {
-    delete out['type'];
-    if (schema['nullable'] === true) for (const key of ['properties', 'items', 'additionalProperties']) delete out[key];
-  }
+  // kubectl validates against this document, so whatever it would wrongly reject is left out (ToStructuralOpenAPIV2).
+  const open = schema['x-kubernetes-preserve-unknown-fields'];
+  if (open && schema[gvks]) return { type: 'object', [gvks]: schema[gvks] };
+  if (open || nullable) for (const key of ['properties', 'items']) delete out[key];
+  if (nullable || (open && (type === 'object' || type === 'array'))) delete out['type'];
+  const isOptional = (name: string) =>
+    open ? schema['x-kubernetes-embedded-resource'] : (properties?.[name] ?? additionalProperties)?.nullable;
+  const kept = required?.filter((name) => !isOptional(name));
+  out['required'] = kept?.length ? kept : undefined;
   return out;
 }
 
@@ -129,7 +139,6 @@ export function openApiV2(documents: readonly JsonSchema[], version: string): Js
     for (const [name, schema] of Object.entries(schemas)) {
       const known = definitions[name] as Fields | undefined;
       const converted = schemaV2(schema);
-      const gvks = 'x-kubernetes-group-version-kind';
       // Shared types such as DeleteOptions appear in every document.
       if (known && Array.isArray(known[gvks]) && Array.isArray(converted[gvks])) continue;
       definitions[name] = known ?? converted;
@@ -198,7 +207,6 @@ const schemaBooleans: [string, number][] = [
 
 function schema(writer: ProtobufWriter, source: Fields): void {
   for (const [name, field] of schemaTexts) if (typeof source[name] === 'string') writer.string(field, source[name]);
-  if (source['default'] !== undefined) any(writer, 5, source['default']);
   for (const [name, field] of schemaDoubles) if (typeof source[name] === 'number') writer.double(field, source[name]);
   for (const [name, field] of schemaBooleans) if (source[name] === true) writer.boolean(field, true);
   for (const [name, field] of schemaIntegers) if (typeof source[name] === 'number') writer.integer(field, source[name]);

@@ -1,7 +1,9 @@
 // /openapi/v3: one document per group version, including CRDs. URLs contain a content hash so clients can cache them.
 
+import type { JSONSchemaProps } from '../../api/generated/types.ts';
 import { pathsOf } from '../../api/openapi/openapi-paths.ts';
 import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi/openapi-v3.ts';
+import { isObject } from '../../lib/is-object.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -99,7 +101,7 @@ export class OpenApi {
   }
 
   #make(resources: ResourceInfo[]): Promise<Document> {
-    if (resources.some(({ custom }) => custom)) return Promise.resolve(written(customDocument(resources)));
+    if (resources.some(({ custom }) => custom)) return customDocument(resources).then(written);
     const { group, version } = resources[0] as ResourceInfo;
     const key = `${group}/${version}`;
     return getOrInsert(builtIn, key, () => loadDescriptions().then((all) => written(openApiV3(group, version, all))));
@@ -119,8 +121,41 @@ const pathOf = ({ group, version }: ResourceInfo) => (group === '' ? `api/${vers
 /** "stable.example.com" -> "com.example.stable" */
 const reversed = (group: string) => group.split('.').reverse().join('.');
 
-function customDocument(resources: ResourceInfo[]): JsonSchema {
-  const { components } = openApiV3('', 'v1') as { components: { schemas: Record<string, JsonSchema> } };
+const objectProperties = {
+  apiVersion: {
+    type: 'string',
+    description: 'APIVersion defines the versioned schema of this representation of an object.',
+  },
+  kind: {
+    type: 'string',
+    description: 'Kind is a string value representing the REST resource this object represents.',
+  },
+  metadata: {
+    allOf: [{ $ref: `#/components/schemas/${meta}.ObjectMeta` }],
+    description: "Standard object's metadata.",
+  },
+};
+
+/** A CRD's schema with what its extensions imply written out, for clients that do not know them. */
+function published({ example: _, externalDocs: __, ...schema }: JSONSchemaProps, isRoot = false): JsonSchema {
+  const { properties, required = [] } = schema;
+  const out: JsonSchema = { ...schema };
+  const embedded = schema['x-kubernetes-embedded-resource'];
+  if (properties || embedded || isRoot)
+    out['properties'] = {
+      ...Object.fromEntries(Object.entries(properties ?? {}).map(([name, inner]) => [name, published(inner)])),
+      ...((embedded || isRoot) && objectProperties),
+    };
+  for (const key of ['items', 'additionalProperties']) if (isObject(out[key])) out[key] = published(out[key]);
+  if (embedded) out['required'] = [...new Set([...required, 'kind', 'apiVersion'])];
+  if (schema['x-kubernetes-int-or-string']) out['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
+  return out;
+}
+
+async function customDocument(resources: ResourceInfo[]): Promise<JsonSchema> {
+  const { components } = openApiV3('', 'v1', await loadDescriptions()) as {
+    components: { schemas: Record<string, JsonSchema> };
+  };
   const schemas: Record<string, JsonSchema> = Object.fromEntries(
     Object.entries(components.schemas).filter(([name]) => name.startsWith(meta) || name.startsWith(scale)),
   );
@@ -129,26 +164,13 @@ function customDocument(resources: ResourceInfo[]): JsonSchema {
     const { group, version, kind, schema, listKind } = resource;
     const name = `${reversed(group)}.${version}.${kind}`;
     const gvk = { group, version, kind };
-    const properties = (schema?.properties ?? {}) as Record<string, unknown>;
+    const fields = resource.selectableFields.map((fieldPath) => ({ fieldPath }));
+    const selectable = fields.length > 0 && { 'x-kubernetes-selectable-fields': fields };
     schemas[name] = {
-      ...schema,
+      ...published(schema ?? {}, true),
       type: 'object',
-      properties: {
-        apiVersion: {
-          type: 'string',
-          description: 'APIVersion defines the versioned schema of this representation of an object.',
-        },
-        kind: {
-          type: 'string',
-          description: 'Kind is a string value representing the REST resource this object represents.',
-        },
-        ...properties,
-        metadata: {
-          allOf: [{ $ref: `#/components/schemas/${meta}.ObjectMeta` }],
-          description: "Standard object's metadata.",
-        },
-      },
       'x-kubernetes-group-version-kind': [gvk],
+      ...selectable,
     };
     schemas[`${reversed(group)}.${version}.${listKind}`] = {
       type: 'object',
@@ -157,9 +179,10 @@ function customDocument(resources: ResourceInfo[]): JsonSchema {
         apiVersion: { type: 'string' },
         kind: { type: 'string' },
         metadata: { allOf: [{ $ref: `#/components/schemas/${meta}.ListMeta` }] },
-        items: { type: 'array', items: { allOf: [{ $ref: `#/components/schemas/${name}` }] } },
+        items: { type: 'array', items: { $ref: `#/components/schemas/${name}` } },
       },
       'x-kubernetes-group-version-kind': [{ group, version, kind: listKind }],
+      ...selectable,
     };
     const nameOf = (type: string) => {
       if (type === kind) return name;
