@@ -225,7 +225,7 @@ describe('strict validation', () => {
     const strict = await api.call('POST', `${holders}?fieldValidation=Strict`, holder('h1'));
     expect([strict.code, strict.body.message]).toEqual([
       400,
-      'Holder in version "v1" cannot be handled as a Holder: strict decoding error: duplicate field "spec.n", unknown field "metadata.unknownMeta", unknown field "spec.template.metadata.unknownSub", unknown field "spec.extra"',
+      'Holder in version "v1" cannot be handled as a Holder: strict decoding error: duplicate field "spec.n", unknown field "metadata.unknownMeta", unknown field "spec.extra", unknown field "spec.template.metadata.unknownSub"',
     ]);
     const lax = await api.call('POST', `${holders}?fieldValidation=Ignore`, holder('h1'));
     expect(lax.code).toBe(201);

@@ -279,8 +279,9 @@ class Checker {
     const type = substitute(this.type(value), this.bindings);
     if (!optional) return type;
     if (isOptional(type)) return type.params[0] as Type;
-    if (type.kind === 'dyn') return type;
-    return this.#issue(value.at, `expected type 'optional_type(${this.#show(type)})' but found '${this.#show(type)}'`);
+    if (type.kind !== 'dyn')
+      this.#issue(value.at, `expected type 'optional_type(${this.#show(type)})' but found '${this.#show(type)}'`);
+    return type;
   }
 
   #list({ items }: Extract<Expr, { kind: 'list' }>): Type {

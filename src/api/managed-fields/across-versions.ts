@@ -72,7 +72,9 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   const base = withoutOwners(live);
   const applied = strip(fieldsOf(view, config), write);
   const merged = merge(view, base, config) as object;
-  const owners = reconciled(readOwners(live.metadata), write).filter(({ entry }) => seen(entry.apiVersion ?? ''));
+  const owners = reconciled(readOwners(live.metadata), { ...write, versions }).filter(({ entry }) =>
+    seen(entry.apiVersion ?? ''),
+  );
   const mine = owners.find(({ entry }) => isOwner(entry, write, 'Apply', config.apiVersion));
   const others = owners.filter((owner) => owner !== mine);
   const result = mine ? await prune(merged, mine, others, applied, config.apiVersion, seen) : merged;
@@ -116,13 +118,17 @@ async function prune(
   const rest = new Set([...others.map(({ entry }) => entry.apiVersion ?? ''), apiVersion]);
   rest.delete(last);
   const first = seen(last) as VersionView;
-  let pruned = remove(first.view, await first.to(merged), mine.fields, owned(last)) as object;
+  const unpruned = await first.to(merged);
+  let pruned = remove(first.view, unpruned, mine.fields, owned(last)) as object;
   for (const version of rest) {
     const { view, to } = seen(version) as VersionView;
     const [whole, part] = [await to(merged), await to(pruned)];
     const retained = fieldsOf(view, part).union(owned(version));
     pruned = remove(view, whole, fieldsOf(view, whole).difference(retained), retained) as object;
   }
+  // Fields without an owner, such as defaults, stay as long as their parent does.
+  if (rest.size > 0)
+    pruned = remove(first.view, unpruned, mine.fields, fieldsOf(first.view, await first.to(pruned))) as object;
   const own = seen(apiVersion);
   return own ? own.to(pruned) : pruned;
 }

@@ -47,6 +47,8 @@ export interface Write extends Writer {
   resetFields?: readonly string[];
   /** The write's changes in the owners' other versions. If given, owners of any further version are dropped. */
   elsewhere?: ReadonlyMap<string, Comparison>;
+  /** The schemas of those versions. */
+  versions?: (apiVersion: string) => Pick<Write, 'type' | 'schema'> | undefined;
 }
 
 const serverFields = [
@@ -106,7 +108,12 @@ export const viewFor = ({ type, schema }: Pick<Write, 'type' | 'schema'>) =>
 
 /** Owners brought up to date with changes of a custom resource's schema. */
 export const reconciled = (owners: Owner[], write: Write): Owner[] =>
-  write.schema ? owners.map((owner) => ({ ...owner, fields: withAtomicFields(viewFor(write), owner.fields) })) : owners;
+  write.schema
+    ? owners.map(({ entry, fields }) => ({
+        entry,
+        fields: withAtomicFields(viewFor(write.versions?.(entry.apiVersion ?? '') ?? write), fields),
+      }))
+    : owners;
 
 /**
  * Ownership after a create, update or non-apply patch: `old` is absent for a create. Returns `object` with its
@@ -184,7 +191,9 @@ export function applyConfiguration<T extends ManagedObject>(config: T, live: T |
   }
   if (live) refuseConflicts(conflicts, view, live, write);
   const keep = others.reduce((set, owner) => set.union(owner.fields), applied.union(unowned));
-  const result = (mine ? remove(view, merged, mine.fields, keep) : merged) as T;
+  let result = (mine ? remove(view, merged, mine.fields, keep) : merged) as T;
+  // As upstream, an object that is left with only empty lists goes too. Only custom objects keep such lists.
+  if (mine && write.schema) result = remove(view, merged, mine.fields, fieldsOf(view, result)) as T;
   const unchanged =
     mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && base && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);

@@ -1,5 +1,6 @@
 // The two steps of server-side apply that change an object: merging the configuration in, and pruning what it dropped.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { cloneJson } from '../patch/json-patch.ts';
 import { setOwn } from '../serializer/decode.ts';
 import { FieldSet } from './field-set.ts';
@@ -7,6 +8,7 @@ import {
   childView,
   emptyLike,
   fieldKey,
+  fieldsOf,
   isDeclared,
   isGranular,
   itemKey,
@@ -65,9 +67,9 @@ export function remove(view: View, value: unknown, last: FieldSet, keep: FieldSe
     const mine = last.children.get(key);
     if (!mine) return member;
     const retained = keep.children.get(key) ?? FieldSet.none;
-    return (declared ? retained.empty : mine.self && !retained.self)
-      ? undefined
-      : remove(child, member, mine, retained);
+    if (declared ? !retained.empty : !mine.self || retained.self) return remove(child, member, mine, retained);
+    // An empty list is not a field, so it is never removed for its own sake.
+    return declared && !deepEqual(member, {}) && fieldsOf(child, member).empty ? member : undefined;
   };
   if (itemsOf(view, value)) {
     const items = (value as unknown[])

@@ -119,7 +119,8 @@ export function itemKey(view: View, element: unknown): string | undefined {
   const keys: Record<string, unknown> = {};
   for (const name of [...(view.field?.mapKeys ?? [])].sort()) {
     const part = element[name] ?? keyDefault(inner.type?.byName.get(name)) ?? inner.schema?.properties?.[name]?.default;
-    if (part !== undefined) keys[name] = part;
+    if (view.schema && element[name] === null) keys[name] = null;
+    else if (part !== undefined) keys[name] = part;
   }
   return Object.keys(keys).length === 0 ? undefined : `k:${JSON.stringify(keys)}`;
 }
@@ -158,7 +159,9 @@ export function fieldsOf(view: View, value: unknown): FieldSet {
 
 /** `fields` under a custom resource's current schema: the owner of a part of what has become atomic owns all of it. */
 export function withAtomicFields(view: View, fields: FieldSet): FieldSet {
-  if (!view.schema || fields.children.size === 0) return fields;
+  const { properties, additionalProperties, items } = view.schema ?? {};
+  // Upstream leaves out objects whose members have no schema.
+  if (!(properties || items || isObject(additionalProperties)) || fields.children.size === 0) return fields;
   if (view.field?.listType === 'atomic') return FieldSet.leaf;
   const children = [...fields.children].map(([key, child]): [string, FieldSet] => [
     key,

@@ -12,6 +12,13 @@ beforeAll(async () => {
 
 const string = { type: 'string' };
 const preserve = { 'x-kubernetes-preserve-unknown-fields': true };
+const withDefault = { ...string, default: 'x' };
+const keyedList = {
+  type: 'array',
+  items: object({ name: string }, { required: ['name'] }),
+  'x-kubernetes-list-type': 'map',
+  'x-kubernetes-list-map-keys': ['name'],
+};
 const rule = (text: string) => ({ 'x-kubernetes-validations': [{ rule: text }] });
 const mergePatch = { 'content-type': 'application/merge-patch+json' };
 
@@ -27,6 +34,13 @@ async function define(schema: object, more: object = {}) {
     create: (fields: object, version = 'v1') =>
       api.call('POST', at(version), { apiVersion: `example.com/${version}`, kind, metadata: { name: 'a' }, ...fields }),
     patch: (fields: object, suffix = '') => api.call('PATCH', `${at()}/a${suffix}`, fields, mergePatch),
+    apply: (fields: object, { version = 'v1', manager = 'test', suffix = '' } = {}) =>
+      api.call(
+        'PATCH',
+        `${at(version)}/a${suffix}?fieldManager=${manager}`,
+        { apiVersion: `example.com/${version}`, kind, metadata: { name: 'a' }, ...fields },
+        { 'content-type': 'application/apply-patch+yaml' },
+      ),
     spec: async (version = 'v1') => (await api.call('GET', `${at(version)}/a`)).body.spec,
     /** Replaces the schema of the storage version v1, and adds v2. */
     async redefine(v1: object, v2 = v1) {
@@ -87,14 +101,65 @@ test.each<[string, object, unknown, unknown]>([
   expect(headers.get('warning') ?? '').not.toContain('spec.a\\"');
 });
 
-test('server-side apply rejects a null that other writes drop', async () => {
-  const thing = await define(withSpec(object({ a: string })));
-  const { apiVersion, kind } = (await thing.create({})).body;
-  const applied = { apiVersion, kind, spec: { a: null } };
-  const { body } = await api.call('PATCH', `${thing.at()}/a?fieldManager=test`, applied, {
-    'content-type': 'application/apply-patch+yaml',
+test('unknown fields in embedded metadata are reported last', async () => {
+  const thing = await define(
+    withSpec(object({ a: object({}, { ...preserve, 'x-kubernetes-embedded-resource': true }) })),
+  );
+  const { headers } = await thing.create({ spec: { a: { apiVersion: 'v1', kind: 'Pod', metadata: { y: 1 } }, z: 1 } });
+  expect(headers.get('warning')?.match(/spec[.\w]+/g)).toEqual(['spec.z', 'spec.a.metadata.y']);
+});
+
+describe('server-side apply', () => {
+  test('rejects a null that other writes drop', async () => {
+    const thing = await define(withSpec(object({ a: string })));
+    const { body } = await thing.apply({ spec: { a: null } });
+    expect(body.message).toContain('spec.a in body must be of type string: "null"');
   });
-  expect(body.message).toContain('spec.a in body must be of type string: "null"');
+  test('leaves a null key of a list item to validation', async () => {
+    const thing = await define(withSpec(keyedList));
+    const { code, body } = await thing.apply({ spec: [{ name: null }] });
+    expect([code, body.details.causes[0].field]).toEqual([422, 'spec[0].name']);
+  });
+  test('accepts a null status if there was none', async () => {
+    const thing = await define(object({ status: object({ a: string }) }), { subresources: { status: {} } });
+    await thing.create({});
+    const { code, body } = await thing.apply({ status: null }, { suffix: '/status' });
+    expect([code, body.status]).toEqual([200, undefined]);
+  });
+  test('counts a field that is pruned on storage as a change', async () => {
+    const thing = await define(withSpec({ type: 'object' }));
+    await thing.create({ spec: {} });
+    const { body } = await thing.apply({ spec: { a: 1 } });
+    expect([body.spec, body.metadata.generation]).toEqual([{}, 2]);
+  });
+  test('adds no defaults if it changes nothing', async () => {
+    const thing = await define(withSpec(object({ a: string })));
+    await thing.create({ spec: { a: 'a' } });
+    await thing.redefine(withSpec(object({ a: string })), withSpec(object({ a: string, b: withDefault })));
+    expect((await thing.apply({ spec: { a: 'a' } }, { version: 'v2' })).body.metadata.generation).toBe(1);
+  });
+  test('keeps a default in an object that a manager of another version owns', async () => {
+    const schema = withSpec(object({ a: string, b: { ...keyedList, default: [{ name: 'b' }] } }));
+    const thing = await define(schema);
+    await thing.redefine(schema);
+    await thing.apply({ spec: { a: 'a' } }, { version: 'v2' });
+    await thing.apply({ spec: {} }, { manager: 'other' });
+    expect((await thing.apply({}, { version: 'v2' })).body.spec).toEqual({ b: [{ name: 'b' }] });
+  });
+  test('keeps an object that had only empty lists before', async () => {
+    const thing = await define(withSpec(object({ a: string, b: keyedList })));
+    await thing.create({ spec: { b: [] } });
+    await thing.apply({ spec: { a: 'a' } });
+    await thing.redefine(withSpec(object({ b: keyedList })));
+    expect((await thing.apply({})).body.spec).toEqual({ b: [] });
+  });
+  test('removes an object that is left with only empty lists', async () => {
+    const thing = await define(withSpec(object({ a: string, b: keyedList })));
+    await thing.create({ spec: { b: [] } });
+    await thing.apply({ spec: { a: 'a' } });
+    const { code, body } = await thing.apply({});
+    expect([code, body.spec]).toEqual([200, undefined]);
+  });
 });
 
 test('the fields of an object that becomes a scalar lose their owner', async () => {
@@ -155,22 +220,37 @@ describe('after a change of the schema', () => {
     await thing.redefine(withSpec(object({ a: string }, { 'x-kubernetes-map-type': 'atomic' })));
     expect((await thing.patch({})).body.metadata.managedFields[0].fieldsV1).toEqual({ 'f:spec': {} });
   });
+  test('ownership stays if the map that becomes atomic has no schema for its values', async () => {
+    const thing = await define(withSpec({ type: 'object', ...preserve }));
+    const { managedFields } = (await thing.create({ spec: { a: '' } })).body.metadata;
+    await thing.redefine(withSpec({ type: 'object', ...preserve, 'x-kubernetes-map-type': 'atomic' }));
+    expect((await thing.patch({})).body.metadata.managedFields).toEqual(managedFields);
+  });
+  test("ownership stays if the map is atomic only in a version that is not the manager's", async () => {
+    const thing = await define(object({}));
+    const spec = object({ a: string });
+    await thing.redefine(withSpec({ ...spec, 'x-kubernetes-map-type': 'atomic' }), withSpec(spec));
+    const { managedFields } = (await thing.create({ spec: { a: '' } }, 'v2')).body.metadata;
+    expect((await thing.patch({})).body.metadata.managedFields).toEqual(managedFields);
+  });
   test('a write to /status warns of a new rule that the spec fails', async () => {
     const thing = await define(withSpec(string), { subresources: { status: {} } });
     await thing.create({ spec: 'a' });
     await thing.redefine(withSpec({ ...string, ...rule("self != 'a'") }));
     expect((await thing.patch({}, '/status')).headers.get('warning')).toContain("failed rule: self != 'a'");
   });
+  test('a rejected write still warns of a new rule that an unchanged field fails', async () => {
+    const thing = await define(withSpec(object({ a: string })));
+    await thing.create({ spec: { a: 'a' } });
+    const notA = { ...string, ...rule("self != 'a'") };
+    await thing.redefine(withSpec(object({ a: notA, b: notA })));
+    const { code, headers } = await thing.patch({ spec: { b: 'a' } });
+    expect([code, headers.get('warning')]).toEqual([422, expect.stringContaining('spec.a: ')]);
+  });
   test('reordering a list with keys is not a change that must satisfy a new limit', async () => {
-    const list = {
-      type: 'array',
-      items: object({ name: string }, { required: ['name'] }),
-      'x-kubernetes-list-type': 'map',
-      'x-kubernetes-list-map-keys': ['name'],
-    };
-    const thing = await define(withSpec(list));
+    const thing = await define(withSpec(keyedList));
     await thing.create({ spec: [{ name: 'a' }, { name: 'b' }] });
-    await thing.redefine(withSpec({ ...list, maxItems: 1 }));
+    await thing.redefine(withSpec({ ...keyedList, maxItems: 1 }));
     expect((await thing.patch({ spec: [{ name: 'b' }, { name: 'a' }] })).code).toBe(200);
     expect((await thing.patch({ spec: [{ name: 'b' }, { name: 'c' }] })).code).toBe(422);
   });
@@ -192,6 +272,8 @@ test.each([
   ['default: Invalid value: "a": failed rule: self != \'a\'', { ...string, default: 'a', ...rule("self != 'a'") }],
   ['unable to convert structural schema to CEL declarations', { ...preserve, ...rule('true') }],
   ['not.default: Forbidden: must be undefined to be structural', { type: 'integer', not: { default: 0 } }],
+  ["shouldn't contain duplicates", { type: 'array', items: string, uniqueItems: true, default: ['a', 'a'] }],
+  ["applied to '(list(string), int)'", { ...string, ...rule('[?self] + 1 == []') }],
   ["1:9: expected type 'bool' but found 'string'", { ...string, ...rule('true && self') }],
   ["expected type 'dyn' but found 'string'", { ...string, ...rule("self in [dyn(1), 'a']") }],
   [
@@ -200,6 +282,12 @@ test.each([
   ],
 ])('a definition is rejected with %s', async (message, schema) => {
   expect(await refused(api, named('invalids', 'Invalid', withSpec(schema)))).toContain(message);
+});
+
+test('a definition is stored without the empty keywords of its list items', async () => {
+  const schema = withSpec({ type: 'array', items: object({}, { required: [], nullable: false }) });
+  const { body } = await api.call('POST', crds, named('lists', 'ListHolder', schema));
+  expect(body.spec.versions[0].schema.openAPIV3Schema.properties.spec.items).toEqual({ type: 'object' });
 });
 
 test('a stored rule still runs if its literals would be rejected in a new one', () => {

@@ -1,6 +1,7 @@
 // The registry strategy for CRDs (apiextensions-apiserver/pkg/registry/customresourcedefinition).
 
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -10,11 +11,14 @@ import { subschemas } from './structural.ts';
 
 const asDefinition = (object: KubeObject) => object as unknown as CustomResourceDefinition;
 
-/** `default: null` means that there is no default. */
-function dropNullDefaults({ versions }: CustomResourceDefinition['spec']): void {
+/** Values that mean that a keyword is unset. The decoder does not look under `items` and `additionalProperties`. */
+const unset = { default: null, properties: {}, required: [], nullable: false };
+
+function dropUnset({ versions }: CustomResourceDefinition['spec']): void {
   for (const version of versions ?? [])
     for (const schema of subschemas(version.schema?.openAPIV3Schema))
-      if (schema.default === null) delete schema.default;
+      for (const name of Object.keys(unset) as (keyof typeof unset)[])
+        if (deepEqual(schema[name], unset[name])) delete schema[name];
 }
 
 export const definitionStrategy: Strategy = {
@@ -22,7 +26,7 @@ export const definitionStrategy: Strategy = {
   hasStatus: true,
   prepareForCreate(object) {
     const { spec } = asDefinition(object);
-    dropNullDefaults(spec);
+    dropUnset(spec);
     const storage = spec.versions?.find((version) => version.storage)?.name;
     object['status'] = {
       acceptedNames: { plural: '', kind: '' },
@@ -31,7 +35,7 @@ export const definitionStrategy: Strategy = {
   },
   prepareForUpdate(object) {
     const { spec, status } = asDefinition(object);
-    dropNullDefaults(spec);
+    dropUnset(spec);
     const storage = spec.versions?.find((version) => version.storage)?.name;
     const stored = status?.storedVersions ?? [];
     if (storage !== undefined && !stored.includes(storage))

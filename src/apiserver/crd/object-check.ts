@@ -5,17 +5,12 @@ import { type FieldErrorList, FieldPath, invalid, path } from '../../api/field-e
 import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../api/generated/types.ts';
 import { isQualifiedName } from '../../api/names.ts';
 import type { KubeObject } from '../object.ts';
-import { type RuleOutcome, ruleCheck } from './rules.ts';
+import { ruleCheck } from './rules.ts';
 import { schemaErrors } from './schema-check.ts';
 import { listTypeErrors, validateSchema } from './structural.ts';
 
-export interface ObjectCheck {
-  (object: KubeObject, old: KubeObject | undefined): FieldErrorList;
-  /** Validates a status update, which leaves the other fields unchanged. */
-  status(object: KubeObject, old: KubeObject): FieldErrorList;
-  warnings(object: KubeObject, old: KubeObject | undefined): string[];
-  statusWarnings(object: KubeObject): string[];
-}
+/** Adds to `warnings` the failed rules on unchanged values, even if the object is invalid. */
+type Check = (object: KubeObject, old?: KubeObject, warnings?: Set<string>) => FieldErrorList;
 
 /** Schema errors that skip the CEL rules, which assume a well-formed object. */
 const blocking = new Set([
@@ -29,38 +24,37 @@ const unchecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
 const root = new FieldPath();
 
-export function objectCheck(
+/** The checks of a whole object, and of a status update, which leaves the other fields unchanged. */
+export function objectChecks(
   version: CustomResourceDefinitionVersion,
   schema: JSONSchemaProps | undefined,
-): ObjectCheck {
+): { whole: Check; status: Check } {
   const rules = ruleCheck(schema);
-  const warned = new WeakMap<KubeObject, RuleOutcome>();
-  const statusSchema = schema?.properties?.['status'];
-  const complete = (errors: FieldErrorList, object: KubeObject, old: KubeObject | undefined): FieldErrorList => {
-    if (!rules) return errors;
-    if (errors.some(({ type }) => blocking.has(type))) return [...errors, invalid(root, null, unchecked)];
-    const outcome = rules(object, old, root);
-    warned.set(object, outcome);
-    return [...errors, ...outcome.errors];
+  const { scale } = version.subresources ?? {};
+  const withRules =
+    (check: Check): Check =>
+    (object, old, warnings) => {
+      const errors = check(object, old);
+      if (!rules) return errors;
+      if (errors.some(({ type }) => blocking.has(type))) return [...errors, invalid(root, null, unchecked)];
+      const outcome = rules(object, old, root);
+      for (const warning of outcome.warnings) warnings?.add(warning);
+      return [...errors, ...outcome.errors];
+    };
+  return {
+    whole: withRules((object, old) => [
+      ...validateSchema(object, schema, root, old),
+      ...scaleErrors(object, scale ? [scale.specReplicasPath, scale.statusReplicasPath] : []),
+    ]),
+    status: withRules((object, old) => [
+      // An applied `status: null` is unchanged if there was no status.
+      ...(object['status'] === undefined
+        ? []
+        : schemaErrors(object['status'], schema?.properties?.['status'], path('status'), old?.['status'] ?? null)),
+      ...listTypeErrors(object, schema, root, old),
+      ...scaleErrors(object, scale ? [scale.statusReplicasPath] : []),
+    ]),
   };
-  const check = (object: KubeObject, old: KubeObject | undefined): FieldErrorList => {
-    const { scale } = version.subresources ?? {};
-    const paths = scale ? [scale.specReplicasPath, scale.statusReplicasPath] : [];
-    return complete([...validateSchema(object, schema, root, old), ...scaleErrors(object, paths)], object, old);
-  };
-  return Object.assign(check, {
-    status(object: KubeObject, old: KubeObject): FieldErrorList {
-      const { scale } = version.subresources ?? {};
-      const found = schemaErrors(object['status'], statusSchema, path('status'), old['status']);
-      const errors = [...(object['status'] === undefined ? [] : found), ...listTypeErrors(object, schema, root, old)];
-      return complete([...errors, ...scaleErrors(object, scale ? [scale.statusReplicasPath] : [])], object, old);
-    },
-    statusWarnings: (object: KubeObject) => warned.get(object)?.warnings ?? [],
-    warnings: (object: KubeObject, old: KubeObject | undefined) => [
-      ...finalizerWarnings(object, old),
-      ...(warned.get(object)?.warnings ?? []),
-    ],
-  });
 }
 
 /** Validates the replica counts that the scale subresource exposes. */
@@ -78,7 +72,7 @@ function scaleErrors(object: KubeObject, paths: readonly string[]): FieldErrorLi
 
 const standardFinalizers = ['orphan', 'foregroundDeletion', 'kubernetes'];
 
-function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | undefined): string[] {
+export function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | undefined): string[] {
   const added = (metadata.finalizers ?? []).filter((name) => !old?.metadata.finalizers?.includes(name));
   return added.sort().flatMap((name) => {
     const start = `metadata.finalizers: ${JSON.stringify(name)}: `;

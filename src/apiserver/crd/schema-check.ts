@@ -199,6 +199,9 @@ class SchemaCheck {
     if (minItems !== undefined && value.length < minItems)
       errors.push(invalid(this.#at(name), value.length, `${name} in body should have at least ${minItems} items`));
     if (maxItems !== undefined && value.length > maxItems) errors.push(tooMany(this.#at(name), value.length, maxItems));
+    // Only for the defaults of a CRD, which is rejected for setting uniqueItems.
+    if (schema.uniqueItems && new Set(value.map((item) => JSON.stringify(item))).size < value.length)
+      errors.push(invalid(this.#at(name), '', `${name} in body shouldn't contain duplicates`));
     return { errors, count: results.reduce((sum, { count }) => sum + count, 1) };
   }
 

@@ -14,7 +14,7 @@ import type { Strategy } from '../registry/strategy.ts';
 import type { Core } from '../server/core.ts';
 import { decodeStored, schemaOf, webhookConversion } from './conversion.ts';
 import { jsonPath } from './json-path.ts';
-import { objectCheck } from './object-check.ts';
+import { finalizerWarnings, objectChecks } from './object-check.ts';
 import { prune } from './structural.ts';
 
 const verbs = ['delete', 'deletecollection', 'get', 'list', 'patch', 'create', 'update', 'watch'];
@@ -113,12 +113,12 @@ export function versionsOf(
     const stored = apiVersionOf(group, storage);
     const selectable = (version.selectableFields ?? []).map(({ jsonPath: path }) => path);
     const usesWebhook = spec.conversion?.strategy === 'Webhook';
-    const convertCopy = (copy: KubeObject, keepNulls = false): KubeObject => {
-      if (copy.apiVersion !== apiVersion) prune(copy, schema, { keepNulls });
+    const fromVersion = (object: KubeObject) => ({ ...deepCopy(object), apiVersion });
+    const fromStorage = (object: KubeObject): KubeObject => {
+      const copy = decodeStored(object, spec);
+      if (copy.apiVersion !== apiVersion) prune(copy, schema);
       return { ...copy, apiVersion };
     };
-    const fromVersion = (object: KubeObject) => convertCopy(deepCopy(object), true);
-    const fromStorage = (object: KubeObject) => convertCopy(decodeStored(object, spec));
     const toStorage = (object: KubeObject) =>
       object.apiVersion === stored ? object : { ...object, apiVersion: stored };
     const resource: ResourceInfo = {
@@ -158,17 +158,15 @@ export function versionsOf(
         : { fromStorage, toStorage, fromVersion }),
     };
     const readers = selectable.map((path) => [path.replace(/^\./, ''), jsonPath(path)] as const);
-    const check = objectCheck(version, schema);
+    const checks = objectChecks(version, schema);
     const strategy: Strategy = {
       generation: true,
       hasStatus: status !== undefined,
       allowCreateOnUpdate: false,
       requireResourceVersion: true,
       prepareForCreate: () => refuseWhileTerminating(core, definition.metadata.name, resource.groupResource),
-      ...(!usesWebhook && {
-        afterRead: (object) => toStorage(fromStorage(object)),
-        beforeWrite: (object) => version.storage || prune(object, schemaOf(storageVersion)),
-      }),
+      ...(!usesWebhook && { afterRead: (object) => toStorage(fromStorage(object)) }),
+      beforeWrite: (object) => prune(object, usesWebhook ? schema : schemaOf(storageVersion)),
       prepareForUpdate(object, old) {
         // Without the subresource, status is a field like any other.
         if (!deepEqual(object['status'], old['status']))
@@ -178,12 +176,11 @@ export function versionsOf(
         const { managedFields } = object.metadata;
         object.metadata = { ...otherMetadata, ...(managedFields && { managedFields }) };
       },
-      validate: (object) => check(object, undefined),
-      validateUpdate: check,
-      validateStatus: check.status,
-      subresources: { scale: { prepare() {}, validate: check } },
-      statusWarnings: check.statusWarnings,
-      warnings: check.warnings,
+      validate: checks.whole,
+      validateUpdate: checks.whole,
+      validateStatus: checks.status,
+      subresources: { scale: { prepare() {}, validate: checks.whole } },
+      warnings: finalizerWarnings,
       fields(object) {
         const served = usesWebhook ? object : fromStorage(object);
         return Object.fromEntries(readers.map(([name, read]) => [name, String(read?.(served)[0] ?? '')]));

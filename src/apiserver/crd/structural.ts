@@ -34,7 +34,8 @@ const always = new Set(['apiVersion', 'kind', 'metadata']);
 interface PruneOptions {
   /** The value is a part of an object: apiVersion, kind and metadata are not implied. */
   partial?: boolean;
-  keepNulls?: boolean;
+  /** Drops nothing, for a caller that only decodes metadata. */
+  keep?: boolean;
   /** Decodes the metadata of embedded objects. */
   metadata?: (value: unknown, at: string) => unknown;
 }
@@ -43,7 +44,7 @@ interface PruneOptions {
 export function prune(
   root: unknown,
   rootSchema: JSONSchemaProps | undefined,
-  { partial, keepNulls, metadata }: PruneOptions = {},
+  { partial, keep, metadata }: PruneOptions = {},
 ): string[] {
   const unknown: string[] = [];
   function visit(value: unknown, schema: JSONSchemaProps, at: string, inPreservedList = false): void {
@@ -55,11 +56,11 @@ export function prune(
     for (const [key, item] of Object.entries(value)) {
       const path = at === '' ? key : `${at}.${key}`;
       const known = propertyOf(schema, key) ?? valuesOf(schema);
-      if (item === null && !keepNulls && known && !known.nullable && known.default === undefined) delete value[key];
+      if (item === null && !keep && known && !known.nullable && known.default === undefined) delete value[key];
       else if ((isRoot || flag(schema, 'embedded-resource')) && always.has(key)) {
         if (!isRoot && key === 'metadata' && metadata) value[key] = metadata(item ?? {}, at);
       } else if (known || schema.additionalProperties !== undefined) visit(item, known ?? {}, path);
-      else if (!preserve) {
+      else if (!preserve && !keep) {
         delete value[key];
         unknown.push(path);
       }

@@ -318,13 +318,13 @@ export class Registry {
         object.metadata.generation = (old.metadata.generation ?? 0) + 1;
       this.#throwIfInvalid(object, [
         ...(options.subresource === '' ? this.#checks.validate(resource, object, old) : []),
-        ...(options.subresource === '' ? (strategy.validateUpdate?.(object, old) ?? []) : []),
+        ...(options.subresource === '' ? (strategy.validateUpdate?.(object, old, context.warnings) ?? []) : []),
         ...(options.subresource === 'status' ? this.#checks.validate(resource, object, old, 'status') : []),
-        ...(options.subresource === 'status' ? (strategy.validateStatus?.(object, old) ?? []) : []),
+        ...(options.subresource === 'status' ? (strategy.validateStatus?.(object, old, context.warnings) ?? []) : []),
         ...(['', 'status'].includes(options.subresource) ? [] : validateMetaUpdate(object.metadata, old.metadata)),
-        ...(special?.validate?.(object, old) ?? []),
+        ...(special?.validate?.(object, old, context.warnings) ?? []),
       ]);
-      const warn = options.subresource === 'status' && !resource.custom ? strategy.statusWarnings : strategy.warnings;
+      const warn = options.subresource === 'status' ? strategy.statusWarnings : strategy.warnings;
       for (const warning of warn?.(object, old) ?? []) context.warnings.add(warning);
       await options.admit?.(object, old);
       strategy.beforeWrite?.(object);

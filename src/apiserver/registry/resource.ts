@@ -45,7 +45,7 @@ export interface ResourceInfo {
   /** Conversions from and to the storage version. Omitted if this is the storage version. */
   fromStorage?: (object: KubeObject) => KubeObject;
   toStorage?: (object: KubeObject) => KubeObject;
-  /** Converts directly from any version, avoiding the storage version's pruning and defaulting. */
+  /** Converts directly from any version, without pruning or defaulting. */
   fromVersion?: (object: KubeObject) => KubeObject;
   /** Replaces fromStorage and toStorage when a conversion webhook is needed. */
   conversion?: VersionConversion;

@@ -8,7 +8,7 @@ import type { RequestContext } from '../request/context.ts';
 /** For subresources that update the object itself (status, resize, approval): resets other fields and validates. */
 export interface SubresourceStrategy {
   prepare(object: KubeObject, old: KubeObject, context: RequestContext): void;
-  validate?(object: KubeObject, old: KubeObject): FieldErrorList;
+  validate?(object: KubeObject, old: KubeObject, warnings?: Set<string>): FieldErrorList;
 }
 
 export interface Strategy {
@@ -22,8 +22,8 @@ export interface Strategy {
   beforeWrite?(object: KubeObject): void;
   /** Checks beyond those of the schema-driven validation. */
   validate?(object: KubeObject): FieldErrorList;
-  validateStatus?(object: KubeObject, old: KubeObject): FieldErrorList;
-  validateUpdate?(object: KubeObject, old: KubeObject): FieldErrorList;
+  validateStatus?(object: KubeObject, old: KubeObject, warnings?: Set<string>): FieldErrorList;
+  validateUpdate?(object: KubeObject, old: KubeObject, warnings?: Set<string>): FieldErrorList;
   /** Allocates cluster-unique values (cluster IPs, node ports). Returns a rollback for a failed write. */
   beginCreate?(object: KubeObject, context: RequestContext): Promise<() => void>;
   beginUpdate?(object: KubeObject, old: KubeObject, context: RequestContext): Promise<() => void>;
@@ -38,7 +38,7 @@ export interface Strategy {
   cleanup?: string;
   /** Texts for Warning headers. */
   warnings?(object: KubeObject, old: KubeObject | undefined): string[];
-  /** Replaces `warnings` for the status endpoint of a built-in kind. */
+  /** Replaces `warnings` for the status endpoint. */
   statusWarnings?(object: KubeObject, old: KubeObject): string[];
   /** metadata.generation starts at 1 and increments on changes outside metadata and status. 'once': stays 1. */
   generation?: boolean | 'once';

@@ -2,10 +2,12 @@
 
 import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/managed-fields/across-versions.ts';
 import { applyConfiguration, mergeIgnoringOwnership, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
+import { withoutOwners } from '../../api/managed-fields/owners.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
 import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
 import { tryFastParse } from '../../api/serializer/json-fast-path.ts';
 import { newBadRequest } from '../../api/status.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -84,9 +86,11 @@ export async function serverSideApply(
       ? await applyAcrossVersions(deepCopy(config), live, write, versions)
       : applyConfiguration(deepCopy(config), live, write);
   const document = { value: merged, strictErrors: [] };
-  // Unlike other writes, an apply does not drop nulls: validation rejects them.
-  if (resource.custom) return toCustomObject(resource, document, 'Ignore', new Set(), undefined, true);
-  return toTypedObject(resource, document, 'Ignore', new Set());
+  if (!resource.custom) return toTypedObject(resource, document, 'Ignore', new Set());
+  // An apply that changes nothing does not add the defaults of its version.
+  if (live && deepEqual(withoutOwners(live), withoutOwners(merged))) return deepCopy(merged);
+  // Unlike other writes, an apply is pruned only when it is stored: validation sees its nulls and unknown fields.
+  return toCustomObject(resource, document, 'Ignore', new Set(), undefined, true);
 }
 
 /** Merges `fields` by the rules of server-side apply, without updating managedFields. Throws BadRequest. */

@@ -104,7 +104,7 @@ export function toCustomObject(
   validation: FieldValidation,
   warnings: Set<string>,
   refusal?: (why: string) => Error,
-  keepNulls = false,
+  keep = false,
 ): KubeObject {
   const { apiVersion, kind } = checkCustomKind(document.value, resource);
   const refuse =
@@ -116,9 +116,9 @@ export function toCustomObject(
   try {
     object.metadata = readMetadata(object.metadata, '', unknown);
     keepReset(document.value, object);
-    unknown.push(
-      ...prune(object, resource.schema, { keepNulls, metadata: (value, at) => readMetadata(value, at, unknown) }),
-    );
+    const embedded: string[] = [];
+    const pruned = prune(object, resource.schema, { keep, metadata: (value, at) => readMetadata(value, at, embedded) });
+    unknown.push(...pruned, ...embedded.sort());
   } catch (error) {
     throw error instanceof DecodeError ? refuse(error.message) : error;
   }

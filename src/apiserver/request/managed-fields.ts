@@ -52,5 +52,6 @@ export async function trackChange(
   const foreign = foreignVersions(object.metadata.managedFields ? object : old);
   if (foreign.length === 0) return trackWrite(resource, object, old, writer);
   const elsewhere = await compareElsewhere(old, object, foreign, versions);
-  object.metadata = updateManagedFields(object, old, { ...fieldManagerOptions(resource, writer), elsewhere }).metadata;
+  const write = { ...fieldManagerOptions(resource, writer), elsewhere, versions };
+  object.metadata = updateManagedFields(object, old, write).metadata;
 }
