@@ -5,25 +5,18 @@ import type { ManagedFieldsEntry } from '../../../src/api/generated/types.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
 import { poll } from '../../../src/lib/testing/poll.ts';
 import { type Call, show } from '../apiserver/pair.ts';
+import type { Difference, Outcome } from './known-differences.ts';
 
 export type Send = (call: Call) => Promise<Response>;
 
 export const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
-
-interface Outcome {
-  status: number;
-  /** Sorted: upstream reports them in the order of Go maps. */
-  errors: string[];
-  warnings: string[];
-  object?: Record<string, unknown>;
-}
 
 interface Failure {
   message: string;
   details?: { causes?: { field?: string; message: string }[] };
 }
 
-/** Removes what is random upstream, and what is known to differ. */
+/** Removes what is random upstream, and wording that has changed since 1.34. */
 const normalize = (error: string) =>
   error
     .replace(/selfType\d+/g, 'selfType')
@@ -42,18 +35,6 @@ function comparableOwners(entries: ManagedFieldsEntry[]): ManagedFieldsEntry[] {
   return entries
     .filter(({ fieldsV1 }) => Object.keys(fieldsV1 as object).length > 0)
     .sort((a, b) => key(a).localeCompare(key(b)));
-}
-
-/** Faults of the real server that ours does not reproduce. */
-function isUpstreamFault(ours: Outcome, real: Outcome): boolean {
-  // It accepts a list in place of a string that has a format.
-  if (ours.errors.some((error) => error.endsWith('of type string: "array"') && !real.errors.includes(error)))
-    return true;
-  // If an object does not fit the schema of every owner's version, it fails an apply, and erases all owners on an
-  // update.
-  if (real.status === 500) return real.errors.some((error) => error.includes('field not declared in schema'));
-  const { managedFields: _, ...metadata } = (ours.object?.['metadata'] ?? {}) as KubeObject['metadata'];
-  return isDeepStrictEqual({ ...ours, object: { ...ours.object, metadata } }, real);
 }
 
 async function outcomeOf(response: Response): Promise<Outcome> {
@@ -75,7 +56,8 @@ async function outcomeOf(response: Response): Promise<Outcome> {
 }
 
 export class Comparison {
-  readonly differences: { call: Call; context: unknown; ours: Outcome; real: Outcome }[] = [];
+  /** Including the known ones. */
+  readonly differences: Difference[] = [];
   /** The real server's status codes, to show that the inputs are not all rejected. */
   readonly statuses: number[] = [];
   readonly #servers: readonly Send[];
@@ -88,7 +70,7 @@ export class Comparison {
    * Returns the real server's outcome. A PUT gets each server's current resourceVersion. `context` is reported with a
    * difference.
    */
-  async send(call: Call, context?: unknown): Promise<Outcome & { same: boolean }> {
+  async send(call: Call, context: Difference['context'] = {}): Promise<Outcome & { same: boolean }> {
     const [ours, real] = (await Promise.all(
       this.#servers.map(async (send) => {
         const outcome = await outcomeOf(
@@ -101,7 +83,7 @@ export class Comparison {
     )) as [Outcome, Outcome];
     const same = isDeepStrictEqual(ours, real);
     this.statuses.push(real.status);
-    if (!same && !isUpstreamFault(ours, real)) this.differences.push({ call, context, ours, real });
+    if (!same) this.differences.push({ call, context, ours, real });
     return { ...real, same };
   }
 

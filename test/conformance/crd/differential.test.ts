@@ -1,6 +1,5 @@
 // Generated CEL rules, CRD schemas and custom objects, sent to our API server and to the real one. CRD_SEEDS=1-200 runs
-// a range of seeds, CRD_SEEDS=7 one. Some seeds of `objects` fail on known differences in field ownership after a
-// schema change (docs/differences.md).
+// a range of seeds, CRD_SEEDS=7 one. The release tier draws new ones.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,15 +8,19 @@ import { beforeAll, expect, test } from 'vitest';
 import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
 import { startHarness } from '../../../src/apiserver/testing/harness.ts';
 import { seededRandom } from '../../../src/env/random.ts';
+import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { startRealServer } from '../apiserver/pair.ts';
 import { Comparison, type Send } from './comparison.ts';
+import { knownAs } from './known-differences.ts';
 import { scenarios } from './scenarios.ts';
 
 const found = hasRealEtcd() ? findApiServer() : { missing: 'there is no etcd (Debian package etcd-server)' };
 
-const [first = 1, last = first] = (process.env['CRD_SEEDS'] ?? '1-3').split('-').map(Number);
+const drawn = firstNewSeed(10);
+const range = process.env['CRD_SEEDS'] ?? (drawn ? `${drawn}-${drawn + 9}` : '1-3');
+const [first = 1, last = first] = range.split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
 skipIf(found.missing).describe('custom resources behave as on kube-apiserver', () => {
@@ -43,7 +46,7 @@ skipIf(found.missing).describe('custom resources behave as on kube-apiserver', (
     test.concurrent.each(seeds)(`${name}, seed %i`, async (seed) => {
       const servers = new Comparison(ours, real);
       await scenario(servers, seededRandom(seed), `${name}-${seed}.example.com`);
-      for (const { call, context, ...outcomes } of servers.differences)
+      for (const { call, context, ...outcomes } of servers.differences.filter((each) => !knownAs(each)))
         expect(outcomes.ours, JSON.stringify({ call, context })).toEqual(outcomes.real);
       expect(servers.statuses).toContain(name === 'costs' ? 422 : 201);
     });

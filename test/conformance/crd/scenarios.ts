@@ -32,7 +32,7 @@ const costs: Scenario = async (servers, random, group) => {
   for (let i = 0; i < 50; i++) {
     const rule = randomExpression(random, 'bool', 3);
     const maxItems = Math.ceil(10_500_000 / (costOf(rule) || 1)) || 1;
-    await servers.send(dryRun(group, { type: 'array', maxItems, items: withRules([{ rule }]) }), rule);
+    await servers.send(dryRun(group, { type: 'array', maxItems, items: withRules([{ rule }]) }), { rule });
   }
 };
 
@@ -55,13 +55,13 @@ const values: Scenario = async (servers, random, group) => {
     metadata: { name: 'a' },
     spec: randomSelf(random),
   });
-  await Promise.all(Array.from({ length: 6 }, () => servers.send({ method: 'POST', path, body: widget() }, rules)));
+  await Promise.all(Array.from({ length: 6 }, () => servers.send({ method: 'POST', path, body: widget() }, { rules })));
 };
 
 const schemas: Scenario = async (servers, random, group) => {
   for (let i = 0; i < 50; i++) {
     const schema = randomSchema(random, 2, 0.1);
-    await servers.send(dryRun(group, schema), schema);
+    await servers.send(dryRun(group, schema), { schema });
   }
 };
 
@@ -110,7 +110,7 @@ const objects: Scenario = async (servers, random, group) => {
   const revised = () => validSchema(() => revisedSchema(random, first));
   const second = revised();
   const hasStatus = chance(random, 0.7);
-  const specs = new Map<string, unknown>();
+  const stored = new Map<string, Record<string, unknown>>();
   for (const [revision, versions] of [
     [first, first],
     [second, chance(random, 0.3) ? revised() : second],
@@ -129,8 +129,8 @@ const objects: Scenario = async (servers, random, group) => {
     for (const version of ['v1', 'v2']) await servers.waitFor(`/apis/${group}/${version}/widgets`, column.name);
     for (let i = 0; i < 40; i++) {
       const name = pick(random, ['a', 'b', 'c']);
-      const isRead = specs.has(name) && chance(random, 0.1);
-      const toStatus = specs.has(name) && hasStatus && chance(random, 0.25);
+      const isRead = stored.has(name) && chance(random, 0.1);
+      const toStatus = stored.has(name) && hasStatus && chance(random, 0.25);
       // Two upstream faults are avoided. The part that an endpoint ignores changes owners in other versions, and erases
       // all owners if it has a wrong type.
       const version = isRead || !hasStatus ? pick(random, ['v1', 'v2']) : name === 'c' ? 'v2' : 'v1';
@@ -144,11 +144,11 @@ const objects: Scenario = async (servers, random, group) => {
       );
       const widget = { apiVersion, kind: 'Widget', metadata, spec, ...(chance(random, 0.5) && { status }) };
       const path = `${collection}/${name}${toStatus ? '/status' : ''}${query}`;
-      const next = isRead ? { method: 'GET', path } : randomWrite(random, path, widget, specs.get(name));
-      const call = specs.has(name) ? next : { method: 'POST', path: collection + query, body: widget };
-      const { same, object } = await servers.send(call, { revision, versions, spec: specs.get(name) });
+      const next = isRead ? { method: 'GET', path } : randomWrite(random, path, widget, stored.get(name)?.['spec']);
+      const call = stored.has(name) ? next : { method: 'POST', path: collection + query, body: widget };
+      const { same, object } = await servers.send(call, { revision, versions, old: stored.get(name) });
       if (!same) return;
-      if (object) specs.set(name, object['spec']);
+      if (object) stored.set(name, object);
     }
   }
 };

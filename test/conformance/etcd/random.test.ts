@@ -3,14 +3,15 @@
 
 import { expect } from 'vitest';
 import { seededRandom } from '../../../src/env/random.ts';
+import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { type EtcdPair, type ParityCase, type Shown, startEtcdPair } from './pair.ts';
 import { CallMaker } from './random-calls.ts';
 
 const { DRYDOCK_PARITY_SEED, DRYDOCK_PARITY_SEQUENCES } = process.env;
-const first = Number(DRYDOCK_PARITY_SEED ?? 1);
 const sequences = Number(DRYDOCK_PARITY_SEQUENCES ?? 120);
+const first = Number(DRYDOCK_PARITY_SEED ?? firstNewSeed(sequences) ?? 1);
 const calls = 10;
 
 const everything = JSON.stringify({ key: 'AA==', range_end: 'AA==' });
