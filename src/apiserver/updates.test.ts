@@ -1,6 +1,7 @@
 // What kube-apiserver keeps, derives or rejects when a built-in object is updated.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { StatusCause } from '../api/generated/types.ts';
 import { patchTypes } from '../api/patch/index.ts';
 import { type Harness, startHarness } from './testing/harness.ts';
 
@@ -48,6 +49,18 @@ test('a Service drops the fields that its new type does not use', async () => {
   const { body } = await service.patch({ spec: { type: 'ExternalName', externalName: 'db.example' } });
   expect(body.status).toEqual({ loadBalancer: {} });
   expect(body.spec).not.toHaveProperty('internalTrafficPolicy');
+});
+
+test('a LoadBalancer that allocates no node ports releases those that an update omits', async () => {
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80 }] };
+  const service = await create(core('services'), { spec });
+  const { body } = await service.patch({ spec: { ...spec, allocateLoadBalancerNodePorts: false } });
+  expect(body.spec.ports).toEqual([{ port: 80, protocol: 'TCP', targetPort: 80 }]);
+});
+
+test('a headless PreferDualStack Service keeps both families when it gets a selector', async () => {
+  const service = await create(core('services'), { spec: { clusterIP: 'None', ipFamilyPolicy: 'PreferDualStack' } });
+  expect((await service.patch({ spec: { selector: { app: 'web' } } })).body.spec.ipFamilies).toEqual(['IPv4', 'IPv6']);
 });
 
 test('a status update does not repeat warnings about the spec', async () => {
@@ -106,6 +119,108 @@ test('a finalizer needs a domain on a ConfigMap, but not on a PodDisruptionBudge
     (await (await create(collection, {})).patch({ metadata: { finalizers: ['cleanup'] } })).code;
   expect(await add(core('configmaps'))).toBe(422);
   expect(await add('/apis/policy/v1/namespaces/default/poddisruptionbudgets')).toBe(200);
+});
+
+const template = { metadata: { labels: { app: 'web' } }, spec: podSpec };
+const workload = { selector: { matchLabels: { app: 'web' } }, template };
+const apps = (plural: string) => `/apis/apps/v1/namespaces/default/${plural}`;
+const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
+
+test('a LimitRange without limits has null, and admits pods', async () => {
+  const range = await create(core('limitranges'), { spec: { limits: [] } });
+  expect((await range.replace()).body.spec).toEqual({ limits: null });
+  await create(core('pods'), { spec: podSpec });
+});
+
+test("a DaemonSet's template generation cannot be changed through its status", async () => {
+  const set = await create(apps('daemonsets'), { spec: workload });
+  const { body } = await set.patch({ metadata: { annotations: null } }, '/status');
+  expect(body.metadata.annotations).toEqual({ 'deprecated.daemonset.template.generation': '1' });
+});
+
+test("a dropped topology increments an EndpointSlice's generation", async () => {
+  const addresses = ['192.0.2.1'];
+  const slice = await create(slices, { addressType: 'IPv4', endpoints: [{ addresses }] });
+  const { body } = await slice.patch({ endpoints: [{ addresses, deprecatedTopology: { a: 'b' } }] });
+  expect([body.metadata.generation, body.endpoints]).toEqual([2, [{ addresses, conditions: {} }]]);
+});
+
+const event = {
+  eventTime: '2026-01-02T03:04:05.000006Z',
+  type: 'Normal',
+  reason: 'Started',
+  action: 'Start',
+  reportingController: 'example.com/a',
+  reportingInstance: 'a',
+};
+const exists = { operator: 'Exists' };
+
+test.each<[string, string, object, object]>([
+  [
+    'scheduling.tolerations[1]: Duplicate value',
+    '/apis/node.k8s.io/v1/runtimeclasses',
+    { handler: 'runsc' },
+    { scheduling: { tolerations: [exists, exists] } },
+  ],
+  [
+    'metadata.finalizers[0]: Invalid value',
+    '/apis/events.k8s.io/v1/namespaces/default/events',
+    event,
+    { metadata: { finalizers: ['cleanup'] } },
+  ],
+])('an error that earlier releases did not report is a warning: %s', async (error, collection, fields, patch) => {
+  const { code, headers } = await (await create(collection, fields)).patch(patch);
+  expect(code).toBe(200);
+  expect(headers.get('warning')).toContain(`fails on a real cluster. ${error}`);
+});
+
+test.each<[string[], string, object, object, string?]>([
+  [
+    ['volumeBindingMode NotSupported', 'volumeBindingMode Invalid'],
+    storage('storageclasses'),
+    { provisioner: 'a' },
+    { volumeBindingMode: '' },
+  ],
+  [
+    ['spec.schedulingGates[1] Duplicate', 'spec.schedulingGates[1].name Forbidden'],
+    core('pods'),
+    { spec: podSpec },
+    { spec: { schedulingGates: [{ name: 'a' }, { name: 'a' }] } },
+  ],
+  [['ports[0].protocol NotSupported'], slices, { addressType: 'IPv4' }, { ports: [{ protocol: '' }] }],
+  [
+    ['spec.scopeSelector.matchExpressions.scopeName Invalid'],
+    core('resourcequotas'),
+    {},
+    { spec: { hard: { pods: '1' }, scopeSelector: { matchExpressions: [{ scopeName: 'web', ...exists }] } } },
+  ],
+  [
+    [
+      'spec.template.spec.volumes[0].persistentVolumeClaim.claimName Required',
+      'spec.template.spec.volumes[0].name Required',
+      'spec Forbidden',
+    ],
+    apps('statefulsets'),
+    { spec: workload },
+    { spec: { volumeClaimTemplates: [{}] } },
+  ],
+  [
+    ['status.resourceClaimStatuses[0].name Invalid'],
+    core('pods'),
+    { spec: { ...podSpec, resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] } },
+    { status: { resourceClaimStatuses: [{ name: 'gpu', resourceClaimName: 'a/b' }] } },
+    '/status',
+  ],
+  [
+    ['scheduling.tolerations[1] Duplicate', 'handler Invalid'],
+    '/apis/node.k8s.io/v1/runtimeclasses',
+    { handler: 'runsc' },
+    { handler: 'runc', scheduling: { tolerations: [exists, exists] } },
+  ],
+])('a rejection lists exactly %j', async (expected, collection, fields, patch, subresource) => {
+  const { body } = await (await create(collection, fields)).patch(patch, subresource);
+  const causes: StatusCause[] = body.details.causes;
+  expect(causes.map(({ field, reason }) => `${field} ${reason?.replace('FieldValue', '')}`)).toEqual(expected);
 });
 
 test('a YAML body may be in flow style, up to the depth limit', async () => {

@@ -161,3 +161,28 @@ test.each([
   ['localhost:5000/nginx:2', '2'],
   ['nginx@sha256:abc', undefined],
 ])('tag of %s', (image, tag) => expect(imageTag(image)).toBe(tag));
+
+test.each([
+  ['localhost:5000/team/nginx', 'Always'],
+  ['nginx:latest', 'Always'],
+  ['Nginx', 'IfNotPresent'],
+  ['my nginx', 'IfNotPresent'],
+])('pull policy of %s', (image, policy) => {
+  const pod = defaulted<Pod>('Pod', { spec: { containers: [{ image }] } });
+  expect(pod.spec.containers[0]?.imagePullPolicy).toBe(policy);
+});
+
+test("a CronJob's pod failure policy matches conditions that are True", () => {
+  const jobSpec = (condition: object) => ({ podFailurePolicy: { rules: [{ onPodConditions: [condition] }] } });
+  expect(
+    defaulted('CronJob', { spec: { jobTemplate: { spec: jobSpec({ type: 'DisruptionTarget' }) } } }),
+  ).toMatchObject({
+    spec: { jobTemplate: { spec: jobSpec({ status: 'True' }) } },
+  });
+});
+
+test("a DaemonSet's unused rollingUpdate has zeros", () => {
+  expect(defaulted('DaemonSet', { spec: { updateStrategy: { type: 'OnDelete', rollingUpdate: {} } } })).toMatchObject({
+    spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 0 } } },
+  });
+});

@@ -30,8 +30,9 @@ export function imageTag(image: string): string | undefined {
   return digest === undefined ? 'latest' : undefined;
 }
 
-const pullPolicyOf = (image: string | undefined): string =>
-  imageTag(image ?? '') === 'latest' ? 'Always' : 'IfNotPresent';
+/** An image with an invalid name has no tag. */
+const pullPolicyOf = (image = ''): string =>
+  imageTag(image) === 'latest' && /^(\S*\/)?[a-z\d][a-z\d._-]*([:@]|$)/.test(image) ? 'Always' : 'IfNotPresent';
 
 function defaultHttpGet(action: HTTPGetAction | undefined): void {
   if (!action) return;

@@ -6,6 +6,7 @@ import type {
   Deployment,
   HorizontalPodAutoscaler,
   Job,
+  JobSpec,
   PersistentVolumeClaim,
   ReplicaSet,
   ReplicationController,
@@ -55,6 +56,9 @@ export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
   if (strategy.type === 'RollingUpdate') {
     strategy.rollingUpdate ??= {};
     strategy.rollingUpdate.maxUnavailable ??= 1;
+  }
+  if (strategy.rollingUpdate) {
+    strategy.rollingUpdate.maxUnavailable ??= 0;
     strategy.rollingUpdate.maxSurge ??= 0;
   }
   spec.revisionHistoryLimit ??= 10;
@@ -89,6 +93,13 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
   defaultPodTemplate(spec.template);
 }
 
+/** The defaults that a CronJob's template shares with a Job. */
+function defaultJobTemplate(spec: JobSpec | undefined): void {
+  for (const rule of spec?.podFailurePolicy?.rules ?? [])
+    for (const condition of rule.onPodConditions ?? []) condition.status ||= 'True';
+  defaultPodTemplate(spec?.template);
+}
+
 export function defaultJob(job: Job): void {
   const { spec, metadata } = job;
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
@@ -101,9 +112,7 @@ export function defaultJob(job: Job): void {
   spec.suspend ??= false;
   spec.manualSelector ??= false;
   spec.podReplacementPolicy ??= spec.podFailurePolicy ? 'Failed' : 'TerminatingOrFailed';
-  for (const rule of spec.podFailurePolicy?.rules ?? [])
-    for (const condition of rule.onPodConditions ?? []) condition.status ||= 'True';
-  defaultPodTemplate(spec.template);
+  defaultJobTemplate(spec);
 }
 
 export function defaultCronJob({ spec }: CronJob): void {
@@ -111,7 +120,7 @@ export function defaultCronJob({ spec }: CronJob): void {
   spec.suspend ??= false;
   spec.successfulJobsHistoryLimit ??= 3;
   spec.failedJobsHistoryLimit ??= 1;
-  defaultPodTemplate(spec.jobTemplate?.spec?.template);
+  defaultJobTemplate(spec.jobTemplate?.spec);
 }
 
 export function defaultAutoscalerV1({ metadata, spec }: HorizontalPodAutoscaler): void {

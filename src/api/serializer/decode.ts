@@ -316,8 +316,8 @@ export function decodeTyped<T = Record<string, unknown>>(type: string, value: un
 }
 
 /**
- * Sets absent lists without `omitempty` to null, in an object and its status. With `emptied`, empty lists too, as after
- * a round trip through etcd.
+ * Sets absent lists without `omitempty` to null, in an object, its status, and the specs in which such a list is
+ * optional. With `emptied`, empty lists too, as after a round trip through etcd.
  */
 export function writeLists(type: string, object: Record<string, unknown>, emptied = false): void {
   for (const { name, always, shape } of findType(type)?.fields ?? []) {
@@ -325,7 +325,8 @@ export function writeLists(type: string, object: Record<string, unknown>, emptie
     if (shape.kind === 'list' && always) {
       // The status may be shared with the stored object, which is already normalized and must not be mutated.
       if (value === undefined || (emptied && (value as unknown[] | null)?.length === 0)) object[name] = null;
-    } else if (name === 'status' && shape.kind === 'object' && isObject(value)) writeLists(shape.type, value, emptied);
+    } else if (shape.kind === 'object' && isObject(value))
+      if (name === 'status' || /^(LimitRange|CSINode)Spec$/.test(shape.type)) writeLists(shape.type, value, emptied);
   }
 }
 

@@ -5,8 +5,9 @@
 // recomputed on conflict. A dry run performs every step except the write.
 
 import type { FieldErrorList } from '../../api/field-error.ts';
-import { invalid, path } from '../../api/field-error.ts';
+import { invalid, path, renderError } from '../../api/field-error.ts';
 import type { ManagedFieldsEntry } from '../../api/generated/types.ts';
+import { leniencyHint } from '../../api/leniency.ts';
 import { blankObject, writeLists } from '../../api/serializer/decode.ts';
 import {
   ApiError,
@@ -174,7 +175,7 @@ export class Registry {
     writeLists(resource.type, object, true);
     const rollback = await strategy.beginCreate?.(object, context);
     try {
-      this.#throwIfInvalid(object, [
+      this.#throwIfInvalid(object, context, [
         ...this.#checks.validate(resource, object),
         ...(strategy.validate?.(object) ?? []),
       ]);
@@ -316,7 +317,7 @@ export class Registry {
     try {
       if (strategy.generation === true && !ungenerated.includes(options.subresource) && desiredChanged(object, old))
         object.metadata.generation = (old.metadata.generation ?? 0) + 1;
-      this.#throwIfInvalid(object, [
+      this.#throwIfInvalid(object, context, [
         ...(options.subresource === '' ? this.#checks.validate(resource, object, old) : []),
         ...(options.subresource === '' ? (strategy.validateUpdate?.(object, old, context.warnings) ?? []) : []),
         ...(options.subresource === 'status' ? this.#checks.validate(resource, object, old, 'status') : []),
@@ -350,8 +351,10 @@ export class Registry {
     }
   }
 
-  #throwIfInvalid(object: KubeObject, errors: FieldErrorList): void {
-    if (errors.length > 0) throw newInvalid(this.resource.groupKind, object.metadata.name, errors);
+  #throwIfInvalid(object: KubeObject, context: RequestContext, errors: FieldErrorList): void {
+    if (errors.some(({ tolerated }) => !tolerated))
+      throw newInvalid(this.resource.groupKind, object.metadata.name, errors);
+    for (const error of errors) context.warnings.add(leniencyHint(renderError(error)));
   }
 
   /**

@@ -106,10 +106,10 @@ const endpointSlice: Strategy = {
   generation: true,
   prepareForCreate: (object) => dropTopology(object),
   prepareForUpdate(object, old) {
+    // Labels identify the owning Service, so changing them increments the generation. So does a dropped topology.
+    const counted = ({ metadata, endpoints }: KubeObject) => [metadata.labels ?? {}, endpoints ?? []];
+    if (!deepEqual(counted(object), counted(old))) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     dropTopology(object, old);
-    // Labels identify the owning Service, so changing them increments the generation.
-    if (!deepEqual(object.metadata.labels ?? {}, old.metadata.labels ?? {}))
-      object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   warnings: endpointSliceWarnings,
 };

@@ -16,6 +16,10 @@ const policyPath = path('spec', 'ipFamilyPolicy');
 export function initFamilies(service: Service, old: Service | undefined): void {
   const { spec } = service;
   if (spec.type === 'ExternalName') return;
+  // Like upstream, never add or drop a family of a PreferDualStack Service whose IP fields are unchanged.
+  const fields = ['type', 'ipFamilyPolicy', 'ipFamilies', 'clusterIPs'] as const;
+  if (spec.ipFamilyPolicy === 'PreferDualStack' && fields.every((name) => deepEqual(spec[name], old?.spec[name])))
+    return;
   const selectorless = spec.clusterIP === 'None' && Object.keys(spec.selector ?? {}).length === 0;
   spec.ipFamilyPolicy ??= old?.spec.ipFamilyPolicy ?? (selectorless ? 'RequireDualStack' : 'SingleStack');
   const errors: FieldErrorList = [];

@@ -39,7 +39,7 @@ export function keepAllocated(service: Service, old: Service): void {
     if ((spec.clusterIPs ?? []).length === 0 && spec.clusterIP === old.spec.clusterIP && old.spec.clusterIPs)
       spec.clusterIPs = [...old.spec.clusterIPs];
   }
-  if (needsNodePorts(old) && needsNodePorts(service)) keepNodePorts(spec.ports ?? [], old.spec.ports ?? []);
+  if (allocatesNodePorts(old) && allocatesNodePorts(service)) keepNodePorts(spec.ports ?? [], old.spec.ports ?? []);
   if (needsHealthCheck(old) && needsHealthCheck(service) && !spec.healthCheckNodePort && old.spec.healthCheckNodePort)
     spec.healthCheckNodePort = old.spec.healthCheckNodePort;
 }

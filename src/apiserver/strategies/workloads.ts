@@ -132,6 +132,7 @@ export const workloadStrategies: Record<string, Strategy> = {
       const before = templateGenerationOf(old);
       setTemplateGeneration(object, deepEqual(template(object), template(old)) ? before : before + 1n);
     },
+    prepareStatusUpdate: (object, old) => setTemplateGeneration(object, templateGenerationOf(old)),
     prepareForCreate(object) {
       const given = templateGenerationOf(object);
       setTemplateGeneration(object, given > 0 ? given : 1n);

@@ -1,6 +1,6 @@
 // Validation of RuntimeClasses (pkg/apis/node/validation).
 
-import { type FieldErrorList, path } from '../../field-error.ts';
+import { duplicate, type FieldErrorList, path, tolerate } from '../../field-error.ts';
 import type { RuntimeClass } from '../../generated/types.ts';
 import { isDns1123Label } from '../../names.ts';
 import { check, immutable, validateLabels } from '../common.ts';
@@ -19,6 +19,12 @@ export function validateRuntimeClass({ handler, overhead, scheduling }: RuntimeC
     validateLabels(errors, scheduling.nodeSelector, at.child('nodeSelector'));
     // Upstream's path repeats the name.
     validateTolerations(errors, scheduling.tolerations ?? [], at.child('tolerations', 'tolerations'));
+    const seen = new Set<string>();
+    for (const [i, toleration] of (scheduling.tolerations ?? []).entries()) {
+      const identity = JSON.stringify({ ...toleration, tolerationSeconds: undefined });
+      if (seen.has(identity)) errors.push(tolerate(duplicate(at.child('tolerations').index(i), toleration)));
+      seen.add(identity);
+    }
   }
   return errors;
 }

@@ -13,7 +13,7 @@ import {
 } from '../../field-error.ts';
 import type { IngressClass, StorageClass, TopologySelectorTerm, VolumeAttributesClass } from '../../generated/types.ts';
 import { isDns1123Label, isQualifiedName } from '../../names.ts';
-import { check, domainPrefixedPath, immutable, oneOf, requiredOneOf, specPath, unique } from '../common.ts';
+import { check, domainPrefixedPath, immutable, oneOf, specPath, unique } from '../common.ts';
 import { checkReference } from './ingresses.ts';
 
 const controller = specPath.child('controller');
@@ -80,7 +80,7 @@ export function validateStorageClass(object: StorageClass): FieldErrorList {
   checkProvisioner(errors, path('provisioner'), object.provisioner);
   checkClassParameters(errors, object.parameters);
   oneOf(errors, path('reclaimPolicy'), object.reclaimPolicy || undefined, ['Delete', 'Retain']);
-  requiredOneOf(errors, path('volumeBindingMode'), object.volumeBindingMode, ['Immediate', 'WaitForFirstConsumer']);
+  oneOf(errors, path('volumeBindingMode'), object.volumeBindingMode, ['Immediate', 'WaitForFirstConsumer']);
   checkTopologies(errors, object.allowedTopologies ?? []);
   return errors;
 }

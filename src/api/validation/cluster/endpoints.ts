@@ -25,7 +25,7 @@ import type {
 } from '../../generated/types.ts';
 import { isDns1123Label, isDns1123Subdomain, isQualifiedName, isValidLabelValue, isValidPortNum } from '../../names.ts';
 import { isIpv6Address } from '../../util/ip.ts';
-import { check, immutable, requiredOneOf, unique, validateLabels } from '../common.ts';
+import { check, immutable, oneOf, requiredOneOf, unique, validateLabels } from '../common.ts';
 import { checkEndpointIp, checkIp } from '../ip.ts';
 
 const protocols = ['SCTP', 'TCP', 'UDP'];
@@ -170,7 +170,7 @@ function checkSlicePorts(errors: FieldErrorList, ports: readonly DiscoveryV1Endp
     if (name) check(errors, at.child('name'), name, isDns1123Label);
     if (names.has(name)) errors.push(duplicate(at.child('name'), name));
     names.add(name);
-    requiredOneOf(errors, at.child('protocol'), protocol, protocols);
+    oneOf(errors, at.child('protocol'), protocol, protocols);
     if (appProtocol !== undefined) check(errors, at.child('appProtocol'), appProtocol, isQualifiedName);
   }
 }

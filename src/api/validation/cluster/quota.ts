@@ -91,7 +91,7 @@ function checkApplies(
   quota: ResourceQuota,
 ): void {
   for (const name of Object.keys(quota.spec?.hard ?? {}))
-    if (isQuotaResource(name) && !scopes[scope]?.includes(name))
+    if (isQuotaResource(name) && Object.hasOwn(scopes, scope) && !scopes[scope]?.includes(name))
       errors.push(invalid(at, value, 'unsupported scope applied to resource'));
 }
 

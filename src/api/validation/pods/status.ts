@@ -119,8 +119,8 @@ function validateClaimStatuses(
       errors.push(invalid(where.child('name'), name, 'must match the name of an entry in `spec.resourceClaims`'));
     if (names.has(name)) errors.push(duplicate(where.child('name'), name));
     names.add(name);
-    if (resourceClaimName !== undefined)
-      check(errors, where.child('resourceClaimName'), resourceClaimName, isDns1123Subdomain);
+    // Upstream reports an invalid resourceClaimName under `name`.
+    if (resourceClaimName !== undefined) check(errors, where.child('name'), resourceClaimName, isDns1123Subdomain);
   }
 }
 

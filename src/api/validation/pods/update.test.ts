@@ -32,7 +32,7 @@ test.each<[string, Part, Part, string[]]>([
   [
     'to a padded image',
     {},
-    { spec: { containers: [{ name: 'c', image: 'other ' }] } },
+    { spec: { containers: [{ name: 'c', image: 'other ', imagePullPolicy: 'Always' }] } },
     [
       'spec.containers[0].image: Invalid value: "other ": must not have leading or trailing whitespace',
       'spec.containers[0].image: Invalid value: "other ": must not have leading or trailing whitespace',

@@ -89,7 +89,7 @@ function checkGates(
   now: readonly PodSchedulingGate[],
   old: readonly PodSchedulingGate[],
 ): void {
-  for (const [i, { name }] of now.entries())
+  for (const [name, i] of new Map(now.map((gate, i) => [gate.name, i])))
     if (!old.some((gate) => gate.name === name))
       errors.push(
         forbidden(

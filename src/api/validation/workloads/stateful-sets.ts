@@ -46,7 +46,7 @@ function withClaims(template: PodTemplateSpec | undefined, claims: StatefulSetSp
   if (!template?.spec || !claims || claims.length === 0) return template;
   const names = new Set(claims.map(({ metadata }) => metadata?.name ?? ''));
   const volumes = [
-    ...[...names].map((name) => ({ name, persistentVolumeClaim: { claimName: name || 'claim', readOnly: false } })),
+    ...[...names].map((name) => ({ name, persistentVolumeClaim: { claimName: name, readOnly: false } })),
     ...(template.spec.volumes ?? []).filter(({ name }) => !names.has(name)),
   ];
   return { ...template, spec: { ...template.spec, volumes } };

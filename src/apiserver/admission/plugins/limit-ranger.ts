@@ -21,7 +21,7 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
   const items = async ({ namespace, context }: AdmissionAttributes): Promise<LimitRangeItem[]> => {
     const registry = catalog.registry('', 'limitranges');
     return (await registry.lookUpAll(namespace, context)).flatMap(
-      ({ object }) => (object as unknown as LimitRange).spec.limits,
+      ({ object }) => (object as unknown as LimitRange).spec.limits ?? [],
     );
   };
   // A pod's resources are set at creation and change only through the resize subresource.
