@@ -3,6 +3,7 @@
 import { type FieldSchema, type Scalar, type Shape, typeSchema } from '../../../src/api/schema/schema.ts';
 import { pick, type Random, randomInt } from '../../../src/env/random.ts';
 import { isObject } from '../../../src/lib/is-object.ts';
+import { isUnedited } from './known-differences.ts';
 
 /** Sets the value at a path, or removes it if `value` is undefined. */
 export interface Edit {
@@ -10,32 +11,12 @@ export interface Edit {
   value: unknown;
 }
 
-/** `Type.field` that each server assigns for itself, or that 1.34 lacks or has behind a disabled feature gate. */
-const excluded = new RegExp(
-  [
-    '^ObjectMeta\\.(?!labels|annotations|finalizers|ownerReferences|generation)',
-    '^ServiceSpec\\.(clusterIPs?|healthCheckNodePort)$',
-    '^(Volume|VolumeStatus)\\.image$',
-    '^(Ephemeral)?Container\\.restartPolicy',
-    '^CSINodeDriver\\.allocatable',
-    '^NodeSystemInfo\\.swap',
-    '^PodStatus\\.(nominatedNodeName|resources|allocatedResources)',
-    '\\.(nodePort|terminatingReplicas|hostnameOverride|fileKeyRef|podCertificate|tolerance|declaredFeatures|volumeStatus)$',
-    '\\.(workloadRef|schedulingGroup|allocatedResourcesStatus|extendedResource\\w+|nodeAllocatableResource\\w+)$',
-    '\\.(serviceAccountTokenInSecrets|preventPodSchedulingIfMissing|nodeAllocatableUpdatePeriodSeconds|errorCode)$',
-    '^RollingUpdateStatefulSetStrategy\\.maxUnavailable',
-  ].join('|'),
-);
+/** Stands for the list at the edit's path in reverse order, since its items can have values that a server assigned. */
+const reversed = Symbol('reversed');
 
-/** Fields whose ownership is known to differ, and an annotation whose invalid values we ignore. */
-const knownDifferences = [
-  'ServiceSpec.internalTrafficPolicy',
-  'deprecated.daemonset.template.generation',
-  'ServiceAccount.secrets',
-  'CSINodeDriver.topologyKeys',
-  'CertificateSigningRequestStatus.conditions',
-  'HorizontalPodAutoscalerStatus.currentCPUUtilizationPercentage',
-];
+/** `Type.field` that each server assigns for itself. */
+const assigned =
+  /^ObjectMeta\.(?!labels|annotations|finalizers|ownerReferences|generation)|^ServiceSpec\.(clusterIPs?|healthCheckNodePort)$|\.nodePort$/;
 
 const scalars: Record<Scalar, readonly unknown[]> = {
   string: ['a', 'b', 'web', 'web', 'example.com/a', '', 'Not valid'],
@@ -68,9 +49,7 @@ export const chance = (random: Random, percent: number) => randomInt(random, 100
 const childOf = (value: unknown, key: string | number): unknown =>
   (value as Record<string, unknown> | undefined)?.[key];
 export const fieldsOf = (type: string) =>
-  typeSchema(type).fields.filter(
-    ({ name }) => !excluded.test(`${type}.${name}`) && !knownDifferences.includes(`${type}.${name}`),
-  );
+  typeSchema(type).fields.filter(({ name }) => !assigned.test(`${type}.${name}`) && !isUnedited(`${type}.${name}`));
 
 function generateKey(random: Random, values: Shape): string {
   const isResourceList = values.kind === 'scalar' && values.scalar === 'quantity';
@@ -116,15 +95,12 @@ export function generateEdit(random: Random, shape: Shape, value: unknown, field
     return descend(next.name, next.shape, next);
   }
   if (shape.kind === 'list' && Array.isArray(value) && chance(random, 90)) {
-    if (value.length > 1 && chance(random, 15)) return { path: [], value: value.toReversed() };
+    if (value.length > 1 && chance(random, 15)) return { path: [], value: reversed };
     return descend(randomInt(random, value.length + 1), shape.items, field);
   }
   if (shape.kind === 'map' && isObject(value) && chance(random, 80))
     return descend(
-      pick(random, [
-        ...Object.keys(value).filter((key) => !knownDifferences.includes(key)),
-        generateKey(random, shape.values),
-      ]),
+      pick(random, [...Object.keys(value).filter((key) => !isUnedited(key)), generateKey(random, shape.values)]),
       shape.values,
     );
   if (field?.listType === 'map' && shape.kind === 'list' && chance(random, 15)) return { path: [], value: [] };
@@ -133,6 +109,14 @@ export function generateEdit(random: Random, shape: Shape, value: unknown, field
     value: value !== undefined && chance(random, 30) ? undefined : generateValue(random, shape, field),
   };
 }
+
+const valueAt = (current: unknown, path: Edit['path']) => path.reduce((at, { key }) => childOf(at, key), current);
+
+/** A generated edit, completed for one server's copy of the object. */
+export const resolve = (current: unknown, { path, value }: Edit): Edit => ({
+  path,
+  value: value === reversed ? (valueAt(current, path) as unknown[]).toReversed() : value,
+});
 
 /** A copy of `current` with the edit made. */
 export function edited(current: unknown, { path: [step, ...path], value }: Edit): unknown {
@@ -143,7 +127,7 @@ export function edited(current: unknown, { path: [step, ...path], value }: Edit)
 }
 
 export function jsonPatch(current: unknown, { path, value }: Edit): unknown {
-  const exists = path.reduce((at, { key }) => childOf(at, key), current) !== undefined;
+  const exists = valueAt(current, path) !== undefined;
   const pointer = path.map(({ key }) => `/${String(key).replaceAll('/', '~1')}`).join('');
   return [{ op: value === undefined ? 'remove' : exists ? 'replace' : 'add', path: pointer, value }];
 }

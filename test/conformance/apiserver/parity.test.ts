@@ -1,16 +1,22 @@
-// Compares our responses with the real kube-apiserver's, field by field. Ours is two versions ahead; pair.ts lists the
-// resulting differences.
+// Compares our responses with the real kube-apiserver's, field by field. Ours is two versions ahead; pair.ts and
+// known-differences.ts list what may differ.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
+import { fullOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { kinds, sessions } from './cases.ts';
 import { type ApiServerPair, startApiServerPair } from './pair.ts';
 import { runUpdates, samples } from './updates.ts';
 
+const drawn = firstNewSeed(3);
 /** For a longer search: DRYDOCK_UPDATE_SEEDS="$(seq 1 20)". */
-const seeds = (process.env['DRYDOCK_UPDATE_SEEDS'] ?? '1').split(/[\s,]+/).map(Number);
+const chosen = process.env['DRYDOCK_UPDATE_SEEDS']
+  ?.trim()
+  .split(/[\s,]+/)
+  .map(Number);
+const seeds = chosen ?? (drawn ? [drawn, drawn + 1, drawn + 2] : [1]);
 
 const found = hasRealEtcd() ? findApiServer() : { missing: 'there is no etcd (Debian package etcd-server)' };
 
@@ -27,12 +33,13 @@ skipIf(found.missing).describe('parity with kube-apiserver', () => {
   }, 600_000);
   afterAll(() => pair?.stop());
 
-  test.each([...sessions, ...kinds])('$name', async ({ calls }) => {
-    for (const call of calls) {
-      const [ours, real] = await pair.ask(call);
-      expect({ call, ...ours }).toEqual({ call, ...real });
-    }
-  });
+  for (const { name, calls } of [...sessions, ...kinds])
+    skipIf(fullOnly).test(name, async () => {
+      for (const call of calls) {
+        const [ours, real] = await pair.ask(call);
+        expect({ call, ...ours }).toEqual({ call, ...real });
+      }
+    });
 
   describe.each(seeds)('generated updates, seed %i', (seed) => {
     test.each(samples)('$index: $resource.kind', async (sample) => {

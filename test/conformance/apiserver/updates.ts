@@ -9,8 +9,9 @@ import { network } from '../../../src/apiserver/testing/tables/network.ts';
 import { storageKinds } from '../../../src/apiserver/testing/tables/storage.ts';
 import { workloads } from '../../../src/apiserver/testing/tables/workloads.ts';
 import { pick, type Random, seededRandom } from '../../../src/env/random.ts';
-import { compareResponses, type Difference, hasDuplicateManagers, type Reply } from './compare.ts';
-import { chance, type Edit, edited, fieldsOf, generateEdit, jsonPatch, sparsePatch } from './edits.ts';
+import { compareResponses, type Difference, type Reply } from './compare.ts';
+import { chance, type Edit, edited, fieldsOf, generateEdit, jsonPatch, resolve, sparsePatch } from './edits.ts';
+import { hasDuplicateManagers, knownDifference } from './known-differences.ts';
 import { signingRequest } from './lifecycle-manifests.ts';
 import { type ApiServerPair, type Call, warningsOf } from './pair.ts';
 
@@ -92,15 +93,16 @@ function generateWrite(
 ): Write {
   const path = `${url}?fieldManager=${pick(random, ['one', 'two'])}`;
   const applyPath = `${path}&force=${chance(random, 70)}`;
-  const edit = editFor(random, type, subresource, live);
+  const generated = editFor(random, type, subresource, live);
+  const edit = (current: KubeObject) => resolve(current, generated);
   const writes: Write[] = [
-    (current) => ({ method: 'PUT', path, body: edited(current, edit) }),
-    (current) => patch(path, 'json', jsonPatch(current, edit)),
-    (current) => patch(path, 'merge', sparsePatch(current, edit, 'merge')),
-    (current) => patch(path, 'strategic', sparsePatch(current, edit, 'strategic')),
+    (current) => ({ method: 'PUT', path, body: edited(current, edit(current)) }),
+    (current) => patch(path, 'json', jsonPatch(current, edit(current))),
+    (current) => patch(path, 'merge', sparsePatch(current, edit(current), 'merge')),
+    (current) => patch(path, 'strategic', sparsePatch(current, edit(current), 'strategic')),
     (current) => {
       const { apiVersion, kind, metadata } = current;
-      const fields = sparsePatch(current, edit, 'apply') as KubeObject;
+      const fields = sparsePatch(current, edit(current), 'apply') as KubeObject;
       return patch(applyPath, 'apply', {
         ...fields,
         apiVersion,
@@ -111,7 +113,7 @@ function generateWrite(
   ];
   if (subresource !== '') return pick(random, writes);
   // An edited manifest, as `kubectl apply --server-side`, `replace` and `create` send it.
-  const body = edited(manifest, editFor(random, type, '', manifest)) as KubeObject;
+  const body = edited(manifest, resolve(manifest, editFor(random, type, '', manifest))) as KubeObject;
   return pick(random, [
     ...writes,
     () => patch(applyPath, 'apply', body),
@@ -128,7 +130,10 @@ export interface Exchange {
   call: Call;
   /** The real server's status code. */
   status: number;
+  /** Those that are not known. */
   differences: Difference[];
+  /** The names of the known ones. */
+  known: string[];
 }
 
 /** Ends early once the two stored objects differ. */
@@ -161,7 +166,13 @@ export async function runUpdates(
     const [ours, real] = await send(callFor);
     const call = callFor(1);
     const differences = compareResponses(ours, real);
-    exchanges.push({ call, status: real.status, differences });
+    const context = { kind: resource.kind, type: resource.type, call, before: stored?.[1].body, ours, real };
+    const names = differences.map((difference) => knownDifference(difference, context));
+    const known = [...new Set(names.filter((name) => name !== undefined))];
+    const unknown = differences.filter((_, i) => names[i] === undefined);
+    const messages = { path: 'message', ours: ours.body['message'], real: real.body['message'] };
+    if (unknown.length > 0 && ours.status >= 400 && real.status >= 400) unknown.push(messages);
+    exchanges.push({ call, status: real.status, differences: unknown, known });
     if (call.path.includes('dryRun') || (ours.status >= 400 && real.status >= 400)) return true;
     if (real.status < 400 && hasDuplicateManagers(real.body)) return false;
     stored = [ours, real];
