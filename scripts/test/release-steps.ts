@@ -109,12 +109,18 @@ export function releaseSteps(seed?: number): Step[] {
   );
   const exams = suite('exams', chunks(taskIds(false), 9), (ids) => simulated(examsCheck, ...ids));
   const programs = suite('assignments', assignments, (id) => simulated('test/assignments/check.ts', id), String);
+  // One at a time: each part keeps two cores busy, and the first builds the suite.
+  const upstream = suite('upstream', parts(8), (part) => ({
+    ...inPage('test/upstream/run.ts', `--part=${part}`),
+    lock: 'upstream',
+  }));
   const paper = (exam: string) => [examsCheck, '--papers=1', `--exam=${exam}`];
   const steps = [
     step('package', { ...inPage('playwright', 'test', ...packageSpecs), env: { E2E_DIST: '' } }),
     ...some(1, releases.slice(0, -1).flatMap(upgrades)),
     ...some(1, upgrades(lastRelease)),
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
+    ...some(1, upstream),
     step('database', longSuite('nodes/database')),
     step('prometheus', onLinux(...vitest('integration', '--bail=1', prometheusTests))),
     step('windows', { command: vitest('integration', windowsTests), after: ['build'] }),

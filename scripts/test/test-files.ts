@@ -4,7 +4,7 @@ import { globSync } from 'tinyglobby';
 import { root } from '../lib/run.mjs';
 
 export const testPatterns = {
-  unit: ['{src,scripts,test/assignments,test/compatibility,test/lessons,test/support}/**/*.test.ts'],
+  unit: ['{src,scripts,test/assignments,test/compatibility,test/lessons,test/support,test/upstream}/**/*.test.ts'],
   slow: ['{src,scripts}/**/*.slow.test.ts'],
   integration: ['{src,scripts,test/addons,test/killercoda,test/windows}/**/*.integration.test.ts'],
   lessons: ['lessons/**/*.test.ts'],

@@ -1,0 +1,114 @@
+// Runs Kubernetes' own e2e tests against the built page. See "Upstream's suite" in docs/testing.md.
+//
+//   npm run test:upstream -- [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]
+
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { networkInterfaces, tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { root } from '../../scripts/lib/run.mjs';
+import { shard } from '../../scripts/lib/shard.ts';
+import { Tally } from '../../scripts/lib/tally.ts';
+import { wholeOption } from '../../scripts/lib/whole-option.ts';
+import { findDebianKubectl } from '../conformance/kubectl/debian-kubectl.ts';
+import { requireBuild } from '../docs/cluster.ts';
+import { buildSuite } from './build.ts';
+import { openCluster } from './cluster.ts';
+import { writeCourse } from './course.ts';
+import { listTests, runTests } from './ginkgo.ts';
+import { knownFailures } from './known-failures.ts';
+import { verdict } from './verdict.ts';
+
+const args = process.argv.slice(2);
+const { values } = parseArgs({
+  options: {
+    focus: { type: 'string', default: '\\[Conformance\\]' },
+    skip: { type: 'string', default: '' },
+    part: { type: 'string' },
+    jobs: { type: 'string' },
+    list: { type: 'boolean' },
+  },
+});
+const jobs = wholeOption(args, 'jobs', 6);
+const tally = new Tally();
+
+/** Some tests dial pod and node addresses from the suite's own process, which must not reach a real network. */
+const unshare = [
+  '--net',
+  '--map-root-user',
+  'sh',
+  '-c',
+  'PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec "$@"',
+  'sh',
+];
+const isIsolated = () => Object.keys(networkInterfaces()).join() === 'lo' && process.env['DRYDOCK_UNSHARED'] === '1';
+
+function missingPrerequisite(): string | undefined {
+  if (spawnSync('apt-get', ['--version']).error) return 'the suite is built with the packages of Debian 12';
+  if (spawnSync('unshare', [...unshare, 'true']).status !== 0)
+    return 'unshare and ip cannot set up a network namespace';
+  return findDebianKubectl().missing;
+}
+
+async function run(suite: string, names: string[]): Promise<void> {
+  const scratch = mkdtempSync(join(process.env['DRYDOCK_TEST_SCRATCH'] ?? tmpdir(), 'drydock-upstream-'));
+  process.on('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
+  const log = join(process.env['DRYDOCK_TEST_OUTPUT'] ?? join(root, 'test-logs', 'upstream'), 'e2e.log');
+  mkdirSync(dirname(log), { recursive: true });
+  writeFileSync(log, '');
+  console.log(`Running ${names.length} tests; their output is in ${log}`);
+
+  writeCourse(suite, join(scratch, 'course'));
+  const PATH = dirname(findDebianKubectl().path ?? '') + delimiter + process.env['PATH'];
+  const cluster = await openCluster(join(scratch, 'course'), scratch, {
+    ...process.env,
+    PATH,
+    HOME: scratch,
+    XDG_CACHE_HOME: dirname(dirname(suite)),
+  });
+  const pending = new Set(names);
+  let passed = 0;
+  const runsAlone = (name: string) => /\[(Serial|Disruptive)\]/.test(name);
+  for (const alone of [false, true]) {
+    const batch = names.filter((name) => runsAlone(name) === alone);
+    for await (const result of runTests(batch, { suite, env: cluster.env, jobs: alone ? 1 : jobs, log })) {
+      const { ok, description } = verdict(result, knownFailures);
+      tally.record(ok, description);
+      pending.delete(result.name);
+      if (result.passed) passed++;
+    }
+  }
+  await cluster.close();
+  for (const name of pending) {
+    if (name.includes('[Conformance]')) tally.record(false, `${name} (did not run)`);
+    else tally.skip(name, 'it skipped itself, or did not run');
+  }
+  console.log(`Upstream's result: ${passed} of ${names.length - tally.skipped} passed`);
+}
+
+async function main(): Promise<number> {
+  const missing = isIsolated() ? undefined : missingPrerequisite();
+  if (missing) {
+    tally.skip("upstream's suite", missing);
+    return tally.finish();
+  }
+  if (!values.list) requireBuild(process.env['E2E_DIST'] ?? 'dist');
+  const suite = await buildSuite();
+  if (!values.list && !isIsolated()) {
+    const command = [...unshare, process.execPath, ...process.execArgv, import.meta.filename, ...args];
+    return (
+      spawnSync('unshare', command, { env: { ...process.env, DRYDOCK_UNSHARED: '1' }, stdio: 'inherit' }).status ?? 1
+    );
+  }
+  const names = shard(listTests(suite, values.focus, values.skip), values.part);
+  if (names.length === 0) throw new Error('no test matches');
+  if (values.list) {
+    console.log(names.join('\n'));
+    return 0;
+  }
+  await run(suite, names);
+  return tally.finish();
+}
+
+process.exitCode = await main();
