@@ -48,7 +48,7 @@ export class PodSandboxes {
     this.bridge = bridgeName;
     this.env = env;
     this.agent = agent;
-    this.ports = new HostPorts(agent);
+    this.ports = new HostPorts(agent, bridge);
   }
 
   configure(network: NodeNetworkConfig): void {

@@ -18,6 +18,7 @@ test('after a failure, later ports open and the failed ones are discarded', asyn
   const scripts: string[] = [];
   const replies = ['1Error: out of memory', '0'];
   const fake = {
+    batch: async () => {},
     open: () => ({
       started: Promise.resolve(),
       write: async (bytes: Uint8Array) => void scripts.push(new TextDecoder().decode(bytes)),
@@ -25,7 +26,7 @@ test('after a failure, later ports open and the failed ones are discarded', asyn
       stdout: streamOf(toBytes(replies.shift() ?? '')),
     }),
   };
-  const ports = new HostPorts(fake as unknown as Agent);
+  const ports = new HostPorts(fake as unknown as Agent, 'cni0');
   await expect(ports.add('a', '10.244.1.2', [port])).rejects.toThrow('out of memory');
   await ports.add('b', '10.244.1.3', [port]);
   expect(scripts[1]).toContain('dnat to 10.244.1.3:80');

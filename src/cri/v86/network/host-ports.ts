@@ -12,11 +12,13 @@ interface Mapped extends PortMapping {
 
 export class HostPorts {
   readonly #agent: Agent;
+  readonly #bridge: string;
   readonly #mapped = new Map<string, Mapped[]>();
   readonly #writes = new Serial();
 
-  constructor(agent: Agent) {
+  constructor(agent: Agent, bridge: string) {
     this.#agent = agent;
+    this.#bridge = bridge;
   }
 
   /** Resolves when the rules are installed. */
@@ -39,7 +41,15 @@ export class HostPorts {
   }
 
   #write(): Promise<void> {
-    return this.#writes.run(() => applyNftables(this.#agent, hostPortRules([...this.#mapped.values()].flat())));
+    // route_localnet lets connections to 127.0.0.1 reach pods. It is on only while the table protects the loopback.
+    const routeLocalnet = (value: string) =>
+      this.#agent.batch(['file', `/proc/sys/net/ipv4/conf/${this.#bridge}/route_localnet`, '644', value]);
+    return this.#writes.run(async () => {
+      const mapped = [...this.#mapped.values()].flat();
+      if (mapped.length === 0) await routeLocalnet('0');
+      await applyNftables(this.#agent, hostPortRules(mapped));
+      if (mapped.length > 0) await routeLocalnet('1');
+    });
   }
 }
 
@@ -48,22 +58,26 @@ export function hostPortRules(mapped: readonly Mapped[]): string {
   const reachable = mapped.filter(({ hostIp }) => !hostIp?.includes(':'));
   const rules = reachable.map(({ protocol, hostPort, hostIp, containerPort, ip }) => {
     const to = hostIp && hostIp !== '0.0.0.0' ? `ip daddr ${hostIp} ` : '';
-    return `    ${to}${protocol.toLowerCase()} dport ${hostPort} dnat to ${ip}:${containerPort}`;
+    return `${to}${protocol.toLowerCase()} dport ${hostPort} dnat to ${ip}:${containerPort}`;
   });
-  const chain = (name: string, hook: string) => [
-    `  chain ${name} {`,
-    `    type nat hook ${hook} priority -110;`,
-    '    fib daddr type != local return',
-    '    ip daddr 127.0.0.0/8 return',
-    ...rules,
+  // A reply to the node's loopback, or to the pod itself, must return through the node's connection tracking.
+  const masquerade = [...new Set(reachable.map(({ ip }) => ip))].map(
+    (ip) => `ip saddr { 127.0.0.0/8, ${ip} } ip daddr ${ip} masquerade`,
+  );
+  const chain = (hook: string, type: string, priority: number, body: string[]) => [
+    `  chain ${hook} {`,
+    `    type ${type} hook ${hook} priority ${priority};`,
+    ...body.map((rule) => `    ${rule}`),
     '  }',
   ];
-  return [
-    'table ip host-ports',
-    'delete table ip host-ports',
-    ...(rules.length === 0
-      ? []
-      : ['table ip host-ports {', ...chain('prerouting', 'prerouting'), ...chain('output', 'output'), '}']),
-    '',
-  ].join('\n');
+  const local = 'fib daddr type != local return';
+  const table = [
+    'table ip host-ports {',
+    ...chain('prerouting', 'nat', -110, [local, 'ip daddr 127.0.0.0/8 return', ...rules]),
+    ...chain('output', 'nat', -110, [local, ...rules]),
+    ...chain('postrouting', 'nat', 100, masquerade),
+    ...chain('input', 'filter', 0, ['iifname != "lo" ip daddr 127.0.0.0/8 ct state != { established, related } drop']),
+    '}',
+  ];
+  return ['table ip host-ports', 'delete table ip host-ports', ...(mapped.length === 0 ? [] : table), ''].join('\n');
 }

@@ -88,6 +88,29 @@ skipIf(noImage).describe('pod network of v86 nodes', { timeout: 120_000 }, () =>
     expect(await new Response(connection.readable).text()).toMatch(/^HTTP\/1\.1 200 OK/);
   });
 
+  test("a hostPort is reachable on the node's loopback and from its own pod", async () => {
+    const mapping = { protocol: 'TCP', containerPort: 80 } as const;
+    const portMappings = [
+      { ...mapping, hostPort: 9000 },
+      { ...mapping, hostPort: 9001, hostIp: '127.0.0.1' },
+    ];
+    const pod = await one.runtime.runPodSandbox({ ...sandboxConfig('published'), portMappings });
+    const serve = ['sh', '-c', 'echo published >/tmp/index.html; httpd -f -h /tmp'];
+    const server = await one.runtime.createContainer(pod, plainContainer('busybox', serve));
+    await one.runtime.startContainer(server);
+    const probe = (host: string, port: number) =>
+      one.os.probeHttp({ scheme: 'http', host, port, path: '/', headers: [], timeoutSeconds: 5 });
+    await expect.poll(() => probe('127.0.0.1', 9001), { timeout: 60_000 }).toMatchObject({ success: true });
+    expect(await probe('127.0.0.1', 9000)).toMatchObject({ success: true });
+    const gateway = (await shell(one, server, "ip route | awk '/default/ { print $3 }'")).text.trim();
+    expect(await probe(gateway, 9001)).toMatchObject({ success: false });
+    expect((await shell(one, server, `wget -q -T 10 -O - http://${gateway}:9000/`)).text).toBe('published\n');
+
+    await one.runtime.removePodSandbox(pod);
+    const setting = await one.os.run(['cat', '/proc/sys/net/ipv4/conf/cni0/route_localnet']);
+    expect(decoder.decode(setting.stdout)).toBe('0\n');
+  });
+
   test("invalid rules are rejected with nft's error", async () => {
     await expect(one.os.applyNftables('table ip x { chain }')).rejects.toThrow(/syntax error/);
   });
