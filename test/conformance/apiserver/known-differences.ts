@@ -157,6 +157,8 @@ const ourChoices: Record<string, Predicate> = {
     const isNull = new RegExp(itself ? `"${name}":\\{"\\w+":null\\}` : `"${name}":null`);
     return name !== undefined && ours === undefined && isNull.test(JSON.stringify(real.body['spec'] ?? {}));
   },
+  'a null time in a map is left out': ({ path }, { real }) =>
+    /\bdisruptedPods\b/.test(path) && Object.values(at(real.body, 'status.disruptedPods') ?? {}).includes(null),
   // New defaults would make these immutable sources differ from the stored ones.
   'obsolete volume sources get no defaults': (difference, context) => {
     const isVolume = /^(PersistentVolume|VolumeAttachment)$/.test(context.kind);
