@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { until } from '../testing/definitions.ts';
+import { crds, named, object, until, withSpec } from '../testing/definitions.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 import { openApiV2 } from './openapi-v2.ts';
 
@@ -169,4 +169,16 @@ test('a kind that preserves unknown fields is an object without properties, so t
   expect(openApiV2([{ components: { schemas: { pear } } }], '')['definitions']).toEqual({
     pear: { type: 'object', ...kinds },
   });
+});
+
+test('a CRD whose `required` is not a list does not break the document', async () => {
+  const items = object(
+    { a: { type: 'string', required: true } },
+    { required: null, 'x-kubernetes-embedded-resource': true },
+  );
+  await api.call('POST', crds, named('plums', 'Plum', withSpec({ type: 'array', items })));
+  await until(api, '/apis/example.com/v1/plums', true);
+  const { definitions } = (await api.call('GET', '/openapi/v2')).body;
+  const { required, properties } = definitions['com.example.v1.Plum'].properties.spec.items;
+  expect([required, properties.a]).toEqual([['kind', 'apiVersion'], { type: 'string' }]);
 });

@@ -138,7 +138,7 @@ const objectProperties = {
 
 /** A CRD's schema with what its extensions imply written out, for clients that do not know them. */
 function published({ example: _, externalDocs: __, ...schema }: JSONSchemaProps, isRoot = false): JsonSchema {
-  const { properties, required = [] } = schema;
+  const { properties, required } = schema;
   const out: JsonSchema = { ...schema };
   const embedded = schema['x-kubernetes-embedded-resource'];
   if (properties || embedded || isRoot)
@@ -147,18 +147,22 @@ function published({ example: _, externalDocs: __, ...schema }: JSONSchemaProps,
       ...((embedded || isRoot) && objectProperties),
     };
   for (const key of ['items', 'additionalProperties']) if (isObject(out[key])) out[key] = published(out[key]);
-  if (embedded) out['required'] = [...new Set([...required, 'kind', 'apiVersion'])];
+  // Schemas under `items` are stored unchecked, and `required: true` is a common mistake.
+  const names = Array.isArray(required) ? required : [];
+  out['required'] = embedded ? [...new Set([...names, 'kind', 'apiVersion'])] : names.length > 0 ? names : undefined;
   if (schema['x-kubernetes-int-or-string']) out['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
   return out;
 }
 
+/** The built-in types that custom kinds refer to. Cached, because any change of a CRD rebuilds all custom documents. */
+let sharedSchemas: Promise<[string, JsonSchema][]> | undefined;
+
 async function customDocument(resources: ResourceInfo[]): Promise<JsonSchema> {
-  const { components } = openApiV3('', 'v1', await loadDescriptions()) as {
-    components: { schemas: Record<string, JsonSchema> };
-  };
-  const schemas: Record<string, JsonSchema> = Object.fromEntries(
-    Object.entries(components.schemas).filter(([name]) => name.startsWith(meta) || name.startsWith(scale)),
-  );
+  sharedSchemas ??= loadDescriptions().then((all) => {
+    const { components } = openApiV3('', 'v1', all) as { components: { schemas: Record<string, JsonSchema> } };
+    return Object.entries(components.schemas).filter(([name]) => name.startsWith(meta) || name.startsWith(scale));
+  });
+  const schemas = Object.fromEntries(await sharedSchemas);
   const paths: Record<string, JsonSchema> = {};
   for (const resource of resources) {
     const { group, version, kind, schema, listKind } = resource;
