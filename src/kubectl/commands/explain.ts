@@ -83,8 +83,8 @@ function fieldLines(node: SchemaNode, recursive: boolean, level: number, seen: S
     }
     const under = contentOf(field);
     const type = under.typeName ?? '';
-    const deeper =
-      under.schema.properties && !seen.has(type) ? fieldLines(field, true, level + 1, new Set([...seen, type])) : [];
+    // Only named types can be recursive. The objects in a CRD's schema have no name.
+    const deeper = type && seen.has(type) ? [] : fieldLines(field, true, level + 1, new Set([...seen, type]));
     return [head, ...enumLine, ...deeper];
   });
 }
