@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { itemsOf, propertyOf, valuesOf } from '../../../src/api/cel/schema-types.ts';
 import type { JSONSchemaProps as Schema } from '../../../src/api/generated/types.ts';
+import { patchTypes } from '../../../src/api/patch/index.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
 import type { Call } from '../apiserver/pair.ts';
 
@@ -81,8 +82,9 @@ const knownDifferences: Record<string, (difference: Difference) => boolean> = {
   // An upstream fault: it converts the object to each owner's version without pruning it, and fails if it does not fit.
   'an apply fails on a field that another version lacks': (difference) =>
     schemasDiffer(difference) &&
+    difference.call.headers?.['content-type'] === patchTypes.apply &&
     difference.real.status === 500 &&
-    difference.real.errors.every((error) => error.includes('field not declared in schema')),
+    difference.real.errors.some((error) => error.includes('field not declared in schema')),
 
   // The same fault in any other write, where upstream only logs the error.
   'an update erases all owners on a field that another version lacks'(difference) {
@@ -92,6 +94,6 @@ const knownDifferences: Record<string, (difference: Difference) => boolean> = {
   },
 };
 
-/** The name of the known difference, if it is one. */
+/** The name of the known difference, if it is one. An internal error of our server never is. */
 export const knownAs = (difference: Difference): string | undefined =>
-  Object.keys(knownDifferences).find((name) => knownDifferences[name]?.(difference));
+  Object.keys(knownDifferences).find((name) => difference.ours.status < 500 && knownDifferences[name]?.(difference));
