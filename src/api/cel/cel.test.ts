@@ -17,9 +17,14 @@ const environment = environmentOf([
 ]);
 const data: Record<string, unknown> = {
   self: { replicas: 3, name: 'web-1', items: ['a', 'b', 'a'], labels: { app: 'web' } },
-  object: { metadata: { name: 'x', labels: { 'a/b': '1' } }, spec: { n: 5, f: 1.5, nothing: null } },
+  object: {
+    metadata: { name: 'x', labels: { 'a/b': '1' } },
+    spec: { n: 5, f: 1.5, nothing: null },
+    large: [2 ** 60, 2 ** 63, 2 ** 64],
+  },
   flag: true,
 };
+
 const variables = (name: string): Value | undefined => (name in data ? fromJson(data[name]) : undefined);
 
 /** The result as plain data, or the error's text. */
@@ -43,6 +48,8 @@ describe('evaluation', () => {
   test.each([
     ['1 + 2 * 3 - -4', 11],
     ['7 / 2 + 7 % 4', 6],
+    ['object.large[0] % 10', 6],
+    ['object.large.map(n, type(n) == int) == [true, true, false]', true],
     ['1.5 + 2.0', 3.5],
     ['"a" + \'b\' + r"\\n" + """c"""', 'ab\\nc'],
     ['"\\u00e9\\x41\\101\\t"', 'éAA\t'],

@@ -5,6 +5,7 @@
 
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { parseDurationNanos } from '../time.ts';
+import { clampToInt64, isInt64 } from '../util/int64.ts';
 
 export type Value =
   | bigint
@@ -190,7 +191,7 @@ export class AssociativeList extends Array<Value> {
 /** JSON without a schema: integers are ints, as Kubernetes decodes them. */
 export function fromJson(value: unknown): Value {
   if (value === null || value === undefined) return null;
-  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : value;
+  if (typeof value === 'number') return isInt64(value) ? BigInt(clampToInt64(value)) : value;
   if (typeof value === 'string' || typeof value === 'boolean') return value;
   if (Array.isArray(value)) return value.map(fromJson);
   return new JsonMap(value as Record<string, unknown>, fromJson);

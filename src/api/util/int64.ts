@@ -3,3 +3,11 @@ export function parseInt64(text = ''): bigint | undefined {
   const value = /^[+-]?\d+$/.test(text) ? BigInt(text) : undefined;
   return value === BigInt.asIntN(64, value ?? 0n) ? value : undefined;
 }
+
+/** Whether a parsed JSON number can have been an int64, whose extremes round to ±2^63. */
+export const isInt64 = (value: number): boolean => Number.isInteger(value) && Math.abs(value) <= 2 ** 63;
+
+/** The largest double in int64's range. Go clients cannot decode the decimal form of ±2^63. */
+const largest = 2 ** 63 - 1024;
+
+export const clampToInt64 = (value: number): number => Math.max(-largest, Math.min(value, largest));

@@ -2,14 +2,12 @@
 // rounded it already, so every such value gets a warning, whatever the encoding of the request.
 
 import { formatJsonPath } from '../../api/serializer/json-text.ts';
-
-/** The largest double in int64's range. The extremes round to ±2^63, whose decimal form Go clients cannot decode. */
-const largest = 2 ** 63 - 1024;
+import { clampToInt64, isInt64 } from '../../api/util/int64.ts';
 
 /** Runs on every write, so it allocates nothing. */
 function hasLargeInteger(value: unknown): boolean {
   // Beyond int64, upstream has a float too.
-  if (typeof value === 'number') return Math.abs(value) >= 2 ** 53 && Math.abs(value) <= 2 ** 63;
+  if (typeof value === 'number') return Math.abs(value) >= 2 ** 53 && isInt64(value);
   if (typeof value !== 'object') return false;
   if (Array.isArray(value)) return value.some(hasLargeInteger);
   for (const key in value) if (key !== 'fieldsV1' && hasLargeInteger(value[key as keyof object])) return true;
@@ -22,7 +20,7 @@ export function checkLargeIntegers<T>(value: T, warnings: Set<string>, path: (st
   if (typeof value === 'number') {
     // The bounds in a CRD's schema are floats upstream.
     if (path.includes('openAPIV3Schema') && /^(max|min)imum$/.test(String(path.at(-1)))) return value;
-    const stored = Math.max(-largest, Math.min(value, largest));
+    const stored = clampToInt64(value);
     warnings.add(
       `${formatJsonPath(path)}: stored as ${stored}, because integers above 2^53 are rounded. A real cluster keeps all 64 bits.`,
     );

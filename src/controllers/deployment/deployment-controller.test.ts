@@ -114,17 +114,20 @@ describe('a Deployment', () => {
     ]);
   });
 
-  test('counts on exactly from a revision above 2^53', async () => {
+  test.each([
+    ['3546343826724305832', '3546343826724305833', '3546343826724305834'],
+    ['9223372036854775807', '9223372036854775808', '9223372036854775809'],
+  ])('counts on exactly from revision %s', async (given, second, third) => {
     const key = 'deployment.kubernetes.io/revision';
     const cluster = await start();
     await settled(cluster);
     const [first] = await cluster.list(replicaSets);
     await cluster.change(replicaSets, first!.metadata.name, ({ metadata }) => {
-      metadata.annotations = { ...metadata.annotations, [key]: '3546343826724305832' };
+      metadata.annotations = { ...metadata.annotations, [key]: given };
     });
     for (const [tag, revision] of [
-      ['web:2', '3546343826724305833'],
-      ['web:1', '3546343826724305834'],
+      ['web:2', second],
+      ['web:1', third],
     ] as const) {
       await cluster.change(deployments, 'web', setImage(tag));
       await settled(cluster);

@@ -1,5 +1,6 @@
 // The syntax of --set and its variants: `a.b[0].c=1,d={x,y}`, with backslash escapes.
 
+import { parseInt64 } from '../../api/util/int64.ts';
 import { type Dict, fromJson, type Value } from '../../lib/go-template/value.ts';
 import { asDict } from './values.ts';
 
@@ -13,7 +14,7 @@ const unescaped = (text: string) => text.replace(/\\(.)/gs, '$1');
 
 function typed(text: string): Value {
   if (/^(true|false|null)$/i.test(text)) return JSON.parse(text.toLowerCase());
-  return /^(0|[1-9]\d*|[+-]\d+)$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : text;
+  return /^0./.test(text) ? text : (parseInt64(text) ?? text);
 }
 
 function parsePath(key: string): Path {

@@ -2,7 +2,6 @@
 
 /** A JSON number as Go's strconv 'g' with the shortest digits that read back ("3", "0.5", "1e+21"). */
 export function formatGoFloat(value: number): string {
-  if (Number.isInteger(value) && Math.abs(value) < 2 ** 63) return BigInt(value).toString();
   const magnitude = Math.abs(value);
   if (magnitude !== 0 && (magnitude < 1e-4 || magnitude >= 1e21)) {
     return value.toExponential().replace(/e([+-])(\d)$/, 'e$10$2');

@@ -65,3 +65,7 @@ test('long scalars are folded once past 80 columns', () => {
 test('digits in keys are ordered by value', () => {
   expect(toYaml({ a10: 1, a2: 1, b: null })).toBe('a2: 1\na10: 1\nb: null\n');
 });
+
+test.each(['1234567890123450000', '-9223372036854775000', '0', '12'])('prints %s as JSON does', (text) => {
+  expect(toYaml({ n: JSON.parse(text) })).toBe(`"n": ${text}\n`);
+});
