@@ -72,3 +72,18 @@ test('the preview offers the hosts that are served', async () => {
     'https://www.secure.test (Gateway)',
   ]);
 });
+
+test("without a Linux node, the ingress controller's plain port is proxied without TLS", async () => {
+  const labels = { 'app.kubernetes.io/name': 'ingress-nginx', 'app.kubernetes.io/component': 'controller' };
+  const status = { phase: 'Running', podIP: '10.244.1.2', conditions: [{ type: 'Ready', status: 'True' }] };
+  const own: typeof lists = {
+    ...lists,
+    pods: [{ metadata: { name: 'nginx', namespace: 'ingress-nginx', labels }, spec: {}, status }],
+    ingresses: [{ ...named('web'), spec: { rules: [{ host: 'web.test' }] }, status: services[0]?.status }],
+  };
+  const fetch = async (path: string) => Response.json({ items: own[path.replace(/.*\/|\?.*/g, '')] });
+  expect(await routeTo(new URL('https://web.test'), 'web.test', { ...io, fetch })).toMatchObject({
+    path: '/api/v1/namespaces/ingress-nginx/pods/nginx:442/proxy/',
+    tlsPath: '/api/v1/namespaces/ingress-nginx/pods/https:nginx:443/proxy/',
+  });
+});

@@ -175,11 +175,12 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     to: number | string,
     tlsPort = to,
   ): Route => {
-    const prefix = `/api/v1/namespaces/${namespace}/${kind}/${scheme}${target}`;
+    const pathTo = (at: number | string) =>
+      `/api/v1/namespaces/${namespace}/${kind}/${at === tlsPort ? scheme : ''}${target}:${at}/proxy${rest}`;
     return {
-      path: `${prefix}:${to}/proxy${rest}`,
+      path: pathTo(to),
       name: `${name} port ${port}`,
-      ...(scheme && isOwnCluster && { tlsPath: `${prefix}:${tlsPort}/proxy${rest}` }),
+      ...(scheme && isOwnCluster && { tlsPath: pathTo(tlsPort) }),
     };
   };
   if (opened) {
