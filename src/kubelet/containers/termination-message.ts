@@ -1,6 +1,6 @@
 // Reads termination messages from a file or the log. Upstream: getTerminationMessage in kuberuntime_container.go.
-// Invariants: each is read once and cached while its container exists; at most 4096 bytes of the file, or 2048 bytes
-// and 80 lines of the log.
+// Invariants: each is read once and cached while its container exists; it is the last 4096 bytes of the file, or the
+// last 2048 bytes and 80 lines of the log.
 
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
@@ -9,6 +9,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { terminationFileAnnotation, terminationPolicyAnnotation } from '../pods/runtime-pod.ts';
 
 const maxFileBytes = 4096;
+const maxReadBytes = 1 << 20;
 const maxLogBytes = 2048;
 const maxLogLines = 80;
 
@@ -40,12 +41,20 @@ export class TerminationMessages {
   private async read(container: ContainerStatus): Promise<string> {
     const file = container.annotations[terminationFileAnnotation];
     if (file) {
-      const bytes = await this.os.readFile(file, maxFileBytes).catch(() => undefined);
+      const bytes = await this.endOfFile(file).catch(() => undefined);
       if (bytes && bytes.length > 0) return new TextDecoder().decode(bytes);
     }
     const fromLog =
       container.annotations[terminationPolicyAnnotation] === 'FallbackToLogsOnError' && container.exitCode !== 0;
     return fromLog ? this.tail(container.id) : '';
+  }
+
+  private async endOfFile(file: string): Promise<Uint8Array | undefined> {
+    const start = await this.os.readFile(file, maxReadBytes);
+    if (start?.length !== maxReadBytes) return start?.subarray(-maxFileBytes);
+    // readFile cannot seek, and a process is too slow to start for every container.
+    const { exitCode, stdout } = await this.os.run(['tail', '-c', String(maxFileBytes), file]);
+    return exitCode === 0 ? stdout : start.subarray(-maxFileBytes);
   }
 
   private async tail(containerId: string): Promise<string> {
