@@ -1,9 +1,11 @@
 // Rewrites the redirects and HTML links of a proxied response so that they lead back through the proxy
 // (apimachinery/pkg/util/proxy transport.go). Unlike upstream, it leaves the rest of a tag as it was written.
 
-import { byteString, bytesOfBinary, gunzip } from '../../lib/encoding/bytes.ts';
+import { bodyOf, byteString, bytesOfBinary } from '../../lib/encoding/bytes.ts';
 import { newResponse } from '../../lib/http/new-response.ts';
 
+/** HTML is rewritten in the server's memory, so a larger page is passed on unchanged. */
+const maxHtmlBytes = 2 << 20;
 /** The elements in which each attribute is a URL. */
 const urlAttributes = new Map(
   Object.entries({
@@ -65,9 +67,13 @@ export async function rewriteLinks(response: Response, prefix: string, backend: 
   if (location) headers.set('location', rewrite(location));
   const encoding = headers.get('content-encoding');
   if (location || !body || (encoding && encoding !== 'gzip')) return response;
-  const bytes = new Uint8Array(await response.arrayBuffer());
+  const [copy, original] = body.tee();
+  const bytes = await bodyOf({ body: encoding ? copy.pipeThrough(new DecompressionStream('gzip')) : copy }, (size) => {
+    if (size > maxHtmlBytes) throw new RangeError();
+  }).catch(() => undefined);
+  if (!bytes) return newResponse(original, { status, headers });
   // A byte string preserves any character encoding.
-  const html = byteString(encoding ? await gunzip(bytes) : bytes);
+  const html = byteString(bytes);
   headers.delete('content-encoding');
   headers.delete('content-length');
   return newResponse(bytesOfBinary(rewriteHtml(html, rewrite)), { status, headers });
