@@ -6,6 +6,9 @@ export const visitorHeader = 'x-drydock-visitor';
 /** The wrapped request headers. In a response, Set-Cookie is wrapped. */
 export const wrappedHeaders = ['host', 'authorization', 'cookie'];
 
+/** A wrapped entry for a client whose URL is the proxy path itself, and which therefore needs links rewritten. */
+export const viaKubectlProxy: [string, string] = ['via', 'proxy'];
+
 /** The ingress controller treats plain HTTP on this port as HTTPS. For the preview, and hosts without a certificate. */
 export const afterTlsPort = 442;
 

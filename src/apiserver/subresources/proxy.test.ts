@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { visitorHeader } from '../../api/endpoints/visitor.ts';
+import { viaKubectlProxy, visitorHeader, wrap } from '../../api/endpoints/visitor.ts';
 import { socketPair } from '../../cri/hollow/hosted/socket.ts';
 import { streamDuplex } from '../../kubelet/server/streaming.ts';
 import { serveFetch } from '../../lib/http/fetch-server.ts';
@@ -153,6 +153,15 @@ describe('with a backend', () => {
     await api.simulation.run(1000);
     const { body, headers } = await response;
     expect([body, headers.get('content-encoding')]).toEqual([`<a href="${pod}/web/proxy/a">`, null]);
+  });
+
+  test('rewrites for the preview behind kubectl proxy, which still gets its cookies', async () => {
+    const headers = { ...html, 'set-cookie': 'a=b' };
+    respond = () => new Response('<a href="/a"><a href="http://localhost:8001/b">', { headers });
+    const visitor = wrap([['host', 'localhost:8001'], viaKubectlProxy]);
+    const response = await get(`${pod}/web/proxy/`, { [visitorHeader]: visitor });
+    expect(response.body).toBe(`<a href="${pod}/web/proxy/a"><a href="${pod}/web/proxy/b">`);
+    expect(response.headers.get(visitorHeader)).toBe(wrap([['set-cookie', 'a=b']]));
   });
 
   test("leaves other types alone, and is transparent to the page's own clients", async () => {

@@ -1,7 +1,7 @@
 // HTTP proxies into the cluster: nodes/proxy, pods/proxy and services/proxy (apimachinery/pkg/util/proxy,
 // pkg/registry/core/service).
 
-import { unwrap, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/endpoints/visitor.ts';
+import { unwrap, viaKubectlProxy, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
 import { loadModule } from '../../env/load-module.ts';
@@ -68,25 +68,26 @@ async function relay(
   // Like a connection upgrade upstream: raw bytes are tunnelled between the client and the backend.
   if (request.headers.get('content-type') === channelStreamType)
     return connectStream(core, context, node, `/dial?host=${encodeURIComponent(address)}&port=${port}`);
-  const backend = `${address}:${port}`;
-  const transparent = request.headers.has(visitorHeader);
+  const isVisitor = request.headers.has(visitorHeader);
+  const wrapped = new Map(unwrap(request.headers));
+  const transparent = isVisitor && !wrapped.has(viaKubectlProxy[0]);
   const headers = headersFor(request);
-  headers.set('host', backend);
+  headers.set('host', `${address}:${port}`);
   if (!transparent) headers.set('x-forwarded-uri', url.pathname);
-  for (const [name, value] of unwrap(request.headers)) if (wrappedHeaders.includes(name)) headers.set(name, value);
+  for (const [name, value] of wrapped) if (wrappedHeaders.includes(name)) headers.set(name, value);
   const body = await readBody(request);
   try {
     const connection = await dialFrom(core, context, node, address, port);
     const response = await exchangeHttp(
       tls ? await startTls(core, connection, { verify: 'none' }) : connection,
       { method: request.method, path: `/${path}${url.search}`, headers, body },
-      transparent ? wrapCookies : undefined,
+      isVisitor ? wrapCookies : undefined,
     );
     const isHtml = /^text\/html\s*(;|$)/.test(response.headers.get('content-type') ?? '');
     if (transparent || !(isHtml || response.headers.has('location'))) return response;
     const { rewriteLinks } = await loadModule(() => import('./proxy-links.ts'));
     const prefix = url.pathname.split('/', context.info.namespace ? 8 : 6).join('/');
-    return await rewriteLinks(response, prefix, backend);
+    return await rewriteLinks(response, prefix, headers.get('host')!);
   } catch (error) {
     throw newServiceUnavailable(`error trying to reach service: ${(error as Error).message}`);
   }

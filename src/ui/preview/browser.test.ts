@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { unwrap, viaKubectlProxy } from '../../api/endpoints/visitor.ts';
 import type { LocalPort } from '../../kubectl/io.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 import { Browser, type PageRequest } from './browser.ts';
@@ -47,4 +48,12 @@ test('requests through kubectl proxy carry the credentials of the user who start
   const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig(), clock }));
   const { response } = await browser.open({ url: new URL(secrets, site.origin), isTyped: true }, site);
   expect(await response.text()).toBe('Bearer noa');
+});
+
+test('behind kubectl proxy, it requests links that lead back through the proxy', async () => {
+  const ports = new Map<number, LocalPort>([[8001, { kind: 'api' }]]);
+  const fetch = async (_: string, init?: RequestInit) => Response.json(unwrap(new Headers(init?.headers)));
+  const browser = new Browser(() => ({ fetch, ports, config: createKubeconfig(), clock }));
+  const { response } = await browser.open({ url: new URL(pod, site.origin) }, site);
+  expect(await response.json()).toEqual([['host', 'localhost:8001'], viaKubectlProxy]);
 });

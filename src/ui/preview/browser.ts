@@ -3,6 +3,7 @@
 // Invariant: a page's links, redirects and fetches reach only pods, never the internet or the API server, where they
 // would have admin rights. The API is readable only at a URL the user typed, while `kubectl proxy` runs.
 
+import { unwrap, viaKubectlProxy, visitorHeader, wrap } from '../../api/endpoints/visitor.ts';
 import { openChannelSession } from '../../cluster/channel-session.ts';
 import { messageOf } from '../../lib/errors.ts';
 import {
@@ -184,6 +185,7 @@ async function targetOf(
   const fetch: RoutingContext['fetch'] = (path, init) => {
     const headers = new Headers(init?.headers);
     addProxyCredentials(headers, route.proxied);
+    headers.set(visitorHeader, wrap([...unwrap(headers), viaKubectlProxy]));
     return io.fetch(path, { ...init, headers });
   };
   if (mayReadApi || toServerInPod.test(url.pathname)) return { path: route.path, fetch };
