@@ -95,6 +95,18 @@ skipIf(noImage).describe('containers of a v86 node', { timeout: 120_000 }, () =>
     await node.runtime.removePodSandbox(sandbox);
   });
 
+  test('without stdinOnce, the end of the input detaches and leaves the container running', async () => {
+    const { sandbox, id } = await start(['cat'], { stdin: true });
+    const attached = await node.runtime.attach(id, { stdin: true, tty: false });
+    const writer = attached.stdin.getWriter();
+    await writer.write(encode('through\n'));
+    expect(decoder.decode((await attached.stdout.getReader().read()).value)).toBe('through\n');
+    await writer.close();
+    expect(await attached.exited).toBe(0);
+    expect((await node.runtime.containerStatus(id)).state).toBe('running');
+    await node.runtime.removePodSandbox(sandbox);
+  });
+
   test('a shared process namespace shows every container, and its first process is the pause', async () => {
     const { sandbox, id } = await start(['sleep', '4321'], {}, { shareProcessNamespace: true });
     expect(await run(id, 'ps -o pid,args')).toMatch(/1 .*\/pause\n[\s\S]*sleep 4321/);

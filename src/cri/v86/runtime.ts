@@ -19,7 +19,7 @@ import { inspectStorage } from './containers/inspect-storage.ts';
 import { containerLeniencies } from './containers/leniency.ts';
 import type { PackageAccess } from './containers/package-access.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
-import { asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
+import { asAttachment, asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
 import { describeImage, type ImageStore } from './images/image-store.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
 
@@ -198,10 +198,10 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   }
 
   async attach(containerId: string, options: { stdin: boolean; tty: boolean }): Promise<cri.Process> {
-    this.containers.findRunning(containerId);
+    const { config } = this.containers.findRunning(containerId);
     const stream = this.agent.open(['attach', 'id', containerId, 'stdin', options.stdin ? '1' : '0'], true);
     await started(stream, []);
-    return asProcess(stream);
+    return options.stdin && !config.stdinOnce ? asAttachment(stream, this.env.clock) : asProcess(stream);
   }
 
   async portForward(podSandboxId: string, port: number): Promise<Duplex> {

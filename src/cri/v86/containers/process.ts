@@ -1,5 +1,6 @@
 // Adapts agent streams to CRI processes, connections and log lines.
 
+import type { Clock } from '../../../env/clock.ts';
 import { concat } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Duplex } from '../../../lib/socket.ts';
@@ -28,6 +29,27 @@ export function asProcess(stream: AgentStream): Process {
     // closed from this side: it was killed
     exited: stream.result.then(exitCodeOf, () => 137),
   };
+}
+
+/** How long an emulated program gets to respond to its last input. */
+const detachDelayMs = 2000;
+
+/** Attaches to a container whose stdin stays open. As in containerd, the end of the client's input detaches it. */
+export function asAttachment(stream: AgentStream, clock: Clock): Process {
+  let [sent, detached] = [false, false];
+  const detach = () => {
+    detached = true;
+    stream.close();
+  };
+  const stdin = new WritableStream<Uint8Array>({
+    write(bytes) {
+      sent ||= bytes.length > 0;
+      return stream.write(bytes);
+    },
+    // A script without input waits for the container's output, as with `kubectl debug -it POD -- ps`.
+    close: () => void (sent && clock.after(detachDelayMs, detach)),
+  });
+  return { ...asProcess(stream), stdin, exited: stream.result.then(exitCodeOf, () => (detached ? 0 : 137)) };
 }
 
 /** A connection. */
