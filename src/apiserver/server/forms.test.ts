@@ -137,6 +137,10 @@ describe('pretty-printed JSON', () => {
   });
 });
 
+test('/version has a commit hash', async () => {
+  expect((await api.call('GET', '/version')).body.gitCommit).toMatch(/^[0-9a-f]{40}$/);
+});
+
 test("the audit ID is the client's, or a random UUID", async () => {
   const id = async (headers: Record<string, string>) => (await get('/version', headers)).headers.get('audit-id');
   expect(await id({ 'audit-id': 'my-own' })).toBe('my-own');

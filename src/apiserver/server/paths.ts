@@ -25,7 +25,8 @@ function versionInfo({ config }: Core) {
     minCompatibilityMajor: major,
     minCompatibilityMinor: String(Number(minor) - 1),
     gitVersion,
-    gitCommit: '',
+    // Git's null ID: clients expect a hash, and this is not built from a commit of Kubernetes.
+    gitCommit: '0'.repeat(40),
     gitTreeState: 'clean',
     buildDate: '1970-01-01T00:00:00Z',
     goVersion: '',
