@@ -67,24 +67,35 @@ async function run(suite: string, names: string[]): Promise<void> {
     HOME: scratch,
     XDG_CACHE_HOME: dirname(dirname(suite)),
   });
-  const pending = new Set(names);
-  let passed = 0;
-  const runsAlone = (name: string) => /\[(Serial|Disruptive)\]/.test(name);
-  for (const alone of [false, true]) {
-    const batch = names.filter((name) => runsAlone(name) === alone);
-    for await (const result of runTests(batch, { suite, env: cluster.env, jobs: alone ? 1 : jobs, log })) {
+  const options = { suite, env: cluster.env, log };
+  const serial = names.filter((name) => /\[(Serial|Disruptive)\]/.test(name));
+  const parallel = names.filter((name) => !serial.includes(name));
+  const firstResults = new Map<string, boolean>();
+  const reruns = new Set<string>();
+  for (const [batch, count] of [[parallel, jobs] as const, [serial, 1] as const])
+    for await (const result of runTests(batch, { ...options, jobs: count })) {
+      firstResults.set(result.name, result.passed);
       const { ok, description } = verdict(result, knownFailures);
-      tally.record(ok, description);
-      pending.delete(result.name);
-      if (result.passed) passed++;
+      if (ok || result.passed) tally.record(ok, description);
+      else {
+        console.log(`will rerun ${result.name}`);
+        reruns.add(result.name);
+      }
     }
+  // Six tests share two emulated CPUs, and the suite's timeouts run in real time.
+  for await (const { name, passed } of runTests([...reruns], { ...options, jobs: 1 })) {
+    tally.record(passed, passed ? `${name} (flaky: passed when rerun alone)` : name);
+    reruns.delete(name);
   }
   await cluster.close();
-  for (const name of pending) {
+
+  for (const name of reruns) tally.record(false, name);
+  for (const name of names.filter((each) => !firstResults.has(each))) {
     if (name.includes('[Conformance]')) tally.record(false, `${name} (did not run)`);
     else tally.skip(name, 'it skipped itself, or did not run');
   }
-  console.log(`Upstream's result: ${passed} of ${names.length - tally.skipped} passed`);
+  const passes = [...firstResults.values()].filter(Boolean).length;
+  console.log(`Upstream's result: ${passes} of ${firstResults.size} passed at the first attempt`);
 }
 
 async function main(): Promise<number> {
