@@ -109,7 +109,7 @@ function nodeOf(schema: JSONSchemaProps, root: boolean): Node | undefined {
   return node.rules.length > 0 || node.items || node.values || properties.size > 0 ? node : undefined;
 }
 
-export interface RuleOutcome {
+interface RuleOutcome {
   errors: FieldErrorList;
   /** Ratcheted failures: those on unchanged values. */
   warnings: string[];

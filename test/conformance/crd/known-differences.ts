@@ -18,7 +18,7 @@ export interface Outcome {
 export interface Difference {
   call: Call;
   /** Reported with the difference. `versions` has the schemas of v1 and v2, `old` the object before a write. */
-  context: { versions?: readonly Schema[]; old?: unknown; [more: string]: unknown };
+  context: { versions?: readonly Schema[]; old?: unknown; rule?: string; [more: string]: unknown };
   ours: Outcome;
   real: Outcome;
 }
@@ -77,6 +77,13 @@ const knownDifferences: Record<string, (difference: Difference) => boolean> = {
       );
     };
     return extra.length > 0 && extra.every(isMissed) && real.errors.every((error) => ours.errors.includes(error));
+  },
+
+  // Its macros copy their target, which is then checked twice.
+  'a compile error in the target of optMap or optFlatMap is printed twice'({ context, ours, real }) {
+    const once = (error: string) => [...new Set(error.split(/\n?(?=ERROR: <input>)/))];
+    const distinct = (outcome: Outcome) => ({ ...outcome, errors: outcome.errors.map(once) });
+    return /\.opt(Flat)?Map\(/.test(context.rule ?? '') && isDeepStrictEqual(distinct(ours), distinct(real));
   },
 
   // An upstream fault: it converts the object to each owner's version without pruning it, and fails if it does not fit.
