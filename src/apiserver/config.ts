@@ -3,7 +3,7 @@
 import type { EtcdClient } from '../etcd/client/types.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
-import type { Certified, StaticToken } from './auth/authenticator.ts';
+import type { CertificateVerifier, StaticToken } from './auth/authenticator.ts';
 import type { HistoryLimits } from './storage/history.ts';
 
 /** A control plane component and its health endpoint. */
@@ -38,10 +38,10 @@ export interface ApiServerConfig {
   compactionInterval?: number;
   /** How much etcd history is retained for the page's rewind feature. */
   history?: HistoryLimits;
-  /** The shared secret of the proxy that terminates TLS and verifies client certificates. */
-  frontKey?: string;
-  /** Verifies a client certificate sent as a bearer token, for transports without TLS. */
-  verifyCertificate?: (token: string) => Promise<Certified | undefined>;
+  /** The shared secret of the proxy that terminates TLS and forwards client certificates. */
+  frontKey?: string | undefined;
+  /** Verifies a client certificate that is sent as a bearer token, or that the proxy forwards unverified. */
+  verifyCertificate?: CertificateVerifier;
   /** --authorization-mode. AlwaysAllow also disables anonymous access. Default: RBAC with the node authorizer. */
   authorizationMode?: 'RBAC' | 'AlwaysAllow';
   /** The authorizers to consult unless the mode is AlwaysAllow. Default: Node, then RBAC. */

@@ -8,7 +8,7 @@ import { registrationStrategyFor } from './admission/registration-validation.ts'
 import { keepAvailability } from './apiregistration/availability.ts';
 import { keepApiServices } from './apiregistration/keeper.ts';
 import { apiServiceStrategyFor } from './apiregistration/strategy.ts';
-import { Authenticator, certificateTokens } from './auth/authenticator.ts';
+import { Authenticator } from './auth/authenticator.ts';
 import { allowAll, denyAll, mastersAuthorizer, union } from './auth/authorizer.ts';
 import { bootstrapTokens } from './auth/bootstrap-tokens.ts';
 import { nodeAuthorizer } from './auth/node.ts';
@@ -80,13 +80,10 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     // As upstream, AlwaysAllow disables anonymous access.
     authenticator: new Authenticator(
       config.tokens,
-      [
-        (token) => tokens.verify(token),
-        bootstrapTokens(catalog, env.clock),
-        certificateTokens(config.verifyCertificate),
-      ],
+      [(token) => tokens.verify(token), bootstrapTokens(catalog, env.clock)],
       config.frontKey,
       !allowsAll && config.anonymousAuth !== false,
+      config.verifyCertificate,
     ),
     authorizer: allowsAll ? allowAll : union([mastersAuthorizer, ...authorizers]),
     flows: new FlowClassifier(cache),

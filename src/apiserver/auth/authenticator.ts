@@ -1,5 +1,6 @@
 // Authenticates requests by bearer token or client certificate (apiserver/pkg/authentication, endpoints/filters).
 
+import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import { newUnauthorized } from '../../api/status.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -22,17 +23,15 @@ export const anonymous: UserInfo = {
   extra: {},
 };
 
-/**
- * Carries the client certificate's identity from the trusted proxy that terminates TLS (the bridge), as "<key>
- * <identity>". The key authenticates the proxy. The header is stripped from all other requests.
- */
-export const certificateHeader = 'x-drydock-client-certificate';
+/** `hasKey`: a TLS handshake proved possession of the private key, so the token needs no signature. */
+export type CertificateVerifier = (token: string, hasKey?: boolean) => Promise<Certified | undefined>;
 
 export class Authenticator {
   readonly #static = new Map<string, UserInfo>();
   readonly #others: readonly TokenAuthenticator[];
   readonly #frontKey: string | undefined;
   readonly #allowAnonymous: boolean;
+  readonly #verify: CertificateVerifier | undefined;
   /** Cache of certificate users, by header value. */
   readonly #certified = new Map<string, UserInfo>();
 
@@ -41,18 +40,21 @@ export class Authenticator {
     others: readonly TokenAuthenticator[],
     frontKey: string | undefined,
     allowAnonymous = true,
+    verify?: CertificateVerifier,
   ) {
     for (const { token, user, uid, groups } of tokens)
       this.#static.set(token, { name: user, uid: uid ?? '', groups: [...groups, 'system:authenticated'], extra: {} });
     this.#others = others;
     this.#frontKey = frontKey;
     this.#allowAnonymous = allowAnonymous;
+    this.#verify = verify;
   }
 
   /** Throws Unauthorized for invalid credentials. Without any, the user is system:anonymous, if that is enabled. */
   async authenticate(request: Request): Promise<UserInfo> {
-    const certificate = this.#certificate(request.headers.get(certificateHeader));
-    if (typeof certificate === 'object') return certificate;
+    const forwarded = request.headers.get(certificateHeader);
+    const certificate = forwarded && (await this.#certificate(forwarded));
+    if (certificate && certificate !== 'worthless') return certificate;
     const header = request.headers.get('authorization') ?? '';
     const match = /^bearer +(\S+)\s*$/i.exec(header);
     const token = match?.[1] ?? webSocketToken(request);
@@ -66,13 +68,14 @@ export class Authenticator {
   }
 
   /** The identity asserted by the proxy. An untrusted certificate does not fall back to anonymous access. */
-  #certificate(header: string | null): UserInfo | 'worthless' | undefined {
-    if (header === null || this.#frontKey === undefined) return undefined;
+  async #certificate(header: string): Promise<UserInfo | 'worthless' | undefined> {
     const known = this.#certified.get(header);
     if (known) return known;
     const [given, encoded = ''] = header.split(' ');
     if (given !== this.#frontKey) return undefined;
     if (encoded === '-') return 'worthless';
+    // Not cached, because the certificate expires.
+    if (encoded.startsWith('x509.')) return this.#holder(encoded, true).then((user) => user ?? 'worthless');
     const user = certified(JSON.parse(textOfBase64(encoded)) as Certified);
     if (this.#certified.size >= 1000) this.#certified.clear();
     this.#certified.set(header, user);
@@ -86,24 +89,21 @@ export class Authenticator {
       const user = await other(token);
       if (user) return user;
     }
-    return undefined;
+    return token.startsWith('x509.') ? this.#holder(token) : undefined;
+  }
+
+  async #holder(token: string, hasKey?: boolean): Promise<UserInfo | undefined> {
+    const holder = await this.#verify?.(token, hasKey);
+    return holder && certified(holder);
   }
 }
 
 /** The identity in a verified client certificate. */
-export interface Certified {
+interface Certified {
   user: string;
   groups: string[];
   fingerprint?: string;
 }
-
-/** Authenticates tokens that carry a client certificate, using `verify`. */
-export const certificateTokens =
-  (verify: ((token: string) => Promise<Certified | undefined>) | undefined): TokenAuthenticator =>
-  async (token) => {
-    const holder = token.startsWith('x509.') ? await verify?.(token) : undefined;
-    return holder && certified(holder);
-  };
 
 function certified({ user, groups, fingerprint }: Certified): UserInfo {
   return {

@@ -1,6 +1,7 @@
 // HTTP proxies into the cluster: nodes/proxy, pods/proxy and services/proxy (apimachinery/pkg/util/proxy,
 // pkg/registry/core/service).
 
+import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import { unwrap, viaKubectlProxy, visitorHeader, wrapCookies, wrappedHeaders } from '../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
 import { newBadRequest, newServiceUnavailable } from '../../api/status.ts';
@@ -8,7 +9,6 @@ import { loadModule } from '../../env/load-module.ts';
 import { randomInt } from '../../env/random.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
 import { exchangeHttp } from '../../lib/http/fetch-client.ts';
-import { certificateHeader } from '../auth/authenticator.ts';
 import type { Served } from '../registry/served.ts';
 import { readBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';

@@ -85,7 +85,7 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
         body: JSON.stringify({ ...wanted, engine: '', cluster }),
       });
     }
-    const common = { host: '127.0.0.1', port: 0, certificate, key, clientCa: certificate, frontKey: '', clock };
+    const common = { host: '127.0.0.1', port: 0, certificate, key, clock };
     gateway = openHttpsGateway({ ...common, handler: options.apiServer });
     const own = { host: common.host, port: (await gateway).port };
     node = createDockerNode(clock, {

@@ -12,7 +12,7 @@ beforeEach(async () => {
   const clock = new ScaledClock();
   const authority = await openAuthority(clock.now());
   const pair = await authority.issueServer(['localhost'], ['127.0.0.1']);
-  const common = { host: '127.0.0.1', port: 0, clientCa: authority.certificate, frontKey: '', clock };
+  const common = { host: '127.0.0.1', port: 0, clock };
   gateway = await openHttpsGateway({ ...common, ...pair, handler: async () => respond() });
 });
 afterEach(() => gateway.close());

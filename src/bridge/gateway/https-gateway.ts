@@ -1,12 +1,14 @@
 // An HTTPS server in front of a Fetch handler, for kubectl and the official clients.
 //
-// Invariants: it binds only to the given address; a client certificate is accepted only if the cluster's CA signed it;
-// the identity is forwarded in a header protected by a secret, and that header is stripped from incoming requests.
+// Invariants: it binds only to the given address; a client certificate is forwarded only from the TLS handshake, in a
+// header that is stripped from incoming requests.
 
+import { constants } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
+import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import { requestTargetError } from '../../api/endpoints/request-target.ts';
 import { pushSourceOf } from '../../apiserver/request/push.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -25,8 +27,11 @@ export interface GatewayOptions {
   port: number;
   certificate: string;
   key: string;
-  clientCa: string;
-  frontKey: string;
+  /**
+   * Verifies client certificates with `ca`, and forwards their subject with the API server's `frontKey`. Without it,
+   * the header holds the unverified certificate as base64 DER.
+   */
+  clientAuth?: { ca: string; frontKey: string };
   clock: Clock;
   handler: Handler;
 }
@@ -38,15 +43,23 @@ export interface Gateway {
   close(): Promise<void>;
 }
 
-const certificateHeader = 'x-drydock-client-certificate';
 // As in kube-apiserver, smaller responses are not compressed.
 const compressFrom = 128 * 1024;
 
 /** Resolves when listening. */
 export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway> {
-  const { handler, host, port, certificate, key, clientCa } = options;
+  const { handler, host, port, certificate, key, clientAuth } = options;
   const server = createHttpsServer(
-    { cert: certificate, key, ca: clientCa, requestCert: true, rejectUnauthorized: false, keepAliveTimeout: 120_000 },
+    {
+      cert: certificate,
+      key,
+      ca: clientAuth?.ca,
+      requestCert: true,
+      rejectUnauthorized: false,
+      // Renegotiation would let a client replace its certificate after the handshake.
+      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+      keepAliveTimeout: 120_000,
+    },
     (message, out) => {
       exchange(options, message, out).catch(() => out.destroy());
     },
@@ -56,7 +69,7 @@ export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway
   const breakUpgraded = serveUpgrades(server, {
     handler,
     clock: options.clock,
-    headersOf: (message) => toHeaders(message, options.frontKey),
+    headersOf: (message) => toHeaders(message, options),
   });
   server.on('clientError', (_error, socket) => socket.destroy());
   await new Promise<void>((resolve, reject) => {
@@ -78,11 +91,8 @@ export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway
   };
 }
 
-/**
- * The headers by lower-case name, with the verified client certificate's subject in place of whatever the client
- * claimed.
- */
-function headersFrom(message: IncomingMessage, frontKey: string): Map<string, string> {
+/** The headers by lower-case name, with the handshake's client certificate in place of whatever the client claimed. */
+function headersFrom(message: IncomingMessage, { clientAuth }: GatewayOptions): Map<string, string> {
   const headers = new Map<string, string>();
   const { rawHeaders } = message;
   for (let i = 0; i + 1 < rawHeaders.length; i += 2) {
@@ -92,21 +102,18 @@ function headersFrom(message: IncomingMessage, frontKey: string): Map<string, st
     const before = headers.get(name);
     headers.set(name, before === undefined ? (rawHeaders[i + 1] as string) : `${before}, ${rawHeaders[i + 1]}`);
   }
-  const subject = subjectOf(message.socket as TLSSocket);
-  if (subject !== '') headers.set(certificateHeader, `${frontKey} ${subject}`);
+  const socket = message.socket as TLSSocket;
+  const identity = getOrInsert(identities, socket, () =>
+    clientAuth ? encodedSubject(socket) : (socket.getPeerCertificate()?.raw?.toString('base64') ?? ''),
+  );
+  if (identity) headers.set(certificateHeader, clientAuth ? `${clientAuth.frontKey} ${identity}` : identity);
   return headers;
 }
 
-const subjects = new WeakMap<TLSSocket, string>();
+/** Cached, because reading a certificate costs more than a request. */
+const identities = new WeakMap<TLSSocket, string>();
 
-/**
- * The client certificate's subject as a header value: '' without a certificate or user, '-' if it is invalid. Cached,
- * because reading it costs more than a request.
- */
-function subjectOf(socket: TLSSocket): string {
-  return getOrInsert(subjects, socket, () => encodedSubject(socket));
-}
-
+/** The client certificate's subject as a header value: '' without a certificate or user, '-' if it is invalid. */
 function encodedSubject(socket: TLSSocket): string {
   const { subject, fingerprint256 = '' } = socket.getPeerCertificate() ?? {};
   if (!subject) return '';
@@ -121,9 +128,9 @@ function encodedSubject(socket: TLSSocket): string {
 }
 
 /** Converts to Fetch Headers, dropping fields that are valid in HTTP but not in Fetch. No handler reads those. */
-function toHeaders(message: IncomingMessage, frontKey: string): Headers {
+function toHeaders(message: IncomingMessage, options: GatewayOptions): Headers {
   const headers = new Headers();
-  for (const [name, value] of headersFrom(message, frontKey)) {
+  for (const [name, value] of headersFrom(message, options)) {
     try {
       headers.set(name, value);
     } catch {}
@@ -140,7 +147,7 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
   }
   let request: BufferedRequest;
   try {
-    const fields = headersFrom(message, options.frontKey);
+    const fields = headersFrom(message, options);
     request = new BufferedRequest(absolute(message.url ?? '/'), {
       method,
       headers: new RequestHeaders(fields).asHeaders,

@@ -161,8 +161,9 @@ async function serveApi(
     server && !cluster.faults.troubles?.has(apiServerName) ? server.handle(request) : overNetwork(cluster, request);
   const { bindAddress: host, port } = options;
   const { names, addresses } = servingNames(host);
-  const tls = { ...(await authority.issueServer(names, addresses)), clientCa: authority.certificate };
-  const gateway = await openHttpsGateway({ host, port, ...tls, frontKey, clock, handler: handle });
+  const tls = await authority.issueServer(names, addresses);
+  const clientAuth = { ca: authority.certificate, frontKey };
+  const gateway = await openHttpsGateway({ host, port, ...tls, clientAuth, clock, handler: handle });
   disconnect = gateway.disconnect;
   return { ...gateway, handle };
 }

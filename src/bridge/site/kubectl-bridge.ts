@@ -7,6 +7,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import type { Clock } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { HttpClientLink, toFetchArguments } from '../../lib/http/http-link.ts';
@@ -95,6 +96,8 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     const headers = new Headers(init.headers);
     headers.set('authorization', headers.get('authorization') ?? '');
     headers.set(fromPod, 'true');
+    // An agent on another machine could claim any certificate.
+    headers.delete(certificateHeader);
     return tab ? tab.link.fetch(url, { ...init, headers }) : failure(503, 'ServiceUnavailable', 'the page is closed');
   };
 
@@ -102,16 +105,7 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     const { names, addresses } = servingNames(loopback);
     const { certificate, key } = await keys.authority.issueServer(names, addresses);
     const open = (port: number) =>
-      openHttpsGateway({
-        host: loopback,
-        port,
-        certificate,
-        key,
-        clientCa: keys.authority.certificate,
-        frontKey: '',
-        clock,
-        handler: forward,
-      });
+      openHttpsGateway({ host: loopback, port, certificate, key, clock, handler: forward });
     const opened = await open(keys.port).catch(() => open(0));
     keys.port = opened.port;
     return opened;

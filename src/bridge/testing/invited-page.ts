@@ -11,6 +11,8 @@ import { openSite } from '../site/site.ts';
 export interface InvitedPage {
   /** The server as it appears in a cluster plan. */
   server: { url: string; key: string; cluster: string };
+  /** The path of the user's kubeconfig, which is written when a page connects. */
+  kubeconfig: string;
   /** Connects as this page. */
   connect(): WebSocket;
   close(): Promise<void>;
@@ -44,6 +46,7 @@ export async function openInvitedPage(
   const url = `${site.url.replace('http', 'ws')}bridge`;
   return {
     server: { url, key, cluster: 'one' },
+    kubeconfig: files.kubeconfig,
     connect: () => new PageSocket(url),
     async close() {
       await bridge?.close();

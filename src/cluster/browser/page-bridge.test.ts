@@ -65,6 +65,7 @@ beforeEach(async () => {
   };
   cluster = fakeCluster;
   bridge = new PageBridge(fakeCluster as unknown as Cluster, clock, {
+    frontKey: 'key',
     used: () => {},
     retry: () => {},
     addNode: () => {},

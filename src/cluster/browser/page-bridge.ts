@@ -3,6 +3,7 @@
 // Invariants: it connects only with a key (local-server.ts); a rejected key is deleted; the API server authenticates
 // every incoming request.
 
+import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import { apiPath } from '../../api/paths.ts';
 import { type Cancel, type Clock, every, sleep } from '../../env/clock.ts';
 import { randomHex } from '../../env/random.ts';
@@ -57,6 +58,8 @@ const programOf = (agent: string | null) => (agent ?? '').split(' ', 1)[0]?.repl
 
 /** Cluster operations that the bridge needs besides API requests. */
 interface BridgedCluster {
+  /** The key with which the API server accepts a forwarded client certificate. */
+  frontKey: string | undefined;
   /** Called when external clients become active or idle. */
   used(inUse: boolean): void;
   /** Retries a failed process. */
@@ -213,8 +216,12 @@ export class PageBridge implements ClusterBridge {
     const { url, init } = await toFetchArguments(request);
     const { pathname, search } = new URL(url);
     if (!request.headers.has(fromPod)) this.#note(programOf(request.headers.get('user-agent')));
+    // The local server saw the client prove possession of this certificate's key. The API server verifies the rest.
+    const headers = new Headers(init.headers);
+    const certificate = headers.get(certificateHeader);
+    if (certificate) headers.set(certificateHeader, `${this.#change.frontKey} x509.${certificate}`);
     try {
-      return await this.#cluster.fetch(pathname + search, init);
+      return await this.#cluster.fetch(pathname + search, { ...init, headers });
     } catch (error) {
       if (request.signal.aborted) throw error;
       const message = `no API server of the cluster in the browser is responding: ${messageOf(error)}`;

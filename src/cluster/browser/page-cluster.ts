@@ -153,6 +153,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const bridge = currentSandbox.isolated
     ? undefined
     : new PageBridge(cluster, new ScaledClock(), {
+        frontKey: cluster.frontKey,
         used(inUse) {
           visited = inUse;
           updateVisibility();

@@ -8,6 +8,7 @@ import { Governor } from '../../env/dilation/governor.ts';
 import type { Json } from '../../env/env.ts';
 import { reloadAdvice } from '../../env/load-module.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
+import { randomHex } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { WorkerInit } from '../../env/worker/control.ts';
 import { damagedPrefix, deleteIndexedDbDisks } from '../../env/worker/indexeddb-disk.ts';
@@ -132,6 +133,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     super({
       config,
       credentials: makeCredentials(config, systemRandom),
+      frontKey: randomHex(systemRandom, 32),
       ...(options.assets ? { assets: options.assets } : {}),
       restrictEgress: options.restrictEgress,
       isolated: options.isolated,
@@ -190,6 +192,10 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       const isStarting = all.some(({ role, state }) => role === 'kube-apiserver' && state === 'starting');
       if (!isStarting || !canServe(this)) this.#switchboard.stopExpecting(apiServerHost);
     });
+  }
+
+  get frontKey(): string | undefined {
+    return this.plan.frontKey;
   }
 
   /** Adds a worker node to the running cluster. */

@@ -16,6 +16,8 @@ export interface Credential {
 export interface ClusterPlan {
   config: ClusterConfig;
   credentials: Credential[];
+  /** Authenticates the bridge when it forwards a client certificate to the API server. */
+  frontKey?: string;
   /** Without it, pods cannot reach the API server. */
   pki?: ClusterPki;
   /** Absolute URL of the directory with node/ and images/. Without it, every node is hollow. */

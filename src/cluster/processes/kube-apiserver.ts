@@ -34,6 +34,7 @@ export const apiServerProcess =
       host: `${env.name}:${settings?.health.port ?? 6443}`,
       etcd,
       tokens: plan.credentials,
+      frontKey: plan.frontKey,
       components: [
         ...endpoints.map((url, i) => ({ name: `etcd-${i}`, url: `${url}/health`, fetch })),
         { name: 'controller-manager', url: `http://${colocated('kube-controller-manager')}:10257/healthz` },
@@ -53,8 +54,8 @@ export const apiServerProcess =
 
 const trusting = ({ clock }: Env, caBundle: string) => ({
   caBundle,
-  async verifyCertificate(token: string) {
+  async verifyCertificate(token: string, hasKey?: boolean) {
     const { userOfProof } = await import('../../controllers/certificates/client-proof.ts');
-    return userOfProof(token, caBundle, validationDates(clock));
+    return userOfProof(token, caBundle, validationDates(clock), hasKey);
   },
 });

@@ -1,6 +1,6 @@
 // Client certificate authentication without TLS, for use inside the page. The bearer token carries the certificate and
 // a signature that proves possession of its key. Upstream: apiserver/pkg/authentication/request/x509.
-// Invariant: authentication needs both the signature and a currently valid client certificate from the cluster CA.
+// Invariant: authentication needs both proof of the key and a currently valid client certificate from the cluster CA.
 
 import { isNotYetValid, type ValidationDates } from '../../lib/async/date-steps.ts';
 import '../../lib/reflect-metadata.ts';
@@ -45,10 +45,18 @@ async function prove(certificatePem: string, keyPem: string): Promise<string> {
   return ['x509', ...[certificate.rawData, signature].map((part) => base64OfBytes(new Uint8Array(part)))].join('.');
 }
 
-/** The user that a `proofOf` token authenticates, or undefined if it is invalid. */
+/**
+ * The user that a `proofOf` token authenticates, or undefined if it is invalid. With `hasKey`, a TLS handshake stands in
+ * for the signature.
+ */
 export const userOfProof: typeof verify = (...args) => withCrypto(() => verify(...args));
 
-async function verify(token: string, authorityPem: string, dates: ValidationDates): Promise<CertifiedUser | undefined> {
+async function verify(
+  token: string,
+  authorityPem: string,
+  dates: ValidationDates,
+  hasKey = false,
+): Promise<CertifiedUser | undefined> {
   try {
     const [, shown = '', signature = ''] = token.split('.');
     const certificate = new x509.X509Certificate(bytesOfBase64(shown));
@@ -59,7 +67,7 @@ async function verify(token: string, authorityPem: string, dates: ValidationDate
     if (isNotYetValid(certificate.notBefore.getTime(), dates) || dates.now > certificate.notAfter.getTime())
       return undefined;
     if (!(await certificate.verify({ publicKey, signatureOnly: true }))) return undefined;
-    if (!(await holds(certificate, bytesOfBase64(signature)))) return undefined;
+    if (!hasKey && !(await holds(certificate, bytesOfBase64(signature)))) return undefined;
     const fingerprint = hexOf(new Uint8Array(await certificate.getThumbprint('SHA-256')));
     return { user, groups: certificate.subjectName.getField('O'), fingerprint };
   } catch {

@@ -24,8 +24,6 @@ export async function openListeningPods(cluster: Headless, home: string): Promis
     port: 0,
     certificate,
     key,
-    clientCa: cluster.caBundle,
-    frontKey: 'nobody knows it',
     clock,
     handler: async (request) =>
       /\/portforward\?ports=80$/.test(request.url) && request.body ? shout(request.body) : cluster.handle(request),
