@@ -3,11 +3,11 @@
 import type { JSONSchemaProps } from '../../api/generated/types.ts';
 import { pathsOf } from '../../api/openapi/openapi-paths.ts';
 import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi/openapi-v3.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
-import { encodeOpenApiV2, openApiV2 } from './openapi-v2.ts';
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const scale = 'io.k8s.api.autoscaling.v1.Scale';
@@ -77,6 +77,7 @@ export class OpenApi {
 
   /** The v2 document, as JSON and protobuf. Built on demand and cached until the catalog changes. */
   async swagger(version: string): Promise<{ text: string; hash: string; protobuf(): Uint8Array<ArrayBuffer> }> {
+    const { encodeOpenApiV2, openApiV2 } = await loadModule(() => import('./openapi-v2.ts'));
     const generation = this.#catalog.generation;
     if (this.#swagger?.generation !== generation) {
       const all = await Promise.all(this.#paths().map((path) => this.document(path) as Promise<Document>));
