@@ -1,6 +1,7 @@
 // The registry strategy for CRDs (apiextensions-apiserver/pkg/registry/customresourcedefinition).
 
 import type { CustomResourceDefinition } from '../../api/generated/types.ts';
+import { newBadRequest } from '../../api/status.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
@@ -14,11 +15,21 @@ const asDefinition = (object: KubeObject) => object as unknown as CustomResource
 /** Values that mean that a keyword is unset. The decoder does not look under `items` and `additionalProperties`. */
 const unset = { default: null, properties: {}, required: [], nullable: false };
 
-function dropUnset({ versions }: CustomResourceDefinition['spec']): void {
+const lists = ['allOf', 'anyOf', 'oneOf', 'x-kubernetes-validations'] as const;
+
+function normalize({ versions }: CustomResourceDefinition['spec']): void {
   for (const version of versions ?? [])
-    for (const schema of subschemas(version.schema?.openAPIV3Schema))
+    for (const schema of subschemas(version.schema?.openAPIV3Schema)) {
       for (const name of Object.keys(unset) as (keyof typeof unset)[])
         if (deepEqual(schema[name], unset[name])) delete schema[name];
+      for (const name of lists)
+        if (!Array.isArray(schema[name] ?? [])) throw newBadRequest(`${name} in a schema must be a list`);
+      // As in the decoder, a null member is an empty one.
+      for (const name of ['properties', ...lists] as const) {
+        const members = (schema[name] ?? {}) as Record<string, unknown>;
+        for (const key of Object.keys(members)) members[key] ??= {};
+      }
+    }
 }
 
 export const definitionStrategy: Strategy = {
@@ -26,7 +37,7 @@ export const definitionStrategy: Strategy = {
   hasStatus: true,
   prepareForCreate(object) {
     const { spec } = asDefinition(object);
-    dropUnset(spec);
+    normalize(spec);
     const storage = spec.versions?.find((version) => version.storage)?.name;
     object['status'] = {
       acceptedNames: { plural: '', kind: '' },
@@ -35,7 +46,7 @@ export const definitionStrategy: Strategy = {
   },
   prepareForUpdate(object) {
     const { spec, status } = asDefinition(object);
-    dropUnset(spec);
+    normalize(spec);
     const storage = spec.versions?.find((version) => version.storage)?.name;
     const stored = status?.storedVersions ?? [];
     if (storage !== undefined && !stored.includes(storage))

@@ -156,3 +156,18 @@ test('a new storage version is added to storedVersions, and an unknown format ge
   expect(definitionStrategy.warnings?.(now, old)).toEqual(['unrecognized format "poem"']);
   expect(definitionStrategy.warnings?.(now, now)).toEqual([]);
 });
+
+test.each([
+  [{ properties: { a: null } }, 'items.properties[a].type: Required value'],
+  [{ 'x-kubernetes-validations': [null] }, 'items.x-kubernetes-validations[0].rule: Required value'],
+  [{ 'x-kubernetes-validations': { rule: 'true' } }, 'x-kubernetes-validations in a schema must be a list'],
+  [{ allOf: {} }, 'allOf in a schema must be a list'],
+  [{ anyOf: [null], type: 'text' }, 'items.type: Unsupported value'],
+])('%j under items, where the decoder does not look, is reported', (more, message) => {
+  const list = { type: 'array', items: { type: 'object', ...more } };
+  const object = definition({ versions: [version({ schema: schema({ list }) })] });
+  expect(() => {
+    definitionStrategy.prepareForCreate?.(object as unknown as KubeObject, {} as RequestContext);
+    throw new Error(renderErrors(validateDefinition(object, undefined)));
+  }).toThrow(message);
+});
