@@ -44,7 +44,7 @@ export async function followProbe(
       continue;
     }
     if (response.code >= 200 && response.code < 400) return { success: true, message: '' };
-    return { success: false, message: `HTTP probe failed with statuscode: ${response.code}` };
+    return { success: false, message: `HTTP probe failed with statuscode: ${response.code}`, status: response.code };
   }
 }
 

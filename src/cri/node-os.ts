@@ -204,6 +204,8 @@ export interface ProbeOutcome {
    * refused".
    */
   message: string;
+  /** The HTTP status code that failed the probe. */
+  status?: number;
   /** An HTTPS request got a plain HTTP response. */
   notTls?: true;
 }

@@ -5,12 +5,12 @@ import { Simulation } from '../../env/simulated/simulation.ts';
 import { runHook } from './hooks.ts';
 
 test.each([
-  ['HTTP probe failed with statuscode: 404', true],
-  ['Get "http://10.244.1.2:80/": dial tcp 10.244.1.2:80: connect: connection refused', false],
-])('an HTTP hook with the result "%s" succeeds: %s', async (message, done) => {
+  [{ code: 404 }, true],
+  ['dial tcp 10.244.1.2:80: connect: connection refused', false],
+])('an HTTP hook with the result %j succeeds: %s', async (result, done) => {
   const env = new Simulation().env('node-1');
   const { runtime, os } = createHollowNode(env);
-  os.probeHttp = async () => ({ success: false, message });
+  os.probeHttp = (probe) => followProbe(probe, async () => result);
   const hook = runHook(
     { env, runtime, os, podIp: '10.244.1.2' },
     { name: 'c' },
@@ -19,7 +19,7 @@ test.each([
     30,
     () => {},
   );
-  await (done ? expect(hook).resolves.toBeUndefined() : expect(hook).rejects.toThrow(message));
+  await (done ? expect(hook).resolves.toBeUndefined() : expect(hook).rejects.toThrow('connection refused'));
 });
 
 test('an HTTPS hook of a plain HTTP server is repeated over HTTP, without credentials', async () => {

@@ -19,8 +19,7 @@ export interface HookContext {
 const decoder = new TextDecoder();
 
 /** Unlike a probe, an HTTP hook succeeds with any response status. */
-const hasResponse = ({ success, message }: ProbeOutcome) =>
-  success || message.startsWith('HTTP probe failed with statuscode');
+const hasResponse = ({ success, status }: ProbeOutcome) => success || status !== undefined;
 
 /** Runs a handler to completion. On failure, rejects with the message for the Event. */
 export async function runHook(

@@ -58,6 +58,7 @@ test('redirects are followed on the same host, whatever the port', async () => {
   expect(await httpProbe(agentOf({ '80 /a': moved('/gone') }).agent, probe)).toEqual({
     success: false,
     message: 'HTTP probe failed with statuscode: 404',
+    status: 404,
   });
 });
 
@@ -80,6 +81,7 @@ test('HTTPS uses TLS, also after a redirect', async () => {
   expect(await tls('  HTTP/1.1 500 Internal Server Error\nwget: server returned error: HTTP/1.1 500 ...\n')).toEqual({
     success: false,
     message: 'HTTP probe failed with statuscode: 500',
+    status: 500,
   });
   expect((await tls(`  HTTP/1.1 302 Found\n  Location: https://example.com/\nwget: bad address`)).success).toBe(true);
   expect((await tls("wget: can't connect to remote host (10.244.1.2): Connection refused\n")).message).toBe(
