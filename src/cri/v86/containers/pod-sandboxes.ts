@@ -48,7 +48,7 @@ export class PodSandboxes {
     this.bridge = bridgeName;
     this.env = env;
     this.agent = agent;
-    this.ports = new HostPorts(agent, bridge);
+    this.ports = new HostPorts(agent, bridgeName);
   }
 
   configure(network: NodeNetworkConfig): void {
