@@ -32,10 +32,13 @@ interface RunOptions {
   jobs: number;
   /** The file that the suite's output is appended to. */
   log: string;
+  /** Called if Ginkgo crashed or had failures without a result: a panic, a timeout or a failed setup. */
+  onUnreported(): void;
 }
 
 /** Yields each result as its test ends. A test that skips itself has none. */
-export async function* runTests(names: string[], { suite, env, jobs, log }: RunOptions): AsyncGenerator<Result> {
+export async function* runTests(names: string[], options: RunOptions): AsyncGenerator<Result> {
+  const { suite, env, jobs, log } = options;
   if (names.length === 0) return;
   const focus = `(${names.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')})$`;
   const flags = [
@@ -45,12 +48,20 @@ export async function* runTests(names: string[], { suite, env, jobs, log }: RunO
     '--e2e-verify-service-account=false',
   ];
   const args = [`-nodes=${jobs}`, '-noColor', `-focus=${focus}`, join(suite, 'e2e.test'), '--', ...flags];
-  const ginkgo = spawn(join(suite, 'ginkgo'), args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
-  process.on('exit', () => ginkgo.kill());
+  // Ginkgo passes no signal on to its workers, so they get a process group.
+  const ginkgo = spawn(join(suite, 'ginkgo'), args, { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  const kill = () => ginkgo.pid && process.kill(-ginkgo.pid, 'SIGKILL');
+  process.on('exit', kill);
+  ginkgo.on('exit', () => process.off('exit', kill));
   ginkgo.stderr.on('data', (text) => appendFileSync(log, text));
+  let failures = 0;
+  let summarized: string | undefined;
   for await (const line of createInterface(ginkgo.stdout)) {
     appendFileSync(log, `${line}\n`);
+    summarized = /^(?:SUCCESS|FAIL)! -- \d+ Passed \| (\d+) Failed/.exec(line)?.[1] ?? summarized;
     const result = parseProgress(line);
+    if (result?.passed === false) failures++;
     if (result) yield result;
   }
+  if (Number(summarized) !== failures) options.onUnreported();
 }

@@ -2,7 +2,8 @@
 //
 //   npm run test:upstream -- [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]
 
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -42,7 +43,9 @@ const unshare = [
   'PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec "$@"',
   'sh',
 ];
-const isIsolated = () => Object.keys(networkInterfaces()).join() === 'lo' && process.env['DRYDOCK_UNSHARED'] === '1';
+/** Set in the process that `runIsolated` starts. */
+const scratch = Object.keys(networkInterfaces()).join() === 'lo' ? process.env['DRYDOCK_UPSTREAM_SCRATCH'] : undefined;
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 function missingPrerequisite(): string | undefined {
   if (spawnSync('apt-get', ['--version']).error) return 'the suite is built with the packages of Debian 12';
@@ -51,9 +54,21 @@ function missingPrerequisite(): string | undefined {
   return findDebianKubectl().missing;
 }
 
-async function run(suite: string, names: string[]): Promise<void> {
-  const scratch = mkdtempSync(join(process.env['DRYDOCK_TEST_SCRATCH'] ?? tmpdir(), 'drydock-upstream-'));
-  process.on('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
+/** Runs this file again in the network namespace, and removes its files once the browser has stopped writing them. */
+async function runIsolated(): Promise<number> {
+  const directory = mkdtempSync(join(process.env['DRYDOCK_TEST_SCRATCH'] ?? tmpdir(), 'drydock-upstream-'));
+  const command = [...unshare, process.execPath, ...process.execArgv, import.meta.filename, ...args];
+  const env = { ...process.env, DRYDOCK_UPSTREAM_SCRATCH: directory };
+  const child = spawn('unshare', command, { env, stdio: 'inherit' });
+  for (const signal of signals) process.on(signal, () => child.kill(signal));
+  const [code] = await once(child, 'exit');
+  rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  return code ?? 1;
+}
+
+async function run(suite: string, names: string[], scratch: string): Promise<void> {
+  // The exit listeners stop the server, the browser and Ginkgo.
+  for (const signal of signals) process.on(signal, () => process.exit(1));
   const log = join(process.env['DRYDOCK_TEST_OUTPUT'] ?? join(root, 'test-logs', 'upstream'), 'e2e.log');
   mkdirSync(dirname(log), { recursive: true });
   writeFileSync(log, '');
@@ -67,7 +82,8 @@ async function run(suite: string, names: string[]): Promise<void> {
     HOME: scratch,
     XDG_CACHE_HOME: dirname(dirname(suite)),
   });
-  const options = { suite, env: cluster.env, log };
+  const onUnreported = () => tally.record(false, `Ginkgo crashed, or a test panicked or could not start: see ${log}`);
+  const options = { suite, env: cluster.env, log, onUnreported };
   const serial = names.filter((name) => /\[(Serial|Disruptive)\]/.test(name));
   const parallel = names.filter((name) => !serial.includes(name));
   const firstResults = new Map<string, boolean>();
@@ -82,7 +98,7 @@ async function run(suite: string, names: string[]): Promise<void> {
         reruns.add(result.name);
       }
     }
-  // Six tests share two emulated CPUs, and the suite's timeouts run in real time.
+  // Parallel tests share two emulated CPUs, and the suite's timeouts run in real time.
   for await (const { name, passed } of runTests([...reruns], { ...options, jobs: 1 })) {
     tally.record(passed, passed ? `${name} (flaky: passed when rerun alone)` : name);
     reruns.delete(name);
@@ -99,26 +115,21 @@ async function run(suite: string, names: string[]): Promise<void> {
 }
 
 async function main(): Promise<number> {
-  const missing = isIsolated() ? undefined : missingPrerequisite();
+  const missing = scratch ? undefined : missingPrerequisite();
   if (missing) {
     tally.skip("upstream's suite", missing);
     return tally.finish();
   }
   if (!values.list) requireBuild(process.env['E2E_DIST'] ?? 'dist');
   const suite = await buildSuite();
-  if (!values.list && !isIsolated()) {
-    const command = [...unshare, process.execPath, ...process.execArgv, import.meta.filename, ...args];
-    return (
-      spawnSync('unshare', command, { env: { ...process.env, DRYDOCK_UNSHARED: '1' }, stdio: 'inherit' }).status ?? 1
-    );
-  }
+  if (!values.list && !scratch) return runIsolated();
   const names = shard(listTests(suite, values.focus, values.skip), values.part);
   if (names.length === 0) throw new Error('no test matches');
-  if (values.list) {
+  if (values.list || !scratch) {
     console.log(names.join('\n'));
     return 0;
   }
-  await run(suite, names);
+  await run(suite, names, scratch);
   return tally.finish();
 }
 
