@@ -138,6 +138,14 @@ test("a DaemonSet's template generation cannot be changed through its status", a
   expect(body.metadata.annotations).toEqual({ 'deprecated.daemonset.template.generation': '1' });
 });
 
+test('a DaemonSet with an empty rollingUpdate can change from OnDelete to RollingUpdate', async () => {
+  const updateStrategy = { type: 'OnDelete', rollingUpdate: {} };
+  const set = await create(apps('daemonsets'), { spec: { ...workload, updateStrategy } });
+  const { body, headers } = await set.patch({ spec: { updateStrategy: { type: 'RollingUpdate' } } });
+  expect(body.spec.updateStrategy.rollingUpdate).toEqual({ maxUnavailable: 1, maxSurge: 0 });
+  expect(headers.get('warning')).toContain('fails on a real cluster');
+});
+
 test("a dropped topology increments an EndpointSlice's generation", async () => {
   const addresses = ['192.0.2.1'];
   const slice = await create(slices, { addressType: 'IPv4', endpoints: [{ addresses }] });
