@@ -32,6 +32,11 @@ test('reads a large request that arrives before a large response has drained', a
   expect((await text(client)).slice(-15)).toBe('received 100000');
 });
 
+test('accepts a URL as long as a script passed to kubectl exec', async () => {
+  client.write(`POST /?command=${body} HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
+  expect(await text(client)).toMatch(/^HTTP\/1.1 200/);
+});
+
 test('keeps the bytes of an upgraded connection until they are read', async () => {
   client.end(`GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: test\r\n\r\n${body}`);
   const [, socket, head] = await once(server, 'upgrade');

@@ -9,7 +9,8 @@ import type { RequestListener } from 'node:http';
 import { createServer, type Server, type ServerOptions } from 'node:https';
 
 export function createHttpsServer(options: ServerOptions, listener: RequestListener): Server {
-  return createServer(options, listener).on('secureConnection', (socket) => {
+  // Go's limit. `kubectl exec` sends its whole command in the URL.
+  return createServer({ maxHeaderSize: 2 ** 20, ...options }, listener).on('secureConnection', (socket) => {
     // Adding a data listener makes Node feed the parser through the socket's stream, which buffers while paused. It is
     // removed again so that it cannot consume bytes of an upgraded connection.
     const ignore = () => {};
