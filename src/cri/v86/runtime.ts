@@ -201,7 +201,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     const { config } = this.containers.findRunning(containerId);
     const stream = this.agent.open(['attach', 'id', containerId, 'stdin', options.stdin ? '1' : '0'], true);
     await started(stream, []);
-    return options.stdin && !config.stdinOnce ? asAttachment(stream, this.env.clock) : asProcess(stream);
+    return asAttachment(stream, this.env.clock, options.stdin && !config.stdinOnce);
   }
 
   async portForward(podSandboxId: string, port: number): Promise<Duplex> {

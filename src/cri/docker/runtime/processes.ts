@@ -94,13 +94,8 @@ export class DockerProcesses {
       stderr: output.stderr,
       resize: (columns, rows) => void this.resize(`/containers/${containerId}`, columns, rows),
       kill: () => void socket.destroy(),
-      exited: output.ended.then(async () => {
-        const { State } = await this.engine.json<{ State: { Running: boolean; ExitCode: number } }>(
-          'GET',
-          `/containers/${containerId}/json`,
-        );
-        return State.ExitCode;
-      }),
+      // as in containerd, whatever the container's exit code
+      exited: output.ended.then(() => 0),
     };
   }
 

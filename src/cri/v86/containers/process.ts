@@ -34,9 +34,17 @@ export function asProcess(stream: AgentStream): Process {
 /** How long an emulated program gets to respond to its last input. */
 const detachDelayMs = 2000;
 
-/** Attaches to a container whose stdin stays open. As in containerd, the end of the client's input detaches it. */
-export function asAttachment(stream: AgentStream, clock: Clock): Process {
+/**
+ * As in containerd, an attachment succeeds whatever the container's exit code. If the container's stdin stays open, the
+ * end of the client's input detaches it.
+ */
+export function asAttachment(stream: AgentStream, clock: Clock, stdinStaysOpen: boolean): Process {
   let [sent, detached] = [false, false];
+  const exited = stream.result.then(
+    () => 0,
+    () => (detached ? 0 : 137),
+  );
+  if (!stdinStaysOpen) return { ...asProcess(stream), exited };
   const detach = () => {
     detached = true;
     stream.close();
@@ -49,7 +57,7 @@ export function asAttachment(stream: AgentStream, clock: Clock): Process {
     // A script without input waits for the container's output, as with `kubectl debug -it POD -- ps`.
     close: () => void (sent && clock.after(detachDelayMs, detach)),
   });
-  return { ...asProcess(stream), stdin, exited: stream.result.then(exitCodeOf, () => (detached ? 0 : 137)) };
+  return { ...asProcess(stream), stdin, exited };
 }
 
 /** A connection. */
