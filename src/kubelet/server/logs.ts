@@ -2,6 +2,7 @@
 // and validateContainerLogStatus.
 // Invariants: a followed log ends when the container exits or the client disconnects; limitBytes is exact.
 
+import type { ContainerState } from '../../api/generated/types.ts';
 import { logFormatter } from '../../cri/log-format.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import { findSpecContainer } from '../pods/pod.ts';
@@ -19,10 +20,10 @@ export function containerLogs(
     throw new HttpError(404, `container "${containerName}" not found in pod "${podName}"`);
   const attempts = (runtimePod?.containers ?? []).filter((status) => status.metadata.name === containerName);
   const status = chooseAttempt(attempts, query.get('previous') === 'true', containerName, podName, () =>
-    waitingReason(
+    whyNoLogs(
       [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].find(
         (entry) => entry.name === containerName,
-      )?.state?.waiting?.reason,
+      )?.state,
     ),
   );
 
@@ -98,7 +99,9 @@ function chooseAttempt(
   return found;
 }
 
-function waitingReason(reason: string | undefined): string {
+function whyNoLogs(state: ContainerState | undefined): string {
+  if (state?.terminated) return 'is terminated, and its node no longer has its logs';
+  const reason = state?.waiting?.reason;
   if (reason === 'ErrImagePull' || reason === 'ImagePullBackOff')
     return 'is waiting to start: trying and failing to pull image';
   if (reason === 'InvalidImageName') return "is waiting to start: image can't be pulled";

@@ -92,6 +92,20 @@ describe('logs', () => {
     });
   });
 
+  test('are reported as gone once a finished container has been removed', async () => {
+    const at = await NodeWorld.start();
+    const { hollow } = await at.node('node-1');
+    await at.create(pods, boundPod('done', { command: ['sh', '-c', 'echo hi'] }, { restartPolicy: 'Never' }));
+    await at.until('done', (pod) => pod.status?.phase === 'Succeeded');
+    await at.simulation.run(5000);
+    for (const { id } of await hollow.runtime.listContainers()) await at.call(hollow.runtime.removeContainer(id));
+    await at.simulation.run(30_000);
+    const request = at.user.network.fetch('http://node-1:10250/containerLogs/default/done/main');
+    expect(await at.call(request.then((response) => response.text()))).toBe(
+      'container "main" in pod "done" is terminated, and its node no longer has its logs',
+    );
+  });
+
   test('fail for an unknown pod or container, or one that has not started', async () => {
     expect(await logs('', 'nobody')).toMatchObject({ code: 404, text: 'pod "nobody" not found' });
     expect((await get('/containerLogs/default/talk/other')).code).toBe(404);
