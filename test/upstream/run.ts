@@ -1,17 +1,13 @@
 // Runs Kubernetes' own e2e tests against the built page. See "Upstream's suite" in docs/testing.md.
-//
-//   npm run test:upstream -- [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { root } from '../../scripts/lib/run.mjs';
 import { shard } from '../../scripts/lib/shard.ts';
 import { Tally } from '../../scripts/lib/tally.ts';
-import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { findDebianKubectl } from '../conformance/kubectl/debian-kubectl.ts';
 import { requireBuild } from '../docs/cluster.ts';
 import { buildSuite } from './build.ts';
@@ -19,19 +15,11 @@ import { openCluster } from './cluster.ts';
 import { writeCourse } from './course.ts';
 import { listTests, runTests } from './ginkgo.ts';
 import { knownFailures } from './known-failures.ts';
+import { readOptions } from './options.ts';
 import { verdict } from './verdict.ts';
 
 const args = process.argv.slice(2);
-const { values } = parseArgs({
-  options: {
-    focus: { type: 'string', default: '\\[Conformance\\]' },
-    skip: { type: 'string', default: '' },
-    part: { type: 'string' },
-    jobs: { type: 'string' },
-    list: { type: 'boolean' },
-  },
-});
-const jobs = wholeOption(args, 'jobs', 6);
+const { values, jobs } = readOptions(args);
 const tally = new Tally();
 
 /** Some tests dial pod and node addresses from the suite's own process, which must not reach a real network. */
@@ -124,7 +112,10 @@ async function main(): Promise<number> {
   const suite = await buildSuite();
   if (!values.list && !scratch) return runIsolated();
   const names = shard(listTests(suite, values.focus, values.skip), values.part);
-  if (names.length === 0) throw new Error('no test matches');
+  if (names.length === 0) {
+    console.error('No test matches.');
+    return 2;
+  }
   if (values.list || !scratch) {
     console.log(names.join('\n'));
     return 0;
