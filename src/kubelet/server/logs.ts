@@ -19,12 +19,10 @@ export function containerLogs(
   if (!findSpecContainer(pod, containerName))
     throw new HttpError(404, `container "${containerName}" not found in pod "${podName}"`);
   const attempts = (runtimePod?.containers ?? []).filter((status) => status.metadata.name === containerName);
+  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
+  const reported = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
   const status = chooseAttempt(attempts, query.get('previous') === 'true', containerName, podName, () =>
-    whyNoLogs(
-      [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].find(
-        (entry) => entry.name === containerName,
-      )?.state,
-    ),
+    whyNoLogs(reported.find((entry) => entry.name === containerName)?.state),
   );
 
   const number = (name: string) => {
