@@ -24,6 +24,8 @@ export interface ClusterConfig {
   kubeadm?: {
     /** Whether control-plane nodes register with the NoSchedule taint. */
     taint: boolean;
+    /** The version that the cluster was created with. Default: the current one. */
+    version?: string;
   };
   networking: {
     podSubnet: string;
