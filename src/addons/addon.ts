@@ -23,6 +23,7 @@ export type Manifest = Required<KubernetesObject>;
 export interface ManifestContext {
   podSubnet: string;
   serviceSubnet: string;
+  dnsDomain?: string;
   kubeProxyMode?: string;
   disableDefaultCNI?: boolean;
 }
@@ -49,6 +50,8 @@ export interface Addon {
   dependencies?: readonly string[];
   /** Enabled in every new cluster that can run containers. */
   default?: boolean;
+  /** On bare machines it is not a default, because `kubeadm init` installs it. Its values override the context. */
+  kubeadm?: boolean;
   /** Such clusters start with only its manifests of these `kinds`, and enable it with the first object of `trigger`. */
   onDemand?: { kinds: readonly string[]; trigger: Resource };
   /** The ClusterRole that shows that it was installed by an earlier release, or from upstream's manifests. */

@@ -8,6 +8,7 @@ import { pipe, remoteProcess } from '../cri/wire/processes.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { Cluster } from './cluster.ts';
 import { allNodes, type MachineKind } from './config/config.ts';
+import type { ClusterPki } from './config/pki.ts';
 import { isCutOff } from './partitions.ts';
 
 export interface NodeClient {
@@ -20,6 +21,8 @@ export interface NodeClient {
   exec(options: ExecOptions): Promise<Process>;
   /** Opens a TCP connection from the node, inside the cluster's network. */
   dial(ip: string, port: number, signal?: AbortSignal): Promise<Duplex>;
+  /** The cluster's CAs, which `kubeadm init` writes out instead of generating them. Only on a control-plane machine. */
+  authorities(): Promise<ClusterPki>;
   /** Requests a route of the console. Rejects if the node is unreachable. */
   fetch(path: string, init?: RequestInit): Promise<Response>;
   /** Why a connection from the terminal, or from the node `from`, would fail now, as strerror words it. */
@@ -83,6 +86,7 @@ export function connectNode(cluster: Cluster, host: string): NodeClient {
       const { body } = await post(`/exec?with=${encodeURIComponent(encodeValue(options))}`, init);
       return remoteProcess(writable, body as ReadableStream<Uint8Array>);
     },
+    authorities: async () => (await post('/authorities', {})).json(),
     fetch,
     unreachable,
   };

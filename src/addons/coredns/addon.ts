@@ -5,7 +5,8 @@ export const coreDns: Addon = {
   version: '1.12.1',
   description: 'DNS for Services and pods',
   default: true,
+  kubeadm: true,
   markerRole: 'system:coredns',
-  manifests: async (context) => (await import('./manifests.ts')).manifests(context),
+  manifests: async (context, values) => (await import('./manifests.ts')).manifests({ ...context, ...values }),
   programs: { coredns: { images: [], load: async () => (await import('./index.ts')).startCoreDns } },
 };

@@ -1,6 +1,6 @@
 // The objects of cluster DNS, as kubeadm creates them: a Deployment `coredns` behind the Service `kube-dns`.
 
-import type { ConfigMap, Deployment, ObjectMeta, Service } from '../../api/generated/types.ts';
+import type { Deployment, ObjectMeta, Service } from '../../api/generated/types.ts';
 import { configMaps, type Draft, deployments, services } from '../../client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
@@ -8,9 +8,9 @@ import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../
 const namespace = 'kube-system';
 const labels = { 'k8s-app': 'kube-dns' };
 
-const corefile = `.:53 {
+const corefile = (dnsDomain: string) => `.:53 {
     errors
-    kubernetes cluster.local in-addr.arpa ip6.arpa {
+    kubernetes ${dnsDomain} in-addr.arpa ip6.arpa {
        pods insecure
        ttl 30
        short
@@ -19,8 +19,6 @@ const corefile = `.:53 {
     reload
 }
 `;
-
-const config: Draft<ConfigMap> = { metadata: { name: 'coredns', namespace }, data: { Corefile: corefile } };
 
 const deployment: Draft<Deployment> = {
   metadata: { name: 'coredns', namespace, labels },
@@ -89,9 +87,9 @@ const rules = [
   rule('discovery.k8s.io', ['endpointslices'], ['list', 'watch']),
 ];
 
-export const manifests = ({ serviceSubnet }: ManifestContext): Manifest[] => [
+export const manifests = ({ serviceSubnet, dnsDomain = 'cluster.local' }: ManifestContext): Manifest[] => [
   ...serviceAccountManifests(namespace, 'coredns', rules, 'system:coredns'),
-  manifest(configMaps, config),
+  manifest(configMaps, { metadata: { name: 'coredns', namespace }, data: { Corefile: corefile(dnsDomain) } }),
   // Kubelets write this address into pods' resolv.conf.
   manifest(services, service(serviceSubnet.replace(/\d+\/\d+$/, '10'))),
   manifest(deployments, deployment),

@@ -5,6 +5,7 @@ export const kubeProxy: Addon = {
   version: '1.36.0',
   description: 'Configuration of kube-proxy',
   default: true,
+  kubeadm: true,
   internal: true,
-  manifests: async (context) => (await import('./manifests.ts')).manifests(context),
+  manifests: async (context, values) => (await import('./manifests.ts')).manifests({ ...context, ...values }),
 };

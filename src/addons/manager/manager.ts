@@ -43,6 +43,8 @@ interface Options {
   server: string;
   token: string;
   networking: ManifestContext;
+  /** The machines were bare at first. */
+  bare?: boolean | undefined;
   /** These four apply to add-ons that have no state in the cluster yet. */
   defaults: boolean;
   enabled?: readonly string[] | undefined;
@@ -148,7 +150,7 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
 async function initialRequests(
   client: RestClient,
   state: ConfigMap | undefined,
-  { defaults, enabled = [], disabled = [], values }: Options,
+  { bare, defaults, enabled = [], disabled = [], values }: Options,
   demanded: ReadonlySet<Addon>,
 ): Promise<Requests> {
   const configured = withDependencies(enabled);
@@ -159,7 +161,7 @@ async function initialRequests(
     let next: AddonSpec['state'] | undefined;
     if (configured.includes(addon)) next = 'enabled';
     else if (disabled.includes(addon.name)) next = 'disabled';
-    else if (defaults && addon.default) next = 'enabled';
+    else if (defaults && addon.default && !(bare && addon.kubeadm)) next = 'enabled';
     else if (defaults && addon.onDemand) {
       const installer = await otherInstaller(client, addon);
       const isNeeded = installer ? installer === 'earlier release' && !current : demanded.has(addon);

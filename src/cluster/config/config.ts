@@ -24,6 +24,8 @@ export interface ClusterConfig {
   kubeadm?: {
     /** Whether control-plane nodes register with the NoSchedule taint. */
     taint: boolean;
+    /** The machines have the packages and no configuration, until `kubeadm init`. Implies `disableDefaultCNI`. */
+    bare?: boolean;
     /** The version that the cluster was created with. Default: the current one. */
     version?: string;
   };
@@ -109,14 +111,24 @@ export const replicasOfEach = (count: number): ClusterConfig['controlPlane'] => 
   schedulers: count,
 });
 
+/** The minor release before the current one, from which a cluster can be upgraded. */
+export const previousVersion = 'v1.35.0';
+
 /** The kubeadm-style preset. `controlPlanes` is 1 or 3. */
-export function kubeadmConfig({ controlPlanes = 1, workers = 2, taint = true } = {}): ClusterConfig {
+export function kubeadmConfig({
+  controlPlanes = 1,
+  workers = 2,
+  taint = true,
+  bare = false,
+  version = '',
+} = {}): ClusterConfig {
   const nodes = (role: NodeConfig['role'], length: number) => Array.from({ length }, () => ({ role }));
   return {
     ...defaultClusterConfig,
     nodes: [...nodes('control-plane', controlPlanes), ...nodes('worker', workers)],
     controlPlane: replicasOfEach(controlPlanes),
-    kubeadm: { taint },
+    kubeadm: { taint, ...(bare && { bare }), ...(version && { version }) },
+    ...(bare && { networking: { ...defaultClusterConfig.networking, disableDefaultCNI: true } }),
   };
 }
 

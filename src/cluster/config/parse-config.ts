@@ -3,9 +3,17 @@
 import { listedAddons, withDependencies } from '../../addons/registry.ts';
 import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
 import { unknownProgramPolicies } from '../../cri/hollow/unknown-programs.ts';
+import { kubeletVersion } from '../../kubelet/config.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { proxyModes } from '../../proxy/backend.ts';
-import { type ClusterConfig, defaultClusterConfig, limits, type NodeConfig, replicasOfEach } from './config.ts';
+import {
+  type ClusterConfig,
+  defaultClusterConfig,
+  limits,
+  type NodeConfig,
+  previousVersion,
+  replicasOfEach,
+} from './config.ts';
 import { type Fields, object, oneOf, show, whole } from './fields.ts';
 import { nodeMemory, readResources } from './node-resources.ts';
 import { readRacks } from './parse-racks.ts';
@@ -75,6 +83,7 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
     ...readAddons(fields, errors),
     ...readHollowNodes(fields['hollowNodes'], errors),
   };
+  if (config.kubeadm?.bare) config.networking.disableDefaultCNI = true;
   const racks = readRacks(fields['racks'], config, errors);
   return racks ? { ...config, racks } : config;
 }
@@ -136,8 +145,20 @@ function readControlPlane(value: unknown, errors: string[]): ClusterConfig['cont
 
 function readKubeadm(fields: Fields, nodes: NodeConfig[], errors: string[]): Partial<ClusterConfig> {
   if (fields['kubeadm'] === undefined) return {};
-  const { taint = true } = object(fields['kubeadm'], 'kubeadm', ['taint'], errors);
-  if (typeof taint !== 'boolean') errors.push(`kubeadm.taint: Invalid value: ${show(taint)}: must be true or false`);
+  const {
+    taint = true,
+    bare = false,
+    version,
+  } = object(fields['kubeadm'], 'kubeadm', ['taint', 'bare', 'version'], errors);
+  for (const [key, value] of Object.entries({ taint, bare }))
+    if (typeof value !== 'boolean') errors.push(`kubeadm.${key}: Invalid value: ${show(value)}: must be true or false`);
+  const kubeadm = {
+    taint: taint === true,
+    ...(bare === true && { bare }),
+    ...(version !== undefined && {
+      version: oneOf(version, 'kubeadm.version', [previousVersion, kubeletVersion], errors),
+    }),
+  };
   const count = nodes.filter(({ role }) => role === 'control-plane').length;
   if (count !== 1 && count !== 3)
     errors.push(`nodes: Invalid value: ${count}: must have 1 or 3 control-plane nodes when kubeadm is set`);
@@ -146,7 +167,7 @@ function readKubeadm(fields: Fields, nodes: NodeConfig[], errors: string[]): Par
       errors.push(
         `controlPlane.${key}: Invalid value: ${show(value)}: must equal the number of control-plane nodes when kubeadm is set`,
       );
-  return { kubeadm: { taint: taint === true }, controlPlane: replicasOfEach(count) };
+  return { kubeadm, controlPlane: replicasOfEach(count) };
 }
 
 function readImageMap(value: unknown, errors: string[]): Pick<ClusterConfig, 'imageMap'> {

@@ -63,7 +63,7 @@ export class ControlPlaneNode {
         return this.#files;
       },
     });
-    this.taints = config.kubeadm?.taint ? [{ key: roleKey, effect: 'NoSchedule' }] : [];
+    this.taints = config.kubeadm?.taint && !config.kubeadm.bare ? [{ key: roleKey, effect: 'NoSchedule' }] : [];
   }
 
   /** Call before the kubelet starts. */
@@ -72,10 +72,11 @@ export class ControlPlaneNode {
     this.#files = os.files;
     const probeHttp = os.probeHttp.bind(os);
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
+    this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
+    if (this.#plan.config.kubeadm?.bare) return;
     await this.#once('kubeadm-files', (isFirst) => this.#writeFiles(isFirst));
     // If the disk is full, this is repeated at the next start.
     this.#once('kubeadm-objects', () => this.#createObjects()).catch(() => {});
-    this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
   }
 
   /** Rewrites the files, and keeps the previous ones in a backup directory. The node must then be restarted. */

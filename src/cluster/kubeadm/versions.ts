@@ -4,7 +4,7 @@ import type { NodeFiles } from '../../cri/node-files.ts';
 import { kubeletVersion } from '../../kubelet/config.ts';
 import type { ClusterConfig } from '../config/config.ts';
 
-export const previousVersion = 'v1.35.0';
+export { previousVersion } from '../config/config.ts';
 
 /** In ascending order. They reach back far enough for a kubelet to be too old. */
 export const releases = [32, 33, 34, 35, 36].flatMap((minor) => [`v1.${minor}.0`, `v1.${minor}.1`]);

@@ -31,7 +31,12 @@ function manageAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): Promise
   const { networking, addons: enabled, disabledAddons: disabled, addonValues: values } = plan.config;
   const defaults = plan.addons ?? plan.assets !== undefined;
   const token = tokenOf(plan, installerUser);
-  return runAddonManager(env, { server: apiServerUrl, token, networking, defaults, enabled, disabled, values }, signal);
+  const bare = plan.config.kubeadm?.bare;
+  return runAddonManager(
+    env,
+    { server: apiServerUrl, token, networking, bare, defaults, enabled, disabled, values },
+    signal,
+  );
 }
 
 /** Signs certificate requests; its code is loaded with the first of them. */

@@ -116,7 +116,10 @@ export function nodeProcess(
     const routes = {
       ...services.routes,
       ...(machine.capture && { capture: machine.capture }),
-      ...(controlPlane && { kubeadm: () => controlPlane.restore().then(() => new Response()) }),
+      ...(controlPlane && {
+        kubeadm: () => controlPlane.restore().then(() => new Response()),
+        authorities: async () => Response.json(plan.pki),
+      }),
     };
     const console = serveNodeConsole(env, plan, machine, () => isPaused, routes, services.prepareFiles);
     return {

@@ -4,7 +4,6 @@
 //   POST /units/UNIT/{start,stop,restart,reset-failed}    POST /units/daemon-reload    POST /units/restore
 
 import { type Authority, openAuthority } from '../../controllers/certificates/authority.ts';
-import { readTextFile } from '../../cri/node-files.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import { NodeNetwork } from '../../kubelet/node/node-network.ts';
 import {
@@ -62,6 +61,7 @@ export class ServiceManager {
     if (running) await manager.#writeDefaults();
     // The machine needs its name and IP address even if the kubelet does not start.
     else await new NodeNetwork(host.options.os, host.options, () => {}).configureHost();
+    if (!running && !(await host.files.read(host.markerFile))) await manager.#writeDefaults({ bare: true });
     await manager.#rotateCertificates(running !== undefined);
     const paths = await manager.#reload();
     for (const unit of manager.#units) {
@@ -147,12 +147,15 @@ export class ServiceManager {
     return paths;
   }
 
-  async #writeDefaults(): Promise<void> {
+  /** `bare`: only what the packages install. */
+  async #writeDefaults({ bare = false } = {}): Promise<void> {
     const { files } = this.#host;
     const defaults = {
       ...packageFiles(),
-      ...kubeletConfigFiles(),
-      [kubeconfigFile]: kubeletKubeconfig(`https://${advertiseAddress.address}:${advertiseAddress.port}`),
+      ...(!bare && {
+        ...kubeletConfigFiles(),
+        [kubeconfigFile]: kubeletKubeconfig(`https://${advertiseAddress.address}:${advertiseAddress.port}`),
+      }),
       ...Object.fromEntries(this.#units.map(({ name }) => [wantsLink(name), ''])),
     };
     for (const [path, text] of Object.entries(defaults)) {
@@ -167,7 +170,7 @@ export class ServiceManager {
     const { env, files, markerFile } = this.#host;
     const { certificate } = this.#authority;
     const generation = `${crc32(toBytes(certificate))} ${Math.floor(env.clock.now() / rotationPeriodMs)}\n`;
-    if (!force && (await readTextFile(files, markerFile)) === generation) return;
+    if (!force && new TextDecoder().decode(await files.read(markerFile)) === generation) return;
     if (force || (await files.read(caFile))) await files.write(caFile, certificate, 0o644);
     if (force || (await files.read(clientCertificateFile))) await writeClientCertificate(this.#host, this.#authority);
     await files.write(markerFile, generation, 0o644);

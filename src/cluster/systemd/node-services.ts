@@ -51,9 +51,10 @@ export async function startNodeServices(env: Env, plan: ClusterPlan, options: Ku
   if (!files) return { ...(await startKubelet(env, options)), routes: {}, async prepareFiles() {} };
   const port = openKubeletPort(env, options);
   const host = createHost(env, plan, { ...options, serve: port.serve }, files);
-  const direct = (await files.read(markerFile))
-    ? undefined
-    : { containerd: host.startRuntime(host.nextPid()), kubelet: await host.startKubelet(host.nextPid()) };
+  const direct =
+    plan.config.kubeadm?.bare || (await files.read(markerFile))
+      ? undefined
+      : { containerd: host.startRuntime(host.nextPid()), kubelet: await host.startKubelet(host.nextPid()) };
   let opening: Promise<ServiceManager> | undefined;
   const manager = () => {
     opening ??= loadModule(() => import('./manager.ts'))

@@ -1,6 +1,12 @@
 // The cluster of a lesson that does not run in the user's sandbox.
 
-import { type ClusterConfig, defaultClusterConfig, kubeadmConfig, racksConfig } from '../../cluster/config/config.ts';
+import {
+  type ClusterConfig,
+  defaultClusterConfig,
+  kubeadmConfig,
+  previousVersion,
+  racksConfig,
+} from '../../cluster/config/config.ts';
 
 /** The values of `cluster` in the front matter. */
 export const lessonClusters = {
@@ -9,5 +15,8 @@ export const lessonClusters = {
   'kubeadm-ha': () => kubeadmConfig({ controlPlanes: 3 }),
   'kubeadm-1node': () => kubeadmConfig({ workers: 0, taint: false }),
   'kubeadm-2nodes': () => kubeadmConfig({ workers: 1 }),
+  'kubeadm-bare': () => kubeadmConfig({ bare: true }),
+  'kubeadm-bare-ha': () => kubeadmConfig({ controlPlanes: 3, bare: true }),
+  'kubeadm-previous': () => kubeadmConfig({ version: previousVersion }),
   racks: racksConfig,
 } satisfies Record<string, () => ClusterConfig>;

@@ -8,6 +8,7 @@ import { allNodes, type ClusterConfig, defaultClusterConfig, workerNodes } from 
 import { makeCredentials } from '../../../src/cluster/config/plan.ts';
 import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
 import { createSimulatedHost } from '../../../src/cluster/in-process/simulated-host.ts';
+import { connectNode } from '../../../src/cluster/node-client.ts';
 import { hollowMachine, nodeProcess } from '../../../src/cluster/processes/node.ts';
 import { sleep } from '../../../src/env/clock.ts';
 import { seededRandom } from '../../../src/env/random.ts';
@@ -48,7 +49,7 @@ interface RequestOptions {
 
 export type AddonCluster = ReturnType<typeof harness>;
 
-/** Resolves when the nodes and add-ons are ready. Without a pod network, the nodes have only registered. */
+/** Resolves when the nodes and add-ons are ready. Without a pod network, the nodes have only registered. Bare machines have only booted. */
 export async function startAddonCluster(options: Options): Promise<AddonCluster> {
   const { addons, workers = 2 } = options;
   const config: ClusterConfig = options.config?.kubeadm
@@ -65,6 +66,8 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
   const started = linux ? await startLinux(config, options) : await startHollow(config, options);
   try {
     await started.eventually(async () => {
+      if (config.kubeadm?.bare)
+        return allNodes(config).every(({ name }) => !connectNode(started.cluster, name).unreachable());
       await started.get('/api/v1/namespaces/default/serviceaccounts/default');
       const { items } = await started.get<{ items: Node[] }>('/api/v1/nodes');
       const hasNetwork = !config.networking.disableDefaultCNI || config.addons?.length;
