@@ -2,11 +2,13 @@
 
 import { findCall } from '../../command/call.ts';
 import { UsageError } from '../../command/errors.ts';
+import { findExplained } from '../../explain/request/explained-error.ts';
 import type { Command } from '../../kubectl/cli/command.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type ManualSection, manualUrl } from '../../lib/manual.ts';
 import { clientCommand, connect } from './cluster-cli.ts';
+import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
 export interface CommandTree {
   root: Command;
@@ -36,11 +38,15 @@ async function dispatch({ root, unsupported, manual }: CommandTree, words: strin
 }
 
 export const treeCommand = (tree: CommandTree) =>
-  clientCommand(tree.root, async (words, io) => {
+  clientCommand(tree.root, async (words, io, shell) => {
+    const args = [tree.root.use, ...words.slice(0, 1)];
+    recordSuccess(shell, args);
     try {
       return (await dispatch(tree, words, io)) ?? 0;
     } catch (error) {
       if (io.signal?.aborted) return 130;
+      const explained = findExplained(error);
+      if (explained) recordFailure(shell, { from: 'tool', args, error: explained });
       io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
       return 1;
     }

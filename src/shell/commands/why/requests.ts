@@ -210,6 +210,12 @@ async function explainKubectl(failed: From<'api'>, run: CommandContext): Promise
   return withDetail(report, 'The command was not repeated.');
 }
 
+async function explainTool({ args, error }: From<'tool'>, run: CommandContext): Promise<RequestReport> {
+  const cause = await error.explain(liveReader(run.io));
+  const steps = [{ layer: 'api', text: error.message, failed: true } as const];
+  return toRequestReport({ command: args.join(' ') }, { ...cause, state: 'failed', steps });
+}
+
 /** The namespaces of a request's sender and of what it reached. */
 async function namespacesOf(failed: FailedRequest, run: CommandContext): Promise<(string | undefined)[]> {
   if (failed.from === 'curl') {
@@ -217,6 +223,7 @@ async function namespacesOf(failed: FailedRequest, run: CommandContext): Promise
     const proxied = await proxiedRequests(liveReader(run.io), exchange);
     return [exchange.peer, ...proxied.flatMap(({ route, service }) => [route, service])].map((key) => key?.namespace);
   }
+  if (failed.from === 'tool') return [];
   if (failed.from !== 'api') return [failed.speaker?.namespace];
   // These errors also occur for a namespace that never existed, or because it is being deleted.
   if (/namespaces "[^"]*" not found|forbidden/.test(failed.message)) return [];
@@ -250,6 +257,7 @@ export async function explainLastFailure(run: CommandContext): Promise<RequestRe
     const next = last.speaker ? `; try: why pod/${last.speaker.pod} -n ${last.speaker.namespace}` : '';
     return `the last failed command (${commandOf(last.args)}, ${age} ago) reported no failed request${next}`;
   }
+  if (last.from === 'tool') return withAge(await explainTool(last, run), last) ?? none;
   if (last.from === 'pod') return withAge(await explainInPod(last, run), last) ?? none;
   return withAge(await (last.from === 'curl' ? explainCurl(last, run) : explainKubectl(last, run)), last) ?? none;
 }

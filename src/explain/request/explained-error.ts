@@ -1,0 +1,17 @@
+// An error of a tool such as kubeadm, whose cause a bare `why` can explain afterwards.
+
+import type { ClusterReader } from '../cluster-reader.ts';
+import type { Cause } from './model.ts';
+
+export class ExplainedError extends Error {
+  readonly explain;
+
+  constructor(message: string, explain: (reader: ClusterReader) => Cause | Promise<Cause>) {
+    super(message);
+    this.explain = explain;
+  }
+}
+
+/** Searches an error and its causes. */
+export const findExplained = (error: unknown): ExplainedError | undefined =>
+  error instanceof ExplainedError ? error : error instanceof Error ? findExplained(error.cause) : undefined;
