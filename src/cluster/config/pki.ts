@@ -13,7 +13,7 @@ export interface ClusterPki {
   kubeadm?: Record<'etcd' | 'frontProxy' | 'serviceAccount', KeyPairPem>;
 }
 
-export const apiServerNames = ({ serviceSubnet }: ClusterConfig['networking']) => ({
+export const apiServerNames = ({ serviceSubnet }: { serviceSubnet: string }) => ({
   dnsNames: ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local'],
   ipAddresses: [serviceSubnet.replace(/\d+\/\d+$/, '1'), advertiseAddress.address],
 });

@@ -13,14 +13,13 @@ import type { ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../config/plan.ts';
 import { adoptPrefix, defaultDataDir, idFile } from './data-directory.ts';
 import { Endpoints } from './endpoints.ts';
+import { defaultConfiguration } from './files/configuration.ts';
 import { nodeFiles } from './files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from './files/layout.ts';
-import { kubeadmObjects } from './files/objects.ts';
+import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from './files/objects.ts';
 import { componentPrograms } from './programs.ts';
 import type { NodeSupervisor } from './supervisor.ts';
 
-const roleKey = 'node-role.kubernetes.io/control-plane';
-const labels = { [roleKey]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
 /** A component that has not started this long after its node counts as stopped. */
 const bootTimeout = 15_000;
 
@@ -43,7 +42,8 @@ export class ControlPlaneNode {
     const layout = {
       node,
       controlPlanes: controlPlaneNodes(config),
-      networking: config.networking,
+      etcdMembers: controlPlaneNodes(config),
+      configuration: defaultConfiguration(config),
       pki: plan.pki as ClusterPki,
     };
     this.#env = env;
@@ -63,7 +63,7 @@ export class ControlPlaneNode {
         return this.#files;
       },
     });
-    this.taints = config.kubeadm?.taint && !config.kubeadm.bare ? [{ key: roleKey, effect: 'NoSchedule' }] : [];
+    this.taints = config.kubeadm?.taint && !config.kubeadm.bare ? [controlPlaneTaint] : [];
   }
 
   /** Call before the kubelet starts. */
@@ -139,7 +139,7 @@ export class ControlPlaneNode {
   /** Retries until the API server is up and the Node exists. */
   async #createObjects(): Promise<void> {
     const { clock, network, name } = this.#env;
-    const { networking, pki, controlPlanes } = this.#layout;
+    const { pki, controlPlanes } = this.#layout;
     const client = new RestClient({
       fetch: (input, init) => network.fetch(input, init),
       server: apiServerUrl,
@@ -148,7 +148,7 @@ export class ControlPlaneNode {
       clock,
     });
     const type = 'application/merge-patch+json';
-    const objects = name === controlPlanes[0]?.name ? kubeadmObjects(networking, pki.authority.certificate) : [];
+    const objects = name === controlPlanes[0]?.name ? kubeadmObjects(this.#layout, pki.authority.certificate) : [];
     const steps = objects.map((object) => async () => {
       await client.create(resourceOf(object), object).catch((error) => {
         if (!isAlreadyExists(error)) throw error;
@@ -157,7 +157,9 @@ export class ControlPlaneNode {
         return undefined;
       });
     });
-    steps.push(async () => void (await client.patch(nodes, { name }, type, { metadata: { labels } })));
+    steps.push(
+      async () => void (await client.patch(nodes, { name }, type, { metadata: { labels: controlPlaneLabels } })),
+    );
     for (const step of steps)
       for (
         let delay = 100;

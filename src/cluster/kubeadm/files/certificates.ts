@@ -1,5 +1,6 @@
 // The certificates and kubeconfigs that kubeadm manages. Upstream: cmd/kubeadm/app/phases/{certs,kubeconfig}.
 
+import { parseIp } from '../../../api/util/ip.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import '../../../lib/reflect-metadata.ts';
 import {
@@ -18,7 +19,8 @@ import { withCrypto } from '../../../env/crypto.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { attempt } from '../../../lib/errors.ts';
-import { advertiseAddress, apiServerNames, type ClusterPki } from '../../config/pki.ts';
+import { apiServerNames, type ClusterPki } from '../../config/pki.ts';
+import { endpointOf } from './configuration.ts';
 import { type ControlPlaneNode, kubernetesDir, pkiDir } from './layout.ts';
 
 export const authorityNames = ['ca', 'etcd/ca', 'front-proxy-ca'] as const;
@@ -36,13 +38,22 @@ const etcdMember = ({ node }: ControlPlaneNode): CertificateProfile => ({
   ipAddresses: [node.ip, '127.0.0.1'],
 });
 
-function apiServer({ node, networking }: ControlPlaneNode): CertificateProfile {
+function apiServer({ node, configuration }: ControlPlaneNode): CertificateProfile {
+  const { networking, apiServer } = configuration;
   const { dnsNames, ipAddresses } = apiServerNames(networking);
+  const names = new Set([
+    node.name,
+    ...dnsNames.map((name) => name.replace('cluster.local', networking.dnsDomain)),
+    ...ipAddresses,
+    node.ip,
+    endpointOf(configuration, node.ip).replace(/:\d+$/, ''),
+    ...(apiServer?.certSANs ?? []),
+  ]);
   return {
     commonName: 'kube-apiserver',
     usages: ['serverAuth'],
-    dnsNames: [node.name, ...dnsNames],
-    ipAddresses: [...ipAddresses, node.ip],
+    dnsNames: [...names].filter((name) => !parseIp(name)),
+    ipAddresses: [...names].filter((name) => parseIp(name)),
   };
 }
 
@@ -87,19 +98,12 @@ const pairFiles = (name: string, { certificate, key }: KeyPairPem) => ({
 });
 
 /** Issues one of the `managedCertificates`. */
-export async function issuedFiles(
-  name: string,
-  authority: Authority,
-  layout: ControlPlaneNode,
-  extraNames?: Record<'dnsNames' | 'ipAddresses', string[]>,
-) {
+export async function issuedFiles(name: string, authority: Authority, layout: ControlPlaneNode) {
   const profile = managedCertificates[name]!.profile(layout);
-  if (extraNames)
-    for (const kind of ['dnsNames', 'ipAddresses'] as const)
-      profile[kind] = [...new Set([...(profile[kind] ?? []), ...extraNames[kind]])];
   const pair = await withCrypto(() => authority.issue(profile));
   if (!name.endsWith('.conf')) return pairFiles(name, pair);
-  const server = `https://${name.endsWith('admin.conf') ? advertiseAddress.address : layout.node.ip}:6443`;
+  const { configuration, node } = layout;
+  const server = `https://${name.endsWith('admin.conf') ? endpointOf(configuration, node.ip) : `${node.ip}:6443`}`;
   return {
     [`${kubernetesDir}/${name}`]: kubeconfigText(server, authority.certificate, profile.commonName, embeddedPair(pair)),
   };

@@ -1,6 +1,6 @@
 // Where kubeadm puts its files, and what their contents depend on.
 
-import type { ClusterConfig } from '../../config/config.ts';
+import type { ClusterConfiguration } from './configuration.ts';
 
 export const kubernetesDir = '/etc/kubernetes';
 export const pkiDir = `${kubernetesDir}/pki`;
@@ -17,7 +17,9 @@ export const componentImages = {
 
 export interface ControlPlaneNode {
   node: { name: string; ip: string };
-  /** All control-plane nodes, including this one. */
-  controlPlanes: readonly { name: string; ip: string }[];
-  networking: ClusterConfig['networking'];
+  configuration: ClusterConfiguration;
+  /** The members of --initial-cluster, including this node's. */
+  etcdMembers: readonly { name: string; ip: string }[];
+  /** Whether this node's member was added to a running cluster. */
+  joinsEtcd?: boolean;
 }

@@ -1,11 +1,13 @@
 // The static pods of a control-plane node. Upstream: cmd/kubeadm/app/phases/{controlplane,etcd}.
 
 import { toYaml } from '../../../lib/encoding/yaml.ts';
-import type { Component } from '../../config/config.ts';
-import { type ControlPlaneNode, componentImages, kubernetesDir, manifestsDir, pkiDir } from './layout.ts';
+import { type Component, components } from '../../config/config.ts';
+import { type ComponentOverrides, imageOf } from './configuration.ts';
+import { type ControlPlaneNode, kubernetesDir, manifestsDir, pkiDir } from './layout.ts';
 
 interface StaticPod {
   flags: Record<string, string | number | boolean>;
+  overrides: ComponentOverrides | undefined;
   cpu: string;
   probe: { host: string; port: number; path: string; scheme: 'HTTP' | 'HTTPS' };
   /** Host paths by volume name. */
@@ -16,13 +18,15 @@ interface StaticPod {
 const pki = (files: Record<string, string>) =>
   Object.fromEntries(Object.entries(files).map(([flag, file]) => [flag, `${pkiDir}/${file}`]));
 
-const etcd = ({ node: { name, ip }, controlPlanes }: ControlPlaneNode): StaticPod => ({
+const etcd = ({ node: { name, ip }, configuration, etcdMembers, joinsEtcd }: ControlPlaneNode): StaticPod => ({
+  overrides: configuration.etcd.local,
   flags: {
     name,
-    'data-dir': '/var/lib/etcd',
+    'data-dir': configuration.etcd.local.dataDir,
     'advertise-client-urls': `https://${ip}:2379`,
     'initial-advertise-peer-urls': `https://${ip}:2380`,
-    'initial-cluster': controlPlanes.map((each) => `${each.name}=https://${each.ip}:2380`).join(),
+    'initial-cluster': etcdMembers.map((each) => `${each.name}=https://${each.ip}:2380`).join(),
+    ...(joinsEtcd && { 'initial-cluster-state': 'existing' }),
     'listen-client-urls': `https://127.0.0.1:2379,https://${ip}:2379`,
     'listen-metrics-urls': 'http://127.0.0.1:2381',
     'listen-peer-urls': `https://${ip}:2380`,
@@ -40,11 +44,12 @@ const etcd = ({ node: { name, ip }, controlPlanes }: ControlPlaneNode): StaticPo
   },
   cpu: '100m',
   probe: { host: '127.0.0.1', port: 2381, path: '/livez', scheme: 'HTTP' },
-  volumes: { 'etcd-certs': `${pkiDir}/etcd`, 'etcd-data': '/var/lib/etcd' },
+  volumes: { 'etcd-certs': `${pkiDir}/etcd`, 'etcd-data': configuration.etcd.local.dataDir },
   annotations: { 'kubeadm.kubernetes.io/etcd.advertise-client-urls': `https://${ip}:2379` },
 });
 
-const apiServer = ({ node: { ip }, networking }: ControlPlaneNode): StaticPod => ({
+const apiServer = ({ node: { ip }, configuration: { networking, apiServer } }: ControlPlaneNode): StaticPod => ({
+  overrides: apiServer,
   flags: {
     'advertise-address': ip,
     'allow-privileged': true,
@@ -58,7 +63,7 @@ const apiServer = ({ node: { ip }, networking }: ControlPlaneNode): StaticPod =>
     'requestheader-group-headers': 'X-Remote-Group',
     'requestheader-username-headers': 'X-Remote-User',
     'secure-port': 6443,
-    'service-account-issuer': 'https://kubernetes.default.svc.cluster.local',
+    'service-account-issuer': `https://kubernetes.default.svc.${networking.dnsDomain}`,
     'service-cluster-ip-range': networking.serviceSubnet,
     ...pki({
       'client-ca-file': 'ca.crt',
@@ -90,14 +95,19 @@ const clientFlags = (kubeconfig: string) => ({
   'leader-elect': true,
 });
 
-const controllerManager = ({ networking }: ControlPlaneNode): StaticPod => ({
+const controllerManager = ({
+  configuration: { networking, clusterName, controllerManager },
+}: ControlPlaneNode): StaticPod => ({
+  overrides: controllerManager,
   flags: {
     ...clientFlags(`${kubernetesDir}/controller-manager.conf`),
-    'allocate-node-cidrs': true,
-    'cluster-cidr': networking.podSubnet,
-    'cluster-name': 'kubernetes',
+    ...(networking.podSubnet && {
+      'allocate-node-cidrs': true,
+      'cluster-cidr': networking.podSubnet,
+      'service-cluster-ip-range': networking.serviceSubnet,
+    }),
+    'cluster-name': clusterName,
     controllers: '*,bootstrapsigner,tokencleaner',
-    'service-cluster-ip-range': networking.serviceSubnet,
     'use-service-account-credentials': true,
     ...pki({
       'client-ca-file': 'ca.crt',
@@ -113,25 +123,45 @@ const controllerManager = ({ networking }: ControlPlaneNode): StaticPod => ({
   volumes: { 'k8s-certs': pkiDir, kubeconfig: `${kubernetesDir}/controller-manager.conf` },
 });
 
-const scheduler: StaticPod = {
+const scheduler = ({ configuration }: ControlPlaneNode): StaticPod => ({
+  overrides: configuration.scheduler,
   flags: clientFlags(`${kubernetesDir}/scheduler.conf`),
   cpu: '100m',
   probe: { host: '127.0.0.1', port: 10259, path: '/livez', scheme: 'HTTPS' },
   volumes: { kubeconfig: `${kubernetesDir}/scheduler.conf` },
+});
+
+const staticPods = {
+  etcd,
+  'kube-apiserver': apiServer,
+  'kube-controller-manager': controllerManager,
+  'kube-scheduler': scheduler,
 };
 
-function manifest(component: Component, { flags, cpu, probe, volumes, annotations }: StaticPod): [string, string] {
-  const paths = Object.entries(volumes);
+function manifest(component: Component, layout: ControlPlaneNode): [string, string] {
+  const { flags, cpu, probe, volumes, annotations, overrides } = staticPods[component](layout);
+  const { extraArgs = [], extraEnvs, extraVolumes = [] } = overrides ?? {};
+  const notIn = (extras: { name: string }[]) => (name: string) => !extras.some((extra) => extra.name === name);
+  const args = Object.keys(flags)
+    .filter(notIn(extraArgs))
+    .sort()
+    .map((name) => ({ name, value: flags[name] }));
+  const mounts = Object.keys(volumes)
+    .filter(notIn(extraVolumes))
+    .map((name): (typeof extraVolumes)[number] => ({
+      name,
+      hostPath: volumes[name]!,
+      mountPath: volumes[name]!,
+      readOnly: component !== 'etcd',
+      pathType: name === 'kubeconfig' ? 'FileOrCreate' : 'DirectoryOrCreate',
+    }))
+    .concat(extraVolumes);
   const container = {
     name: component,
-    image: componentImages[component],
+    image: imageOf(component, layout.configuration.kubernetesVersion),
     imagePullPolicy: 'IfNotPresent',
-    command: [
-      component,
-      ...Object.keys(flags)
-        .sort()
-        .map((name) => `--${name}=${flags[name]}`),
-    ],
+    command: [component, ...[...args, ...extraArgs].map(({ name, value }) => `--${name}=${value}`)],
+    env: extraEnvs,
     resources: { requests: { cpu } },
     // kubeadm's period is 10 s, with the same total of four minutes.
     startupProbe: {
@@ -148,11 +178,7 @@ function manifest(component: Component, { flags, cpu, probe, volumes, annotation
       timeoutSeconds: 15,
       failureThreshold: 8,
     },
-    volumeMounts: paths.map(([name, mountPath]) => ({
-      name,
-      mountPath,
-      ...(component !== 'etcd' && { readOnly: true }),
-    })),
+    volumeMounts: mounts.map(({ name, mountPath, readOnly }) => ({ name, mountPath, ...(readOnly && { readOnly }) })),
   };
   const pod = {
     apiVersion: 'v1',
@@ -163,9 +189,9 @@ function manifest(component: Component, { flags, cpu, probe, volumes, annotation
       hostNetwork: true,
       priority: 2000001000,
       priorityClassName: 'system-node-critical',
-      volumes: paths.map(([name, path]) => ({
+      volumes: mounts.map(({ name, hostPath, pathType = '' }) => ({
         name,
-        hostPath: { path, type: name === 'kubeconfig' ? 'FileOrCreate' : 'DirectoryOrCreate' },
+        hostPath: { path: hostPath, type: pathType },
       })),
     },
     status: {},
@@ -174,9 +200,4 @@ function manifest(component: Component, { flags, cpu, probe, volumes, annotation
 }
 
 export const manifestFiles = (layout: ControlPlaneNode): Record<string, string> =>
-  Object.fromEntries([
-    manifest('etcd', etcd(layout)),
-    manifest('kube-apiserver', apiServer(layout)),
-    manifest('kube-controller-manager', controllerManager(layout)),
-    manifest('kube-scheduler', scheduler),
-  ]);
+  Object.fromEntries(components.map((component) => manifest(component, layout)));

@@ -14,11 +14,14 @@ import {
 } from '../../../client/resources.ts';
 import { decodeDefaults } from '../../../kubelet/service/configuration.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
-import type { ClusterConfig } from '../../config/config.ts';
-import { advertiseAddress } from '../../config/pki.ts';
-import { kubernetesVersion, pkiDir } from './layout.ts';
+import { type ClusterConfiguration, endpointOf } from './configuration.ts';
+import type { ControlPlaneNode } from './layout.ts';
 
 export const nodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
+
+const roleKey = 'node-role.kubernetes.io/control-plane';
+export const controlPlaneLabels = { [roleKey]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
+export const controlPlaneTaint = { key: roleKey, effect: 'NoSchedule' };
 
 const apiGroup = 'rbac.authorization.k8s.io';
 
@@ -44,26 +47,29 @@ function sharedConfig(path: string, document: object, role: string, kind: 'User'
   ];
 }
 
-/** `ca`: the cluster's CA certificate, in PEM. */
-export function kubeadmObjects({ podSubnet, serviceSubnet }: ClusterConfig['networking'], ca: string): Manifest[] {
-  const endpoint = `${advertiseAddress.address}:${advertiseAddress.port}`;
-  const cluster = { server: `https://${endpoint}`, 'certificate-authority-data': btoa(ca) };
+const nodeGroups = [nodeTokenGroup, 'system:nodes'];
+
+/** What gives admin.conf its rights. */
+export const adminBinding = bind('kubeadm:cluster-admins', 'cluster-admin', 'kubeadm:cluster-admins');
+
+export const configurationObjects = (configuration: ClusterConfiguration): Manifest[] =>
+  sharedConfig(
+    'kube-system/kubeadm-config/ClusterConfiguration',
+    configuration,
+    'kubeadm:nodes-kubeadm-config',
+    'Group',
+    nodeGroups,
+  );
+
+export const kubeletConfigObjects = (kubelet: object): Manifest[] =>
+  sharedConfig('kube-system/kubelet-config/kubelet', kubelet, 'kubeadm:kubelet-config', 'Group', nodeGroups);
+
+/** What joining nodes need. `ca`: the cluster's CA certificate, in PEM. */
+export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: string): Manifest[] {
+  const cluster = { server: `https://${endpointOf(configuration, node.ip)}`, 'certificate-authority-data': btoa(ca) };
   const info = { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }] };
-  const configuration = {
-    apiVersion: 'kubeadm.k8s.io/v1beta4',
-    kind: 'ClusterConfiguration',
-    certificatesDir: pkiDir,
-    clusterName: 'kubernetes',
-    controlPlaneEndpoint: endpoint,
-    encryptionAlgorithm: 'ECDSA-P256',
-    etcd: { local: { dataDir: '/var/lib/etcd' } },
-    imageRepository: 'registry.k8s.io',
-    kubernetesVersion,
-    networking: { dnsDomain: 'cluster.local', podSubnet, serviceSubnet },
-  };
   const approval = 'system:certificates.k8s.io:certificatesigningrequests';
   return [
-    bind('kubeadm:cluster-admins', 'cluster-admin', 'kubeadm:cluster-admins'),
     manifest(clusterRoles, { metadata: { name: 'kubeadm:get-nodes' }, rules: [rule('', ['nodes'], ['get'])] }),
     bind('kubeadm:get-nodes', 'kubeadm:get-nodes', nodeTokenGroup),
     bind('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', nodeTokenGroup),
@@ -72,17 +78,16 @@ export function kubeadmObjects({ podSubnet, serviceSubnet }: ClusterConfig['netw
     ...sharedConfig('kube-public/cluster-info/kubeconfig', info, 'kubeadm:bootstrap-signer-clusterinfo', 'User', [
       'system:anonymous',
     ]),
-    ...sharedConfig(
-      'kube-system/kubeadm-config/ClusterConfiguration',
-      configuration,
-      'kubeadm:nodes-kubeadm-config',
-      'Group',
-      [nodeTokenGroup, 'system:nodes'],
-    ),
-    ...sharedConfig('kube-system/kubelet-config/kubelet', decodeDefaults(), 'kubeadm:kubelet-config', 'Group', [
-      nodeTokenGroup,
-      'system:nodes',
-    ]),
+  ];
+}
+
+/** All of them, for a cluster that the page initializes itself. */
+export function kubeadmObjects(layout: ControlPlaneNode, ca: string): Manifest[] {
+  return [
+    adminBinding,
+    ...bootstrapObjects(layout, ca),
+    ...configurationObjects(layout.configuration),
+    ...kubeletConfigObjects(decodeDefaults()),
     manifest(storageClasses, {
       metadata: { name: 'local-path' },
       provisioner: localPathProvisioner,

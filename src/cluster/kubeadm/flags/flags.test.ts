@@ -5,6 +5,7 @@ import type { Clock } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Component, components, controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
 import { makePki } from '../../config/pki.ts';
+import { defaultConfiguration } from '../files/configuration.ts';
 import { nodeFiles } from '../files/index.ts';
 import { manifestsDir, pkiDir } from '../files/layout.ts';
 import { readSettings } from './index.ts';
@@ -15,7 +16,8 @@ const controlPlanes = controlPlaneNodes(config);
 const layout = {
   node: controlPlanes[1]!,
   controlPlanes,
-  networking: config.networking,
+  etcdMembers: controlPlanes,
+  configuration: defaultConfiguration(config),
   pki: await makePki(config, now),
 };
 const files = await nodeFiles({ ...layout, now });

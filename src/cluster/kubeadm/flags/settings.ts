@@ -26,7 +26,9 @@ export interface Settings {
   'kube-scheduler': Common<SchedulerOptions>;
 }
 
-export interface StartContext extends Pick<ControlPlaneNode, 'node' | 'controlPlanes'> {
+export interface StartContext extends Pick<ControlPlaneNode, 'node'> {
+  /** All control-plane machines, including this one. */
+  controlPlanes: readonly ControlPlaneNode['node'][];
   host: Pick<ContainerHost, 'read' | 'log' | 'signal'>;
   /** The cluster's clock. */
   clock: Clock;

@@ -1,9 +1,17 @@
 // The cluster and the node that kubeadm works on.
 
+import type { Manifest } from '../../../addons/addon.ts';
+import { resourceOf } from '../../../addons/manager/objects.ts';
+import { collectionPath, objectPath } from '../../../api/paths.ts';
+import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { type Flags, text } from '../../../command/flags.ts';
+import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import { isReason } from '../../../kubectl/cli/errors.ts';
+import type { ApiClient } from '../../../kubectl/rest/client.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../../kubelet/service/files.ts';
 import type { ShellIo } from '../../command.ts';
+import { connect } from '../cluster-cli.ts';
 
 export function requirePreset(io: Omit<ShellIo, 'files'>) {
   if (io.cluster?.config.kubeadm) return io.cluster;
@@ -16,6 +24,25 @@ export function requireNode(io: Omit<ShellIo, 'files'>, example: string): NodeCl
   requirePreset(io);
   if (!io.node) throw new Error(`this command runs on a node. Log in first: ssh ${example}`);
   return io.node;
+}
+
+/** The client of --kubeconfig, or else of one of the node's kubeconfigs. */
+export async function adminClient({ kube: { io }, flags }: CommandContext, name = 'admin.conf'): Promise<ApiClient> {
+  const kubeconfig = flags.string('kubeconfig') || `${kubernetesDir}/${name}`;
+  if ((await io.files.read(kubeconfig)) === undefined)
+    throw new Error(`failed to load admin kubeconfig: open ${kubeconfig}: no such file or directory`);
+  return (await connect({ ...io, kubeconfig }, flags)).client;
+}
+
+export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Promise<void> {
+  for (const body of objects) {
+    const { resource: plural, ...rest } = resourceOf(body);
+    const [resource, { namespace, name }] = [{ plural, ...rest }, body.metadata];
+    await client.json(collectionPath(resource, namespace), { method: 'POST', body }).catch((error) => {
+      if (!isReason(error, 'AlreadyExists')) throw error;
+      return client.json(objectPath(resource, namespace, name), { method: 'PUT', body });
+    });
+  }
 }
 
 export async function controlKubelet(node: NodeClient, action: 'stop' | 'restart'): Promise<void> {

@@ -19,6 +19,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import { discover, parseToken } from './discovery.ts';
 import { checkCriSocket, controlKubelet, criSocketFlag, requireNode, requirePreset } from './host.ts';
 import { fetchKubeletConfig } from './kubelet-config.ts';
+import { ignoreErrorsFlag, runChecks } from './preflight.ts';
 
 const bootstrapConf = `${kubernetesDir}/bootstrap-kubelet.conf`;
 const kubeletWaitSeconds = 40;
@@ -45,8 +46,8 @@ function readOptions({ flags, args: [endpoint] }: CommandContext, node: NodeClie
   return { endpoint, discoveryToken, token, pins };
 }
 
-async function preflight({ kube, flags }: CommandContext, node: NodeClient): Promise<void> {
-  kube.out('[preflight] Running pre-flight checks\n');
+async function preflight(context: CommandContext, node: NodeClient): Promise<void> {
+  context.kube.out('[preflight] Running pre-flight checks\n');
   const problems = new Map<string, string>();
   for (const path of [kubeconfigFile, bootstrapConf, caFile])
     if (await node.files.stat(path))
@@ -54,16 +55,7 @@ async function preflight({ kube, flags }: CommandContext, node: NodeClient): Pro
   await node.runtime
     .listPodSandboxes()
     .catch((error) => problems.set('CRI', `container runtime is not running: ${messageOf(error)}`));
-  const ignored = flags.list('ignore-preflight-errors').map((name) => name.toLowerCase());
-  let errors = '';
-  for (const [name, problem] of problems) {
-    if (ignored.includes('all') || ignored.includes(name.toLowerCase())) kube.err(`\t[WARNING ${name}]: ${problem}\n`);
-    else errors += `\t[ERROR ${name}]: ${problem}\n`;
-  }
-  if (errors)
-    throw new Error(
-      `[preflight] Some fatal errors occurred:\n${errors}[preflight] If you know what you are doing, you can make a check non-fatal with \`--ignore-preflight-errors=...\``,
-    );
+  runChecks(context, problems);
 }
 
 async function checkEndpoint({ io }: Kube, node: NodeClient, endpoint: string): Promise<void> {
@@ -120,7 +112,7 @@ export const join: Command = {
     text('tls-bootstrap-token', 'The token with which the kubelet first authenticates'),
     strings('discovery-token-ca-cert-hash', "The hash of the CA's public key, as sha256:HEX"),
     bool('discovery-token-unsafe-skip-ca-verification', 'Join without checking the CA'),
-    strings('ignore-preflight-errors', "Checks whose errors become warnings, or 'all'"),
+    ignoreErrorsFlag,
     text('node-name', 'The name of the node, which must be its host name'),
     criSocketFlag,
   ],
