@@ -34,6 +34,8 @@ export interface ContainerHost {
   pod: { name: string; uid: string; ip: string; nodeName: string };
   /** The container's name. */
   container: string;
+  /** The image as the pod names it. */
+  image?: string;
   /** The container's command line. */
   command: readonly string[];
   env: Readonly<Record<string, string>>;

@@ -15,6 +15,8 @@ export const defaultStaticPodPath = '/etc/kubernetes/manifests';
 export type Log = (severity: 'I' | 'W' | 'E', source: string, message: string, fields?: Record<string, string>) => void;
 
 export interface KubeletOptions {
+  /** The version that the Node reports. Default: `kubeletVersion`. */
+  version?: string | undefined;
   /** "http://kube-apiserver:6443". */
   server: string;
   /** Bearer token of system:node:<nodeName>. */

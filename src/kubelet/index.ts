@@ -33,7 +33,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     fetch: options.fetch ?? ((input, init) => env.network.fetch(input, init)),
     server: options.server,
     token: options.token,
-    userAgent: `kubelet/${kubeletVersion}`,
+    userAgent: `kubelet/${options.version ?? kubeletVersion}`,
     clock: env.clock,
   });
   const recorder = newEventRecorder(env, client, { component: 'kubelet', host: nodeName });

@@ -55,7 +55,7 @@ test('reports hidden failures and a wrong solution', async () => {
   const foreground =
     'apt-get install jq &> /dev/null\ntrue && yum update && yum install jq\nkubectl -n shpo create deploy db --image=redis && true\necho ready';
   expect((await take({ foreground }, { ...task, text: exec('true') })).text).toMatch(
-    /^set-up commands failed, a step failed\n {2}failed: apt-get install jq .*127\)\n {2}failed: yum update .*\n {2}failed: kubectl -n shpo .*\n {2}"page 1"/,
+    /^set-up commands failed, a step failed\n {2}failed: apt-get install jq .*100\)\n {2}failed: yum update .*\n {2}failed: kubectl -n shpo .*\n {2}"page 1"/,
   );
 });
 

@@ -83,6 +83,8 @@ async function run(context: Context, component: Component, host: ContainerHost):
     );
 
   const settings = await readSettings(component, args, { ...layout, host, clock: env.clock });
+  const version = /:(v1\.\d+\.\d+)/.exec(host.image ?? '')?.[1];
+  if (component === 'kube-apiserver' && version) Object.assign(settings.options, { version });
   await serve(context, component, host, settings.health);
   const dataDirectory = 'dataDir' in settings ? await readDataDirectory(context, host, settings.dataDir) : undefined;
   if (host.signal.aborted) return;

@@ -7,6 +7,7 @@ import { loadConfiguration, optionsOf } from '../../kubelet/service/configuratio
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';
 import { configurationFlags, parseFlags, parsePairs } from '../../kubelet/service/flags.ts';
 import { messageOf, wrapError } from '../../lib/errors.ts';
+import { installedVersion } from '../kubeadm/versions.ts';
 import { connect } from './kubelet-credentials.ts';
 import type { MainProcess, ServiceHost } from './node-services.ts';
 
@@ -58,5 +59,6 @@ async function loadOptions(
   if (!socket.isOpen || !isRuntimeEndpoint(endpoint)) fail(runtimeValidationError(endpoint));
 
   const nodeLabels = { ...host.options.nodeLabels, ...parsePairs(flags.get('node-labels') ?? '') };
-  return { ...options, ...connection, nodeLabels };
+  const version = await installedVersion(files, host.plan.config, 'kubelet');
+  return { ...options, ...connection, nodeLabels, version };
 }

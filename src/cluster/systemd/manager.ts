@@ -23,6 +23,7 @@ import { formatEntry, journalCapacity } from './journal.ts';
 import { writeClientCertificate } from './kubelet-credentials.ts';
 import { runKubelet } from './kubelet-program.ts';
 import type { MainProcess, ServiceHost } from './node-services.ts';
+import { initializePackages } from './packages.ts';
 import { Unit, type UnitState } from './unit.ts';
 import {
   adminUnitDirectory,
@@ -58,6 +59,7 @@ export class ServiceManager {
     host.journal.capacity = journalCapacity;
     // At every boot, because a Linux node does not persist /usr/bin. If this fails, the units log what is missing.
     await installExecutables(host.files).catch(() => {});
+    await initializePackages(host.files, host.plan.config).catch(() => {});
     if (running) await manager.#writeDefaults();
     // The machine needs its name and IP address even if the kubelet does not start.
     else await new NodeNetwork(host.options.os, host.options, () => {}).configureHost();

@@ -150,8 +150,9 @@ function createHost(env: Env, plan: ClusterPlan, options: KubeletOptions, files:
       let klog: Log | undefined = journal.klog('kubelet', pid);
       const log: Log = (severity, source, message, fields) =>
         klog?.(severity, source, message, fields?.['err'] ? { ...fields, err: asGoError(fields['err']) } : fields);
-      log('I', 'server.go', 'Started kubelet', { kubeletVersion });
-      const kubelet = await startKubelet(env, { ...options, ...overrides, runtime: socket.runtime, log });
+      const version = overrides?.version ?? plan.config.kubeadm?.version ?? kubeletVersion;
+      log('I', 'server.go', 'Started kubelet', { kubeletVersion: version });
+      const kubelet = await startKubelet(env, { ...options, ...overrides, version, runtime: socket.runtime, log });
       return {
         pid,
         startedAt: env.clock.now(),

@@ -5,6 +5,7 @@ import { bool, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
+import type { KubectlIo } from '../io.ts';
 
 export const clientVersion = {
   major: '1',
@@ -17,6 +18,13 @@ export const clientVersion = {
   compiler: 'typescript',
   platform: 'browser/wasm',
 };
+
+/** On a node, the version is that of the installed package. */
+export async function versionOf(io: KubectlIo, program: 'kubectl' | 'kubeadm'): Promise<typeof clientVersion> {
+  const gitVersion = (await io.installedVersion?.(program)) ?? clientVersion.gitVersion;
+  return { ...clientVersion, minor: gitVersion.split('.')[1]!, gitVersion };
+}
+
 export const kustomizeVersion = 'v5.8.0';
 
 export const command: Command = {
@@ -31,6 +39,7 @@ export const command: Command = {
     if (args.length > 0) throw new CliError(`extra arguments: [${args.join(' ')}]`);
     const output = flags.string('output');
     if (!['', 'yaml', 'json'].includes(output)) throw new CliError("--output must be 'yaml' or 'json'");
+    const clientVersion = await versionOf(kube.io, 'kubectl');
     const value: { [key: string]: Json } = { clientVersion, kustomizeVersion };
     let failure: unknown;
     if (!flags.bool('client')) {
@@ -40,13 +49,17 @@ export const command: Command = {
         failure = error;
       }
     }
-    const server = value['serverVersion'] as { gitVersion?: string } | undefined;
+    const server = value['serverVersion'] as { gitVersion?: string; minor?: string } | undefined;
     if (output === 'json') kube.out(`${JSON.stringify(value, null, 2)}\n`);
     else if (output === 'yaml') kube.out(toYaml(value));
     else {
       kube.out(`Client Version: ${clientVersion.gitVersion}\nKustomize Version: ${kustomizeVersion}\n`);
       if (server) kube.out(`Server Version: ${server.gitVersion}\n`);
     }
+    if (Math.abs(Number(server?.minor) - Number(clientVersion.minor)) > 1)
+      kube.err(
+        `Warning: version difference between client (1.${clientVersion.minor}) and server (1.${server?.minor}) exceeds the supported minor version skew of +/-1\n`,
+      );
     if (failure) throw failure;
     return 0;
   },

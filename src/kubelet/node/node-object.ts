@@ -79,7 +79,7 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, before: No
       containerRuntimeVersion: facts.runtimeVersion,
       kernelVersion: info.kernelVersion,
       kubeProxyVersion: '',
-      kubeletVersion,
+      kubeletVersion: options.version ?? kubeletVersion,
       machineID: info.machineId,
       operatingSystem: 'linux',
       osImage: info.osImage,

@@ -26,10 +26,14 @@ export interface NodeCommand extends CommandNode {
 interface Options {
   globalFlags?: FlagSpec[];
   errorPrefix?: string;
+  errorCode?: number;
   before?(context: NodeContext): Promise<void>;
 }
 
-export function nodeCli(root: NodeCommand, { globalFlags = [], errorPrefix = '', before }: Options = {}): ShellCommand {
+export function nodeCli(
+  root: NodeCommand,
+  { globalFlags = [], errorPrefix = '', errorCode = 1, before }: Options = {},
+): ShellCommand {
   const tree: NodeCommand = { ...root, globalFlags };
 
   async function dispatch(words: string[], run: CommandContext): Promise<unknown> {
@@ -55,7 +59,7 @@ export function nodeCli(root: NodeCommand, { globalFlags = [], errorPrefix = '',
     } catch (error) {
       if (run.signal?.aborted) return 130;
       err(run, `${errorPrefix}${messageOf(error)}\n`);
-      return 1;
+      return errorCode;
     }
   };
   return Object.assign(program, { tree });

@@ -4,6 +4,8 @@ import { shellAddons } from '../addons/registry.ts';
 
 const container = 'Use docker or podman to build images and run containers.';
 const cluster = 'The cluster is already running in this page. kubectl get nodes lists its nodes.';
+const packages =
+  'Nothing can be installed, except kubeadm, kubelet and kubectl with apt-get on the nodes of a kubeadm cluster; "help" lists the available commands.';
 const inImage = (language: string, image: string) =>
   `${language} runs only in containers here: use FROM ${image} in a Dockerfile, or docker run -it --rm ${image} sh`;
 const python = inImage('Python', 'python');
@@ -20,10 +22,13 @@ const reasons: Record<string, string> = {
   'ssh-copy-id': 'ssh NODE needs no key here.',
   make: "Run the target's commands from the Makefile yourself, without a leading @ and with each $(NAME) replaced by its value.",
   rsync: 'Use scp -r or cp -r.',
-  'apt-get': 'Nothing can be installed in this terminal; "help" lists the available commands.',
-  apt: 'Nothing can be installed in this terminal; "help" lists the available commands.',
-  yum: 'Nothing can be installed in this terminal; "help" lists the available commands.',
-  brew: 'Nothing can be installed in this terminal; "help" lists the available commands.',
+  'apt-get': packages,
+  'apt-cache': packages,
+  'apt-mark': packages,
+  apt: packages,
+  yum: packages,
+  dnf: packages,
+  brew: packages,
   htpasswd: "For Ingress basic authentication, a plain-text entry works: echo 'ann:{PLAIN}secret' > auth",
   python,
   python3: python,

@@ -23,6 +23,7 @@ export const programCommands: Record<string, ShellCommand> = {
   ...compiled,
   less: compiled.cat!,
   more: compiled.cat!,
+  pager: compiled.cat!,
   gunzip: (args, run) => compiled.gzip!(['-d', ...args], run),
   zcat: (args, run) => compiled.gzip!(['-cd', ...args], run),
 };

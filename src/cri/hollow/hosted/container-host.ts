@@ -51,6 +51,7 @@ export function containerHost(
     namespace,
     pod: { name, uid, ip: netns.ip, nodeName: env.name },
     container: config.metadata.name,
+    image: config.image,
     // Hollow images have no entrypoint, so the image's name stands in for it.
     command: [...(config.command.length > 0 ? config.command : [config.image]), ...config.args],
     env: {

@@ -83,6 +83,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
     namespace,
     pod: { name, uid, ip: podSandbox.status.ip, nodeName: env.name },
     container: config.metadata.name,
+    image: config.image,
     command: containerCommand(config, image.config),
     env: Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/s))),
     clock: { now: () => epoch + clock.now() + skippedMs(timeSync?.steps), after: clock.after, timeSync },

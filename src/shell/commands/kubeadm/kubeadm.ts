@@ -3,7 +3,7 @@
 import { componentImages, kubernetesVersion } from '../../../cluster/kubeadm/files/layout.ts';
 import { int, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import { clientVersion } from '../../../kubectl/commands/version.ts';
+import { versionOf } from '../../../kubectl/commands/version.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { type CommandTree, treeCommand } from '../command-tree.ts';
 import { certs } from './certs.ts';
@@ -18,6 +18,7 @@ const version: Command = {
   short: 'Print the version of kubeadm',
   flags: [text('output', 'One of yaml, json and short', { short: 'o' })],
   async run({ kube, flags }) {
+    const clientVersion = await versionOf(kube.io, 'kubeadm');
     const fields = Object.entries(clientVersion).map(
       ([name, value]) => `${name[0]?.toUpperCase()}${name.slice(1)}:"${value}"`,
     );

@@ -2,6 +2,7 @@
 
 import { allNodes } from '../../../cluster/config/config.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
+import { loadModule } from '../../../env/load-module.ts';
 import type { ShellIo } from '../../command.ts';
 import { nodeFileSystem } from './node-file-system.ts';
 import { SshError } from './options.ts';
@@ -52,7 +53,13 @@ export async function whileConnected<T>(
   if (lost.signal.aborted) return undefined;
   const signal = io.signal ? AbortSignal.any([io.signal, lost.signal]) : lost.signal;
   try {
-    const result = await work({ ...io, node, signal, files: nodeFileSystem(node) });
+    const installedVersion: ShellIo['installedVersion'] = async (name) =>
+      (await loadModule(() => import('../../../cluster/kubeadm/versions.ts'))).installedVersion(
+        node.files,
+        io.cluster!.config,
+        name,
+      );
+    const result = await work({ ...io, node, signal, files: nodeFileSystem(node), installedVersion });
     return lost.signal.aborted || node.unreachable() ? undefined : result;
   } finally {
     cancel();

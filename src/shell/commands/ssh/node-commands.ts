@@ -103,12 +103,14 @@ export async function runOnNode(
     return file ? 0 : 1;
   }
   if (powerCommands.includes(word)) return power(word, args, run, node);
+  if (/^(apt(-get|-cache|-mark)?|dpkg)$/.test(word) && run.io.cluster?.config.kubeadm)
+    return (await loadModule(() => import('../apt/apt.ts'))).packageTools.get(word)?.(args, run);
   const own = lookUp(word);
   const name = own ? basename(word) : word;
   const special = commands.get(name);
   if (name === 'rm' && args.some((arg) => arg && absolute(arg, folder) === '/'))
     throw new Error("it is dangerous to operate recursively on '/'");
-  if (/^(ps|pgrep|pidof)$/.test(name)) {
+  if (/^(ps|pgrep|pidof|killall)$/.test(name)) {
     const { listProcesses } = await loadModule(() => import('../systemd/processes.ts'));
     const code = await listProcesses(name, args, run, node);
     if (code !== undefined) return code;

@@ -1,11 +1,11 @@
 // The units and the control plane run beside the guest. These commands show them where learners look for them.
 
 import { components } from '../../../cluster/config/config.ts';
+import { installedVersion } from '../../../cluster/kubeadm/versions.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
 import { bool } from '../../../command/flags.ts';
 import type { ContainerConfig } from '../../../cri/runtime.ts';
-import { kubeletVersion } from '../../../kubelet/config.ts';
 import { type CommandContext, capture, out, type ShellCommand } from '../../command.ts';
 import { callUnits, nodeCli } from '../node-cli.ts';
 
@@ -26,13 +26,22 @@ async function hostProcesses(node: NodeClient, run: CommandContext): Promise<Hos
   return processes;
 }
 
-/** Runs `ps`, `pgrep` or `pidof`. Resolves with undefined if the arguments do not concern these processes. */
+/** Runs `ps`, `pgrep`, `pidof` or `killall`. Resolves with undefined if the arguments do not concern these processes. */
 export async function listProcesses(
   name: string,
   args: string[],
   run: CommandContext,
   node: NodeClient,
 ): Promise<number | undefined> {
+  if (name === 'killall') {
+    const component = args.find(isComponent);
+    if (!component) return undefined;
+    const containers = await node.runtime.listContainers();
+    const found = containers.find(({ state, metadata }) => state === 'running' && metadata.name === component);
+    if (!found) throw new Error(`${component}: no process found`);
+    await node.runtime.stopContainer(found.id, args.some((arg) => /^-?((SIG)?KILL|9)$/.test(arg)) ? 0 : 30);
+    return 0;
+  }
   if (name !== 'ps') {
     const target = args.find((arg) => /^(kubelet|containerd)$/.test(arg) || isComponent(arg));
     if (!target) return undefined;
@@ -54,10 +63,10 @@ export const kubelet = nodeCli({
   use: 'kubelet',
   short: 'The node agent. In Drydock it runs only as a service: systemctl start kubelet',
   flags: [bool('version', 'Print the version')],
-  async action({ flags, run }) {
+  async action({ node, flags, run }) {
     if (!flags.bool('version'))
       throw new Error('In Drydock the kubelet runs only as a service: systemctl start kubelet');
-    out(run, `Kubernetes ${kubeletVersion}\n`);
+    out(run, `Kubernetes ${await installedVersion(node.files, run.io.cluster!.config, 'kubelet')}\n`);
   },
 });
 

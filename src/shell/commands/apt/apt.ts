@@ -1,0 +1,105 @@
+// apt, apt-get, apt-cache, apt-mark and dpkg on the nodes of a kubeadm-style cluster.
+
+import { minorOf } from '../../../cluster/kubeadm/versions.ts';
+import { debianVersion, repositoryOf, writePackages } from '../../../cluster/systemd/packages.ts';
+import { bool, flagList } from '../../../command/flags.ts';
+import { matchesGlob } from '../../../lib/glob.ts';
+import { out, type ShellCommand } from '../../command.ts';
+import { type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';
+import { install, loadPackages, upgrade } from './install.ts';
+import { update } from './repositories.ts';
+
+type Loaded = Awaited<ReturnType<typeof loadPackages>>;
+
+/** Prints lines about the packages that the operands match, or about all of them. */
+const query =
+  (linesOf: (found: Loaded['all'][number], available: string[], context: NodeContext) => string[]) =>
+  async (context: NodeContext) => {
+    const { all, available } = await loadPackages(context);
+    for (const found of all)
+      if (context.args.length === 0 || context.args.some((pattern) => matchesGlob(pattern, found.name)))
+        for (const line of linesOf(found, available, context)) out(context.run, `${line}\n`);
+  };
+
+const madison = query(({ name }, available) =>
+  available.map((each) => `${name.padStart(10)} | ${debianVersion(each)} | ${repositoryOf(minorOf(each))}  Packages`),
+);
+
+const policy = query(({ name, version, versions }) => [
+  `${name}:\n  Installed: ${debianVersion(version)}\n  Candidate: ${debianVersion(versions[0]!)}\n  Version table:`,
+  ...versions.map((each) => ` ${each === version ? '***' : '   '} ${debianVersion(each)} 500`),
+]);
+
+const list = query(({ name, version, versions }, _, { flags }) =>
+  flags.bool('upgradable') && version === versions[0]
+    ? []
+    : (flags.bool('all-versions') ? versions : [flags.bool('installed') ? version : versions[0]!]).map(
+        (each) => `${name}/unknown ${debianVersion(each)} amd64${each === version ? ' [installed]' : ''}`,
+      ),
+);
+
+const mark = (held: boolean) => async (context: NodeContext) => {
+  const { all, named } = await loadPackages(context);
+  if (context.args.length === 0) throw new Error('No packages found');
+  for (const found of context.args.map(named)) {
+    const changed = held ? `${found.name} set on hold.` : `Canceled hold on ${found.name}.`;
+    out(
+      context.run,
+      `${found.held === held ? `${found.name} was already ${held ? 'set' : 'not'} on hold.` : changed}\n`,
+    );
+    found.held = held;
+  }
+  await writePackages(context.node.files, all);
+};
+
+const globalFlags = [
+  bool('yes', 'Do not prompt', { short: 'y' }),
+  bool('allow-change-held-packages', 'With -y, change packages that are on hold'),
+  bool('allow-downgrades', 'With -y, install an older version'),
+  ...flagList('q|quiet o|option= no-install-recommends only-upgrade').map((flag) => ({ ...flag, hidden: true })),
+];
+
+const changes: NodeCommand[] = [
+  { use: 'update', short: 'Read the repositories that /etc/apt lists', action: update },
+  { use: 'install PACKAGE[=VERSION]...', short: 'Install another version of a package', action: install },
+  { use: 'upgrade', aliases: ['dist-upgrade'], short: 'Upgrade the packages that are not on hold', action: upgrade },
+];
+const showPolicy = { use: 'policy PACKAGE...', short: 'Show the installed and the candidate version', action: policy };
+
+const tool = (use: string, root: Partial<NodeCommand>): [string, ShellCommand] => [
+  use,
+  nodeCli(
+    { use, short: 'In Drydock, this manages only kubeadm, kubectl and kubelet, and downloads nothing', ...root },
+    { globalFlags, errorPrefix: 'E: ', errorCode: 100 },
+  ),
+];
+
+export const packageTools = new Map([
+  tool('apt-get', { commands: changes }),
+  tool('apt', {
+    commands: [
+      ...changes,
+      showPolicy,
+      {
+        use: 'list [PACKAGE...]',
+        short: 'List packages',
+        flags: flagList('a|all-versions installed upgradable'),
+        action: list,
+      },
+    ],
+  }),
+  tool('apt-cache', {
+    commands: [{ use: 'madison PACKAGE...', short: 'List the available versions', action: madison }, showPolicy],
+  }),
+  tool('apt-mark', {
+    commands: [
+      { use: 'hold PACKAGE...', short: 'Keep packages at their version', action: mark(true) },
+      { use: 'unhold PACKAGE...', short: 'Let packages be changed', action: mark(false) },
+      { use: 'showhold', short: 'List the packages on hold', action: query(({ name, held }) => (held ? [name] : [])) },
+    ],
+  }),
+  tool('dpkg', {
+    flags: [bool('list', 'List the installed packages', { short: 'l' })],
+    action: query(({ name, version, held }) => [`${held ? 'h' : 'i'}i  ${name}  ${debianVersion(version)}  amd64`]),
+  }),
+]);

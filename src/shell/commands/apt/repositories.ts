@@ -1,0 +1,41 @@
+// The per-minor package repositories that a node's sources list. Nothing is fetched: `releases` is their content.
+
+import { initialVersion, minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
+import { repositoryOf } from '../../../cluster/systemd/packages.ts';
+import { out } from '../../command.ts';
+import type { NodeContext } from '../node-cli.ts';
+
+/** Exists once `apt update` has read the repository. */
+const indexOf = (minor: number) => `/var/lib/apt/lists/pkgs.k8s.io_core:_stable:_v1.${minor}_deb_Packages`;
+
+/** `minor` is undefined for a repository that Drydock does not have. */
+async function readSources({ node: { files } }: NodeContext) {
+  const lists = (await files.list('/etc/apt', 2)).filter(({ path }) => path.endsWith('.list'));
+  const texts = await Promise.all(lists.map(async ({ path }) => new TextDecoder().decode(await files.read(path))));
+  return [...texts.join('\n').matchAll(/^\s*deb\s+(?:\[.*?\]\s+)?(\S+?)\/?\s/gm)].map(([, url]) => ({
+    url,
+    minor: releases.map(minorOf).find((minor) => repositoryOf(minor) === url),
+  }));
+}
+
+/** The releases that can be installed, newest first. */
+export async function availableReleases(context: NodeContext): Promise<string[]> {
+  const initial = minorOf(initialVersion(context.run.io.cluster!.config));
+  const minors: number[] = [];
+  for (const { minor } of await readSources(context))
+    if (minor && (minor === initial || (await context.node.files.stat(indexOf(minor))))) minors.push(minor);
+  return releases.filter((release) => minors.includes(minorOf(release))).reverse();
+}
+
+export async function update(context: NodeContext): Promise<void> {
+  const sources = await readSources(context);
+  for (const [i, { url, minor }] of sources.entries()) {
+    out(context.run, `${minor ? 'Hit' : 'Err'}:${i + 1} ${url}  InRelease\n`);
+    if (minor) await context.node.files.write(indexOf(minor), '');
+  }
+  out(context.run, 'Reading package lists... Done\n');
+  const missing = sources.find(({ minor }) => !minor);
+  if (missing)
+    throw new Error(`The repository '${missing.url}  Release' does not have a Release file.
+N: Drydock has only the repositories from ${repositoryOf(minorOf(releases[0]!))} to v1.${minorOf(releases.at(-1)!)}.`);
+}
