@@ -23,7 +23,7 @@ describe.each(examNames)('%s', (exam) => {
     { timeout: 300_000 },
     async (id) => {
       const [task] = createPaper([await loadTaskFolder(id)], exam, '1');
-      await simulateExam(exam, 1, (host) => verifyScript(task!, 'solution/steps.txt', host, 20));
+      await simulateExam(exam, 1, (host) => verifyScript(task!, 'solution/steps.txt', host, 20), [task!.template]);
     },
   );
 });

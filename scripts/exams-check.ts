@@ -64,7 +64,7 @@ async function checkTask(template: TaskTemplate, seeds: readonly number[]): Prom
             }),
           );
         };
-        await report(label(group.join(' ')), () => onCluster(exam, seed, verify));
+        await report(label(group.join(' ')), () => onCluster(exam, seed, verify, [template]));
       }
 }
 

@@ -60,7 +60,8 @@ export interface Cluster {
 export interface ProcessStatus {
   name: string;
   role: 'etcd' | 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'node';
-  state: 'starting' | 'running' | 'killed' | 'failed';
+  /** `absent`: kubeadm has not set up its static pod, or has reset its node. */
+  state: 'starting' | 'running' | 'killed' | 'failed' | 'absent';
 }
 
 export interface NodePool {

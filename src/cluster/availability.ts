@@ -4,10 +4,15 @@ import type { Cluster, ProcessStatus } from './cluster.ts';
 
 const isAlive = ({ state }: ProcessStatus) => state === 'starting' || state === 'running';
 
+/** Whether kubeadm has yet to set up an API server. */
+export const awaitsInit = (processes: readonly ProcessStatus[]): boolean =>
+  processes.every(({ role, state }) => role !== 'kube-apiserver' || state === 'absent') &&
+  processes.some(({ state }) => state === 'absent');
+
 /** Whether the API is served, or will be without a repair: an API server and enough of etcd are running or starting. */
 export function canServe(cluster: Pick<Cluster, 'config' | 'processes'>): boolean {
   const processes = cluster.processes();
-  const members = processes.filter(({ role }) => role === 'etcd');
+  const members = processes.filter(({ role, state }) => role === 'etcd' && state !== 'absent');
   const intact = members.filter((member) => isAlive(member) && (member.damage?.state ?? 'rejoined') === 'rejoined');
   // One endpoint of an external etcd is enough. Its proxy has a message while it is unreachable.
   const hasEtcd = cluster.config.etcd ? intact.some(({ message }) => !message) : intact.length * 2 > members.length;

@@ -119,8 +119,8 @@ export abstract class BaseCluster<Instance> {
   /** Like `start`, and reports the static pods of a booting node as starting rather than down. */
   protected powerOn(name: string): void {
     if (!this.entries.get(name)?.instance)
-      for (const hosted of processesOn(this.config, name))
-        this.update(this.#entry(hosted), { state: 'starting', message: `Waiting for its static pod on ${name}` });
+      for (const hosted of this.#staticPods(name))
+        this.update(hosted, { state: 'starting', message: `Waiting for its static pod on ${name}` });
     this.start(name);
   }
 
@@ -147,7 +147,7 @@ export abstract class BaseCluster<Instance> {
             this.start(name);
           },
           drain: (name) => this.drain(this.#entry(name).instance as Instance),
-          end: (name, message) => this.end(this.#entry(name), 'killed', message),
+          end: (name, message, state) => this.end(this.#entry(name), state ?? 'killed', message),
           record: (name, intent) => this.#record(name, intent),
         }),
     );
@@ -156,6 +156,12 @@ export abstract class BaseCluster<Instance> {
 
   #entry(name: string): ProcessEntry<Instance> {
     return this.entries.get(name) as ProcessEntry<Instance>;
+  }
+
+  #staticPods(node: string): ProcessEntry<Instance>[] {
+    return processesOn(this.config, node)
+      .map((name) => this.#entry(name))
+      .filter(({ status }) => status.state !== 'absent');
   }
 
   /** As a load balancer would, keeps clients away from an API server that is frozen or cut off. */
@@ -174,7 +180,7 @@ export abstract class BaseCluster<Instance> {
     this.update(entry, { state: 'running', ...(runtime && { runtime }), ...(damage && { damage }) });
   }
 
-  protected end(entry: ProcessEntry<Instance>, state: 'killed' | 'failed', message?: string): void {
+  protected end(entry: ProcessEntry<Instance>, state: 'killed' | 'failed' | 'absent', message?: string): void {
     const { name, damage } = entry.status;
     if (entry.instance) this.terminate(name, entry.instance);
     delete entry.instance;
@@ -188,8 +194,7 @@ export abstract class BaseCluster<Instance> {
       ...(message && { message }),
       ...(damage && damage.state !== 'rejoined' && { damage }),
     });
-    for (const hosted of processesOn(this.config, name))
-      this.end(this.#entry(hosted), 'killed', `${name} was powered off`);
+    for (const hosted of this.#staticPods(name)) this.end(hosted, 'killed', `${name} was powered off`);
   }
 
   protected update(entry: ProcessEntry<Instance>, change: Omit<ProcessStatus, 'name' | 'role'>): void {

@@ -19,7 +19,8 @@ export type { HeldMessage, RaftRequest, RaftStatus } from '../etcd/server/raft-d
 export interface ProcessStatus {
   name: string;
   role: ProcessRole;
-  state: 'starting' | 'running' | 'killed' | 'failed';
+  /** `absent`: kubeadm has not set up its static pod, or has reset its node. That is no outage. */
+  state: 'starting' | 'running' | 'killed' | 'failed' | 'absent';
   /** For a node: the kind of machine. */
   runtime?: MachineKind;
   /** The failure reason, start-up progress ("Starting Linux"), or why an external etcd is unreachable. */

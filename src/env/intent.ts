@@ -138,7 +138,7 @@ type EtcdIntent =
 
 /** What happened to a process. */
 export type ProcessIntent =
-  | { type: 'starting' | 'running' | 'killed' | 'healed' | 'frozen' | 'diskFull' | 'dataReplaced' }
+  | { type: 'starting' | 'running' | 'killed' | 'absent' | 'healed' | 'frozen' | 'diskFull' | 'dataReplaced' }
   | { type: 'failed'; message: string }
   | { type: 'cut' | 'reconnected'; peer: string }
   | { type: 'latency'; ms: number }

@@ -110,6 +110,8 @@ function describeIntent(intent: Intent, subject: ObjectReference = noSubject): s
       return 'runs';
     case 'killed':
       return 'was killed';
+    case 'absent':
+      return 'is not set up';
     case 'failed':
       return `failed: ${intent.message}`;
     case 'cut':

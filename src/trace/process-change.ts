@@ -8,6 +8,7 @@ type ProcessChange = 'starts' | 'runs' | 'stops' | 'impaired' | 'recovers';
 const changes: Readonly<Partial<Record<Intent['type'], ProcessChange>>> = {
   starting: 'starts',
   running: 'runs',
+  absent: 'recovers',
   killed: 'stops',
   failed: 'stops',
   cut: 'impaired',

@@ -16,6 +16,7 @@ async function listNodes(cluster: SimulatedCluster): Promise<Node[]> {
 
 async function nodesReady(cluster: SimulatedCluster): Promise<void> {
   for (;;) {
+    if (cluster.config.kubeadm?.bare && cluster.processes().every(({ state }) => state !== 'starting')) return;
     // The API server may still be starting.
     const nodes = await listNodes(cluster).catch(() => []);
     const expected = cluster.processes().filter(({ role }) => role === 'node').length;

@@ -1,5 +1,6 @@
 // What `kubeadm init` does on a control-plane node: it writes the files, creates kubeadm's objects and labels the Node.
 
+import type { Program } from '../../addons/addon.ts';
 import { resourceOf } from '../../addons/manager/objects.ts';
 import { isAlreadyExists, nodes, RestClient } from '../../client/index.ts';
 import type { NodeFiles } from '../../cri/node-files.ts';
@@ -8,7 +9,7 @@ import { rfc3339, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
-import { controlPlaneNodes, type WorkerNode } from '../config/config.ts';
+import { type Component, components, controlPlaneNodes, type WorkerNode } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../config/plan.ts';
 import { adoptPrefix, defaultDataDir, idFile } from './data-directory.ts';
@@ -23,6 +24,9 @@ import type { NodeSupervisor } from './supervisor.ts';
 /** A component that has not started this long after its node counts as stopped. */
 const bootTimeout = 15_000;
 
+/** Lists the components that have run since the machine was bare or was reset. A node that Drydock set up has none. */
+const installedBlob = 'kubeadm-installed';
+
 const decode = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
 export class ControlPlaneNode {
@@ -36,6 +40,8 @@ export class ControlPlaneNode {
   /** Set by `prepare`, before any container starts. */
   #files!: NodeFiles;
   #isRestoring = false;
+  /** Undefined on a node that Drydock set up. */
+  #installed: Promise<Component[] | undefined>;
 
   constructor(env: Env, plan: ClusterPlan, node: WorkerNode, supervisor: NodeSupervisor) {
     const { config } = plan;
@@ -51,7 +57,8 @@ export class ControlPlaneNode {
     this.#layout = layout;
     this.#supervisor = supervisor;
     this.#endpoints = new Endpoints(env);
-    this.programs = componentPrograms({
+    this.#installed = this.#readInstalled();
+    const programs = componentPrograms({
       config,
       env,
       layout,
@@ -63,6 +70,16 @@ export class ControlPlaneNode {
         return this.#files;
       },
     });
+    this.programs = Object.fromEntries(
+      components.map((component) => {
+        const { images, load } = programs[component]!;
+        const noting =
+          (program: Program): Program =>
+          (...args) =>
+            this.#noteInstalled(component).then(() => program(...args));
+        return [component, { images, load: () => load().then(noting) }];
+      }),
+    );
     this.taints = config.kubeadm?.taint && !config.kubeadm.bare ? [controlPlaneTaint] : [];
   }
 
@@ -73,14 +90,39 @@ export class ControlPlaneNode {
     const probeHttp = os.probeHttp.bind(os);
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
     this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
-    if (this.#plan.config.kubeadm?.bare) return;
+    if (await this.#installed) return;
     await this.#once('kubeadm-files', (isFirst) => this.#writeFiles(isFirst));
     // If the disk is full, this is repeated at the next start.
     this.#once('kubeadm-objects', () => this.#createObjects()).catch(() => {});
   }
 
+  /** Serves /kubeadm/reset, which `kubeadm reset` calls, and /kubeadm/restore on the node's console. */
+  async handle({ url }: Request): Promise<Response> {
+    if (url.endsWith('/reset')) {
+      await this.#env.disk.put(installedBlob, toBytes('[]'));
+      this.#installed = this.#readInstalled();
+      await this.#installed;
+    } else await this.#restore();
+    return new Response();
+  }
+
+  async #readInstalled(): Promise<Component[] | undefined> {
+    const stored = decode(await this.#env.disk.get(installedBlob));
+    if (!stored && !this.#plan.config.kubeadm?.bare) return undefined;
+    const installed = components.filter((each) => stored?.includes(each));
+    await this.#supervisor.markAbsent(components.filter((each) => !installed.includes(each)));
+    return installed;
+  }
+
+  async #noteInstalled(component: Component): Promise<void> {
+    const installed = await this.#installed;
+    if (!installed || installed.includes(component)) return;
+    installed.push(component);
+    await this.#env.disk.put(installedBlob, toBytes(JSON.stringify(installed)));
+  }
+
   /** Rewrites the files, and keeps the previous ones in a backup directory. The node must then be restarted. */
-  async restore(): Promise<void> {
+  async #restore(): Promise<void> {
     this.#isRestoring = true;
     try {
       await this.#restoreFiles();
@@ -110,7 +152,7 @@ export class ControlPlaneNode {
       if (Object.keys(componentImages).some((name) => text?.includes(`component: ${name}\n`))) await moveAside(path);
     }
     await this.#writeFiles(true, moveAside);
-    await this.#env.disk.delete('kubeadm-objects');
+    for (const blob of ['kubeadm-objects', installedBlob]) await this.#env.disk.delete(blob);
   }
 
   /** Runs a step once for each CA: a sandbox file that is opened in another browser gets that browser's CA. */

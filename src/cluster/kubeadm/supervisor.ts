@@ -30,12 +30,14 @@ export interface NodeSupervisor {
   kill(id: number): Promise<void>;
   /** Reports components (by default all) as stopped if no container has started them. */
   endBoot(component?: Component): Promise<void>;
+  /** Reports components as not set up, until a container starts them. */
+  markAbsent(components: readonly Component[]): Promise<void>;
 }
 
 export interface ProcessControl {
   start(name: string, launch: Launch): void;
   drain(name: string): Promise<void> | undefined;
-  end(name: string, message: string): void;
+  end(name: string, message: string, state?: 'absent'): void;
   record(name: string, intent: ProcessIntent): void;
 }
 
@@ -77,6 +79,7 @@ export class Supervisor {
   /** `isCurrent` turns false when this boot of the node ends. */
   forNode(node: string, isCurrent: () => boolean): NodeSupervisor {
     const processes = processesOn(this.#cluster.config, node);
+    const statuses = () => this.#cluster.processes().filter(({ name }) => isCurrent() && processes.includes(name));
     const runs = new Map<number, Run>();
     let lastId = 0;
     const aliveProcess = (id: number) =>
@@ -112,8 +115,14 @@ export class Supervisor {
         runs.delete(id);
       },
       endBoot: async (component) => {
-        for (const name of processes.filter((each) => each.startsWith(component ?? '')))
-          if (isCurrent() && !this.#alive.has(name)) this.#control.end(name, notRunning(node));
+        for (const { name, role, state } of statuses())
+          if ((component ? role === component : state !== 'absent') && !this.#alive.has(name))
+            this.#control.end(name, notRunning(node));
+      },
+      markAbsent: async (components) => {
+        for (const { name, role } of statuses())
+          if (components.some((each) => each === role))
+            this.#control.end(name, `kubeadm has not set it up on ${node}`, 'absent');
       },
     };
   }
@@ -154,10 +163,12 @@ export class Supervisor {
    * restarting the components after a restore; here it happens before they can write from their stale caches.
    */
   #noteDataDirectory(member: string, id: string): void {
-    const { config } = this.#cluster;
+    const members = this.#cluster
+      .processes()
+      .filter(({ name, role, state }) => role === 'etcd' && (state !== 'absent' || name === member));
     if ((this.#dataDirectories.get(member) ?? id) !== id) this.#replaced.add(member);
     this.#dataDirectories.set(member, id);
-    if (this.#replaced.size * 2 <= config.controlPlane.etcd) return;
+    if (this.#replaced.size * 2 <= members.length) return;
     this.#replaced.clear();
     this.#generation++;
     for (const { process, node, output } of [...this.#alive.values()]) {

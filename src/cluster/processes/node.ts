@@ -117,7 +117,7 @@ export function nodeProcess(
       ...services.routes,
       ...(machine.capture && { capture: machine.capture }),
       ...(controlPlane && {
-        kubeadm: () => controlPlane.restore().then(() => new Response()),
+        kubeadm: (request: Request) => controlPlane.handle(request),
         authorities: async () => Response.json(plan.pki),
       }),
     };

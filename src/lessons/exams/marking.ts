@@ -69,7 +69,7 @@ export async function markTask(
  * Marks the tasks once their marks and the pods' readiness have not changed for `quiet` ms and no pod is starting or
  * terminating, or after five times as long, not counting slow starts. Resumes a paused cluster.
  * For the first `grace` ms, in which the cluster recovers from a repair, it accepts only full marks.
- * Throws if the API server is down, rather than failing every check.
+ * Throws if the API server is down, rather than failing every check, unless the task was to set it up.
  */
 export async function markPaper(
   tasks: readonly ExamTask[],
@@ -82,7 +82,7 @@ export async function markPaper(
   const poll = () =>
     withTimeout(
       timer,
-      listPods().catch(() => undefined),
+      listPods().catch(() => (cluster.config.kubeadm?.bare ? [] : undefined)),
       undefined,
     );
   const recovered = timer.now() + grace;

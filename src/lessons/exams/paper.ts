@@ -70,7 +70,8 @@ export const extraWorkerFor = (templates: readonly TaskTemplate[]): string | und
     : undefined;
 
 export const clusterFor = (exam: ExamName, templates: readonly TaskTemplate[]): ClusterConfig =>
-  extraWorkerFor(templates) ? kubeadmConfig({ workers: 3 }) : lessonClusters[curricula[exam].cluster]();
+  templates[0]?.cluster ??
+  (extraWorkerFor(templates) ? kubeadmConfig({ workers: 3 }) : lessonClusters[curricula[exam].cluster]());
 
 /** Varies and weights the tasks. A domain's weight is divided among its tasks by their minutes. */
 export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {

@@ -37,9 +37,11 @@ async function setUpTask({ lesson, namespace }: ExamTask, host: ExamHost): Promi
   const given = lesson.files.map(({ name, text }) => ({ name: `${namespace}/${name}`, text }));
   const scratch = memoryFiles(Object.fromEntries([...lesson.start, ...given].map(({ name, text }) => [name, text])));
   await scratch.mkdir(namespace, { recursive: true });
-  await kubectl(host, 'create', 'namespace', namespace);
-  while (!(await lookAt(host.cluster).get(apiPath`/api/v1/namespaces/${namespace}/serviceaccounts/default`)))
-    await host.rest();
+  if (!host.cluster.config.kubeadm?.bare) {
+    await kubectl(host, 'create', 'namespace', namespace);
+    while (!(await lookAt(host.cluster).get(apiPath`/api/v1/namespaces/${namespace}/serviceaccounts/default`)))
+      await host.rest();
+  }
   const { addons: _, ...withoutAddons } = lesson;
   const player = { ...host, commands: host.commandsIn(scratch), files: [], passed: async () => true };
   await startLesson(withoutAddons, player, true);

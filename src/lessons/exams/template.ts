@@ -2,6 +2,7 @@
 
 import { isMap, visit } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { Check, Look } from '../check.ts';
 import { outline } from '../format/format.ts';
@@ -21,6 +22,8 @@ export interface TaskTemplate {
   /** A lesson ID, or ''. */
   revisit: string;
   reserves: string[];
+  /** Instead of the exam's. Such a task reserves the cluster, so it is only practised alone. */
+  cluster?: ClusterConfig;
   /** Needs real processes. */
   linux: boolean;
   /** The alternatives of each variable. */
@@ -82,7 +85,8 @@ export function readTemplate(
   const fail = (key: string, problem: string) =>
     new LessonError('lesson.md', yaml.split('\n').findIndex((line) => line.startsWith(`${key}:`)) + 1 || 1, problem);
 
-  if (cluster) throw fail('cluster', "a task runs in its exam's cluster: remove cluster and images");
+  if (cluster && (!cluster.kubeadm || cluster.imageMap))
+    throw fail('cluster', "a task runs in its exam's cluster, or in a kubeadm-style one: remove cluster and images");
   if (!isObject(domains) || Object.keys(domains).length === 0)
     throw fail('domains', 'domains must map exams to domains, such as {ckad: deployment, cka: workloads}');
   for (const [exam, domain] of Object.entries(domains)) {
@@ -91,6 +95,7 @@ export function readTemplate(
     if (!known.some((each) => each === domain))
       throw fail('domains', `unknown ${exam} domain "${domain}": choose from ${known.join(', ')}`);
   }
+  if (cluster && domains['ckad']) throw fail('cluster', 'only a CKA task can choose its cluster');
   if (typeof revisit !== 'string') throw fail('revisit', 'revisit must be the ID of a lesson');
   if (!Array.isArray(reserves) || reserves.some((each) => typeof each !== 'string'))
     throw fail('reserves', 'reserves must be a list of names, such as [node2]');
@@ -110,7 +115,10 @@ export function readTemplate(
     minutes,
     domains,
     revisit,
-    reserves: reserves.map((name: string) => (curricula.cka.workers[1] === name ? 'node2' : name)),
+    reserves: cluster
+      ? ['cluster']
+      : reserves.map((name: string) => (curricula.cka.workers[1] === name ? 'node2' : name)),
+    ...(cluster && { cluster }),
     linux: linux === 'true',
     vary: Object.fromEntries(variables),
     files,

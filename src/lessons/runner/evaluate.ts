@@ -3,6 +3,7 @@
 import { visitorHeader } from '../../api/endpoints/visitor.ts';
 import { apiPath } from '../../api/paths.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { connectNode } from '../../cluster/node-client.ts';
 import {
@@ -251,9 +252,13 @@ export async function runChecks(
   answers: Readonly<Record<string, string>> = {},
 ): Promise<Record<string, Verdict>> {
   const run = async (check: Check, answer: string | undefined) => check(answer ? { ...context, answer } : context);
+  const explain = (error: unknown) =>
+    error instanceof TypeError && awaitsInit(context.cluster.processes())
+      ? 'There is no API server yet.'
+      : messageOf(error);
   const verdicts = Object.entries(checks).map(async ([id, check]) => [
     id,
-    await run(check, answers[id]).catch(messageOf),
+    await run(check, answers[id]).catch(explain),
   ]);
   return Object.fromEntries(await Promise.all(verdicts));
 }

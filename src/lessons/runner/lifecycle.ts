@@ -3,6 +3,7 @@
 import { addonClient, enableAddons, waitForAddons } from '../../addons/manager/operations.ts';
 import { findAddon } from '../../addons/registry.ts';
 import type { Node, ObjectMeta } from '../../api/generated/types.ts';
+import { awaitsInit } from '../../cluster/availability.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { waitForProxiesAnnotation } from '../../proxy/annotations.ts';
@@ -99,14 +100,16 @@ export async function setProxyWait(lesson: Lesson, { commands }: Player, enabled
   await must(commands, ['annotate', 'nodes', '--all', '--overwrite', `--field-manager=${manager}`, change], []);
 }
 
-/** Waits until a new cluster can run pods on all its nodes. */
+/** Waits until a new cluster can run pods on all its nodes, or until bare machines have booted. */
 export async function waitForNodes({ cluster, rest }: Pick<Player, 'cluster' | 'rest'>): Promise<void> {
   const context = lookAt(cluster);
   const isUsable = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
   const isUp = async () =>
-    (await context.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
-      cluster.processes().filter(({ role }) => role === 'node').length &&
-    (await context.get('/api/v1/namespaces/default/serviceaccounts/default'));
+    cluster.config.kubeadm?.bare
+      ? cluster.processes().every(({ state }) => state === 'running' || state === 'absent')
+      : (await context.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
+          cluster.processes().filter(({ role }) => role === 'node').length &&
+        (await context.get('/api/v1/namespaces/default/serviceaccounts/default'));
   while (!(await isUp().catch(() => false))) await rest();
 }
 
@@ -139,7 +142,7 @@ export async function startLesson(lesson: Lesson, player: Player, replace = fals
   await play(script(lesson, 'steps.txt'), { ...player, files: lesson.start });
 }
 
-/** Resumes the cluster, removes all faults and waits until the API server is ready. */
+/** Resumes the cluster, removes all faults and waits until the API server, if there is one, is ready. */
 export async function clearFaults({ cluster, rest }: Pick<Player, 'cluster' | 'rest'>): Promise<void> {
   const { conductor, faults } = cluster;
   if (conductor.state.paused) conductor.resume();
@@ -148,7 +151,7 @@ export async function clearFaults({ cluster, rest }: Pick<Player, 'cluster' | 'r
   for (const name of [...(faults.troubles?.keys() ?? [])]) faults.setTrouble?.(name, {});
   if (cluster.config.racks) faults.setRouter({});
   for (const { name, state } of cluster.processes()) if (state !== 'running') faults.start(name);
-  while (!(await cluster.fetch('/readyz').catch(() => undefined))?.ok) await rest();
+  while (!awaitsInit(cluster.processes()) && !(await cluster.fetch('/readyz').catch(() => undefined))?.ok) await rest();
 }
 
 interface Cleanup {

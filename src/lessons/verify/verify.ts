@@ -4,6 +4,7 @@
 import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';
 import { portabilityReason } from '../../api/portability.ts';
+import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
@@ -170,14 +171,14 @@ export async function runScenario(
   };
   await enableLessonAddons(lesson, player);
   await realTime?.settle();
-  const before = scenario.kind === 'solution' ? await unownedObjects(commands) : [];
+  const before = scenario.kind === 'solution' && !lesson.cluster ? await unownedObjects(commands) : [];
   await startLesson(lesson, player);
   if (realTime) await setProxyWait(lesson, player, false);
   const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
   if (scenario.kind === 'start') return first && startFails(first);
   await go();
   onSolved?.();
-  if (scenario.kind !== 'variation') await assertPortable(commands);
+  if (scenario.kind !== 'variation' && !awaitsInit(cluster.processes())) await assertPortable(commands);
 
   // a lesson's own cluster is replaced, not cleaned up
   if (scenario.kind === 'show me' || lesson.cluster) return;

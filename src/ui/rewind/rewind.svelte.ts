@@ -284,11 +284,11 @@ export class Rewind {
       frame,
       processes: page.connection.processesNow.map(({ message: _, ...process }) => ({
         ...process,
-        state: down.has(process.name) ? ('killed' as const) : ('running' as const),
+        state: down.has(process.name) ? 'killed' : process.state === 'absent' ? 'absent' : 'running',
       })),
       etcd: Object.fromEntries(
         page.connection.processesNow
-          .filter(({ name, role }) => role === 'etcd' && !down.has(name))
+          .filter(({ name, role, state }) => role === 'etcd' && state !== 'absent' && !down.has(name))
           .map(({ name }) => [
             name,
             { role: name === around?.leader ? 'leader' : 'follower', term: around?.term, revision },

@@ -10,13 +10,19 @@ import { createHost } from '../verify.ts';
 
 const configs = { ckad: smallConfig, cka: lessonClusters.kubeadm() };
 
-/** A whole paper passes its `templates`, which may need a larger cluster. */
+/** The `templates` may need a larger cluster, or one of their own. */
 export function simulateExam(
   exam: ExamName,
   seed: number,
   work: (host: ExamHost) => Promise<void>,
   templates: readonly TaskTemplate[] = [],
 ): Promise<void> {
+  const own = templates[0]?.cluster;
   const config = extraWorkerFor(templates) ? clusterFor(exam, templates) : configs[exam];
-  return onSimulatedCluster(seed, (cluster) => work(createHost(cluster, cluster.simulation)), config);
+  return onSimulatedCluster(
+    seed,
+    (cluster) => work(createHost(cluster, cluster.simulation)),
+    own ? undefined : config,
+    own ?? config,
+  );
 }

@@ -49,6 +49,8 @@ export const reset: Command = {
     const etcd = await etcdDataDirectory(node).catch(warn("Failed to read etcd's manifest"));
     kube.out('[reset] Stopping the kubelet service\n');
     await controlKubelet(node, 'stop').catch(warn('The kubelet service could not be stopped'));
+    // From here on, the page does not report this machine's control-plane components as an outage.
+    await (await node.fetch('/kubeadm/reset', { method: 'POST' })).text();
     await removePods(node).catch(warn('Failed to remove containers'));
     if (etcd) {
       await node.files.remove(`${etcd.replace(/\/$/, '')}/member`);

@@ -345,7 +345,9 @@ export class Sitting {
   #notes(cluster: Cluster): string[] {
     const { omitted, waited } = this.state;
     const minutes = Math.floor(waited / 60_000);
-    const stopped = cluster.processes().flatMap(({ name, state }) => (state === 'running' ? [] : [name]));
+    const stopped = cluster
+      .processes()
+      .flatMap(({ name, state }) => (state === 'running' || state === 'absent' ? [] : [name]));
     return [
       omitted > 0 && `The nodes were hollow, so the paper left out ${counted(omitted, 'task')} for Linux nodes.`,
       minutes > 0 && `The timer was stopped for ${counted(minutes, 'minute')} of that time, while the nodes restarted.`,
