@@ -23,6 +23,16 @@ ${[ip, ...names].join('\t')}
 /** A node's /etc/hosts, until the user edits it. */
 export const initialNodeHosts = (ip: string, name: string): string => `127.0.0.1 localhost\n${ip} ${name}\n`;
 
+/** The IPv4 address that a hosts file gives a name. */
+export function lookUpHost(hosts: string, name: string): string | undefined {
+  const entries = hosts
+    .toLowerCase()
+    .replace(/#.*/g, '')
+    .split('\n')
+    .map((line) => line.trim().split(/\s+/));
+  return entries.find(([address = '', ...names]) => /^\d+(\.\d+){3}$/.test(address) && names.includes(name))?.[0];
+}
+
 /** /etc/resolv.conf with the pod's DNS settings. */
 export function resolvConf({ dns }: PodSandboxConfig): string {
   const lines = [];

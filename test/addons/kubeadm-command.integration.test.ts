@@ -20,7 +20,7 @@ const expectFailure = async (line: string, message: string) =>
   expect(await c.sh(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
 
 test.each([
-  ['kubeadm init --pod-network-cidr 10.0.0.0/16', 'initializes the control plane itself'],
+  ['ssh controlplane kubeadm init', 'etcd.yaml already exists'],
   ['kubeadm upgrade plan', 'one version only'],
   ['kubeadm upgrade node', 'one version only'],
   ['ssh controlplane kubeadm init phase certs apiserver --apiserver-cert-extra-sans a_b', 'not a valid IP'],

@@ -5,6 +5,7 @@ import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import type { Authority } from '../../controllers/certificates/authority.ts';
 import { proofOf, userOfProof } from '../../controllers/certificates/client-proof.ts';
 import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
+import { lookUpHost } from '../../cri/pod-files.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import type { Network } from '../../env/network.ts';
@@ -22,6 +23,8 @@ type Fields = Record<string, string | undefined>;
 
 interface Credentials {
   server: string;
+  /** The node's /etc/hosts, which may name the server. */
+  hosts: string;
   /** Undefined: the server's certificate is not verified. */
   ca: string | undefined;
   /** A bearer token, or the proof of a client certificate. */
@@ -87,6 +90,7 @@ async function readKubeconfig(files: NodeFiles, path: string): Promise<Credentia
   if (!cluster['server']) throw new Error(`invalid configuration: no server found for cluster "${context['cluster']}"`);
   return {
     server: `${cluster['server']}`,
+    hosts: new TextDecoder().decode(await files.read('/etc/hosts')),
     ca: cluster['insecure-skip-tls-verify'] ? undefined : await pem(cluster, 'certificate-authority'),
     token: `${user['token'] ?? (await proofOf(await pem(user, 'client-certificate'), await pem(user, 'client-key')))}`,
   };
@@ -119,9 +123,10 @@ function transport(host: ServiceHost, authority: Authority, credentials: Credent
 function connectionProblem(
   { env, plan }: ServiceHost,
   authority: Authority,
-  { server, ca }: Credentials,
+  { server, hosts, ca }: Credentials,
 ): string | undefined {
-  const [, scheme, name = '', port = '443'] = /^(?:(\w+):\/\/)?([^:/]*)(?::([^/]*))?/.exec(server) ?? [];
+  const [, scheme, written = '', port = '443'] = /^(?:(\w+):\/\/)?([^:/]*)(?::([^/]*))?/.exec(server) ?? [];
+  const name = lookUpHost(hosts, written) ?? written;
   const nodes = controlPlaneNodes(plan.config);
   const isLoopback = name === 'localhost' || name === '127.0.0.1';
   const node = nodes.find((each) => [each.name, each.ip].includes(isLoopback ? env.name : name));

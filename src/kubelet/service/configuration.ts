@@ -87,6 +87,13 @@ export function decodeConfiguration(text: string): object {
 
 export const decodeDefaults = (): object => decodeConfiguration(defaultConfiguration);
 
+export function ineffectiveFields(configuration: object): string[] {
+  const defaults = new Map(leavesOf(decodeDefaults()));
+  return leavesOf(configuration).flatMap(([field, value]) =>
+    fieldTypes.has(field) || defaults.get(field) === value ? [] : [field],
+  );
+}
+
 async function loadFile(files: NodeFiles, path: string): Promise<object> {
   const text = await readTextFile(files, path).catch(
     wrapError(`failed to load Kubelet config file ${path}, error failed to read kubelet config file "${path}", error`),
@@ -112,10 +119,8 @@ export async function loadConfiguration(
       );
   for (const [name, value] of flags) layers.push(configurationFlags[name]?.(value) ?? {});
   const configuration = layers.reduce((merged, layer) => applyMergePatch(merged, layer) as object, {});
-  const defaults = new Map(leavesOf(decodeDefaults()));
-  for (const [field, value] of leavesOf(configuration))
-    if (!fieldTypes.has(field) && defaults.get(field) !== value)
-      log('W', 'server.go', 'Configuration field is unknown or has no effect in Drydock', { field });
+  for (const field of ineffectiveFields(configuration))
+    log('W', 'server.go', 'Configuration field is unknown or has no effect in Drydock', { field });
   return configuration;
 }
 

@@ -39,9 +39,12 @@ syncFrequency: 0s
 `;
 
 /** What `kubeadm join` writes before it starts the kubelet. */
-export const kubeletConfigFiles = (configuration = defaultConfiguration): Record<string, string> => ({
+export const kubeletConfigFiles = (
+  configuration = defaultConfiguration,
+  args: string[] = [],
+): Record<string, string> => ({
   [configFile]: configuration,
-  '/var/lib/kubelet/kubeadm-flags.env': 'KUBELET_KUBEADM_ARGS=""\n',
+  '/var/lib/kubelet/kubeadm-flags.env': `KUBELET_KUBEADM_ARGS="${args.join(' ')}"\n`,
 });
 
 export const kubeletKubeconfig = (server: string): string => `apiVersion: v1

@@ -75,6 +75,15 @@ export const managedCertificates: Record<
   'super-admin.conf': client('ca', 'kubernetes-super-admin', 'system:masters'),
 };
 
+/** The kubelet renews its own certificate, so `kubeadm certs` leaves it out. */
+export const issuedCertificates: typeof managedCertificates = {
+  ...managedCertificates,
+  'kubelet.conf': {
+    ca: 'ca',
+    profile: ({ node }) => client('ca', `system:node:${node.name}`, 'system:nodes').profile(),
+  },
+};
+
 const encode = (text: string) => base64OfBytes(toBytes(text));
 
 export const kubeconfigText = (server: string, ca: string, name: string, user: object): string =>
@@ -92,14 +101,35 @@ export const embeddedPair = ({ certificate, key }: KeyPairPem) => ({
   'client-key-data': encode(key),
 });
 
-const pairFiles = (name: string, { certificate, key }: KeyPairPem) => ({
-  [`${pkiDir}/${name}.crt`]: certificate,
-  [`${pkiDir}/${name}.key`]: key,
-});
+/** A kubeconfig, or the public and the private half of a key pair. */
+export const pathsOf = (name: string): [string, ...string[]] =>
+  name.endsWith('.conf')
+    ? [`${kubernetesDir}/${name}`]
+    : [`${pkiDir}/${name}.${name === 'sa' ? 'pub' : 'crt'}`, `${pkiDir}/${name}.key`];
 
-/** Issues one of the `managedCertificates`. */
-export async function issuedFiles(name: string, authority: Authority, layout: ControlPlaneNode) {
-  const profile = managedCertificates[name]!.profile(layout);
+const pairFiles = (name: string, { certificate, key }: KeyPairPem) =>
+  Object.fromEntries(pathsOf(name).map((path, i) => [path, i === 0 ? certificate : key]));
+
+function authorityOf(name: string, { authority, kubeadm }: ClusterPki): KeyPairPem {
+  if (!kubeadm) throw new Error("the cluster's PKI was not generated for kubeadm");
+  const { etcd, frontProxy, serviceAccount } = kubeadm;
+  if (name !== 'sa') return { 'etcd/ca': etcd, 'front-proxy-ca': frontProxy }[name] ?? authority;
+  return {
+    ...serviceAccount,
+    certificate: `${new X509Certificate(serviceAccount.certificate).publicKey.toString('pem')}\n`,
+  };
+}
+
+/** One of the `authorityNames`, or "sa". They are fixed when the cluster is created. */
+export const authorityFiles = (name: string, pki: ClusterPki) => pairFiles(name, authorityOf(name, pki));
+
+/** Issues one of the `issuedCertificates`. */
+export async function issuedFiles(
+  name: string,
+  authority: Authority,
+  layout: ControlPlaneNode,
+): Promise<Record<string, string>> {
+  const profile = issuedCertificates[name]!.profile(layout);
   const pair = await withCrypto(() => authority.issue(profile));
   if (!name.endsWith('.conf')) return pairFiles(name, pair);
   const { configuration, node } = layout;
@@ -111,16 +141,10 @@ export async function issuedFiles(name: string, authority: Authority, layout: Co
 
 /** Contents by absolute path. `now`: cluster ms. */
 export async function certificateFiles(layout: ControlPlaneNode, pki: ClusterPki, now: number) {
-  if (!pki.kubeadm) throw new Error("the cluster's PKI was not generated for kubeadm");
-  const { etcd, frontProxy, serviceAccount } = pki.kubeadm;
-  const authorities = { ca: pki.authority, 'etcd/ca': etcd, 'front-proxy-ca': frontProxy };
-  const files: Record<string, string> = {
-    [`${pkiDir}/sa.key`]: serviceAccount.key,
-    [`${pkiDir}/sa.pub`]: `${new X509Certificate(serviceAccount.certificate).publicKey.toString('pem')}\n`,
-  };
+  const files = authorityFiles('sa', pki);
   for (const ca of authorityNames) {
-    Object.assign(files, pairFiles(ca, authorities[ca]));
-    const authority = await withCrypto(() => openAuthority(now, authorities[ca]));
+    Object.assign(files, authorityFiles(ca, pki));
+    const authority = await withCrypto(() => openAuthority(now, authorityOf(ca, pki)));
     for (const [name, entry] of Object.entries(managedCertificates))
       if (entry.ca === ca) Object.assign(files, await issuedFiles(name, authority, layout));
   }

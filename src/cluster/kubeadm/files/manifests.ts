@@ -160,7 +160,7 @@ function manifest(component: Component, layout: ControlPlaneNode): [string, stri
     name: component,
     image: imageOf(component, layout.configuration.kubernetesVersion),
     imagePullPolicy: 'IfNotPresent',
-    command: [component, ...[...args, ...extraArgs].map(({ name, value }) => `--${name}=${value}`)],
+    command: [component, ...[...args, ...extraArgs].map(({ name, value = '' }) => `--${name}=${value}`)],
     env: extraEnvs,
     resources: { requests: { cpu } },
     // kubeadm's period is 10 s, with the same total of four minutes.

@@ -6,6 +6,7 @@ import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/kubeadm/etcd-listener.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
 import { socketPair } from '../../../cri/hollow/hosted/socket.ts';
+import { lookUpHost } from '../../../cri/pod-files.ts';
 import type { Clock } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { validationDates } from '../../../lib/async/date-steps.ts';
@@ -53,13 +54,8 @@ async function connectToHealth(
 export async function resolveOnNode(url: URL, io: ShellIo): Promise<URL> {
   const name = url.hostname;
   if (/^[\d.]+$/.test(name) || isLoopback(name) || nodeAt(name, io)) return url;
-  const text = new TextDecoder().decode(await io.files.read('/etc/hosts'));
-  for (const line of text.toLowerCase().replace(/#.*/g, '').split('\n')) {
-    const [address = '', ...names] = line.trim().split(/\s+/);
-    if (/^\d+(\.\d+){3}$/.test(address) && names.includes(name))
-      return Object.assign(new URL(url), { hostname: address });
-  }
-  return url;
+  const hostname = lookUpHost(new TextDecoder().decode(await io.files.read('/etc/hosts')), name);
+  return hostname ? Object.assign(new URL(url), { hostname }) : url;
 }
 
 /** Undefined if the terminal's routing applies, which never sends these addresses to the real network either. */

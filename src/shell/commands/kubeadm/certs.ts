@@ -4,6 +4,7 @@ import { shortHumanDuration } from '../../../api/time.ts';
 import {
   authorityNames,
   embeddedPair,
+  issuedCertificates,
   managedCertificates,
   parseCertificate,
   profileOf,
@@ -89,7 +90,7 @@ const checkExpiration: Command = {
 
 /** The CA of a managed certificate. Undefined for an external CA, whose key is not on the node. */
 export async function loadAuthority(context: CommandContext, certificate: string) {
-  const name = managedCertificates[certificate]!.ca;
+  const name = issuedCertificates[certificate]!.ca;
   const ca = await open(context, name);
   if (!ca) throw new Error(`failed to load the CA: ${name}.crt does not exist`);
   const key = await ca.readKey();

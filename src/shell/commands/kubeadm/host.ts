@@ -3,9 +3,13 @@
 import type { Manifest } from '../../../addons/addon.ts';
 import { resourceOf } from '../../../addons/manager/objects.ts';
 import { collectionPath, objectPath } from '../../../api/paths.ts';
+import { controlPlaneNodes } from '../../../cluster/config/config.ts';
+import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
+import { dialError, isLoopback, parseUrl } from '../../../cluster/kubeadm/flags/checks.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { type Flags, text } from '../../../command/flags.ts';
+import { lookUpHost } from '../../../cri/pod-files.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { isReason } from '../../../kubectl/cli/errors.ts';
 import type { ApiClient } from '../../../kubectl/rest/client.ts';
@@ -44,6 +48,23 @@ export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Pr
     });
   }
 }
+
+/** Why the node cannot connect to an API server at HOST:PORT, if it cannot. HOST may be a name in its /etc/hosts. */
+export async function endpointError(io: Omit<ShellIo, 'files'>, node: NodeClient, endpoint: string) {
+  const url = parseUrl(endpoint);
+  url.hostname =
+    lookUpHost(new TextDecoder().decode(await node.files.read('/etc/hosts')), url.hostname) ?? url.hostname;
+  const host = isLoopback(url.hostname) ? node.name : url.hostname;
+  const server = controlPlaneNodes(requirePreset(io).config).find(({ name, ip }) => [name, ip].includes(host));
+  const exists = server !== undefined || host === advertiseAddress.address;
+  return dialError(url, exists, advertiseAddress.port) ?? node.unreachable(server?.name);
+}
+
+export const isKubeletRunning = (node: NodeClient): Promise<boolean> =>
+  node.fetch('/health/kubelet').then(
+    async (response) => Boolean(await response.text()) && response.ok,
+    () => false,
+  );
 
 export async function controlKubelet(node: NodeClient, action: 'stop' | 'restart'): Promise<void> {
   for (const path of ['daemon-reload', `kubelet/${action}`]) {

@@ -1,52 +1,59 @@
-// The phases of `kubeadm init` that repair a control-plane node by regenerating its certificates and manifests.
+// The steps of `kubeadm init` that `join` and `upgrade` share.
 
-import type { Node } from '../../../api/generated/types.ts';
+import type { Node, Taint } from '../../../api/generated/types.ts';
 import { apiPath } from '../../../api/paths.ts';
-import { parseIp } from '../../../api/util/ip.ts';
-import { controlPlaneNodes } from '../../../cluster/config/config.ts';
-import { issuedFiles, managedCertificates } from '../../../cluster/kubeadm/files/certificates.ts';
-import { defaultConfiguration } from '../../../cluster/kubeadm/files/configuration.ts';
+import { components, processesOn } from '../../../cluster/config/config.ts';
+import {
+  authorityFiles,
+  includesCertificate,
+  issuedCertificates,
+  issuedFiles,
+  pathsOf,
+} from '../../../cluster/kubeadm/files/certificates.ts';
 import { type ControlPlaneNode, manifestsDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { manifestFiles } from '../../../cluster/kubeadm/files/manifests.ts';
 import { controlPlaneLabels, controlPlaneTaint } from '../../../cluster/kubeadm/files/objects.ts';
-import { type Flags, strings, text } from '../../../command/flags.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import { sleep } from '../../../env/clock.ts';
+import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
 import type { ApiClient } from '../../../kubectl/rest/client.ts';
-import { displayName, loadAuthority } from './certs.ts';
-import { requireNode, requirePreset } from './host.ts';
+import { loadAuthority } from './certs.ts';
+import { isKubeletRunning, requireNode, requirePreset } from './host.ts';
 
 type Step = (context: CommandContext, layout: ControlPlaneNode, names: readonly string[]) => Promise<void>;
 
-const nameFlags = [
-  text('apiserver-advertise-address', "An IP address to add to the API server's certificate"),
-  strings('apiserver-cert-extra-sans', "IP addresses and DNS names to add to the API server's certificate"),
-];
-
-function extraNames(flags: Flags) {
-  const names = [flags.string('apiserver-advertise-address'), ...flags.list('apiserver-cert-extra-sans')];
-  const dnsNames = names.filter((name) => name && !parseIp(name));
-  const invalid = dnsNames.find((name) => !/^(\*\.)?[a-z\d]([a-z\d.-]*[a-z\d])?$/.test(name));
-  if (invalid)
-    throw new Error(`apiServer.certSANs: Invalid value: "${invalid}": altname is not a valid IP address or DNS label`);
-  return names.filter(Boolean);
-}
-
-/** Issues those of the named `managedCertificates` that are missing, with the CAs on the node. */
+/** Writes those that are missing. `names` are `issuedCertificates`, CAs or "sa". The CAs on the node sign them. */
 export const writeCertificates: Step = async (context, layout, names) => {
   const { kube } = context;
-  const { files } = requireNode(kube.io, 'controlplane');
+  const node = requireNode(kube.io, 'controlplane');
   for (const name of names) {
-    const [tag, what] = name.endsWith('.conf') ? ['kubeconfig', 'kubeconfig file'] : ['certs', 'certificate and key'];
-    const authority = await loadAuthority(context, name);
-    if (!authority) throw new Error(`cannot sign "${name}" without the key of its CA`);
-    const issued = Object.entries(await issuedFiles(name, authority, layout));
-    const existing = await Promise.all(issued.map(([path]) => files.stat(path)));
-    if (existing.every(Boolean)) {
-      kube.out(`[${tag}] Using existing ${name} ${what} on disk\n`);
+    const [paths, isIssued] = [pathsOf(name), Object.hasOwn(issuedCertificates, name)];
+    const [certificate, key] = await Promise.all(paths.map((path) => node.files.read(path)));
+    let files = isIssued ? undefined : authorityFiles(name, await node.authorities());
+    const isKubeconfig = name.endsWith('.conf');
+    const what = name === 'sa' ? 'key and public key' : 'certificate and key';
+    // A CA without its key is an external one.
+    if (certificate && (key || isKubeconfig || name.endsWith('ca'))) {
+      kube.out(
+        isKubeconfig
+          ? `[kubeconfig] Using existing kubeconfig file: "${paths[0]}"\n`
+          : `[certs] Using existing ${name} ${what} on disk\n`,
+      );
+      if (files && !includesCertificate(new TextDecoder().decode(certificate), files[paths[0]]!))
+        kube.err(`[certs] WARNING: Drydock's components do not use a custom ${paths[0]}. Delete it and its key\n`);
       continue;
     }
-    kube.out(`[${tag}] Generating "${name}" ${what}\n`);
-    for (const [path, pem] of issued) await files.write(path, pem, path.endsWith('.crt') ? 0o644 : 0o600);
+    if (!files) {
+      const authority = await loadAuthority(context, name);
+      if (!authority) throw new Error(`cannot sign "${name}" without the key of its CA`);
+      files = await issuedFiles(name, authority, layout);
+    }
+    kube.out(
+      isKubeconfig ? `[kubeconfig] Writing "${name}" kubeconfig file\n` : `[certs] Generating "${name}" ${what}\n`,
+    );
+    // The key comes first, so that an interrupted CA does not look like an external one.
+    for (const path of paths.toReversed())
+      await node.files.write(path, files[path]!, path.endsWith('.crt') ? 0o644 : 0o600);
   }
 };
 
@@ -54,72 +61,71 @@ export const writeCertificates: Step = async (context, layout, names) => {
 export const writeManifests: Step = async ({ kube }, layout, names) => {
   for (const name of names) {
     const path = `${manifestsDir}/${name}.yaml`;
-    kube.out(`[${name === 'etcd' ? name : 'control-plane'}] Creating static Pod manifest for "${name}"\n`);
-    await kube.io.files.write?.(path, manifestFiles(layout)[path]!);
+    const what = name === 'etcd' ? `local etcd in "${manifestsDir}"` : `"${name}"`;
+    kube.out(`[${name === 'etcd' ? name : 'control-plane'}] Creating static Pod manifest for ${what}\n`);
+    await requireNode(kube.io, 'controlplane').files.write(path, manifestFiles(layout)[path]!, 0o600);
   }
 };
 
-export async function markControlPlane({ kube }: CommandContext, client: ApiClient, node: { name: string }) {
-  const prefix = `[mark-control-plane] Marking the node ${node.name} as control-plane by adding the`;
-  kube.out(`${prefix} labels: [${Object.keys(controlPlaneLabels).join(' ')}]\n`);
-  kube.out(`${prefix} taints [${controlPlaneTaint.key}:NoSchedule]\n`);
-  const path = apiPath`/api/v1/nodes/${node.name}`;
-  const others = (await client.json<Node>(path)).spec?.taints?.filter(({ key }) => key !== controlPlaneTaint.key);
-  const body = { metadata: { labels: controlPlaneLabels }, spec: { taints: [controlPlaneTaint, ...(others ?? [])] } };
-  await client.json(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body });
+/** Polls until `check` is truthy. Undefined after `seconds`. */
+async function poll<T>({ io, signal }: Kube, seconds: number, check: () => Promise<T>): Promise<T | undefined> {
+  for (let waited = 0; waited < seconds; waited += 0.5) {
+    const result = await check();
+    if (result) return result;
+    await sleep(io.clock, 500, signal);
+  }
+  return undefined;
 }
 
-const command = (use: string, names: string[], step: Step): Command => ({
-  use,
-  short: `Generate ${use === 'all' ? 'all of these' : names}`,
-  ...(names.includes('apiserver') && { flags: nameFlags }),
-  async run(context) {
-    const node = requireNode(context.kube.io, 'controlplane');
-    const { config } = requirePreset(context.kube.io);
-    const controlPlanes = controlPlaneNodes(config);
-    if (!controlPlanes.some(({ name }) => name === node.name))
-      throw new Error(`${node.name} is not a control-plane node`);
-    const configuration = { ...defaultConfiguration(config), apiServer: { certSANs: extraNames(context.flags) } };
-    await step(context, { node, configuration, etcdMembers: controlPlanes }, names);
-    return 0;
-  },
-});
+/** Waits for the components that have a manifest. Unlike upstream, it gives up on one that keeps crashing. */
+export async function waitForControlPlane({ kube }: CommandContext): Promise<void> {
+  const [node, cluster] = [requireNode(kube.io, 'controlplane'), requirePreset(kube.io)];
+  kube.out(
+    `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${manifestsDir}"\n`,
+  );
+  if (!(await poll(kube, 40, () => isKubeletRunning(node))))
+    throw new Error(
+      "the kubelet is not healthy after 40s. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'",
+    );
+  kube.out('[kubelet-check] The kubelet is healthy\n');
+  kube.out('[control-plane-check] Waiting for healthy control plane components. This can take up to 4m0s\n');
+  const startedAt = kube.io.clock.now();
+  for (const [i, component] of components.entries()) {
+    if (!(await node.files.stat(`${manifestsDir}/${component}.yaml`))) continue;
+    const process = processesOn(cluster.config, node.name)[i];
+    const outcome = await poll(kube, 240, async () => {
+      if (cluster.processes().some(({ name, state }) => name === process && state === 'running')) return 'healthy';
+      const containers = (await node.runtime.listContainers()).filter(({ metadata }) => metadata.name === component);
+      return containers.some(({ metadata, finishedAt }) => metadata.attempt > 1 && finishedAt > startedAt);
+    });
+    if (outcome !== 'healthy')
+      throw new Error(
+        `${component} is not healthy. See 'crictl ps -a' and 'crictl logs $(crictl ps -q --latest --name ${component})'`,
+      );
+    kube.out(`[control-plane-check] ${component} is healthy\n`);
+  }
+}
 
-const phase = (use: string, short: string, names: string[], step: Step): Command => ({
-  use,
-  short,
-  commands: [
-    command('all', names, step),
-    ...names.map((name) => command(displayName(name).replace(/^kube-|\.conf$/, ''), [name], step)),
-  ],
-});
-
-const managed = Object.keys(managedCertificates);
-
-const phases = [
-  phase(
-    'certs',
-    'Generate missing certificates',
-    managed.filter((name) => !name.endsWith('.conf')),
-    writeCertificates,
-  ),
-  phase(
-    'kubeconfig',
-    'Generate missing kubeconfigs',
-    managed.filter((name) => name.endsWith('.conf')),
-    writeCertificates,
-  ),
-  phase(
-    'control-plane',
-    'Overwrite static pod manifests',
-    ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
-    writeManifests,
-  ),
-  { use: 'etcd', short: "Overwrite etcd's manifest", commands: [command('local', ['etcd'], writeManifests)] },
-];
-
-export const init: Command = {
-  use: 'init',
-  short: "Only the phases that regenerate a control-plane node's files",
-  commands: [{ use: 'phase', short: 'Run one phase', commands: phases }],
-};
+export async function markControlPlane(
+  { kube }: CommandContext,
+  client: ApiClient,
+  node: { name: string },
+  taints: Taint[] = requirePreset(kube.io).config.kubeadm?.taint ? [controlPlaneTaint] : [],
+): Promise<void> {
+  const prefix = `[mark-control-plane] Marking the node ${node.name} as control-plane by adding the`;
+  const listed = taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`);
+  kube.out(`${prefix} labels: [${Object.keys(controlPlaneLabels).join(' ')}]\n`);
+  if (taints.length > 0) kube.out(`${prefix} taints [${listed.join(' ')}]\n`);
+  const path = apiPath`/api/v1/nodes/${node.name}`;
+  async function mark() {
+    const { metadata, spec } = await client.json<Node>(path);
+    const others = spec?.taints?.filter(({ key }) => !taints.some((taint) => taint.key === key)) ?? [];
+    const body = {
+      metadata: { labels: controlPlaneLabels, resourceVersion: metadata?.resourceVersion },
+      spec: { taints: [...taints, ...others] },
+    };
+    return client.json(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body });
+  }
+  // The kubelet may not have registered the Node yet, and controllers change its taints.
+  if (!(await poll(kube, 60, () => mark().catch(() => undefined)))) await mark();
+}

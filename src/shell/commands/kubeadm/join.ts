@@ -2,11 +2,8 @@
 
 import type { Node } from '../../../api/generated/types.ts';
 import { apiPath } from '../../../api/paths.ts';
-import { controlPlaneNodes } from '../../../cluster/config/config.ts';
-import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { kubeconfigText } from '../../../cluster/kubeadm/files/certificates.ts';
 import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
-import { dialError, parseUrl } from '../../../cluster/kubeadm/flags/checks.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { bool, strings, text } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
@@ -17,7 +14,7 @@ import { ApiClient } from '../../../kubectl/rest/client.ts';
 import { caFile, kubeconfigFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { discover, parseToken } from './discovery.ts';
-import { checkCriSocket, controlKubelet, criSocketFlag, requireNode, requirePreset } from './host.ts';
+import { checkCriSocket, controlKubelet, criSocketFlag, endpointError, requireNode } from './host.ts';
 import { fetchKubeletConfig } from './kubelet-config.ts';
 import { ignoreErrorsFlag, runChecks } from './preflight.ts';
 
@@ -59,11 +56,7 @@ async function preflight(context: CommandContext, node: NodeClient): Promise<voi
 }
 
 async function checkEndpoint({ io }: Kube, node: NodeClient, endpoint: string): Promise<void> {
-  const url = parseUrl(endpoint);
-  const server = controlPlaneNodes(requirePreset(io).config).find(({ name, ip }) => [name, ip].includes(url.hostname));
-  const error =
-    dialError(url, server !== undefined || url.hostname === advertiseAddress.address, advertiseAddress.port) ??
-    node.unreachable(server?.name);
+  const error = await endpointError(io, node, endpoint);
   if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
 }
 

@@ -1,13 +1,14 @@
 // `kubeadm`: its command tree, and the commands that need neither a node nor the cluster.
 
-import { componentImages, kubernetesVersion } from '../../../cluster/kubeadm/files/layout.ts';
+import { kubernetesVersion } from '../../../cluster/kubeadm/files/layout.ts';
 import { int, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import { versionOf } from '../../../kubectl/commands/version.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { type CommandTree, treeCommand } from '../command-tree.ts';
 import { certs } from './certs.ts';
-import { init } from './init-phases.ts';
+import { config } from './config-command.ts';
+import { init } from './init.ts';
 import { join } from './join.ts';
 import { upgrade } from './kubelet-config.ts';
 import { reset } from './reset.ts';
@@ -34,43 +35,19 @@ const version: Command = {
   },
 };
 
-const listImages: Command = {
-  use: 'list',
-  short: "List the images of the control plane's static pods",
-  run: async ({ kube }) => void kube.out(`${Object.values(componentImages).join('\n')}\n`),
-};
-
 const tree: CommandTree = {
   root: {
     use: 'kubeadm',
-    short: "Join and reset nodes, and manage tokens and certificates. This is Drydock's own implementation of kubeadm",
+    short: "Build and administer a cluster. This is Drydock's own implementation of kubeadm",
     globalFlags: [
       text('kubeconfig', 'The kubeconfig file to use'),
       int('v', 'Log verbosity (no effect)', { short: 'v' }),
     ],
-    commands: [
-      certs,
-      {
-        use: 'config',
-        short: "Inspect kubeadm's configuration",
-        commands: [{ use: 'images', short: 'Inspect the images', commands: [listImages] }],
-      },
-      init,
-      join,
-      reset,
-      token,
-      upgrade,
-      version,
-    ],
+    commands: [certs, config, init, join, reset, token, upgrade, version],
   },
   manual: 'kubeadm.md#the-kubeadm-command',
   errorPrefix: 'error',
   unsupported: [
-    [
-      /^init$/,
-      'The page initializes the control plane itself. To create or restore one, choose Menu > kubeadm cluster',
-    ],
-    [/^init phase (?!(certs|kubeconfig|control-plane|etcd)$)/, "See 'kubeadm init phase --help'"],
     [
       /^(upgrade( node( phase .+)?)?|--kubernetes-version)$/,
       `The components exist in one version only, ${kubernetesVersion}`,
@@ -79,8 +56,7 @@ const tree: CommandTree = {
       /^(--control-plane|--certificate-key|--apiserver-[\w-]+|certs certificate-key)$/,
       'The control-plane nodes are fixed. For a cluster with three, choose Menu > kubeadm cluster',
     ],
-    [/^config (print|migrate|validate)$/, "See 'kubectl get configmap kubeadm-config -n kube-system -o yaml'"],
-    [/^config images pull$/, 'The images are built in'],
+    [/^config (migrate|print \S+)$/, "See 'kubeadm config print init-defaults'"],
     [/^(kubeconfig|certs generate-csr)$/, "Use 'openssl req' and a CertificateSigningRequest"],
     [
       /^(alpha|completion|reset phase|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,

@@ -9,6 +9,8 @@ import { pick } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import { isReason } from '../../../kubectl/cli/errors.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import type { ApiClient } from '../../../kubectl/rest/client.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { wrapError } from '../../../lib/errors.ts';
@@ -21,7 +23,36 @@ const knownUsages = ['authentication', 'signing'];
 
 const randomPart = (length: number) =>
   Array.from({ length }, () => pick(systemRandom, [...'0123456789abcdefghijklmnopqrstuvwxyz'])).join('');
-const randomToken = () => `${randomPart(6)}.${randomPart(16)}`;
+export const randomToken = () => `${randomPart(6)}.${randomPart(16)}`;
+
+/** `ttl`: milliseconds, or 0 for no expiry. Resolves with the Secret's metadata. */
+export async function createToken(
+  { io }: Kube,
+  client: ApiClient,
+  { token = randomToken(), description = '', ttl = 0, usages = knownUsages, groups = [nodeTokenGroup] },
+) {
+  const { id, key } = parseToken(token);
+  const badUsages = usages.filter((usage) => !knownUsages.includes(usage));
+  if (badUsages.length > 0)
+    throw new Error(`invalid bootstrap token usage string: ${badUsages}, valid usage options: ${knownUsages}`);
+  const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+  for (const group of groups)
+    if (!groupPattern.test(group))
+      throw new Error(`bootstrap group "${group}" is invalid (must match ${groupPattern.source})`);
+  const stringData = {
+    'token-id': id,
+    'token-secret': key,
+    description: description || undefined,
+    expiration: ttl > 0 ? formatTime(io.clock.now() + ttl) : undefined,
+    'auth-extra-groups': groups.join() || undefined,
+    ...Object.fromEntries(usages.map((usage) => [`usage-bootstrap-${usage}`, 'true'])),
+  };
+  const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: `bootstrap-token-${id}` }, type, stringData };
+  const { metadata } = await client.json<Secret>(secrets, { method: 'POST', body }).catch((error) => {
+    throw isReason(error, 'AlreadyExists') ? new Error(`a token with id "${id}" already exists`) : error;
+  });
+  return { ...body.metadata, uid: metadata?.uid };
+}
 
 const create: Command = {
   use: 'create [token]',
@@ -35,28 +66,9 @@ const create: Command = {
   ],
   async run({ kube, flags, args: [token = randomToken()] }) {
     requirePreset(kube.io);
-    const { id, key } = parseToken(token);
-    const [usages, groups, ttl] = [flags.list('usages'), flags.list('groups'), flags.duration('ttl')];
-    const badUsages = usages.filter((usage) => !knownUsages.includes(usage));
-    if (badUsages.length > 0)
-      throw new Error(`invalid bootstrap token usage string: ${badUsages}, valid usage options: ${knownUsages}`);
-    const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
-    for (const group of groups)
-      if (!groupPattern.test(group))
-        throw new Error(`bootstrap group "${group}" is invalid (must match ${groupPattern.source})`);
     const info = flags.bool('print-join-command') && (await readClusterInfo(kube.client));
-    const stringData = {
-      'token-id': id,
-      'token-secret': key,
-      description: flags.string('description') || undefined,
-      expiration: ttl > 0 ? formatTime(kube.io.clock.now() + ttl) : undefined,
-      'auth-extra-groups': groups.join() || undefined,
-      ...Object.fromEntries(usages.map((usage) => [`usage-bootstrap-${usage}`, 'true'])),
-    };
-    const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: `bootstrap-token-${id}` }, type, stringData };
-    await kube.client.json(secrets, { method: 'POST', body }).catch((error) => {
-      throw isReason(error, 'AlreadyExists') ? new Error(`a token with id "${id}" already exists`) : error;
-    });
+    const [usages, groups, ttl] = [flags.list('usages'), flags.list('groups'), flags.duration('ttl')];
+    await createToken(kube, kube.client, { token, description: flags.string('description'), ttl, usages, groups });
     kube.out(
       info
         ? `kubeadm join ${new URL(info.server).host} --token ${token} --discovery-token-ca-cert-hash ${info.hash} \n`
