@@ -79,6 +79,13 @@ export function etcdError(name: ErrorName): EtcdError {
   return new EtcdError(code, message);
 }
 
+/** Why a removed member exits. */
+export class NotMemberError extends Error {
+  constructor() {
+    super('the member has been permanently removed from the cluster');
+  }
+}
+
 /** HTTP status for a gRPC code, as etcd 3.4's gateway maps them. */
 export function httpStatus(code: number): number {
   switch (code) {

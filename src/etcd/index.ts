@@ -10,7 +10,7 @@ import { EtcdMember, type EtcdMemberConfig } from './server/member.ts';
 import type { LinkFault } from './server/peers.ts';
 import { RaftDebugger } from './server/raft-debugger.ts';
 
-export { backupAt, backupOf, restoreBackup } from './server/backup.ts';
+export { backupAt, backupOf, membersIn, restoreBackup } from './server/backup.ts';
 
 export type { EtcdMemberConfig } from './server/member.ts';
 export type { MemberConfig } from './server/peers.ts';
@@ -26,7 +26,7 @@ export interface RunningEtcdMember extends Running {
   readonly handler: Handler;
   /** Resolves when the member has joined the cluster, which may not have a leader yet. */
   readonly joined: Promise<void>;
-  /** Resolves with a fatal error, such as a full or broken disk. */
+  /** Resolves with a fatal error, such as a full or broken disk, or a NotMemberError. */
   readonly failed: Promise<unknown>;
   /** Compares all members' hashes now; resolves with the ids that differ, whose CORRUPT alarms are raised. */
   checkCorruption(): Promise<string[]>;
@@ -73,6 +73,7 @@ export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promi
     server.close();
     member.halt();
   };
+  void member.failed.then(() => server.close());
   const raftDebugger = new RaftDebugger(member);
   return {
     debugRaft: (request) => raftDebugger.handle(request),

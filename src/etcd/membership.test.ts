@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
+import { NotMemberError } from './errors.ts';
 import { b64, startCluster, unb64 } from './testing/cluster.ts';
 
 const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
@@ -172,7 +173,7 @@ test('updates peer URLs, and rejects unknown member IDs', async () => {
   );
 });
 
-test('a removed leader steps down, and the others elect a new one', async () => {
+test('a removed leader exits, and the others elect a new one', async () => {
   const c = await startCluster({ seed: 17 });
   await c.simulation.run(500);
   const old = c.leader();
@@ -180,7 +181,7 @@ test('a removed leader steps down, and the others elect a new one', async () => 
   const rest = c.names.filter((name) => name !== old);
   expect((await c.call('/v3/cluster/member/remove', { ID: id }, rest[0])).status).toBe(200);
   await c.until(() => rest.some((name) => c.member(name).inspect().role === 'leader'));
-  expect(c.member(old).inspect().role).toBe('follower');
+  expect(await c.simulation.finish(c.member(old).failed)).toBeInstanceOf(NotMemberError);
   for (const name of rest) {
     expect((await c.call('/v3/kv/put', { key: b64('a'), value: b64(name) }, name)).status).toBe(200);
     expect([...c.member(name).inspect().voters].sort()).toEqual(rest);
@@ -198,9 +199,11 @@ test('a learner can be promoted across a leader change', async () => {
   const old = c.leader();
   const rest = c.names.filter((name) => name !== old);
   c.kill(old);
-  // The request waits for the next leader.
-  const promoting = c.send('/v3/cluster/member/promote', { ID }, rest[0]);
-  expect((await c.simulation.finish(promoting)).status).toBe(200);
+  // The request waits for the next leader, which may not know the learner's progress yet.
+  const promote = async () => (await c.call('/v3/cluster/member/promote', { ID }, rest[0])).status;
+  const first = await promote();
+  await c.simulation.run(500);
+  expect([first, await promote()].sort()).toEqual([200, 412]);
   await c.simulation.run(1000);
   expect([...c.member(rest[1] as string).inspect().voters].sort()).toEqual([...c.names, 'etcd-4'].sort());
   expect((await c.call('/v3/kv/range', { key: b64('a') }, 'etcd-4')).status).toBe(200);

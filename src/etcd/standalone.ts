@@ -93,7 +93,7 @@ class StandaloneBackend implements Backend {
     return [{ ID: this.id, name: 'etcd-1', peerURLs: ['http://etcd-1:2380'], clientURLs: ['http://etcd-1:2379'] }];
   }
 
-  async changeMember(): Promise<Member | undefined> {
+  async changeMember(): Promise<never> {
     throw etcdError('memberNotFound');
   }
 

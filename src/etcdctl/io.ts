@@ -26,6 +26,8 @@ export interface EtcdctlIo {
   stderr(text: string): void;
   /** Advice that the real program does not print. */
   hint?(sentence: string): void;
+  /** Called after `member add`, with the new member's peer URL. */
+  memberAdded?(peerUrl: string): void;
   stdin: ReadableStream<Uint8Array>;
   files: {
     read(path: string): Promise<string | undefined>;

@@ -16,7 +16,7 @@ type Cell = string | number | boolean;
 export interface Result {
   simple?(): string[];
   json(): unknown;
-  fields(): string[];
+  fields?(): string[];
   table?: { columns: string[]; rows: Cell[][] };
 }
 
@@ -39,9 +39,9 @@ export class Printer {
 
   print({ simple, json, fields, table }: Result): Promise<void> {
     if (this.format === 'json') return this.text(stringify(json()));
-    if (this.format === 'fields') return this.#write(fields());
+    if (this.format === 'fields' && fields) return this.#write(fields());
     if (this.format === 'simple') return this.#write(simple?.() ?? table?.rows.map((row) => row.join(', ')) ?? []);
-    if (!table) throw badFeature('table not supported as output format');
+    if (!table || this.format === 'fields') throw badFeature(`${this.format} not supported as output format`);
     return this.#write(drawTable(table));
   }
 

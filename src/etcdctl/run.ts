@@ -99,7 +99,6 @@ export function commandTree(program: Program): CommandNode {
 
 const unsupported: [RegExp, string][] = [
   [/^etcdctl (auth|user|role)$/, 'its etcd has no users or roles'],
-  [/^etcdctl member (add|remove|update|promote)$/, "the cluster's configuration determines the members"],
   [/^etcdctl (check|make-mirror|migrate|downgrade|completion)$/, "see 'etcdctl --help'"],
   [/^etcdutl (backup|defrag|hashkv|migrate|completion)$/, "see 'etcdutl --help'"],
 ];

@@ -1,6 +1,7 @@
 // Starts the etcd members of `drydock serve` and `drydock etcd`: reports damaged data, refuses to run without a quorum,
 // and implements --recover.
 
+import { NotMemberError } from '../../etcd/errors.ts';
 import { describeDamage } from '../../etcd/server/damage.ts';
 import type { EtcdMemberConfig } from '../../etcd/server/member.ts';
 import { type MemberDisks, planRecovery, type RecoveryPlan } from '../../etcd/server/recovery.ts';
@@ -77,9 +78,15 @@ async function tryStart<Member>(
   try {
     await Promise.allSettled(starting);
     const all = await Promise.all(starting);
-    const outcomes = Promise.all(all.map(({ joined, refused }) => Promise.race([joined.then(() => []), refused])));
-    const failures = all.map(({ failed }) => failed.then((error) => Promise.reject(error)));
-    const problems = (await Promise.race([outcomes, ...failures])).flat();
+    // The others start without a member that was removed.
+    const failures = all.map(({ failed }, i) =>
+      failed.then((error) =>
+        error instanceof NotMemberError ? warn(`${names[i]}: ${error.message}`) : Promise.reject(error),
+      ),
+    );
+    const outcomes = Promise.all(all.map(({ joined, refused }, i) => Promise.race([joined, refused, failures[i]])));
+    const failure = new Promise<never>((_, reject) => void Promise.all(failures).catch(reject));
+    const problems = (await Promise.race([outcomes, failure])).filter((problem) => typeof problem === 'string');
     if (problems.length > 0) return { problems };
     toHalt.length = 0;
     return { members: all.map(({ member }) => member) };

@@ -55,14 +55,19 @@ export const withNodeAddresses =
   (config: ClusterConfig, fetch: Listener['fetch']): Listener['fetch'] =>
   async (path, init) => {
     const response = await fetch(path, init);
-    if (path !== '/v3/cluster/member/list' || !response.ok) return response;
+    if (!path.startsWith('/v3/cluster/member/') || !response.ok) return response;
     const list: MemberChangeResponse = JSON.parse(await response.text());
-    const members = list.members?.map((member) => {
-      const node = nodeOfProcess(config, member.name ?? '');
-      return node
-        ? { ...member, name: node.name, peerURLs: [`https://${node.ip}:2380`], clientURLs: [`https://${node.ip}:2379`] }
-        : member;
-    });
+    const translate = (url: string) =>
+      url.replace(/^http:\/\/(etcd-\d+)(?=:)/, (origin, process: string) => {
+        const node = nodeOfProcess(config, process);
+        return node ? `https://${node.ip}` : origin;
+      });
+    const members = list.members?.map((member) => ({
+      ...member,
+      name: nodeOfProcess(config, member.name ?? '')?.name ?? member.name,
+      peerURLs: member.peerURLs?.map(translate),
+      clientURLs: member.clientURLs?.map(translate),
+    }));
     return bufferedResponse(JSON.stringify({ ...list, members }), {
       headers: { 'content-type': response.headers.get('content-type') ?? '' },
     });

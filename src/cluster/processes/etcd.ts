@@ -1,10 +1,11 @@
 // The process of one etcd member.
 
 import { every } from '../../env/clock.ts';
+import type { Disk } from '../../env/disk.ts';
 import type { Json } from '../../env/env.ts';
-import { restoreBackup, startEtcdMember } from '../../etcd/index.ts';
+import { membersIn, restoreBackup, startEtcdMember } from '../../etcd/index.ts';
 import { type Damage, describeDamage } from '../../etcd/server/damage.ts';
-import { processes } from '../config/config.ts';
+import { nodeOfProcess, processes } from '../config/config.ts';
 import { openDataDirectory } from '../kubeadm/data-directory.ts';
 import { onKill, type StartProcess } from './process.ts';
 
@@ -20,7 +21,10 @@ export const etcdProcess =
   async (env, plan, progress, host = {}) => {
     const members = processes(plan.config)
       .filter(({ role }) => role === 'etcd')
-      .map(({ name }) => ({ name, client: `${name}:2379` }));
+      .map(({ name }) => {
+        const node = nodeOfProcess(plan.config, name);
+        return { name, client: `${name}:2379`, ...(node && { hosts: [node.name, node.ip] }) };
+      });
     let isDamaged = false;
     const onDamage = (damage: Damage) => {
       isDamaged = true;
@@ -35,16 +39,20 @@ export const etcdProcess =
       onDamage,
       ...settings?.etcd?.options,
     };
-    const data =
-      dataDirectory &&
-      (await openDataDirectory(env.disk, dataDirectory, (disk, snapshot) => restoreBackup(disk, snapshot, config)));
+    const restore = (disk: Disk, snapshot: string) => {
+      const listed = [{ name: env.name }, ...membersIn(snapshot, members), ...(config.initialCluster?.members ?? [])];
+      const restored = members.filter(({ name }) => listed.some((each) => each.name === name));
+      return restoreBackup(disk, snapshot, { name: env.name, members: restored });
+    };
+    const data = dataDirectory && (await openDataDirectory(env.disk, dataDirectory, restore));
     const member = await start(data ? { ...env, disk: data.disk } : env, config);
     if (data) {
       const cancel = every(env.clock, 200, () => {
         if (!member.server.replica?.raft.leader) return;
         cancel();
+        const { id, initial = [] } = member.server.identity ?? {};
         // On a full disk, the member itself fails.
-        data.markWorking(member.server.identity?.joined === true).catch(() => {});
+        data.markWorking(!initial.some((founder) => founder.id === id)).catch(() => {});
       });
     }
     onKill(host, member.faults.kill);

@@ -3,6 +3,7 @@
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import { abortable } from '../../lib/async/abortable.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { type Method, methods, type Path } from '../api/messages.ts';
 import { batchable, batchPath, isPackedRange, plainType, readRange } from '../api/plain.ts';
 import { decode, encode } from '../api/schema.ts';
@@ -67,7 +68,7 @@ export class HttpTransport implements Transport {
   }
 
   async call<T>(path: string, request: object, options: CallOptions = {}): Promise<T> {
-    const attempts = options.retry ? rounds * this.endpoints.length : 1;
+    const attempts = rounds * this.endpoints.length;
     for (let attempt = 1; ; attempt++) {
       const endpoint = this.endpoint();
       try {
@@ -79,7 +80,9 @@ export class HttpTransport implements Transport {
         options.signal?.throwIfAborted();
         const elsewhere = !(error instanceof EtcdError) || isCutOff(error);
         if (elsewhere) this.leave(endpoint);
-        if (!elsewhere || attempt >= attempts) throw error;
+        // A learner refuses a write without proposing it.
+        const again = options.retry || messageOf(error) === etcdError('notSupportedForLearner').message;
+        if (!elsewhere || !again || attempt >= attempts) throw error;
         if (attempt % this.endpoints.length === 0) await sleep(this.clock, pause, options.signal);
       }
     }

@@ -51,11 +51,20 @@ export function allMembers(conf: ConfState): Id[] {
   return [...new Set([...conf.voters, ...conf.votersOutgoing, ...conf.learners, ...conf.learnersNext])];
 }
 
+export const confOf = (voters: Id[]): ConfState => ({
+  voters: voters.toSorted(),
+  votersOutgoing: [],
+  learners: [],
+  learnersNext: [],
+  autoLeave: false,
+});
+
 /** The configuration after a change. Throws RangeError on a change that the current one does not allow. */
 export function changeConf(
   conf: ConfState,
   change: { changes: { type: string; id: Id }[]; transition: string },
 ): ConfState {
+  if (change.transition === 'force') return confOf(change.changes.map(({ id }) => id));
   const joint = conf.votersOutgoing.length > 0;
   if (change.transition === 'leave') {
     if (!joint) throw new RangeError('cannot leave a configuration that is not joint');

@@ -29,8 +29,11 @@ export interface ConfState {
 
 export interface ConfChange {
   changes: { type: 'addVoter' | 'addLearner' | 'remove'; id: Id }[];
-  /** 'simple' changes at most one voter. 'joint' enters joint consensus, and an automatic 'leave' ends it. */
-  transition: 'simple' | 'joint' | 'leave';
+  /**
+   * 'simple' changes at most one voter. 'joint' enters joint consensus, and an automatic 'leave' ends it. 'force'
+   * replaces all members, and is never proposed: see --force-new-cluster.
+   */
+  transition: 'simple' | 'joint' | 'leave' | 'force';
   /** Application data, opaque to Raft. */
   context?: string;
 }

@@ -2,13 +2,14 @@
 
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
-import type { AlarmMember, Member, ResponseHeader, StatusResponse } from '../api/types.ts';
+import type { AlarmMember, Member, MemberChangeResponse, ResponseHeader, StatusResponse } from '../api/types.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { Command } from './commands.ts';
 import type { State } from './state.ts';
 
 export type MemberChange =
   | { type: 'add'; peerURLs: string[]; isLearner: boolean }
+  | { type: 'update'; ID: string; peerURLs: string[] }
   | { type: 'remove'; ID: string }
   | { type: 'promote'; ID: string };
 
@@ -32,7 +33,7 @@ export interface Backend {
   leaseRemaining(id: string): Promise<{ remaining: number; granted: number; keys: string[] } | undefined>;
   /** This member's view of the membership. */
   members(): Member[];
-  changeMember(change: MemberChange): Promise<Member | undefined>;
+  changeMember(change: MemberChange): Promise<MemberChangeResponse>;
   moveLeader(target: string): Promise<void>;
   status(): StatusResponse;
   /** Whether `bytes` more would exceed the quota. */

@@ -7,7 +7,8 @@ import { CorruptLogError, type Disk } from '../../env/disk.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
 import { utf8ToBytes } from '../bytes.ts';
 import type { KeyValue } from '../client/types.ts';
-import { foundingIdentity, hashId } from './identity.ts';
+import { confOf } from '../raft/quorum.ts';
+import { foundingIdentity, hashId, hasStarted } from './identity.ts';
 import type { MemberConfig } from './peers.ts';
 import { piecesAt, piecesOf, type StateHead, type StateSnapshot } from './snapshot.ts';
 import { Storage } from './storage.ts';
@@ -47,6 +48,14 @@ export function readBackup(text: string): { head: StateHead; chunks: string[] } 
     head: JSON.parse(lines[0] as string) as StateHead,
     chunks: lines.slice(1).map((line) => JSON.parse(line) as string),
   };
+}
+
+/** Those of `processes` that were started members when the backup was taken. All, if it names none of them. */
+export function membersIn<T extends { name: string }>(text: string, processes: readonly T[]): T[] {
+  const { attributes } = JSON.parse(text.slice(0, text.indexOf('\n'))) as StateHead;
+  const names = attributes.flatMap(([, each]) => (hasStarted(each) && !each.removed ? each.name : []));
+  const members = processes.filter(({ name }) => names.includes(name));
+  return members.length > 0 ? members : [...processes];
 }
 
 /** Rewinds a backup to an earlier revision. Throws RangeError if it is corrupt or lacks that revision. */
@@ -116,8 +125,7 @@ export async function writeMember(
   const clusterId = hashId(`${initialIdentity.clusterId}/restored/${text.slice(-64)}`);
   const initial = initialIdentity.initial.map((member) => ({ ...member, id: hashId(`${clusterId}/${member.name}`) }));
   const id = hashId(`${clusterId}/${config.name}`);
-  const voters = initial.map((member) => member.id).sort();
-  const conf = { voters, votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
+  const conf = confOf(initial.map((member) => member.id));
   const attributes = initial.map(({ id: member, ...rest }): StateHead['attributes'][number] => [member, rest]);
   try {
     await storage.load();

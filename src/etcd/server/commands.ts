@@ -30,6 +30,7 @@ export interface Command {
   leaseCheckpoint?: { checkpoints: LeaseCheckpoint[] };
   alarm?: AlarmRequest;
   /** A member's name and client addresses, published by itself after it started. */
-  memberAttributes?: Required<Pick<Member, 'ID' | 'name' | 'clientURLs'>>;
-  memberUpdate?: Required<Pick<Member, 'ID' | 'peerURLs'>>;
+  memberAttributes?: Required<Pick<Member, 'ID' | 'name' | 'clientURLs'>> & { begun?: number };
+  /** `name`: the process at the new URL, for a member that has not started. */
+  memberUpdate?: Required<Pick<Member, 'ID' | 'peerURLs'>> & { name?: string };
 }

@@ -4,9 +4,10 @@
 // peers, and if all are empty they bootstrap a cluster. If a peer belongs to a cluster that this incarnation did not
 // bootstrap, one joint change removes the old ID and adds a new one as a learner, to be promoted once caught up.
 //
-// Invariant: two processes that do not share a disk never use the same ID.
+// Invariant: two processes that do not share a disk never use the same ID. For the exception, see `missingVoter`.
 
 import { fnv1a64 } from '../../lib/encoding/checksum.ts';
+import type { Member } from '../api/types.ts';
 import type { MemberConfig } from './peers.ts';
 
 interface InitialMember {
@@ -47,18 +48,26 @@ export interface HelloReply {
   incarnation?: string;
   /** The voters' names, once the responder has loaded its log. */
   voters?: string[];
+  /** With `voters`: the ID that was added for the asking process, if it has not started. */
+  announced?: string | undefined;
+  /** With `voters`: the number of members, if the asking process is one of them. Otherwise whether it was removed. */
+  standing?: number | 'removed' | 'unknown';
   /** The responder has data that it cannot load. */
   damaged?: boolean;
 }
 
-/** The identity of a member that bootstraps a cluster. */
+/** A member publishes its client URLs when it first starts. */
+export const hasStarted = ({ clientURLs = [] }: Member) => clientURLs.length > 0;
+
+/** The identity of a member that bootstraps a cluster. `token` tells it from other clusters of the same members. */
 export function foundingIdentity(
   name: string,
   members: readonly MemberConfig[],
   saw: Record<string, string>,
+  token = '',
 ): Identity {
   const names = members.map((member) => member.name).sort();
-  const clusterId = hashId(names.join(','));
+  const clusterId = hashId(names.join(',') + token);
   const initial = members.map((member) => ({
     id: hashId(`${clusterId}/${member.name}`),
     name: member.name,
@@ -100,6 +109,20 @@ export function decide(
   if (hasData) return 'ask';
   if (empty === members.length) return 'found';
   return timedOut && empty > members.length / 2 ? 'found' : 'ask';
+}
+
+/**
+ * The ID of an added voter without which the running voters have no quorum, so that it cannot claim the ID through the
+ * log. As in etcd, it takes the ID on their word.
+ */
+export function missingVoter(
+  own: string,
+  replies: ReadonlyMap<string, HelloReply>,
+  voters: string[],
+): string | undefined {
+  if (!voters.includes(own)) return undefined;
+  const ids = voters.filter((name) => replies.get(name)?.identity).map((name) => replies.get(name)?.announced);
+  return ids.length === voters.length >> 1 && new Set(ids).size === 1 ? ids[0] : undefined;
 }
 
 /** Whether too few voters have their data to admit a member. `replies`: those of all other members. */

@@ -1,6 +1,7 @@
 // Discovery: an empty or damaged member polls its peers until it can bootstrap or join a cluster (identity.ts).
 
 import { monotonic } from '../../lib/async/date-steps.ts';
+import { NotMemberError } from '../errors.ts';
 import {
   announcedIdentity,
   decide,
@@ -9,6 +10,7 @@ import {
   type Identity,
   isQuorumLost,
   joiningIdentity,
+  missingVoter,
 } from './identity.ts';
 import type { EtcdMember } from './member.ts';
 
@@ -18,44 +20,71 @@ const helloTimeoutMs = 10_000;
 /** ms after which peers that respond but do not admit this member count as having no quorum. */
 const joinTimeout = 30_000;
 
-/** Returns undefined if the member stops first. The caller fills `replies`. Polling continues after `noQuorum`. */
+/** Why a member has no identity. 'removed': its data is that of a member that was removed. */
+export type DiskState = 'empty' | 'damaged' | 'removed';
+
+/**
+ * Returns undefined if the member stops first, and rejects if it may not join. The caller fills `replies`. Polling
+ * continues after `noQuorum`.
+ */
 export async function findIdentity(
   member: EtcdMember,
   incarnation: string,
   replies: Map<string, HelloReply>,
-  { damaged, noQuorum }: { damaged: boolean; noQuorum(): void },
+  { disk, noQuorum }: { disk: DiskState; noQuorum(): void },
 ): Promise<Identity | undefined> {
-  const { name, members } = member.config;
+  const { name, members, initialCluster } = member.config;
+  const { members: founders = members, state = 'new', error } = initialCluster ?? {};
+  if (error && disk === 'empty') throw new Error(error);
+  const mayFound = disk === 'empty' && state === 'new';
+  const isSubset = founders.length < members.length;
+  // Founders ignore other machines, which may belong to another cluster.
+  const peers = (mayFound ? founders : members).map((each) => each.name).filter((other) => other !== name);
   const startTime = monotonic(member.clock);
   let firstJoin: number | undefined;
   while (!member.halted) {
     const timedOut = monotonic(member.clock) - startTime > helloTimeoutMs;
-    const decision = decide({ name, incarnation, damaged }, members, replies, timedOut);
+    const decision = decide({ name, incarnation, damaged: !mayFound }, founders, replies, timedOut);
     if (decision === 'found') {
       const saw: Record<string, string> = {};
       for (const reply of replies.values()) if (reply.incarnation) saw[reply.name] = reply.incarnation;
-      return foundingIdentity(name, members, saw);
+      return foundingIdentity(name, founders, saw, isSubset && founders.length === 1 ? incarnation : '');
     }
-    const allReplied = members.every((other) => other.name === name || replies.has(other.name));
-    const isLost = allReplied && isQuorumLost(replies);
-    if (isLost || (allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout))
-      noQuorum();
-    if (decision !== 'ask' && !isLost) {
-      firstJoin = allReplied ? (firstJoin ?? monotonic(member.clock)) : undefined;
-      const identity = await join(
-        member,
-        decision.join,
-        joiningIdentity(name, incarnation, decision.cluster),
-        startTime,
+    const reply = decision === 'ask' ? undefined : replies.get(decision.join);
+    if (reply) checkStanding(member, reply, disk);
+    else if (timedOut && disk === 'removed') throw new NotMemberError();
+    else if (timedOut && disk === 'empty' && state === 'existing')
+      throw new Error(
+        'cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs',
       );
+    const awaited = reply?.voters ?? founders.map((each) => each.name);
+    const allReplied =
+      awaited.every((other) => other === name || replies.has(other)) && (!!reply || !isSubset || timedOut);
+    const isLost = allReplied && isQuorumLost(replies);
+    const joining = reply?.identity && joiningIdentity(name, incarnation, reply.identity);
+    const missing = (allReplied || timedOut) && missingVoter(name, replies, awaited);
+    if (joining && missing) return announcedIdentity(joining, missing);
+    const isRefused = allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout;
+    if ((isLost || isRefused) && disk !== 'removed') noQuorum();
+    if (joining && !isLost) {
+      firstJoin = allReplied ? (firstJoin ?? monotonic(member.clock)) : undefined;
+      const identity = await join(member, reply.name, joining, startTime);
       if (identity) return identity;
-      replies.delete(decision.join);
+      replies.delete(reply.name);
     }
-    for (const other of members)
-      if (other.name !== name) member.peers.sendHello(other.name, damaged ? undefined : incarnation);
+    for (const other of peers) member.peers.sendHello(other, mayFound ? incarnation : undefined);
     await new Promise<void>((resolve) => member.clock.after(helloInterval, resolve));
   }
   return undefined;
+}
+
+/** Throws if the responder's cluster does not expect this member. */
+function checkStanding({ config }: EtcdMember, { standing, announced }: HelloReply, disk: DiskState): void {
+  const { state, members = [] } = config.initialCluster ?? {};
+  if (state === 'rejoin') return;
+  if (state === 'existing' && (typeof standing !== 'number' || (announced && standing !== members.length)))
+    throw new Error('error validating peerURLs: member count is unequal');
+  if (standing === 'removed' || (standing === 'unknown' && disk === 'removed')) throw new NotMemberError();
 }
 
 /** Requests admission to a running cluster with a new ID. */
@@ -73,6 +102,7 @@ async function join(
     peerURLs: [`http://${own?.peer ?? `${name}:2380`}`],
     clientURLs: [`http://${own?.client ?? `${name}:2379`}`],
     begun,
+    rejoins: member.config.initialCluster?.state === 'rejoin',
   };
   try {
     const announced = await member.peers.call(peer, 'replace', args, member.timeout);

@@ -2,13 +2,14 @@
 
 import type { Json } from '../../env/env.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
-import type { Member } from '../api/types.ts';
+import type { Member, MemberChangeResponse } from '../api/types.ts';
 import { etcdError } from '../errors.ts';
 import type { ConfChange } from '../raft/types.ts';
 import type { MemberChange } from './backend.ts';
-import { hashId } from './identity.ts';
+import { hashId, hasStarted } from './identity.ts';
 import type { EtcdMember } from './member.ts';
 import type { Replica } from './replica.ts';
+import { sharesAddress } from './state.ts';
 
 type Args = { [key: string]: Json };
 
@@ -36,8 +37,11 @@ export async function handleCall(member: EtcdMember, method: string, json: Json)
     }
     case 'moveLeader':
       return moveLeader(member, replica, args.target as string);
-    case 'changeMember':
-      return changeMember(member, replica, args as unknown as Request);
+    case 'changeMember': {
+      const added = await changeMember(member, replica, args as unknown as Request);
+      // The member that was asked may not have applied the change yet.
+      return { ...(added && { member: added }), members: member.backend.members() } as unknown as Json;
+    }
     default:
       throw etcdError('notCapable');
   }
@@ -45,11 +49,11 @@ export async function handleCall(member: EtcdMember, method: string, json: Json)
 
 type Request = MemberChange & { newId?: string };
 
-/** Sends a membership change to the leader. Resolves once it is applied, with the added member if any. */
-export async function requestChange(member: EtcdMember, change: MemberChange): Promise<Member | undefined> {
+/** Sends a membership change to the leader. Resolves once the leader has applied it. */
+export async function requestChange(member: EtcdMember, change: MemberChange): Promise<MemberChangeResponse> {
   const request: Request = { ...change };
   if (change.type === 'add') request.newId = hashId(`${change.peerURLs.join()}/${member.random.next()}`);
-  return (await member.backend.onLeader('changeMember', request as unknown as Json)) as Member | undefined;
+  return (await member.backend.onLeader('changeMember', request as unknown as Json)) as MemberChangeResponse;
 }
 
 function commit(replica: Replica, change: ConfChange): Promise<void> {
@@ -58,29 +62,34 @@ function commit(replica: Replica, change: ConfChange): Promise<void> {
   });
 }
 
-async function changeMember(member: EtcdMember, replica: Replica, change: Request): Promise<Json> {
+async function changeMember(member: EtcdMember, replica: Replica, change: Request): Promise<Member | null> {
   const members = member.backend.members();
   const { conf } = replica.raft;
   if (change.type === 'add') {
     const shown: Member = { ID: change.newId as string, peerURLs: change.peerURLs };
     if (change.isLearner) shown.isLearner = true;
     // A retry after a lost response.
-    if (members.some(({ ID }) => ID === change.newId)) return shown as unknown as Json;
+    if (members.some(({ ID }) => ID === change.newId)) return shown;
     const voters = votersOf(replica, members);
     if (!change.isLearner && !readyToAdd(voters)) throw etcdError('memberNotEnoughStarted');
-    if (!voters.every((voter) => isConnected(replica, voter))) throw etcdError('unhealthy');
-    if (members.some((known) => known.peerURLs?.some((url) => change.peerURLs.includes(url))))
-      throw etcdError('peerUrlExists');
+    if (!voters.every((voter) => member.isConnected(voter))) throw etcdError('unhealthy');
+    const name = processAt(member, change.peerURLs);
+    if (members.some((known) => sharesAddress(known, change.peerURLs, name))) throw etcdError('peerUrlExists');
     if (change.isLearner && conf.learners.length > 0) throw etcdError('tooManyLearners');
     const ID = change.newId as string;
-    const added: Member = { ID, name: hostOf(change.peerURLs[0] as string), peerURLs: change.peerURLs };
+    const added: Member = { ID, name, peerURLs: change.peerURLs };
     const type = change.isLearner ? 'addLearner' : 'addVoter';
     const context = JSON.stringify({ member: added });
     await commit(replica, { changes: [{ type, id: ID }], transition: 'simple', context });
-    return shown as unknown as Json;
+    return shown;
+  }
+  if (change.type === 'update') {
+    const { ID, peerURLs } = change;
+    await member.backend.propose({ memberUpdate: { ID, peerURLs, name: processAt(member, peerURLs) } });
+    return null;
   }
   if (change.type === 'remove') {
-    if (!conf.learners.includes(change.ID)) mayRemove(replica, votersOf(replica, members), change.ID);
+    if (!conf.learners.includes(change.ID)) mayRemove(member, votersOf(replica, members), change.ID);
     if (!members.some(({ ID }) => ID === change.ID)) throw etcdError('memberNotFound');
     await commit(replica, { changes: [{ type: 'remove', id: change.ID }], transition: 'simple' });
     return null;
@@ -93,18 +102,14 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
   return null;
 }
 
-/** The host of a URL validated by readPeerUrls, which is the member's expected name. */
-const hostOf = (url: string) => url.replace(/^\w+:\/\/(?:[^@]*@)?/, '').replace(/:\d*(?:[?#].*)?$/, '');
+/** The process that would listen on URLs validated by readPeerUrls. On another port, none ever does. */
+function processAt({ config }: EtcdMember, [url = '']: string[]): string {
+  const host = url.replace(/^\w+:\/\/(?:[^@]*@)?|[?#].*/g, '').replace(/:2380$/, '');
+  return config.members.find(({ hosts }) => hosts?.includes(host))?.name ?? host;
+}
 
 const votersOf = (replica: Replica, members: Member[]) =>
   members.filter(({ ID = '' }) => replica.raft.conf.voters.includes(ID));
-
-/** A member publishes its client URLs when it first starts. */
-const hasStarted = ({ clientURLs = [] }: Member) => clientURLs.length > 0;
-
-const isConnected = (replica: Replica, member: Member) =>
-  member.ID === replica.raft.id ||
-  (hasStarted(member) && (replica.raft.progress.get(member.ID ?? '')?.recentActive ?? false));
 
 /** Whether started voters remain a quorum after an addition. One may always add a second, to restore a cluster. */
 function readyToAdd(voters: Member[]): boolean {
@@ -113,11 +118,11 @@ function readyToAdd(voters: Member[]): boolean {
 }
 
 /** Rejects a removal that would leave no quorum of started or of connected voters. */
-function mayRemove(replica: Replica, voters: Member[], id: string): void {
+function mayRemove(member: EtcdMember, voters: Member[], id: string): void {
   const rest = voters.filter(({ ID }) => ID !== id);
   if (rest.filter(hasStarted).length < (rest.length >> 1) + 1) throw etcdError('memberNotEnoughStarted');
   // Removing a disconnected member cannot lose quorum.
-  const connected = voters.filter((voter) => isConnected(replica, voter));
+  const connected = voters.filter((voter) => member.isConnected(voter));
   if (!connected.some(({ ID }) => ID === id)) return;
   if (connected.length - 1 < 1 + ((voters.length - 1) >> 1)) throw etcdError('unhealthy');
 }
@@ -128,24 +133,29 @@ interface JoiningMember {
   peerURLs: string[];
   clientURLs: string[];
   begun: number;
+  /** Admit it although its process was removed. */
+  rejoins: boolean;
 }
 
 /**
- * Admits a joining member. If `member add` assigned it an ID, returns that ID, only once. Otherwise it has lost its
+ * Admits a joining member. If `member add` assigned it an ID, returns that ID, to one process only. Otherwise it has lost its
  * disk: atomically replaces its old ID with the new one, and returns null.
  */
 async function replace(member: EtcdMember, replica: Replica, joining: JoiningMember): Promise<Json> {
   const known = member.backend.members();
   if (known.some(({ ID }) => ID === joining.id)) return null;
-  const announced = known.find(({ name, clientURLs = [] }) => name === joining.name && clientURLs.length === 0);
+  const { attributes } = member.state;
+  const { name, clientURLs, begun } = joining;
+  const announced = known.find(
+    (each) => each.name === name && (!hasStarted(each) || attributes.get(each.ID ?? '')?.begun === begun),
+  );
   if (announced?.ID) {
     // Publishing client URLs marks the ID as taken.
-    const { name, clientURLs } = joining;
-    await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs } });
+    await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs, begun } });
     return announced.ID;
   }
+  if (member.wasRemoved(name) && !joining.rejoins) throw etcdError('memberNotFound');
   // A delayed request from a dead process must not evict its successor.
-  const { attributes } = member.state;
   if (known.some(({ ID, name }) => name === joining.name && (attributes.get(ID ?? '')?.begun ?? 0) > joining.begun))
     throw etcdError('memberNotFound');
   const old = known.filter(({ name }) => name === joining.name).map(({ ID }) => ID as string);

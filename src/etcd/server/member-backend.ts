@@ -4,7 +4,7 @@
 
 import type { Json } from '../../env/env.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
-import type { AlarmMember, Member, ResponseHeader, StatusResponse } from '../api/types.ts';
+import type { AlarmMember, Member, MemberChangeResponse, ResponseHeader, StatusResponse } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import { allMembers } from '../raft/quorum.ts';
@@ -45,6 +45,7 @@ export class MemberBackend implements Backend {
 
   async propose(command: Command): Promise<{ header?: ResponseHeader }> {
     const replica = await this.member.running();
+    if (replica.raft.isLearner && !command.memberAttributes) throw etcdError('notSupportedForLearner');
     return new Promise((resolve, reject) => {
       replica.propose(command, (outcome) => ('error' in outcome ? reject(outcome.error) : resolve(outcome.response)));
     });
@@ -95,7 +96,7 @@ export class MemberBackend implements Backend {
     });
   }
 
-  changeMember(change: MemberChange): Promise<Member | undefined> {
+  changeMember(change: MemberChange): Promise<MemberChangeResponse> {
     return requestChange(this.member, change);
   }
 

@@ -11,14 +11,14 @@ import { randomHex } from '../../env/random.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Member } from '../api/types.ts';
-import { etcdError } from '../errors.ts';
+import { etcdError, NotMemberError } from '../errors.ts';
 import { WatchHub } from '../mvcc/watch-hub.ts';
+import { allMembers, confOf } from '../raft/quorum.ts';
 import { Raft } from '../raft/raft.ts';
-import type { ConfChange, ConfState } from '../raft/types.ts';
 import { checkRegularly } from './corruption.ts';
 import { type Damage, describeDamage } from './damage.ts';
-import type { HelloReply, Identity } from './identity.ts';
-import { findIdentity } from './joining.ts';
+import { type HelloReply, hasStarted, type Identity } from './identity.ts';
+import { type DiskState, findIdentity } from './joining.ts';
 import { handleCall } from './leader-calls.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { MemberBackend } from './member-backend.ts';
@@ -31,8 +31,15 @@ import { Ticker } from './ticker.ts';
 
 export interface EtcdMemberConfig {
   name: string;
-  /** The initial cluster, including this member. */
+  /** The processes that can be members, including this one. By default they are the initial cluster. */
   members: MemberConfig[];
+  /**
+   * For an empty disk: etcd's --initial-cluster and --initial-cluster-state, or what is wrong with them. 'rejoin' is
+   * admitted without `member add`. Without this option, a removed member that was added again discards its own data.
+   */
+  initialCluster?: { members: MemberConfig[]; state: 'new' | 'existing' | 'rejoin'; error?: string | undefined };
+  /** Removes all other members at startup (etcd --force-new-cluster). */
+  forceNewCluster?: boolean | undefined;
   /** Bytes above which writes are refused (etcd --quota-backend-bytes). Default 2 GiB. */
   quotaBytes?: number | undefined;
   /** Bytes of log after which a snapshot is written; grows with the state. Default 16 MiB. */
@@ -56,6 +63,8 @@ export interface EtcdMemberConfig {
   /** Called when the disk turns out to be unusable, and with each change of `state`. */
   onDamage?: (damage: Damage) => void;
   onTornTail?: (message: string) => void;
+  /** Called after entries were applied or the role changed. */
+  onChange?: () => void;
 }
 
 const electionTicks = 10;
@@ -100,7 +109,10 @@ export class EtcdMember {
   private cancels: Cancel[] = [];
   private stopped = false;
   /** Why it has no identity, once the disk has been read. */
-  private diskState: 'empty' | 'damaged' | undefined;
+  private diskState: DiskState | undefined;
+  /** When each member's last Raft message arrived. */
+  private readonly heardAt = new Map<string, number>();
+  private isLeaving = false;
   private damage: Damage | undefined;
   private shown = '';
   /** The local clock: its reading at cluster time `since`, and its rate. */
@@ -128,9 +140,14 @@ export class EtcdMember {
       nameOf: (id) => this.state.attributes.get(id)?.name,
       clusterId: () => this.identity?.clusterId ?? '',
       receive: (message) => {
+        // It may be meant for an earlier or later member at this address.
+        if (message.to !== this.identity?.id) return;
+        this.heardAt.set(message.from, this.now());
         this.ticker?.catchUp();
         this.replica?.receive(message);
       },
+      isRemoved: (id) => this.isRemoved(id),
+      removed: (id) => id === this.identity?.id && this.leave(),
       hello: (from, incarnation) => this.hello(from, incarnation),
       helloReply: (reply) => void this.replies.set(reply.name, reply),
       call: (method, args) => handleCall(this, method, args),
@@ -144,16 +161,21 @@ export class EtcdMember {
       this.identity = await this.storage.readIdentity(this.config.name);
       loaded = await this.storage.load(this.identity);
       if (this.storage.tornTail) this.config.onTornTail?.(this.storage.tornTail);
-      if (this.identity) return this.run(loaded);
+      if (this.identity && this.config.forceNewCluster) await this.storage.forceNewCluster(this.identity.id, loaded);
+      if (this.identity && !(await this.storage.isRemoved())) return this.run(loaded);
     } catch (error) {
       if (!(error instanceof CorruptLogError)) throw error;
       this.identity = undefined;
+      loaded = undefined;
       this.report({ state: 'waiting', problem: error.message });
     }
-    this.diskState = loaded ? 'empty' : 'damaged';
-    const finding = this.findPlace(loaded);
+    const disk = this.identity ? 'removed' : loaded ? 'empty' : 'damaged';
+    if (disk === 'removed' && this.config.initialCluster) return this.fail(new NotMemberError());
+    this.identity = undefined;
+    this.diskState = disk;
+    const finding = this.findPlace(disk, loaded);
     // A single member has no peers to wait for.
-    if (loaded && this.config.members.length === 1) await finding;
+    if (disk === 'empty' && this.config.members.length === 1) await finding;
     else finding.catch((error: unknown) => this.fail(error));
   }
 
@@ -161,25 +183,40 @@ export class EtcdMember {
     const name = this.config.name;
     if (this.identity) {
       const voters = this.replica?.raft.conf.voters.map((id) => this.state.attributes.get(id)?.name ?? id);
-      return { name, identity: this.identity, ...(voters && { voters }) };
+      if (!voters) return { name, identity: this.identity };
+      const members = this.backend.members();
+      const asker = members.find((each) => each.name === from);
+      const standing = asker ? members.length : this.wasRemoved(from) ? 'removed' : 'unknown';
+      return {
+        name,
+        identity: this.identity,
+        voters,
+        standing,
+        announced: asker && !hasStarted(asker) ? asker.ID : undefined,
+      };
     }
     if (!this.diskState) return undefined;
+    const { state = 'new', members } = this.config.initialCluster ?? {};
     // A hello also counts as a reply, so that both peers record each other as empty.
-    this.replies.set(from, incarnation ? { name: from, incarnation } : { name: from, damaged: true });
-    return this.diskState === 'empty' ? { name, incarnation: this.incarnation } : { name, damaged: true };
+    if (members?.some((each) => each.name === from) ?? true)
+      this.replies.set(from, incarnation ? { name: from, incarnation } : { name: from, damaged: true });
+    return this.diskState === 'empty' && state === 'new'
+      ? { name, incarnation: this.incarnation }
+      : { name, damaged: true };
   }
 
-  /** Bootstraps or joins a cluster. `empty` is undefined if the disk is damaged. */
-  private async findPlace(empty: Loaded | undefined): Promise<void> {
+  /** Bootstraps or joins a cluster. */
+  private async findPlace(disk: DiskState, found: Loaded | undefined): Promise<void> {
     const problem = this.damage?.problem ?? 'its data is missing';
     const identity = await findIdentity(this, this.incarnation, this.replies, {
-      damaged: !empty,
+      disk,
       noQuorum: () => this.report({ state: 'no quorum', problem }),
     });
     if (!identity || this.stopped) return;
     // a quorum has committed the replacement, so the cluster holds every acknowledged write without this disk
-    const movedTo = empty ? undefined : await this.storage.setAside();
-    const loaded = empty ?? (await this.storage.load());
+    const movedTo = disk === 'damaged' ? await this.storage.setAside() : undefined;
+    if (disk === 'removed') await this.storage.wipe();
+    const loaded = (disk === 'empty' && found) || (await this.storage.load());
     this.identity = identity;
     await this.storage.writeIdentity(identity);
     if (this.damage) this.report({ state: 'rejoined', problem, ...(movedTo && { movedTo }) });
@@ -199,18 +236,11 @@ export class EtcdMember {
     for (const { id, name, peerURLs, clientURLs } of identity.initial)
       this.state.attributes.set(id, { name, peerURLs, clientURLs });
     if (snapshot) loadSnapshot(this.state, snapshot.head, snapshot.chunks);
-    const initialConf: ConfState = {
-      voters: identity.initial.map((member) => member.id).sort(),
-      votersOutgoing: [],
-      learners: [],
-      learnersNext: [],
-      autoLeave: false,
-    };
     const raft: Raft = new Raft({
       id: identity.id,
       log,
       hardState,
-      conf: snapshot?.conf ?? initialConf,
+      conf: snapshot?.conf ?? confOf(identity.initial.map(({ id }) => id)),
       random: () => env.random.next(),
       electionTicks,
       heartbeatTicks: this.config.heartbeatTicks ?? 1,
@@ -238,7 +268,7 @@ export class EtcdMember {
             );
         },
         soon: (work) => queueMicrotask(work),
-        confChanging: (change) => this.confChanging(change),
+        confChanging: (change) => this.state.reconfigure(change),
         changed: () => this.changed(),
       },
       { tag: randomHex(env.random, 6), timeout: this.timeout, omitsCommands: this.config.omitsCommands },
@@ -251,8 +281,8 @@ export class EtcdMember {
     if (identity.initial.length === 1) raft.campaign();
     replica.drain();
     // Only after log replay, which outlasts the jitter and would make all members campaign at once.
-    if (identity.initial.length > 1) this.standSoon(replica);
-    if (identity.joined) void this.promoteSelf();
+    if (identity.initial.length > 1 || raft.role === 'follower') this.standSoon(replica);
+    if (!identity.initial.some(({ id }) => id === identity.id)) void this.finishJoining(identity);
     this.resolveUp(replica);
   }
 
@@ -263,6 +293,9 @@ export class EtcdMember {
       if (this.peers.paused) return;
       replica.tick();
       this.watchLeader();
+      const { promotable, sinceLeader, id } = replica.raft;
+      if (!promotable && sinceLeader % electionTicks === electionTicks - 1)
+        for (const { name } of this.config.members) if (name !== this.config.name) this.peers.ping(name, id);
     };
     return new Ticker(
       {
@@ -317,30 +350,44 @@ export class EtcdMember {
     });
   }
 
-  /** Requests promotion from learner to voter until it succeeds. */
-  private async promoteSelf(): Promise<void> {
-    const replica = this.replica as Replica;
+  /** Publishes this member's client URL and, unless an operator added it, requests its promotion to a voter. */
+  private async finishJoining({ id: ID, joined }: Identity): Promise<void> {
+    const { raft } = this.replica as Replica;
+    const { name, members } = this.config;
+    const clientURLs = [`http://${members.find((each) => each.name === name)?.client}`];
     while (!this.stopped) {
       await new Promise<void>((resolve) => this.clock.after(5 * this.tick, resolve));
-      if (replica.raft.conf.voters.includes(replica.raft.id)) return;
-      if (!replica.raft.isLearner) continue;
-      await this.backend.changeMember({ type: 'promote', ID: replica.raft.id }).catch(() => {});
+      const own = this.state.attributes.get(ID);
+      if (!own) continue;
+      if (!hasStarted(own)) await this.backend.propose({ memberAttributes: { ID, name, clientURLs } }).catch(() => {});
+      else if (joined && raft.isLearner) await this.backend.changeMember({ type: 'promote', ID }).catch(() => {});
+      else if (!joined || raft.conf.voters.includes(ID)) return;
     }
   }
 
-  private confChanging(change: ConfChange): void {
-    const { attributes } = this.state;
-    const { member: added, begun = 0 } = JSON.parse(change.context ?? '{}') as { member?: Member; begun?: number };
-    for (const { type, id } of change.changes) {
-      if (type === 'remove') attributes.delete(id);
-      else if (added?.ID === id)
-        attributes.set(id, {
-          name: added.name ?? '',
-          peerURLs: added.peerURLs ?? [],
-          clientURLs: added.clientURLs ?? [],
-          begun,
-        });
-    }
+  private isRemoved(id: string): boolean {
+    const conf = this.replica?.raft.conf;
+    return !!conf && !!this.state.attributes.get(id)?.removed && !allMembers(conf).includes(id);
+  }
+
+  /** Whether a process was a member, and is none now. */
+  wasRemoved(name: string): boolean {
+    const own = [...this.state.attributes.values()].filter((each) => each.name === name);
+    return own.length > 0 && own.every(({ removed }) => removed);
+  }
+
+  /** Whether a member has started, and was heard from within the longest election timeout. */
+  isConnected({ ID = '', ...member }: Member): boolean {
+    const silence = this.now() - (this.heardAt.get(ID) ?? -Infinity);
+    return ID === this.identity?.id || (hasStarted(member) && silence < 2 * electionTicks * this.tick);
+  }
+
+  /** As etcd does, exits only after a second, in which responses and the commit index still go out. */
+  private leave(): void {
+    if (this.isLeaving) return;
+    this.isLeaving = true;
+    this.storage.markRemoved().catch(() => {}); // otherwise the peers tell it again
+    this.cancels.push(this.clock.after(electionTicks * this.tick, () => this.fail(new NotMemberError())));
   }
 
   private changed(): void {
@@ -358,6 +405,8 @@ export class EtcdMember {
       });
       this.shown = now;
     }
+    if (this.isRemoved(raft.id)) this.leave();
+    this.config.onChange?.();
     this.compact(raft);
     if (this.config.foldsHistory) this.state.store.fold(folding.newest, folding.most);
   }

@@ -21,6 +21,8 @@ export interface MemberConfig {
   peer?: string;
   /** "etcd-1:2379" */
   client: string;
+  /** Other names and IP addresses by which a peer URL may refer to it. */
+  hosts?: string[];
 }
 
 /** A fault on outgoing messages to one peer. */
@@ -33,6 +35,7 @@ export interface LinkFault {
 
 type Wire =
   | { k: 'raft'; m: Message; packed?: string; cluster: string }
+  | { k: 'ping' | 'removed'; id: string; cluster: string }
   | { k: 'hello'; incarnation: string | undefined }
   | { k: 'hello reply'; reply: HelloReply }
   | { k: 'call'; id: number; method: string; args: Json }
@@ -42,6 +45,9 @@ export interface PeersHost {
   nameOf(id: string): string | undefined;
   clusterId(): string;
   receive(message: Message): void;
+  isRemoved(id: string): boolean;
+  /** A peer reports that this ID was removed. */
+  removed(id: string): void;
   hello(from: string, incarnation: string | undefined): HelloReply | undefined;
   helloReply(reply: HelloReply): void;
   call(method: string, args: Json): Promise<Json>;
@@ -149,6 +155,11 @@ export class Peers {
     this.post(to, { k: 'hello', incarnation });
   }
 
+  /** Lets a peer tell a member that sends no Raft messages, such as a learner, that it was removed. */
+  ping(to: string, id: string): void {
+    this.post(to, { k: 'ping', id, cluster: this.host.clusterId() });
+  }
+
   /** Sends an RPC to a peer. Rejects with the peer's error, or timeout. */
   call(to: string, method: string, args: Json, timeout: number): Promise<Json> {
     const id = this.nextCall++;
@@ -191,11 +202,23 @@ export class Peers {
     });
   }
 
+  private refuses(peer: string, id: string): boolean {
+    const isRemoved = this.host.isRemoved(id);
+    if (isRemoved) this.post(peer, { k: 'removed', id, cluster: this.host.clusterId() });
+    return isRemoved;
+  }
+
   private take(from: string, wire: Wire): void {
-    if (this.paused) return;
+    if (this.paused || ('cluster' in wire && wire.cluster !== this.host.clusterId())) return;
     switch (wire.k) {
+      case 'ping':
+        this.refuses(from, wire.id);
+        return;
+      case 'removed':
+        this.host.removed(wire.id);
+        return;
       case 'raft':
-        if (wire.cluster !== this.host.clusterId()) return;
+        if (this.refuses(from, wire.m.from)) return;
         this.received++;
         this.note(from, wire, 'delivered');
         // In transferLeader, `from` is the transferee rather than the sender.

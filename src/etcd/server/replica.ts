@@ -67,6 +67,13 @@ const maxPending = 20_000;
 /** The minimum number of forwarded proposal IDs retained for deduplication. */
 const maxTaken = 50_000;
 
+/** A configuration entry's change as it was proposed, and the ID of the request. */
+export function readConfChange({ data }: Entry): { id: string | undefined; change: ConfChange } {
+  const change = JSON.parse(data) as ConfChange;
+  const { id, context = '{}' } = JSON.parse(change.context ?? '{}') as { id?: string; context?: string };
+  return { id, change: { ...change, context } };
+}
+
 export class Replica {
   readonly raft: Raft;
   readonly state: State;
@@ -128,12 +135,12 @@ export class Replica {
     this.schedule();
   }
 
-  /** Calls `done` once the change is applied. */
+  /** Calls `done` once the change is applied. It was checked against this leader's state, so it is never forwarded. */
   proposeConfChange(change: ConfChange, done: Pending['done']): void {
     const id = `${this.tag}.${++this.counter}`;
     this.pending.set(id, { command: undefined, deadline: this.host.now() + this.timeout, done });
     const context = JSON.stringify({ id, context: change.context });
-    this.queue.push({ id, data: JSON.stringify({ ...change, context }), kind: 1 });
+    this.queue.push({ id, data: JSON.stringify({ ...change, context }), kind: 1, term: this.raft.term });
     this.schedule();
   }
 
@@ -341,9 +348,8 @@ export class Replica {
   }
 
   private applyConfChange(entry: Entry, callbacks: (() => void)[]): void {
-    const change = JSON.parse(entry.data) as ConfChange;
-    const { id, context } = JSON.parse(change.context ?? '{}') as { id?: string; context?: string };
-    this.host.confChanging({ ...change, ...(context === undefined ? {} : { context }) });
+    const { id, change } = readConfChange(entry);
+    this.host.confChanging(change);
     this.raft.applyConfChange(change);
     const pending = id === undefined ? undefined : this.pending.get(id);
     if (!pending || id === undefined) return;

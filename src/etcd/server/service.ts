@@ -158,21 +158,22 @@ function clusterResponse(backend: Backend, response: MemberChangeResponse): Memb
 async function doMemberAdd(backend: Backend, request: MemberAddRequest): Promise<RpcResponse> {
   const peerURLs = readPeerUrls(request.peerURLs);
   if (nobodyLeads(backend)) throw etcdError('unhealthy');
-  const member = await backend.changeMember({ type: 'add', peerURLs, isLearner: request.isLearner === true });
-  return clusterResponse(backend, { member, members: backend.members() });
+  return clusterResponse(
+    backend,
+    await backend.changeMember({ type: 'add', peerURLs, isLearner: !!request.isLearner }),
+  );
 }
 
 /** Rejects invalid URLs, which crash etcd 3.4. */
 async function doMemberUpdate(backend: Backend, request: MemberUpdateRequest): Promise<RpcResponse> {
   const { ID = '0' } = request;
   if (!backend.members().some((member) => member.ID === ID)) throw etcdError('memberNotFound');
-  await backend.propose({ memberUpdate: { ID, peerURLs: readPeerUrls(request.peerURLs) } });
-  return clusterResponse(backend, { members: backend.members() });
+  const peerURLs = readPeerUrls(request.peerURLs);
+  return clusterResponse(backend, await backend.changeMember({ type: 'update', ID, peerURLs }));
 }
 
 async function doMemberChange(backend: Backend, type: 'remove' | 'promote', request: LeaseId): Promise<RpcResponse> {
-  await byLeader(backend, backend.changeMember({ type, ID: request.ID ?? '0' }));
-  return clusterResponse(backend, { members: backend.members() });
+  return clusterResponse(backend, await byLeader(backend, backend.changeMember({ type, ID: request.ID ?? '0' })));
 }
 
 /** As in etcd, even listing alarms goes through the log. */

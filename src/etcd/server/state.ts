@@ -2,11 +2,12 @@
 //
 // Invariant: a rejected command leaves the state unchanged, and `apply` returns its error instead of throwing it.
 
-import type { AlarmMember, AlarmResponse, LeaseGrantResponse, ResponseHeader } from '../api/types.ts';
+import type { AlarmMember, AlarmResponse, LeaseGrantResponse, Member, ResponseHeader } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import { Lessor } from '../lease/lessor.ts';
 import { Store } from '../mvcc/store.ts';
+import type { ConfChange } from '../raft/types.ts';
 import type { Command } from './commands.ts';
 import { deleteRange, put, txn } from './txn.ts';
 
@@ -18,6 +19,8 @@ export interface MemberAttributes {
   peerURLs?: string[];
   /** The start time, on the cluster clock, of the process that joined with this ID. */
   begun?: number;
+  /** A removed ID is never used again. */
+  removed?: boolean;
 }
 
 export class State {
@@ -36,6 +39,19 @@ export class State {
       if (error instanceof EtcdError) return { error };
       throw error;
     }
+  }
+
+  /** Updates the members' attributes for a configuration change. */
+  reconfigure({ changes, transition, context = '{}' }: ConfChange): void {
+    const { member: added, begun = 0 } = JSON.parse(context) as { member?: Member; begun?: number };
+    for (const [id, known] of this.attributes) {
+      const type = changes.find((change) => change.id === id)?.type;
+      if (type === 'remove' || transition === 'force')
+        this.attributes.set(id, { ...known, removed: type !== 'addVoter' });
+    }
+    if (!added?.ID) return;
+    const { name = '', peerURLs = [], clientURLs = [] } = added;
+    this.attributes.set(added.ID, { name, peerURLs, clientURLs, begun });
   }
 
   private run(command: Command, now: number): { header?: ResponseHeader } {
@@ -62,16 +78,22 @@ export class State {
     }
     if (command.alarm) return this.alarm(command.alarm);
     if (command.memberAttributes) {
-      const { ID, name, clientURLs } = command.memberAttributes;
-      this.attributes.set(ID, { ...this.attributes.get(ID), name, clientURLs });
+      const { ID, ...published } = command.memberAttributes;
+      const known = this.attributes.get(ID);
+      // Only one process may claim the ID of a member that was added.
+      if (published.begun && known?.clientURLs.length && known.begun !== published.begun)
+        throw etcdError('memberExists');
+      this.attributes.set(ID, { ...known, ...published });
     }
     if (command.memberUpdate) {
-      const { ID, peerURLs } = command.memberUpdate;
+      const { ID, peerURLs, name } = command.memberUpdate;
       const known = this.attributes.get(ID);
-      if (!known) throw etcdError('memberNotFound');
+      if (!known || known.removed) throw etcdError('memberNotFound');
+      const renamed = name && known.clientURLs.length === 0 ? { name } : undefined;
       for (const [id, other] of this.attributes)
-        if (id !== ID && other.peerURLs?.some((url) => peerURLs.includes(url))) throw etcdError('peerUrlExists');
-      this.attributes.set(ID, { ...known, peerURLs });
+        if (id !== ID && !other.removed && sharesAddress(other, peerURLs, renamed?.name))
+          throw etcdError('peerUrlExists');
+      this.attributes.set(ID, { ...known, ...renamed, peerURLs });
     }
     return { header: { revision: store.currentRevision } };
   }
@@ -143,6 +165,10 @@ export class State {
     return { hash: hash >>> 0, compactRevision: this.store.compactRevision, revision: upTo };
   }
 }
+
+/** Two members cannot have the same peer URL or run as the same process. */
+export const sharesAddress = (other: Pick<Member, 'name' | 'peerURLs'>, peerURLs: string[], name?: string) =>
+  other.name === name || other.peerURLs?.some((url) => peerURLs.includes(url));
 
 /** Whether a transaction could add bytes. */
 function writes(request: NonNullable<Command['txn']>): boolean {

@@ -7,8 +7,8 @@
 import { CorruptLogError, type Disk, type Log, locate } from '../../env/disk.ts';
 import { sealJson, unsealJson } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { RaftLog } from '../raft/log.ts';
-import type { ConfState, HardState, Unsaved } from '../raft/types.ts';
+import { RaftLog } from '../raft/log.ts';
+import type { ConfChange, ConfState, Entry, HardState, Unsaved } from '../raft/types.ts';
 import { decodeRecord, encodeRecord } from '../wal/records.ts';
 import { restoreLog } from '../wal/restore.ts';
 import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
@@ -24,6 +24,9 @@ export interface Loaded {
 
 /** The blob that holds the recovered state until every member has been rebuilt from it (./recovery.ts). */
 export const recoveryBlob = 'recovery';
+
+/** Exists once the member knows that it was removed from the cluster. */
+const removedBlob = 'removed';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -160,6 +163,37 @@ export class Storage {
     await this.disk.put('member', encoder.encode(sealJson(identity)));
   }
 
+  /**
+   * Commits the whole log, followed by an entry that makes `id` the only member. etcd discards the entries after its
+   * commit index, but the one stored here lags acknowledgements.
+   */
+  async forceNewCluster(id: string, loaded: Loaded): Promise<void> {
+    const { log } = loaded;
+    const change: ConfChange = { changes: [{ type: 'addVoter', id }], transition: 'force' };
+    const [term, index] = [loaded.hardState.term + 1, log.lastIndex + 1];
+    const entries: Entry[] = [{ term, index, kind: 1, data: JSON.stringify(change) }];
+    const hardState = { term, vote: id, commit: index };
+    await this.save({ hardState, entries, snapshot: undefined, saved: false, afterSave: [] });
+    await this.disk.delete(removedBlob);
+    Object.assign(loaded, {
+      hardState,
+      log: new RaftLog(log.offset, log.offsetTerm, [...log.entries, ...entries], index),
+    });
+  }
+
+  async isRemoved(): Promise<boolean> {
+    return (await this.disk.get(removedBlob)) !== undefined;
+  }
+
+  markRemoved(): Promise<void> {
+    return this.disk.put(removedBlob, new Uint8Array(1));
+  }
+
+  wipe(): Promise<void> {
+    this.reset();
+    return this.disk.wipe();
+  }
+
   /** Leaves the disk empty, and resolves with the new location of its data. */
   setAside(): Promise<string> {
     this.reset();
@@ -176,8 +210,7 @@ export class Storage {
 
   /** Rewrites a running member's full state after its disk was deleted. */
   async rewriteStorage(identity: Identity, unsaved: Unsaved): Promise<void> {
-    this.reset();
-    await this.disk.wipe();
+    await this.wipe();
     await this.load();
     await this.save(unsaved);
     // Write the identity last, so that an incomplete log is never used.

@@ -73,7 +73,7 @@ test('a damaged snapshot is refused, and nothing is written', async () => {
 });
 
 test.each([
-  ['etcdctl member remove 1', 'is not supported in Drydock'],
+  ['etcdctl user list', 'is not supported in Drydock'],
   ['etcdutl snapshot save x', 'unknown command "save"'],
   ['ETCDCTL_API=2 etcdctl get a', 'unsupported API version'],
   ['ETCDCTL_HEX=true etcdctl get a --hex', 'conflicting environment variable'],
