@@ -21,8 +21,7 @@ const expectFailure = async (line: string, message: string) =>
 
 test.each([
   ['ssh controlplane kubeadm init', 'etcd.yaml already exists'],
-  ['kubeadm upgrade plan', 'one version only'],
-  ['kubeadm upgrade node', 'one version only'],
+  ['kubeadm upgrade plan', 'Log in first'],
   ['ssh controlplane kubeadm init phase certs apiserver --apiserver-cert-extra-sans a_b', 'not a valid IP'],
   ['kubeadm token create abc', 'was not of the form'],
   ['kubeadm token create --groups system:masters', 'is invalid'],

@@ -27,6 +27,11 @@ const install = (node: string, name: string, version: string) =>
     sudo apt-mark unhold ${name} && sudo apt-get install -y --allow-downgrades ${name}='${version}-*' && sudo apt-mark hold ${name}`,
   );
 const kubeletVersion = (node: string) => c.ok(`kubectl get node ${node} -o jsonpath={.status.nodeInfo.kubeletVersion}`);
+const fingerprint = () =>
+  on(
+    'controlplane',
+    'cd /etc/kubernetes; ls; cat manifests/* *.conf; kubectl -n kube-system get cm kubeadm-config -o yaml',
+  );
 async function runKubelet(node: string, version: string) {
   await install(node, 'kubelet', version);
   await on(node, 'sudo systemctl daemon-reload; sudo systemctl restart kubelet');
@@ -60,11 +65,11 @@ describe('one control-plane node', () => {
     ],
   ])('%s is refused', (text, message, code) => expectFailure('node01', text, message, code));
 
-  test('a repository counts once it is read, and upgrade keeps held packages back', async () => {
+  test('a repository counts once it is read, and an install lifts the hold', async () => {
     const madison = 'apt-cache madison kubeadm';
     expect(await on('node01', `sed -i s/1.34/1.36/ /etc/apt/sources.list.d/*; ${madison}`)).toBe('');
     expect(await on('node01', `apt update; ${madison}`)).toMatch(/kubeadm \| 1.36.1-1.1 .*\n.*1.36.0-1.1/);
-    expect(await on('node01', 'apt-mark unhold kubectl; apt-get upgrade -y; dpkg -l; apt policy kubelet')).toMatch(
+    expect(await on('node01', 'echo y | apt install kubectl; dpkg -l; apt policy kubelet')).toMatch(
       /hi +kubeadm +1.35.0.*ii +kubectl +1.36.1.*Installed: 1.35.0-1.1\n +Candidate: 1.36.1/s,
     );
   });
@@ -83,5 +88,106 @@ describe('one control-plane node', () => {
     const pull = (tag: string) => `crictl pull registry.k8s.io/kube-scheduler:${tag}`;
     await on('node01', releases.map(pull).join('\n'));
     for (const tag of ['v1.36.2', 'v1.36.10', 'v1.37.0']) await expectFailure('node01', pull(tag), 'not found');
+  });
+
+  test.each([
+    ['apply', 'Required arguments: [version]'],
+    ['apply v1.36.x', "doesn't match patterns"],
+    ['apply v1.36.0 --force', 'higher than the kubeadm minor release (36 > 35)'],
+    ['apply v1.35.1', 'Upgrade kubeadm first'],
+    ['apply v1.34.0', 'can only be used to upgrade to Kubernetes version 1.35'],
+    ['apply v1.33.0 --force', 'can downgrade only 1 minor version'],
+    ['apply v1.35.7 --force', '[ERROR ImagePull]'],
+    ['apply v1.35.0 < /dev/null', "won't proceed"],
+  ])('upgrade %s is refused', (args, message) => expectFailure('controlplane', `kubeadm upgrade ${args}`, message));
+
+  test('why explains a skipped minor version and a kubelet that is too new', async () => {
+    await expectFailure('controlplane', 'kubeadm upgrade apply v1.37.0', 'can upgrade only 1 minor version');
+    expect((await c.sh('why')).stdout).toContain('skips v1.36');
+    await runKubelet('node01', '1.36.0');
+    expect((await c.sh('why node/node01')).stdout).toContain('newer than an API server');
+  });
+
+  test('a kubelet that would be too old stops the upgrade', async () => {
+    await install('controlplane', 'kubeadm', '1.36.0');
+    await runKubelet('node01', '1.32.1');
+    await expectFailure(
+      'controlplane',
+      'kubeadm upgrade apply v1.36.0 -y',
+      'too old that have these versions [v1.32.1]',
+    );
+    await runKubelet('node01', '1.35.0');
+  });
+
+  test('plan, diff and --dry-run change nothing, and warn of what an upgrade drops', async () => {
+    const manifest = '/etc/kubernetes/manifests/kube-scheduler.yaml';
+    await on('controlplane', `sed -i 's/^    - kube-scheduler$/&\\n    - --v=2/' ${manifest}`);
+    const before = await fingerprint();
+    const plan = await c.sh('ssh controlplane kubeadm upgrade plan');
+    expect(plan.stdout).toMatch(
+      /apply v1.35.1\n.*kube-apiserver +controlplane +v1.35.0 +v1.36.1\n.*update kubeadm to v1.36.1/s,
+    );
+    expect(plan.stderr).toMatch(/kube-scheduler.yaml is regenerated .*\n\t--v=2\nTo keep/);
+    expect(await on('controlplane', 'kubeadm upgrade diff 1.36.0')).toMatch(/^\+.*kube-apiserver:v1.36.0$/m);
+    expect(await on('controlplane', 'kubeadm upgrade apply v1.36.0 --dry-run')).toContain('Finished dryrunning');
+    expect(await fingerprint()).toBe(before);
+  });
+
+  test('a component that does not come back rolls the others back', async () => {
+    const edit = (sed: string) =>
+      c.ok(`kubectl -n kube-system get cm kubeadm-config -o yaml | sed '${sed}' | kubectl replace -f -`);
+    await edit('s/^    kind: ClusterConfiguration/&\\n    scheduler: {extraArgs: [{name: typo, value: x}]}/');
+    const before = await on('controlplane', 'cat /etc/kubernetes/manifests/*');
+    await expectFailure('controlplane', 'kubeadm upgrade apply v1.36.0 -y', 'unknown flag: --typo');
+    expect(await on('controlplane', 'cat /etc/kubernetes/manifests/*')).toBe(before);
+    await c.eventually(async () => expect(await c.ok('kubectl version')).toContain('Server Version: v1.35.0'));
+    await edit('s/name: typo, value: x/name: v, value: "2"/');
+  });
+
+  test('an interrupted upgrade is repeated', async () => {
+    await on('controlplane', 'killall -s SIGTERM kube-apiserver; sleep 20');
+    const certificate = await on('controlplane', 'cat /etc/kubernetes/pki/apiserver.crt');
+    expect((await c.sh('ssh controlplane timeout 5 kubeadm upgrade apply v1.36.0 -y')).code).toBe(124);
+    await c.eventually(() => c.ok('kubectl get nodes'));
+    const { stdout, stderr } = await c.sh('echo y | ssh controlplane sudo kubeadm upgrade apply v1.36.0');
+    expect(stdout).toMatch(/same code.*kube-apiserver are equal.*"kube-scheduler" upgraded.*SUCCESS/s);
+    expect(stderr).toBe('');
+    expect(await c.ok('kubectl version')).toContain('Server Version: v1.36.0');
+    expect(await c.ok('kubectl -n kube-system get cm kubeadm-config -o yaml')).toContain('kubernetesVersion: v1.36.0');
+    expect(await on('controlplane', 'cat /etc/kubernetes/pki/apiserver.crt')).not.toBe(certificate);
+    expect(await on('controlplane', 'cat /etc/kubernetes/tmp/*/kube-apiserver.yaml')).toContain('apiserver:v1.35.0');
+    expect(await kubeletVersion('controlplane')).toBe('v1.35.0');
+  });
+
+  test('upgrade node on a worker updates only the kubelet configuration', async () => {
+    await install('node01', 'kubeadm', '1.36.0');
+    expect(await on('node01', 'sudo kubeadm upgrade node')).toMatch(/Not a control plane node.*Writing kubelet/s);
+    await runKubelet('node01', '1.36.0');
+    expect(await c.ok('why node/node01')).toContain('It is ready');
+  });
+});
+
+describe('three control-plane nodes', () => {
+  useCluster({ controlPlanes: 3, workers: 0, version: 'v1.34.0' });
+
+  test('kubeadm refuses a control plane that is two minor versions older', async () => {
+    await install('controlplane', 'kubeadm', '1.36.0');
+    await expectFailure('controlplane', 'kubeadm upgrade plan', 'control plane version >= 1.35.0');
+    expect((await c.sh('why')).stdout).toContain('skips v1.35');
+  });
+
+  test('apply upgrades the first, and node the others', async () => {
+    const servers = () =>
+      c.ok('kubectl -n kube-system get pods -l component=kube-apiserver -o jsonpath={..spec..image}');
+    const nodes = ['controlplane', 'controlplane02', 'controlplane03'];
+    for (const node of nodes) await install(node, 'kubeadm', '1.35.1');
+    await on('controlplane', 'kubeadm upgrade apply v1.35.1 -y');
+    expect(await servers()).toMatch(/v1.35.1 .*v1.34.0 .*v1.34.0$/);
+    const certificates = () => on('controlplane03', 'cat /etc/kubernetes/pki/*.crt /etc/kubernetes/admin.conf');
+    const before = await certificates();
+    await on('controlplane02', 'kubeadm upgrade node');
+    await on('controlplane03', 'kubeadm upgrade node --certificate-renewal=false');
+    expect(await servers()).not.toContain('v1.34');
+    expect(await certificates()).toBe(before);
   });
 });

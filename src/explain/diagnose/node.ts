@@ -6,6 +6,7 @@ import { pluralize } from '../../lib/pluralize.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList } from '../explanation.ts';
 import { explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
+import { explainKubeletSkew } from './version-skew.ts';
 
 const pressures: Record<string, string> = {
   MemoryPressure: 'memory',
@@ -19,7 +20,8 @@ const toleration = 300_000;
 
 export async function explainNode(reader: ClusterReader, node: Node): Promise<Explanation> {
   const { metadata, spec, status } = node;
-  const pods = (await reader.list<Pod>('Pod')).filter((pod) => pod.spec.nodeName === metadata.name);
+  const allPods = await reader.list<Pod>('Pod');
+  const pods = allPods.filter((pod) => pod.spec.nodeName === metadata.name);
   const process = reader.processes.find(({ name }) => name === metadata.name);
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const off = process && process.state !== 'running' && process.state !== 'starting';
@@ -63,5 +65,6 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
       sentence: `It is ready, but cordoned: it keeps its ${pluralize(pods.length, 'pod')} and is unschedulable for new ones.`,
       fix: { text: 'Uncordon the node.', command: `kubectl uncordon ${metadata.name}` },
     };
-  return { state: 'ok', sentence: `It is ready and runs ${pluralize(pods.length, 'pod')}.` };
+  const sentence = `It is ready and runs ${pluralize(pods.length, 'pod')}.`;
+  return explainKubeletSkew(node, allPods) ?? { state: 'ok', sentence };
 }

@@ -20,7 +20,7 @@ async function lastLogLine({ runtime }: StaticPodHost, id: string): Promise<stri
   return '';
 }
 
-async function inspect(host: StaticPodHost, component: string): Promise<Cause> {
+export async function inspectStaticPod(host: StaticPodHost, component: string): Promise<Cause> {
   const path = `/etc/kubernetes/manifests/${component}.yaml`;
   const fix = { text: "Read the kubelet's log.", command: `ssh ${host.name} journalctl -u kubelet -n 20` };
   const manifest = await host.files.read(path);
@@ -63,7 +63,7 @@ export async function explainStaticPod(
   const state = processes.find((each) => each.name === name)?.state;
   if (state === 'starting') return { sentence: `Node ${name} is starting.` };
   if (state !== 'running') return { sentence: `Node ${name} is down.`, fix: { text: 'Start the node.', start: name } };
-  return inspect(host, role).catch((error) => ({
+  return inspectStaticPod(host, role).catch((error) => ({
     sentence: `Node ${name} cannot be inspected: ${code(messageOf(error))}.`,
   }));
 }

@@ -49,17 +49,13 @@ export const command: Command = {
         failure = error;
       }
     }
-    const server = value['serverVersion'] as { gitVersion?: string; minor?: string } | undefined;
+    const server = value['serverVersion'] as { gitVersion?: string } | undefined;
     if (output === 'json') kube.out(`${JSON.stringify(value, null, 2)}\n`);
     else if (output === 'yaml') kube.out(toYaml(value));
     else {
       kube.out(`Client Version: ${clientVersion.gitVersion}\nKustomize Version: ${kustomizeVersion}\n`);
       if (server) kube.out(`Server Version: ${server.gitVersion}\n`);
     }
-    if (Math.abs(Number(server?.minor) - Number(clientVersion.minor)) > 1)
-      kube.err(
-        `Warning: version difference between client (1.${clientVersion.minor}) and server (1.${server?.minor}) exceeds the supported minor version skew of +/-1\n`,
-      );
     if (failure) throw failure;
     return 0;
   },

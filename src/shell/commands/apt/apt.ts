@@ -6,19 +6,18 @@ import { bool, flagList } from '../../../command/flags.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 import { out, type ShellCommand } from '../../command.ts';
 import { type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';
-import { install, loadPackages, upgrade } from './install.ts';
+import { install, loadPackages } from './install.ts';
 import { update } from './repositories.ts';
 
 type Loaded = Awaited<ReturnType<typeof loadPackages>>;
 
 /** Prints lines about the packages that the operands match, or about all of them. */
 const query =
-  (linesOf: (found: Loaded['all'][number], available: string[], context: NodeContext) => string[]) =>
-  async (context: NodeContext) => {
+  (linesOf: (found: Loaded['all'][number], available: string[]) => string[]) => async (context: NodeContext) => {
     const { all, available } = await loadPackages(context);
     for (const found of all)
       if (context.args.length === 0 || context.args.some((pattern) => matchesGlob(pattern, found.name)))
-        for (const line of linesOf(found, available, context)) out(context.run, `${line}\n`);
+        for (const line of linesOf(found, available)) out(context.run, `${line}\n`);
   };
 
 const madison = query(({ name }, available) =>
@@ -30,23 +29,13 @@ const policy = query(({ name, version, versions }) => [
   ...versions.map((each) => ` ${each === version ? '***' : '   '} ${debianVersion(each)} 500`),
 ]);
 
-const list = query(({ name, version, versions }, _, { flags }) =>
-  flags.bool('upgradable') && version === versions[0]
-    ? []
-    : (flags.bool('all-versions') ? versions : [flags.bool('installed') ? version : versions[0]!]).map(
-        (each) => `${name}/unknown ${debianVersion(each)} amd64${each === version ? ' [installed]' : ''}`,
-      ),
-);
-
 const mark = (held: boolean) => async (context: NodeContext) => {
   const { all, named } = await loadPackages(context);
   if (context.args.length === 0) throw new Error('No packages found');
   for (const found of context.args.map(named)) {
-    const changed = held ? `${found.name} set on hold.` : `Canceled hold on ${found.name}.`;
-    out(
-      context.run,
-      `${found.held === held ? `${found.name} was already ${held ? 'set' : 'not'} on hold.` : changed}\n`,
-    );
+    const same = `${found.name} was already ${held ? 'set' : 'not'} on hold.\n`;
+    const changed = held ? `${found.name} set on hold.\n` : `Canceled hold on ${found.name}.\n`;
+    out(context.run, found.held === held ? same : changed);
     found.held = held;
   }
   await writePackages(context.node.files, all);
@@ -62,7 +51,6 @@ const globalFlags = [
 const changes: NodeCommand[] = [
   { use: 'update', short: 'Read the repositories that /etc/apt lists', action: update },
   { use: 'install PACKAGE[=VERSION]...', short: 'Install another version of a package', action: install },
-  { use: 'upgrade', aliases: ['dist-upgrade'], short: 'Upgrade the packages that are not on hold', action: upgrade },
 ];
 const showPolicy = { use: 'policy PACKAGE...', short: 'Show the installed and the candidate version', action: policy };
 
@@ -76,18 +64,7 @@ const tool = (use: string, root: Partial<NodeCommand>): [string, ShellCommand] =
 
 export const packageTools = new Map([
   tool('apt-get', { commands: changes }),
-  tool('apt', {
-    commands: [
-      ...changes,
-      showPolicy,
-      {
-        use: 'list [PACKAGE...]',
-        short: 'List packages',
-        flags: flagList('a|all-versions installed upgradable'),
-        action: list,
-      },
-    ],
-  }),
+  tool('apt', { commands: [...changes, showPolicy] }),
   tool('apt-cache', {
     commands: [{ use: 'madison PACKAGE...', short: 'List the available versions', action: madison }, showPolicy],
   }),

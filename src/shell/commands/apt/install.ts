@@ -1,4 +1,4 @@
-// `apt-get install` and `upgrade`. They only record the version: a running kubelet keeps its own until it restarts.
+// `apt-get install`. It only records the version: a running kubelet keeps its own until it restarts.
 
 import {
   debianVersion,
@@ -29,7 +29,7 @@ export async function loadPackages(context: NodeContext) {
 }
 
 /** `wanted`: releases by package name. */
-async function change(context: NodeContext, all: Package[], wanted: Map<string, string>, isUpgrade = false) {
+async function change(context: NodeContext, all: Package[], wanted: Map<string, string>) {
   const { node, flags, run } = context;
   const changed = all.filter(({ name, version }) => (wanted.get(name) ?? version) !== version);
   const held = changed.filter(({ held }) => held);
@@ -45,7 +45,7 @@ async function change(context: NodeContext, all: Package[], wanted: Map<string, 
       throw new Error('Packages were downgraded and -y was used without --allow-downgrades.');
     if (held.length > 0 && !flags.bool('allow-change-held-packages'))
       throw new Error('Held packages were changed and -y was used without --allow-change-held-packages.');
-  } else if ((isUpgrade ? changed : [...held, ...lower]).length > 0) {
+  } else if (held.length + lower.length > 0) {
     out(run, 'Do you want to continue? [Y/n] ');
     const line = run.input.line({ wanted: () => !run.signal?.aborted });
     const answer = await (run.signal ? abortable(line, run.signal) : line);
@@ -79,16 +79,4 @@ N: The known versions are ${versions.map(debianVersion).join(', ')}. For another
     wanted.set(name, release);
   }
   return change(context, all, wanted);
-}
-
-export async function upgrade(context: NodeContext): Promise<number> {
-  const { all } = await loadPackages(context);
-  const outdated = all.filter(({ version, versions }) => version !== versions[0]);
-  list(
-    context,
-    'packages have been kept back',
-    outdated.filter(({ held }) => held),
-  );
-  const wanted = outdated.filter(({ held }) => !held).map(({ name, versions }) => [name, versions[0]!] as const);
-  return change(context, all, new Map(wanted), true);
 }

@@ -100,7 +100,7 @@ export async function loadAuthority(context: CommandContext, certificate: string
 }
 
 /** As upstream, the existing certificate supplies the subject and the alternative names. */
-async function renew(context: CommandContext, name: string): Promise<undefined> {
+export async function renew(context: CommandContext, name: string): Promise<undefined> {
   const { kube } = context;
   const label = `certificate ${displayName(name)}`;
   const existing = await open(context, name);

@@ -12,7 +12,8 @@ import { type Flags, text } from '../../../command/flags.ts';
 import { lookUpHost } from '../../../cri/pod-files.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { isReason } from '../../../kubectl/cli/errors.ts';
-import type { ApiClient } from '../../../kubectl/rest/client.ts';
+import type { Kube } from '../../../kubectl/kube.ts';
+import { type ApiClient, linesOf } from '../../../kubectl/rest/client.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../../kubelet/service/files.ts';
 import type { ShellIo } from '../../command.ts';
 import { connect } from '../cluster-cli.ts';
@@ -65,6 +66,12 @@ export const isKubeletRunning = (node: NodeClient): Promise<boolean> =>
     async (response) => Boolean(await response.text()) && response.ok,
     () => false,
   );
+
+export async function confirm(kube: Kube, action: string): Promise<boolean> {
+  kube.out(`[${action}] Are you sure you want to proceed? [y/N]: `);
+  for await (const line of linesOf(new Response(kube.io.stdin), kube.signal)) return /^y(es)?$/i.test(line.trim());
+  return false;
+}
 
 export async function controlKubelet(node: NodeClient, action: 'stop' | 'restart'): Promise<void> {
   for (const path of ['daemon-reload', `kubelet/${action}`]) {

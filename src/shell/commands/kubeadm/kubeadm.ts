@@ -1,6 +1,5 @@
 // `kubeadm`: its command tree, and the commands that need neither a node nor the cluster.
 
-import { kubernetesVersion } from '../../../cluster/kubeadm/files/layout.ts';
 import { int, text } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import { versionOf } from '../../../kubectl/commands/version.ts';
@@ -10,9 +9,9 @@ import { certs } from './certs.ts';
 import { config } from './config-command.ts';
 import { init } from './init.ts';
 import { join } from './join.ts';
-import { upgrade } from './kubelet-config.ts';
 import { reset } from './reset.ts';
 import { token } from './token.ts';
+import { upgrade } from './upgrade.ts';
 
 const version: Command = {
   use: 'version',
@@ -48,10 +47,6 @@ const tree: CommandTree = {
   manual: 'kubeadm.md#the-kubeadm-command',
   errorPrefix: 'error',
   unsupported: [
-    [
-      /^(upgrade( node( phase .+)?)?|--kubernetes-version)$/,
-      `The components exist in one version only, ${kubernetesVersion}`,
-    ],
     [
       /^(--control-plane|--certificate-key|--apiserver-[\w-]+|certs certificate-key)$/,
       'The control-plane nodes are fixed. For a cluster with three, choose Menu > kubeadm cluster',

@@ -7,20 +7,11 @@ import { kubernetesDir, manifestsDir, pkiDir } from '../../../cluster/kubeadm/fi
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { bool } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import { linesOf } from '../../../kubectl/rest/client.ts';
 import { clientCertificateFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { checkCriSocket, controlKubelet, criSocketFlag, requireNode } from './host.ts';
+import { checkCriSocket, confirm, controlKubelet, criSocketFlag, requireNode } from './host.ts';
 
 const kubeconfigs = ['admin', 'super-admin', 'kubelet', 'bootstrap-kubelet', 'controller-manager', 'scheduler'];
-
-async function confirm(kube: Kube): Promise<boolean> {
-  kube.err("[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm join' will be reverted.\n");
-  kube.out('[reset] Are you sure you want to proceed? [y/N]: ');
-  for await (const line of linesOf(new Response(kube.io.stdin), kube.signal)) return /^y(es)?$/i.test(line.trim());
-  return false;
-}
 
 async function etcdDataDirectory({ files }: NodeClient): Promise<string | undefined> {
   const manifest = new TextDecoder().decode(await files.read(`${manifestsDir}/etcd.yaml`));
@@ -42,7 +33,10 @@ export const reset: Command = {
   async run({ kube, flags }) {
     const node = requireNode(kube.io, 'node01');
     checkCriSocket(flags);
-    if (!flags.bool('force') && !(await confirm(kube))) throw new Error('aborted reset operation');
+    if (!flags.bool('force')) {
+      kube.err("[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm join' will be reverted.\n");
+      if (!(await confirm(kube, 'reset'))) throw new Error('aborted reset operation');
+    }
     kube.signal?.throwIfAborted();
     // As upstream, a failed step does not stop the others.
     const warn = (what: string) => (error: unknown) => void kube.err(`[reset] WARNING: ${what}: ${messageOf(error)}\n`);
