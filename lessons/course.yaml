@@ -61,6 +61,9 @@ sections:
       - etcd-keys-and-locks
       - etcd-backup
       - custom-resources
+  - title: Cluster administration
+    lessons:
+      - build-a-cluster
   - title: Programming assignments
     lessons:
       - assignment-replicaset

@@ -1,0 +1,16 @@
+import type { Deployment } from '../../../src/api/generated/types.ts';
+import { parseCertificate, profileOf } from '../../../src/cluster/kubeadm/files/certificates.ts';
+import { nodeFile, nodeIsReady } from '../queries-cka.ts';
+import { criterion, must } from '../queries-common.ts';
+
+export const checks = {
+  certificate: criterion(async (look, { name = '' }) => {
+    const certificate = parseCertificate(await nodeFile(look, 'controlplane', '/etc/kubernetes/pki/apiserver.crt'));
+    must(certificate && profileOf(certificate).dnsNames?.includes(name), `apiserver.crt is not valid for ${name}.`);
+  }),
+  ready: criterion(async (look, { node1 }) => {
+    for (const node of ['controlplane', node1]) await nodeIsReady(look, node);
+    const dns = await look.get<Deployment>('/apis/apps/v1/namespaces/kube-system/deployments/coredns');
+    must(dns?.status?.availableReplicas, 'CoreDNS has no available pod.');
+  }),
+};
