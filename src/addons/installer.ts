@@ -26,6 +26,8 @@ export interface Installer {
   unavailable?: boolean;
   /** What its URLs return, if they are not manifests for `script` to replace. Undefined means 404. */
   download?(url: string): Download | undefined;
+  /** For a pod network: what differs in a cluster that was built from bare machines, and so has none. */
+  onBareMachines?: Pick<Installer, 'effect' | 'script' | 'unavailable'>;
   /** Its URLs are replaced only if they are unreachable. */
   isFallback?: boolean;
 }

@@ -11,6 +11,10 @@ export type ProxyMode = (typeof proxyModes)[number];
 export const modeIn = (configuration = ''): string =>
   /^mode:[ \t]*["']?([\w-]+)/m.exec(configuration)?.[1] ?? 'nftables';
 
+/** Undefined if the configuration names none. */
+export const clusterCidrIn = (configuration = ''): string | undefined =>
+  /^clusterCIDR:[ \t]*["']?(\d+(\.\d+){3}\/\d+)/m.exec(configuration)?.[1];
+
 /** Rules that are to be written. */
 interface Pending {
   bytes: number;

@@ -20,7 +20,7 @@ import type { Env, Running } from '../env/env.ts';
 import type { Cause } from '../env/trace.ts';
 import { since } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
-import { type Backend, modeIn, type ProxyMode, proxyModes } from './backend.ts';
+import { type Backend, clusterCidrIn, modeIn, type ProxyMode, proxyModes } from './backend.ts';
 import { readyPodPath, readyPodsOf, waitForProxies } from './endpoint-sync.ts';
 import { HealthChecks } from './health-checks.ts';
 import { iptablesBackend } from './iptables/backend.ts';
@@ -41,8 +41,10 @@ export interface KubeProxyOptions {
   /** "10.96.0.0/16". If set, traffic to its unallocated addresses is dropped. */
   serviceCidr?: string;
   os: NodeOs;
-  /** Whether to read the mode from the ConfigMap kube-system/kube-proxy. Otherwise it is nftables. */
+  /** Whether to read the mode and the cluster CIDR from the ConfigMap kube-system/kube-proxy. Otherwise it is nftables. */
   configured?: boolean;
+  /** With `configured`: route no Service until that ConfigMap exists. */
+  needsConfigMap?: boolean | undefined;
   /** Default 1000. */
   minSyncPeriodMs?: number;
 }
@@ -94,6 +96,8 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
       if (service) recorder.event(service, 'Warning', 'FailedToStartServiceHealthcheck', message);
     });
   let wantedMode: string = current.mode;
+  let { clusterCidr } = options;
+  let isInstalled = !(options.configured && options.needsConfigMap);
   let listed = false;
   let causes: Cause[] = [];
   let lastUpdated = env.clock.now();
@@ -125,7 +129,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const node: ProxyNode = {
       nodeName,
       nodeIp: options.nodeIp,
-      clusterCidr: options.clusterCidr,
+      clusterCidr,
       ...(options.serviceCidr ? { serviceCidr: options.serviceCidr } : {}),
       zone: zone(),
     };
@@ -133,7 +137,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const allSlices = sliceInformer.lister.list();
     if (wantedMode !== current.mode) changeMode();
     const { mode, backend } = current;
-    const routes = routesOf(allServices, allSlices, node);
+    const routes = routesOf(isInstalled ? allServices : [], allSlices, node);
     const pending = backend.next(routes, node);
     const nextReadyPods = readyPodsOf(allSlices);
     for (const uid of nextReadyPods) readyPods.add(uid);
@@ -189,7 +193,11 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
 
   function configure(configMap: ConfigMap): void {
     wantedMode = modeIn(configMap.data?.['config.conf']);
-    if (listed && wantedMode !== current.mode) changed(configMap);
+    const wantedCidr = clusterCidrIn(configMap.data?.['config.conf']) ?? clusterCidr;
+    const hasChanged = wantedMode !== current.mode || wantedCidr !== clusterCidr || !isInstalled;
+    clusterCidr = wantedCidr;
+    isInstalled = true;
+    if (listed && hasChanged) changed(configMap);
   }
   if (options.configured) {
     const selection = { namespace: 'kube-system', fieldSelector: 'metadata.name=kube-proxy' };

@@ -1,4 +1,5 @@
 // In a scenario, replaces well-known installers by our equivalents, and says so. See docs/killercoda-reference.md.
+// On machines that were bare, replaces those of pod networks.
 //
 // Invariants: notices bypass a script's redirections; an installer without an equivalent fails.
 
@@ -21,6 +22,11 @@ import { Input } from './interpreter/streams.ts';
 /** The notices that a command line has printed. */
 const printed = new WeakMap<CommandContext['line'], Set<string>>();
 
+function installerAt(url: string, { io }: CommandContext): Installer | undefined {
+  const installer = findInstaller(url);
+  return io.inScenario ? installer : installer?.onBareMachines && { ...installer, ...installer.onBareMachines };
+}
+
 async function notify(text: string, { io, line }: CommandContext): Promise<void> {
   const seen = printed.get(line) ?? new Set();
   if (seen.has(text)) return;
@@ -28,7 +34,7 @@ async function notify(text: string, { io, line }: CommandContext): Promise<void>
   const notice = `[Drydock] ${text}\n`;
   io.stderr(notice);
   // A full disk must not stop the installation.
-  await io.files.appendFile(noticesFile, notice).catch(() => {});
+  if (io.inScenario) await io.files.appendFile(noticesFile, notice).catch(() => {});
 }
 
 async function responseOf(download: Download | undefined, now: number): Promise<Response> {
@@ -70,7 +76,7 @@ async function download(
       await notify(`${repository} is unreachable, so only the charts that Drydock replaces can be installed.`, run);
       return new Response('apiVersion: v1\nentries: {}\n');
     });
-  const installer = findInstaller(url);
+  const installer = installerAt(url, run);
   const canonical = canonicalUrl(url);
   if (!installer || !hasUrl(installer, url)) return real();
   if (!installer.download) {
@@ -103,7 +109,7 @@ const substituteObjects =
     const installers = new Set<Installer>();
     const others = objects.filter(({ object }) => {
       const isPlaceholder = object.apiVersion === placeholderType.apiVersion && object.kind === placeholderType.kind;
-      const installer = isPlaceholder && findInstaller(String(object['url']));
+      const installer = isPlaceholder && installerAt(String(object['url']), run);
       if (installer) installers.add(installer);
       return !installer;
     });
@@ -115,7 +121,7 @@ const substituteObjects =
       if (installs) problems.push(await install(installer, run));
       else
         problems.push(
-          `the manifests of ${installer.name} are replaced in this scenario, and can only be applied${removal}`,
+          `the manifests of ${installer.name} are replaced in this cluster, and can only be applied${removal}`,
         );
     }
     const failures = problems.filter(Boolean).map((problem) => `error: ${problem}`);
@@ -132,7 +138,7 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
   web: (url, init) => download(url, init, args, run),
   substituteObjects: substituteObjects(args, run),
   async substituteChart(url) {
-    const installer = findInstaller(url);
+    const installer = installerAt(url, run);
     if (!installer?.charts) return undefined;
     const problem = await install(installer, run);
     if (problem) throw new Error(problem);

@@ -46,7 +46,7 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   if (own) return await callFunction(name, own, args, caller);
   const { node } = run.io;
   try {
-    if (run.io.inScenario && downloaders.test(name))
+    if ((run.io.inScenario || run.io.cluster?.config.kubeadm?.bare) && downloaders.test(name))
       run.io = (await loadModule(() => import('./installers.ts'))).withInstallers(args, { ...run });
     const code = await (node ? runOnNode(node, words, run, lookUp) : lookUp(name)?.(args, run));
     if (code !== undefined) return code;

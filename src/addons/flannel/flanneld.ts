@@ -2,6 +2,7 @@
 // Invariants: the configuration is read once, as upstream; a wrong one ends the daemon before it has changed anything.
 
 import type { Node } from '../../api/generated/types.ts';
+import { containsCidr } from '../../api/util/ip.ts';
 import { klog } from '../../api/util/klog.ts';
 import { containsFields } from '../../client/equality.ts';
 import { InformerFactory, nodes, type RestClient } from '../../client/index.ts';
@@ -16,7 +17,7 @@ import type { Program } from '../addon.ts';
 import { podClient } from '../pod-client.ts';
 import { annotationsOf, type Lease, leaseOf } from './lease.ts';
 import { configDirectory, version } from './names.ts';
-import { containsCidr, type NetConf, parseNetConf, vxlanOverhead } from './net-conf.ts';
+import { type NetConf, parseNetConf, vxlanOverhead } from './net-conf.ts';
 import { deviceOf, type Log, PeerRoutes } from './routes.ts';
 
 const subnetFile = '/run/flannel/subnet.env';

@@ -11,5 +11,9 @@ export const installers: Installer[] = [
     ),
     charts: ['flannel-io.github.io/flannel/flannel'],
     addon: 'flannel',
+    onBareMachines: {
+      effect: "Drydock's add-on is installed instead of the manifest, with this cluster's pod CIDR.",
+      script: 'addons enable flannel',
+    },
   },
 ];

@@ -1,7 +1,7 @@
 // Parses net-conf.json. Field names ignore case, as in Go. Every error names its field.
 
 import { parseCidr } from '../../api/names.ts';
-import { type Cidr, cidrContains, formatCidr, parseCidrBlock } from '../../api/util/ip.ts';
+import { type Cidr, formatCidr, parseCidrBlock } from '../../api/util/ip.ts';
 import { withErrorContext } from '../../lib/errors.ts';
 
 export interface NetConf {
@@ -70,10 +70,4 @@ export function parseNetConf(text: string): NetConf {
     directRouting,
     ignored: [...top.rest(), ...fields.rest()],
   };
-}
-
-/** Whether one CIDR is within another. False if either is malformed. */
-export function containsCidr(outer: string, inner: string): boolean {
-  const [a, b] = [parseCidrBlock(outer), parseCidrBlock(inner)];
-  return a !== undefined && b !== undefined && a.bits <= b.bits && cidrContains(a, b.ip);
 }

@@ -1,10 +1,11 @@
 // Keeps one route in the node's kernel for the lease of each other node.
 // Invariant: nothing is removed when the daemon stops, so traffic continues without it.
 
+import { containsCidr } from '../../api/util/ip.ts';
 import type { NodeRoute, NodeRouting, VxlanDevice } from '../../cri/node-routing.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Lease } from './lease.ts';
-import { containsCidr, type NetConf } from './net-conf.ts';
+import type { NetConf } from './net-conf.ts';
 
 export type Log = (severity: 'I' | 'W' | 'E', source: string, message: string) => void;
 

@@ -105,6 +105,10 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
         throw new Error(
           `this cluster already has a pod network, and nothing was installed. It needs a cluster with networking.disableDefaultCNI, such as the preset racks. To dismiss this error, run: addons disable ${key}`,
         );
+      if (addon.podNetwork && isNew && spec.state === 'enabled' && !options.networking.podSubnet)
+        throw new Error(
+          'the nodes have no pod CIDRs. Add --allocate-node-cidrs=true and --cluster-cidr=10.244.0.0/16 to /etc/kubernetes/manifests/kube-controller-manager.yaml, or run kubeadm reset, and kubeadm init with --pod-network-cidr',
+        );
       if (isNew && spec.state === 'enabled') await requireLinuxNode(client, addon);
       const written = await loadModule(() => addon.manifests(options.networking, spec.values));
       const manifests = addon.needsLinux ? written.map(onLinuxNodes) : written;

@@ -24,6 +24,11 @@ const metalLbManifests = [
   ...metalLbKinds.map((of) => crdManifest(of, { schema: schema.object({ spec: schema.anyObject() }) })),
 ];
 
+const useFlannel = {
+  effect: 'For a pod network, run `addons enable flannel`. NetworkPolicies are enforced with it too.',
+  unavailable: true,
+};
+
 export const installers: Installer[] = [
   {
     name: 'MetalLB',
@@ -51,6 +56,7 @@ export const installers: Installer[] = [
   },
   {
     name: 'Calico',
+    onBareMachines: useFlannel,
     effect:
       "The built-in pod network is used, which enforces Kubernetes NetworkPolicies. Calico's pods and custom resources do not exist.",
     urls: oneOf(
@@ -62,6 +68,7 @@ export const installers: Installer[] = [
   },
   {
     name: 'Cilium',
+    onBareMachines: useFlannel,
     effect: 'The built-in pod network enforces Kubernetes NetworkPolicies, but has none of its other features.',
     urls: /^github\.com\/cilium\/cilium\/.*\/quick-install\.yaml/,
     charts: ['helm.cilium.io/cilium', 'quay.io/cilium/charts/cilium'],

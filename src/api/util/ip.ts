@@ -101,3 +101,9 @@ export const sameIp = (a: Ip, b: Ip): boolean =>
 
 export const cidrContains = (cidr: Cidr, ip: Ip): boolean =>
   ip.bytes.length === cidr.ip.bytes.length && sameIp(networkOf({ ...cidr, ip }), networkOf(cidr));
+
+/** Whether one CIDR is within another. False if either is malformed. */
+export function containsCidr(outer: string, inner: string): boolean {
+  const [a, b] = [parseCidrBlock(outer), parseCidrBlock(inner)];
+  return a !== undefined && b !== undefined && a.bits <= b.bits && cidrContains(a, b.ip);
+}

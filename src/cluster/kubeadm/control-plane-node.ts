@@ -1,8 +1,9 @@
-// What `kubeadm init` does on a control-plane node: it writes the files, creates kubeadm's objects and labels the Node.
+// A control-plane machine. Unless it is bare, it does at first what `kubeadm init` does: it writes the files, creates
+// kubeadm's objects and labels the Node.
 
 import type { Program } from '../../addons/addon.ts';
 import { resourceOf } from '../../addons/manager/objects.ts';
-import { isAlreadyExists, nodes, RestClient } from '../../client/index.ts';
+import { configMaps, ignoreNotFound, isAlreadyExists, nodes, RestClient } from '../../client/index.ts';
 import type { NodeFiles } from '../../cri/node-files.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import { rfc3339, sleep } from '../../env/clock.ts';
@@ -18,14 +19,13 @@ import { defaultConfiguration } from './files/configuration.ts';
 import { nodeFiles } from './files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from './files/layout.ts';
 import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from './files/objects.ts';
+import { installedBlob, parseInstalled } from './installed.ts';
 import { componentPrograms } from './programs.ts';
 import type { NodeSupervisor } from './supervisor.ts';
+import { installedVersion, releases } from './versions.ts';
 
 /** A component that has not started this long after its node counts as stopped. */
 const bootTimeout = 15_000;
-
-/** Lists the components that have run since the machine was bare or was reset. A node that Drydock set up has none. */
-const installedBlob = 'kubeadm-installed';
 
 const decode = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
@@ -90,27 +90,26 @@ export class ControlPlaneNode {
     const probeHttp = os.probeHttp.bind(os);
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
     this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
-    if (await this.#installed) return;
-    await this.#once('kubeadm-files', (isFirst) => this.#writeFiles(isFirst));
+    const isPreset = !(await this.#installed);
+    await this.#once('kubeadm-files', async (isFirst) => (isPreset || !isFirst) && this.#writeFiles(isFirst));
     // If the disk is full, this is repeated at the next start.
-    this.#once('kubeadm-objects', () => this.#createObjects()).catch(() => {});
+    this.#once('kubeadm-objects', async (isFirst) => (isPreset || !isFirst) && this.#createObjects(isFirst)).catch(
+      () => {},
+    );
   }
 
-  /** Serves /kubeadm/reset, which `kubeadm reset` calls, and /kubeadm/restore on the node's console. */
+  /** Serves /kubeadm/{installed,reset,restore} on the node's console. Each responds with the installed components. */
   async handle({ url }: Request): Promise<Response> {
     if (url.endsWith('/reset')) {
       await this.#env.disk.put(installedBlob, toBytes('[]'));
       this.#installed = this.#readInstalled();
-      await this.#installed;
-    } else await this.#restore();
-    return new Response();
+    } else if (url.endsWith('/restore')) await this.#restore();
+    return Response.json((await this.#installed) ?? null);
   }
 
   async #readInstalled(): Promise<Component[] | undefined> {
-    const stored = decode(await this.#env.disk.get(installedBlob));
-    if (!stored && !this.#plan.config.kubeadm?.bare) return undefined;
-    const installed = components.filter((each) => stored?.includes(each));
-    await this.#supervisor.markAbsent(components.filter((each) => !installed.includes(each)));
+    const installed = parseInstalled(this.#plan.config, decode(await this.#env.disk.get(installedBlob)));
+    if (installed) await this.#supervisor.markAbsent(components.filter((each) => !installed.includes(each)));
     return installed;
   }
 
@@ -139,6 +138,7 @@ export class ControlPlaneNode {
       if (content) await files.write(backup + path.replace(kubernetesDir, ''), content, 0o600);
       await files.remove(path);
     };
+    this.#layout.configuration.kubernetesVersion = await this.#currentVersion();
     // Moving a file to a missing directory leaves a file in the directory's place.
     for (const path of [kubernetesDir, manifestsDir, pkiDir, `${pkiDir}/etcd`, defaultDataDir]) {
       const content = await files.read(path);
@@ -155,8 +155,18 @@ export class ControlPlaneNode {
     for (const blob of ['kubeadm-objects', installedBlob]) await this.#env.disk.delete(blob);
   }
 
+  /** That of most manifests, or else the kubelet's, so that a restore does not undo an upgrade. */
+  async #currentVersion(): Promise<string> {
+    const versions = [];
+    for (const component of components) {
+      const manifest = decode(await this.#files.read(`${manifestsDir}/${component}.yaml`));
+      versions.push(...releases.filter((release) => manifest?.includes(`${component}:${release}\n`)));
+    }
+    return versions.sort()[versions.length >> 1] ?? installedVersion(this.#files, this.#plan.config, 'kubelet');
+  }
+
   /** Runs a step once for each CA: a sandbox file that is opened in another browser gets that browser's CA. */
-  async #once(step: string, run: (isFirst: boolean) => Promise<void>): Promise<void> {
+  async #once(step: string, run: (isFirst: boolean) => Promise<unknown>): Promise<void> {
     const { certificate } = this.#layout.pki.authority;
     const previous = decode(await this.#env.disk.get(step));
     if (previous === certificate) return;
@@ -164,7 +174,7 @@ export class ControlPlaneNode {
     await this.#env.disk.put(step, toBytes(certificate));
   }
 
-  /** Without `all`, writes only certificates and kubeconfigs. */
+  /** Without `all`, replaces only the certificates and kubeconfigs that exist. */
   async #writeFiles(all: boolean, beforeWrite?: (path: string) => Promise<void>): Promise<void> {
     const { clock, random } = this.#env;
     const contents = {
@@ -172,14 +182,14 @@ export class ControlPlaneNode {
       ...(await nodeFiles({ ...this.#layout, now: clock.now() })),
     };
     for (const [path, text] of Object.entries(contents)) {
-      if (!all && path.startsWith(manifestsDir)) continue;
+      if (!all && (path.startsWith(manifestsDir) || !(await this.#files.stat(path)))) continue;
       await beforeWrite?.(path);
       await this.#files.write(path, text, path.endsWith('.crt') ? 0o644 : 0o600);
     }
   }
 
-  /** Retries until the API server is up and the Node exists. */
-  async #createObjects(): Promise<void> {
+  /** Retries until the API server is up and the Node exists. Without `all`, only publishes the CA. */
+  async #createObjects(all: boolean): Promise<void> {
     const { clock, network, name } = this.#env;
     const { pki, controlPlanes } = this.#layout;
     const client = new RestClient({
@@ -190,7 +200,16 @@ export class ControlPlaneNode {
       clock,
     });
     const type = 'application/merge-patch+json';
-    const objects = name === controlPlanes[0]?.name ? kubeadmObjects(this.#layout, pki.authority.certificate) : [];
+    const { certificate } = pki.authority;
+    const publishCa = async () => {
+      const info = await client
+        .get(configMaps, { namespace: 'kube-public', name: 'cluster-info' })
+        .catch(ignoreNotFound);
+      const kubeconfig = info?.data?.['kubeconfig']?.replace(/(?<=authority-data: )\S+/, btoa(certificate));
+      if (info && kubeconfig) await client.patch(configMaps, info.metadata, type, { data: { kubeconfig } });
+    };
+    this.#layout.configuration.kubernetesVersion = await this.#currentVersion();
+    const objects = name === controlPlanes[0]?.name ? kubeadmObjects(this.#layout, certificate) : [];
     const steps = objects.map((object) => async () => {
       await client.create(resourceOf(object), object).catch((error) => {
         if (!isAlreadyExists(error)) throw error;
@@ -202,7 +221,7 @@ export class ControlPlaneNode {
     steps.push(
       async () => void (await client.patch(nodes, { name }, type, { metadata: { labels: controlPlaneLabels } })),
     );
-    for (const step of steps)
+    for (const step of all ? steps : [publishCa])
       for (
         let delay = 100;
         await step().then(

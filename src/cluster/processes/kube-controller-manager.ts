@@ -28,7 +28,9 @@ export const controllerManagerProcess =
     });
 
 function manageAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): Promise<void> {
-  const { networking, addons: enabled, disabledAddons: disabled, addonValues: values } = plan.config;
+  const flags = plan.launch?.settings['kube-controller-manager'];
+  const networking = { ...plan.config.networking, ...flags?.networking };
+  const { addons: enabled, disabledAddons: disabled, addonValues: values } = plan.config;
   const defaults = plan.addons ?? plan.assets !== undefined;
   const token = tokenOf(plan, installerUser);
   const bare = plan.config.kubeadm?.bare;

@@ -11,7 +11,7 @@ import { loadModule } from '../../env/load-module.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
 import { allNodes, components } from '../config/config.ts';
-import { advertiseAddress } from '../config/pki.ts';
+import { advertiseAddress, apiServerNames, type ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 import { underlayOf } from '../config/underlay.ts';
 import { imageDiskOf, packageDisk } from '../storage/names.ts';
@@ -56,17 +56,29 @@ export async function linuxMachine(
     : undefined;
   const stopping = new AbortController();
   const emulation = emulationSetting(env, plan, stopping.signal);
+  const fetchApi = (path: string, signal?: AbortSignal) =>
+    env.network.fetch(apiServerUrl + path, {
+      headers: { authorization: `Bearer ${tokenOf(plan, `system:node:${node.name}`)}` },
+      signal: signal ?? null,
+    });
+  /** `kubeadm init` may have chosen another Service CIDR than the stored certificate covers. */
+  async function servingKeyPair(pki: ClusterPki): Promise<ClusterPki['apiServer']> {
+    if (!plan.config.kubeadm) return pki.apiServer;
+    const { spec } = await (await fetchApi('/api/v1/namespaces/default/services/kubernetes')).json();
+    const { dnsNames, ipAddresses } = apiServerNames(plan.config.networking);
+    if (!spec || ipAddresses.includes(spec.clusterIP)) return pki.apiServer;
+    const { openAuthority } = await import('../../controllers/certificates/authority.ts');
+    const authority = await openAuthority(env.clock.now(), pki.authority);
+    return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], 10);
+  }
+  const { pki } = plan;
   const { runtime, os, machine, ethernet, engine, capture } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
     node: {
       ip: node.ip,
-      fetchApi: (path, signal) =>
-        env.network.fetch(apiServerUrl + path, {
-          headers: { authorization: `Bearer ${tokenOf(plan, `system:node:${node.name}`)}` },
-          signal,
-        }),
+      fetchApi,
     },
     canEmulate: emulation.isEnabled,
     peers: allNodes(plan.config).map(({ name }) => name),
@@ -75,7 +87,7 @@ export async function linuxMachine(
       ...components.map((name) => [name, () => Promise.reject(staticPodOnly(name))]),
       ...programs,
     ]),
-    ...(plan.pki ? { apiServer: { ...advertiseAddress, ...plan.pki.apiServer, server: apiServerUrl } } : {}),
+    ...(pki && { apiServer: { ...advertiseAddress, keyPair: () => servingKeyPair(pki), server: apiServerUrl } }),
     ...(node.memory ? { memory: node.memory } : {}),
   });
   ethernet.announce();

@@ -85,6 +85,7 @@ export function nodeProcess(
             nodeIp: node.ip,
             clusterCidr: plan.config.networking.podSubnet,
             configured: machine.kind !== 'hollow',
+            needsConfigMap: plan.config.kubeadm?.bare,
             os,
             ...machine.proxy,
           });

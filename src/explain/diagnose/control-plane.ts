@@ -21,10 +21,31 @@ export async function explainStopped(
   return { ...cause, state: 'stuck', sentence: `${sentence} ${cause.sentence}` };
 }
 
+const effectsOfAbsence = {
+  'kube-apiserver': 'There is no API server yet, so kubectl has nothing to connect to.',
+  etcd: 'There is no etcd yet, so the API server has nowhere to store objects.',
+  'kube-controller-manager': 'There is no controller manager yet: objects are stored, but nothing reconciles them.',
+  'kube-scheduler': 'There is no scheduler yet, so new pods stay Pending.',
+};
+
+/** The first component that kubeadm has set up on no node. */
+export function explainAbsence(processes: readonly Process[]): Explanation | undefined {
+  for (const [component, sentence] of Object.entries(effectsOfAbsence)) {
+    const all = processes.filter(({ role }) => role === component);
+    if (all.length > 0 && all.every(({ state }) => state === 'absent'))
+      return {
+        state: 'waiting',
+        sentence,
+        fix: { text: 'Log in, and run `kubeadm init`.', command: 'ssh controlplane' },
+      };
+  }
+  return undefined;
+}
+
 /** The most severe control plane problem, if any. */
 export function explainControlPlane(processes: readonly Process[]): Explanation | undefined {
   const of = (role: string) => {
-    const all = processes.filter((each) => each.role === role);
+    const all = processes.filter((each) => each.role === role && each.state !== 'absent');
     const down = all.filter(({ state }) => state === 'killed' || state === 'failed');
     return { all: all.length, left: all.length - down.length, down };
   };

@@ -56,11 +56,15 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
 
 export async function explainStaticPod(
   host: StaticPodHost,
-  { role }: Process,
+  { role, state: own }: Process,
   processes: readonly Process[],
 ): Promise<Cause> {
   const { name } = host;
   const state = processes.find((each) => each.name === name)?.state;
+  if (own === 'absent') {
+    const text = 'Log in, and run `kubeadm init`, one of its phases, or `kubeadm join --control-plane`.';
+    return { sentence: `kubeadm has not set up ${role} on ${name}.`, fix: { text, command: `ssh ${name}` } };
+  }
   if (state === 'starting') return { sentence: `Node ${name} is starting.` };
   if (state !== 'running') return { sentence: `Node ${name} is down.`, fix: { text: 'Start the node.', start: name } };
   return inspectStaticPod(host, role).catch((error) => ({

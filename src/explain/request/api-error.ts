@@ -3,7 +3,7 @@
 import { resources } from '../../api/resources.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
-import { explainControlPlane } from '../diagnose/control-plane.ts';
+import { explainAbsence, explainControlPlane } from '../diagnose/control-plane.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import { closestMatch, code, formatList, namespaceFlag, type ObjectKey } from '../explanation.ts';
 import { explainDenial, parseDenial } from './forbidden.ts';
@@ -174,6 +174,7 @@ const rules: Rule[] = [
     /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|Timeout/,
     (_, { processes }) =>
       explainControlPlane(processes) ??
+      explainAbsence(processes) ??
       cause(
         'The API server did not serve the request, and no control plane process is stopped now.',
         "Repeat the command, and check the context's server.",

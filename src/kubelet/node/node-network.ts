@@ -5,6 +5,7 @@
 
 import type { Node } from '../../api/generated/types.ts';
 import { podCidrPending } from '../../api/node-messages.ts';
+import { containsCidr } from '../../api/util/ip.ts';
 import type { NodeNetworkConfig, NodeOs } from '../../cri/node-os.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
@@ -102,11 +103,14 @@ export class NodeNetwork {
   private apply(evenWithoutCidr = false): void {
     const { podCidr = '' } = this.state;
     if (!podCidr && !evenWithoutCidr) return;
+    const { clusterCidr = '10.244.0.0/16' } = this.options;
     const config: NodeNetworkConfig = {
       nodeName: this.options.nodeName,
       nodeIp: this.options.nodeIp,
       podCidr,
-      clusterCidr: this.options.clusterCidr ?? '10.244.0.0/16',
+      // `kubeadm init` may have chosen another range. Its first /16 has room for every node.
+      clusterCidr:
+        containsCidr(clusterCidr, podCidr) || !podCidr ? clusterCidr : podCidr.replace(/\d+\.\d+\/\d+$/, '0.0/16'),
       routes: [...this.state.peers.values()].sort((a, b) => (a.podCidr < b.podCidr ? -1 : 1)),
     };
     const signature = JSON.stringify(config);

@@ -1,7 +1,7 @@
 <!-- Explains kube-proxy's rules for a Service on one node, and switches the proxy mode. -->
 <script lang="ts">
   import type { ConfigMap, Service } from '../../api/generated/types.ts';
-  import { modeIn, proxyModes } from '../../proxy/backend.ts';
+  import { clusterCidrIn, modeIn, proxyModes } from '../../proxy/backend.ts';
   import { explainRules, listing } from '../../proxy/explain-rules.ts';
   import { routesOf } from '../../proxy/routes.ts';
   import { counted } from '../common/counted.ts';
@@ -15,17 +15,17 @@
   let commandError = $state('');
 
   const object = $derived(lists.nodes.get(undefined, chosen) ?? lists.nodes.all[0]);
+  const configuration = $derived(
+    (lists.secondary['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf'],
+  );
   const node = $derived({
     nodeName: object?.metadata.name ?? '',
     nodeIp: object?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
     zone: object?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
-    clusterCidr: connection.cluster?.config.networking.podSubnet ?? '',
+    clusterCidr: clusterCidrIn(configuration) ?? connection.cluster?.config.networking.podSubnet ?? '',
   });
   const isLinux = $derived(
     connection.processes.some(({ name, runtime }) => name === node.nodeName && runtime === 'linux'),
-  );
-  const configuration = $derived(
-    (lists.secondary['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf'],
   );
   const mode = $derived(proxyModes.find((each) => isLinux && each === modeIn(configuration)) ?? 'nftables');
   const routes = $derived(routesOf([service], lists.endpointSlices.all, node));

@@ -6,6 +6,7 @@
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
+  import SetupBanner from './SetupBanner.svelte';
   import StoppedReason from './StoppedReason.svelte';
 
   const { connection, diagnostics, faults, layout, lists, selection } = useFeatures();
@@ -23,7 +24,7 @@
     connection.processesNow.some((each) => faults.faulty.some(({ name }) => name === connection.nodeOf(each.name))),
   );
   const impact = $derived(explainControlPlane(processes));
-  const isStale = $derived(lists.serving && lists.nodes.state !== 'live');
+  const isStale = $derived(lists.serving && !connection.awaitsInit && lists.nodes.state !== 'live');
   /** DamageNotice reports this, and a restore would not repair it. */
   const isDamaged = $derived(connection.processesNow.some(({ damage }) => damage?.state === 'no quorum'));
   /** The cause would give away a lesson's exercise. */
@@ -83,18 +84,22 @@
             Show
           </button>
         {/if}
-        <button
-          type="button"
-          class="btn"
-          disabled={connection.readOnly}
-          title="Reset the control plane's configuration. Your objects are kept."
-          onclick={() => faults.restoreControlPlane()}
-        >
-          Restore{layout.narrow ? '' : ' control plane'}
-        </button>
+        {#if !connection.cluster?.config.kubeadm?.bare}
+          <button
+            type="button"
+            class="btn"
+            disabled={connection.readOnly}
+            title="Reset the control plane's configuration. Your objects are kept."
+            onclick={() => faults.restoreControlPlane()}
+          >
+            Restore{layout.narrow ? '' : ' control plane'}
+          </button>
+        {/if}
       </span>
     {/snippet}
   </Banner>
+{:else if showsCause && !examMode.on && restore?.state !== 'running' && !connection.past}
+  <SetupBanner />
 {/if}
 
 <style>

@@ -1,5 +1,6 @@
 <!-- Offers the kubeadm-style presets. -->
 <script lang="ts">
+  import { previousVersion } from '../../cluster/config/config.ts';
   import PresetDialog from '../sandboxes/PresetDialog.svelte';
   import { useFeatures } from '../state/features.ts';
 
@@ -14,6 +15,21 @@
       slot: 'kubeadm-ha',
       label: 'Three control-plane nodes',
       note: 'Highly available: power one off and the leaders move. Five nodes need more memory.',
+    },
+    {
+      slot: 'kubeadm-bare',
+      label: 'Bare machines',
+      note: 'Three machines with the packages installed. Build the cluster with kubeadm init and join.',
+    },
+    {
+      slot: 'kubeadm-bare-ha',
+      label: 'Bare machines for high availability',
+      note: 'Five machines, to grow the control plane from one node to three.',
+    },
+    {
+      slot: 'kubeadm-previous',
+      label: `Kubernetes ${previousVersion}`,
+      note: 'One control-plane node at the previous minor version, ready for kubeadm upgrade.',
     },
   ] as const;
 </script>

@@ -4,7 +4,9 @@
 
   let { node }: { node: string } = $props();
   const { connection, selection } = useFeatures();
-  const hosted = $derived(connection.processes.filter(({ name }) => connection.nodeOf(name) === node));
+  const hosted = $derived(
+    connection.processes.filter(({ name, state }) => state !== 'absent' && connection.nodeOf(name) === node),
+  );
 </script>
 
 <div class="hstack text-caption">

@@ -34,7 +34,7 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
     !hasDisks && 'The contents of PersistentVolumes and volume snapshots. Volumes start empty.',
     hasDisks
       ? 'Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.'
-      : 'Files on nodes, including hostPath volumes and static pod manifests.',
+      : 'Files on nodes, including hostPath volumes, static pod manifests and kubeadm upgrades.',
     origin !== 'fork' && !data && 'Images imported from files or built here. Import or build them again.',
     'Container file systems, emptyDir volumes and logs. All containers restart.',
     origin !== 'fork' &&
@@ -123,7 +123,7 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   const workers = config.nodes.filter(({ role }) => role === 'worker').length;
   const sentences = [
     config.kubeadm
-      ? `It starts an empty kubeadm cluster with ${counted(config.nodes.length - workers, 'control-plane node')} and ${counted(workers, 'worker')}.`
+      ? `It starts ${config.kubeadm.bare ? 'bare machines for a' : 'an empty'} kubeadm cluster with ${counted(config.nodes.length - workers, 'control-plane node')} and ${counted(workers, 'worker')}.`
       : `It starts an empty cluster with ${counted(config.controlPlane.etcd, 'etcd member')} and ${counted(workers, 'node')}.`,
   ];
   if (config.racks)

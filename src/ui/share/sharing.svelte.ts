@@ -82,6 +82,13 @@ export class Sharing {
     const page = this.#page;
     const { cluster, past } = page.connection;
     if (!cluster) throw new Error('the cluster is still starting');
+    if (cluster.config.kubeadm?.bare) {
+      if (!page.connection.awaitsInit)
+        throw new Error(
+          'a link has no node files, which a cluster that you built with kubeadm needs. Save a sandbox file instead',
+        );
+      return { note: '', config: cluster.config, files: {}, manifests: '', faults: { killed: [], cuts: [] } };
+    }
     const { reconstructSteps, stateAt } = await import('./reconstruct.ts');
     const { canReplay, withCurrentAddons } = await import('./addons.ts');
     const config = await withCurrentAddons(

@@ -1,5 +1,6 @@
 // The cluster that the page shows, and the state of its processes, live or rewound.
 
+import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { TraceEvent } from '../../trace/event.ts';
@@ -40,6 +41,10 @@ export class Connection {
 
   get etcd(): Readonly<Record<string, EtcdView>> {
     return this.past?.etcd ?? this.etcdNow;
+  }
+
+  get awaitsInit(): boolean {
+    return awaitsInit(this.processesNow);
   }
 
   /** With an external etcd, the cluster controls only its connections. */

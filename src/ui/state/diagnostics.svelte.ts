@@ -110,7 +110,14 @@ export class Diagnostics {
 
   async #refresh(): Promise<void> {
     const page = this.#page;
-    if (!page.connection.cluster || !page.lists.serving || page.stepping.conductor.paused || page.connection.past)
+    if (page.connection.awaitsInit) this.stuck = undefined;
+    if (
+      !page.connection.cluster ||
+      page.connection.awaitsInit ||
+      !page.lists.serving ||
+      page.stepping.conductor.paused ||
+      page.connection.past
+    )
       return;
     const [{ createClusterReader }, { findStuck }] = await Promise.all([
       import('../../explain/diagnose/diagnose.ts'),

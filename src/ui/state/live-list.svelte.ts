@@ -87,6 +87,11 @@ export class LiveList<T extends KubeObject> {
     this.state = 'closed';
   }
 
+  clear(): void {
+    this.now = this.#next = new Map();
+    this.loaded = false;
+  }
+
   async #follow(fetch: Fetch, signal: AbortSignal): Promise<void> {
     let wait = 200;
     let cancelTimeout = () => {};

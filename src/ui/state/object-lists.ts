@@ -11,6 +11,7 @@ import type {
   ReplicaSet,
   Service,
 } from '../../api/generated/types.ts';
+import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Connection } from './connection.svelte.ts';
 import type { KubeObject } from './kube.ts';
@@ -84,14 +85,32 @@ export class ObjectLists {
     return identity ? identity.split('_')[0] : undefined;
   }
 
-  /** Whether the wait for the API server is over: it has responded, or a static pod is down and may need repair. */
+  /** Whether the wait for the API server is over: it has responded, there is none, or a static pod may need repair. */
   get serving(): boolean {
-    if (this.nodes.state === 'live' || this.nodes.state === 'broken') return true;
+    if (this.nodes.state === 'live' || this.nodes.state === 'broken' || this.#connection.awaitsInit) return true;
     return this.#connection.processesNow.some(({ name, state }) => state === 'killed' && this.#connection.nodeOf(name));
   }
 
-  /** Watches a cluster until the returned function is called. */
+  /** Watches a cluster until the returned function is called. Before `kubeadm init`, the lists are empty and closed. */
   follow(cluster: Cluster): () => void {
+    let close: (() => void) | undefined;
+    const update = () => {
+      if (!awaitsInit(cluster.processes())) close ??= this.#open(cluster);
+      else if (close) {
+        close();
+        close = undefined;
+        for (const list of this.all) list.clear();
+      }
+    };
+    update();
+    const unsubscribe = cluster.onProcesses(update);
+    return () => {
+      unsubscribe();
+      close?.();
+    };
+  }
+
+  #open(cluster: Cluster): () => void {
     const fetch: Cluster['fetch'] = (path, init) => cluster.fetch(path, init);
     const secondary = Object.values(this.secondary);
     for (const list of this.all) if (!secondary.includes(list as LiveList<KubeObject>)) list.open(fetch);

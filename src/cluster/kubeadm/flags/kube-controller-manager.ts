@@ -75,5 +75,9 @@ export async function controllerManagerSettings(startup: Startup): Promise<Setti
     hpaSyncPeriodMs: period('horizontal-pod-autoscaler-sync-period'),
     token: await readCredentials(startup, 'kube-controller-manager', flags.string('kubeconfig')),
   });
-  return { options, health };
+  const networking = defined({
+    podSubnet: options.allocateNodeCidrs ? options.clusterCidr : '',
+    serviceSubnet: flags.string('service-cluster-ip-range')?.match(/^[\d.]+\/\d+/)?.[0],
+  });
+  return { options, health, networking };
 }

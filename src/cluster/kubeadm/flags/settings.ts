@@ -1,5 +1,6 @@
 // What a component's flags and files determine, and what is needed to read them.
 
+import type { ManifestContext } from '../../../addons/addon.ts';
 import type { ApiServerConfig } from '../../../apiserver/config.ts';
 import type { ControllerManagerOptions } from '../../../controllers/index.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
@@ -22,7 +23,8 @@ export interface Settings {
   etcd: Common<EtcdMemberConfig> & { dataDir: string };
   /** `etcdNodes`: the nodes of the members in --etcd-servers. */
   'kube-apiserver': Common<ApiServerConfig> & { etcdNodes: string[] };
-  'kube-controller-manager': Common<ControllerManagerOptions>;
+  /** `networking` is for the add-ons. Its `podSubnet` is empty if nodes are not assigned pod CIDRs. */
+  'kube-controller-manager': Common<ControllerManagerOptions> & { networking: Partial<ManifestContext> };
   'kube-scheduler': Common<SchedulerOptions>;
 }
 

@@ -4,12 +4,19 @@ import type { Disk } from '../../../env/disk.ts';
 import type { MemberInspection } from '../../../etcd/server/inspect.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
-import { type ClusterConfig, processes, withoutExternalHosts } from '../../config/config.ts';
+import { type ClusterConfig, nodeOfProcess, processes, withoutExternalHosts } from '../../config/config.ts';
+import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
 import type { EtcdAccess } from './migrate-etcd.ts';
 
-/** The built-in members, whether or not an external etcd is in use. */
-export const memberNames = (config: ClusterConfig): string[] =>
-  processes(withoutExternalHosts(config)).flatMap(({ name, role }) => (role === 'etcd' ? [name] : []));
+/** The contents of each node's own disk, by node name and blob. */
+type NodeBlobs = Record<string, Record<string, string>>;
+
+/** The built-in members, whether or not an external etcd is in use, except those that kubeadm has not set up. */
+export const memberNames = (config: ClusterConfig, nodes: NodeBlobs = {}): string[] =>
+  processes(withoutExternalHosts(config)).flatMap(({ name, role }) => {
+    const installed = parseInstalled(config, nodes[nodeOfProcess(config, name)?.name ?? '']?.[installedBlob]);
+    return role === 'etcd' && installed?.includes(role) !== false ? [name] : [];
+  });
 
 const runningMembers = (cluster: WorkerCluster) =>
   cluster.processes().flatMap(({ name, role, state }) => (role === 'etcd' && state === 'running' ? [name] : []));
@@ -56,8 +63,9 @@ export async function restoreMembers(
   backup: string,
   config: ClusterConfig,
   openDisk: (member: string) => Disk,
+  nodes?: NodeBlobs,
 ): Promise<void> {
   const { restoreBackup } = await import('../../../etcd/server/backup.ts');
-  const members = memberNames(config).map((name) => ({ name, client: `${name}:2379` }));
+  const members = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
   for (const { name } of members) await restoreBackup(openDisk(name), backup, { name, members });
 }

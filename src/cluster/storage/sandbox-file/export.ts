@@ -8,7 +8,8 @@ import { exportEntries, type FileEntry } from '../../../files/archive.ts';
 import { historyUntil } from '../../../trace/history.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { allNodes, type ClusterConfig } from '../../config/config.ts';
+import { allNodes, type ClusterConfig, controlPlaneNodes } from '../../config/config.ts';
+import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
 import { backupOfCluster, memberNames } from '../etcd/etcd-backup.ts';
 import { backupOfDisks } from '../etcd/recover-etcd.ts';
 import { withSandboxFiles } from '../files/files.ts';
@@ -90,10 +91,12 @@ async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }
 
 export async function readEtcd({ id, title }: Sandbox, config: ClusterConfig, settings: Settings): Promise<string> {
   const cluster = running.get(id)?.cluster;
+  const members = memberNames(config, config.kubeadm && (await readNodeDisks(id, config, {})).staticPods);
+  if (members.length === 0) return (await import('../../../etcd/server/backup.ts')).backupOf(1, [], []);
   if (cluster) return backupOfCluster(cluster);
   if (settings[externalEtcdKey])
     throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
-  return backupOfDisks(memberNames(config).map((name) => [name, diskOf(id, name)]));
+  return backupOfDisks(members.map((name) => [name, diskOf(id, name)]));
 }
 
 /** `readSandbox` for a caller that holds the lock. Only etcd cannot be read without it. */
@@ -134,7 +137,16 @@ export async function exportSandbox(id: string, options: TransferOptions = {}): 
 
 /** A sandbox file with the objects of an earlier revision, without volumes or images. */
 export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
-  const sandbox = requireSandbox(cluster.config.name);
+  const { config } = cluster;
+  const nodes = config.kubeadm && (await readNodeDisks(config.name, config, {})).staticPods;
+  if (
+    config.kubeadm &&
+    controlPlaneNodes(config).every(({ name }) => parseInstalled(config, nodes?.[name]?.[installedBlob]))
+  )
+    throw new Error(
+      'a fork has no node files, which a cluster that you built with kubeadm needs. Duplicate the sandbox instead',
+    );
+  const sandbox = requireSandbox(config.name);
   const { kept } = await readSettings(sandbox.id);
   const history = kept['drydock/rewind'];
   if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));

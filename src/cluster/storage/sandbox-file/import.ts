@@ -120,7 +120,7 @@ export async function writeContent(sandbox: Sandbox, content: SandboxContent | S
   await storeSettings(id, asSettings({ [`clock/${id}`]: Math.max(0, Math.round(content.now - wallNow())) }));
   const config = storedConfig((key) => content.kept[key] ?? null);
   const openDisk = (process: string) => openIndexedDbDisk(diskOf(id, process));
-  await restoreMembers(content.store, config, openDisk);
+  await restoreMembers(content.store, config, openDisk, content.staticPods);
   for (const { name } of allNodes(config))
     for (const [directory, files] of Object.entries(content.staticPods?.[name] ?? {}))
       await openDisk(name).put(directory, toBytes(files));

@@ -13,6 +13,7 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { TransferOptions } from '../../cluster.ts';
+import { installedBlob } from '../../kubeadm/installed.ts';
 import { namedFilesOf } from '../files/legacy-files.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
 import { checkFiles, fileIndexOf, readFiles } from './file-index.ts';
@@ -58,7 +59,7 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 9;
+const format = 10;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
@@ -66,10 +67,11 @@ const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
   const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
   // A stored configuration has not been validated.
+  if (config.kubeadm?.bare || config.kubeadm?.version || nodeBlobs.includes(installedBlob)) return 10;
   if (config.racks || config.networking?.disableDefaultCNI) return 9;
   if (content.entries?.length) return 8;
-  const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
   // Before format 7, nodes stored only directories of manifests, by path.
   if (config.kubeadm || config.imageMap || nodeBlobs.some((name) => !name.startsWith('/'))) return 7;
   if (config.addonValues) return 6;

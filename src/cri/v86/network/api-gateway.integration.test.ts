@@ -27,7 +27,7 @@ skipIf(noImage).describe('the API server as pods reach it', { timeout: 120_000 }
   beforeAll(async () => {
     authority = await openAuthority(Date.now());
     const pair = await authority.issueServer(['kubernetes.default.svc'], [address]);
-    const apiServer = { address, port: 6443, ...pair, server: 'http://node-1:1' };
+    const apiServer = { address, port: 6443, keyPair: async () => pair, server: 'http://node-1:1' };
     [node] = (await startTestNodes(1, createMemoryBlocks(), { apiServer })) as [typeof node];
     node.env.network.serve('node-1:1', async (request) => {
       requests.push(request);

@@ -14,9 +14,8 @@ export interface ApiGatewayOptions {
   /** Where the API server is advertised: "172.18.0.1". */
   address: string;
   port: number;
-  /** PEM. */
-  certificate: string;
-  key: string;
+  /** PEM. Called at the first connection. */
+  keyPair(): Promise<{ certificate: string; key: string }>;
   /** The API server's URL on the cluster's internal network: "http://kube-apiserver:6443". */
   server: string;
 }
@@ -90,6 +89,7 @@ export async function openApiGateway(
 /** Writes nginx's files, and listens on its upstream socket. */
 async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiGatewayOptions): Promise<void> {
   const layers = await images.bundledLayers(image);
+  const { certificate, key } = await options.keyPair();
   const [upper, work] = [`${directory}/upper`, `${directory}/work`];
   await agent.batch([
     ...['umount', root],
@@ -97,8 +97,8 @@ async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiG
     ...mountOverlay(root, layers, directory),
     ...[`${root}/run`, `${root}/tmp`].flatMap((path) => ['mkdir', path, '755']),
     ...['file', `${root}/tmp/nginx.conf`, '600', configuration(options)],
-    ...['file', `${root}/tmp/api.crt`, '600', options.certificate],
-    ...['file', `${root}/tmp/api.key`, '600', options.key],
+    ...['file', `${root}/tmp/api.crt`, '600', certificate],
+    ...['file', `${root}/tmp/api.key`, '600', key],
   ]);
   const forever = new AbortController().signal;
   await acceptConnections(agent, ['path', `${root}/run/page.sock`], forever, (connection) => {

@@ -1,10 +1,11 @@
 // Compares the backend that each flanneld runs with what the router between racks forwards.
 
 import { configMapName, daemonSetName, namespace } from '../../../addons/flannel/names.ts';
-import { containsCidr, type NetConf, parseNetConf } from '../../../addons/flannel/net-conf.ts';
+import { type NetConf, parseNetConf } from '../../../addons/flannel/net-conf.ts';
 import type { ConfigMap, Node, Pod } from '../../../api/generated/types.ts';
 import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
 import { apiPath } from '../../../api/paths.ts';
+import { containsCidr } from '../../../api/util/ip.ts';
 import { attempt } from '../../../lib/errors.ts';
 import type { RouterFaults } from '../../../network/underlay.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';

@@ -16,6 +16,7 @@
     );
     // A node stands for its static pods.
     const down = stopped.filter((process) => !stopped.some(({ name }) => name === connection.nodeOf(process.name)));
+    if (connection.awaitsInit && down.length === 0) return { tone: 'wait', text: 'No API server yet' };
     if (!lists.serving) {
       const broken = stopped.find((process) => process.role !== 'node');
       if (broken) return { tone: 'bad', text: `${broken.name} is down` };

@@ -80,7 +80,8 @@
       const d = path(a, b);
       const down = [a, b].some((name) => role.get(name)?.state !== 'running');
       const cut = !connection.past && faults.isCut(a, b);
-      if (d) found.push({ key: linkKey(a, b), ends: [a, b], d, down, cut, strong });
+      if (d && ![a, b].some((name) => role.get(name)?.state === 'absent'))
+        found.push({ key: linkKey(a, b), ends: [a, b], d, down, cut, strong });
     };
     for (const [i, a] of members.entries()) for (const b of members.slice(i + 1)) add(a.name, b.name);
     for (const server of servers) {

@@ -34,7 +34,7 @@
       ? 'down'
       : process?.state === 'starting' && view?.word !== 'Ready'
         ? 'starting'
-        : (view?.word ?? (lists.nodes.loaded ? 'not registered' : 'unknown')),
+        : (view?.word ?? (lists.nodes.loaded || connection.awaitsInit ? 'not registered' : 'unknown')),
   );
   const tone = $derived(down ? 'bad' : view?.word === 'Ready' ? 'ok' : 'wait');
   const cpu = $derived(shareOf(requested?.cpu, node?.status?.allocatable?.['cpu']));
@@ -51,7 +51,7 @@
   const showsStaticPods = $derived(
     !down &&
       !namespaceFilter.includes('kube-system') &&
-      connection.processes.some((each) => connection.nodeOf(each.name) === name),
+      connection.processes.some((each) => each.state !== 'absent' && connection.nodeOf(each.name) === name),
   );
 </script>
 
@@ -117,7 +117,7 @@
           </button>
         {:else if process?.state === 'starting'}
           {process.message ?? 'Starting'}
-        {:else if lists.pods.loaded}
+        {:else if lists.pods.loaded || connection.awaitsInit}
           No pods
         {/if}
       </p>

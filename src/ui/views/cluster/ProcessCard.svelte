@@ -21,8 +21,9 @@
   const doing = $derived(traffic.active.get(process.name));
   const held = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
   const next = $derived(stepping.steps[0]?.event.component === process.name);
+  const words: Record<string, string> = { killed: 'down', absent: 'not set up' };
   const state = $derived(
-    up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : process.state === 'killed' ? 'down' : process.state,
+    up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : (words[process.state] ?? process.state),
   );
 </script>
 
@@ -32,7 +33,7 @@
   class:thin
   class:cut={up && faults.cutOff.has(process.name)}
   class:down={process.state === 'killed' || process.state === 'failed'}
-  class:starting={process.state === 'starting'}
+  class:starting={process.state === 'starting' || process.state === 'absent'}
   class:leads={leads && up}
   class:busy={doing !== undefined}
   class:selected

@@ -53,7 +53,7 @@
           <p class="text-muted">
             {found && resourceGroup.chips.length > 0
               ? 'No matches.'
-              : lists.serving && lists.nodes.state === 'loading'
+              : lists.serving && !lists.nodes.loaded
                 ? 'Unknown without an API server.'
                 : lists.deployments.loaded
                   ? resourceGroup.empty

@@ -1,0 +1,11 @@
+// Records which components kubeadm has set up on a control-plane machine, on the machine's own disk.
+//
+// Invariant: a machine that Drydock set up has no record until `kubeadm reset`.
+
+import { type ClusterConfig, type Component, components } from '../config/config.ts';
+
+export const installedBlob = 'kubeadm-installed';
+
+/** The components that have run since the machine was bare or was reset. Undefined if Drydock set it up. */
+export const parseInstalled = (config: ClusterConfig, record: string | undefined): Component[] | undefined =>
+  record || config.kubeadm?.bare ? components.filter((each) => record?.includes(`"${each}"`)) : undefined;
