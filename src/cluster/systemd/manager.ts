@@ -154,6 +154,7 @@ export class ServiceManager {
     const { files } = this.#host;
     const defaults = {
       ...packageFiles(),
+      ...(bare && { '/etc/fstab': '# No swap is configured.\n' }),
       ...(!bare && {
         ...kubeletConfigFiles(),
         [kubeconfigFile]: kubeletKubeconfig(`https://${advertiseAddress.address}:${advertiseAddress.port}`),

@@ -28,6 +28,8 @@ async function dispatch({ root, unsupported, manual }: CommandTree, words: strin
   // A command may be supported only through its subcommands.
   if (!command.run && words[0] !== 'help' && !words.includes('--help')) rejectUnsupported(subcommands.join(' '));
   if (operand && !command.use.includes(' ')) {
+    // It may be the value of an unknown flag.
+    if (command.run) parse(rejectUnsupported);
     rejectUnsupported([...subcommands, operand].join(' '));
     throw new Error(`unknown command "${operand}" for "${path}"`);
   }

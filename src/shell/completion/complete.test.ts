@@ -59,7 +59,7 @@ test.each([
   ['podman -H host ps', '"podman -H" is not supported here'],
   ['kn service create --target x', "--target is not supported by Drydock's kn"],
   ['istioctl version -Z', "unknown shorthand flag: 'Z' in -Z"],
-  ['kubeadm init --pod-network-cidr=x', "'init' is not supported"],
+  ['kubeadm init --patches dir', "'--patches' is not supported"],
   ['ssh -qp', 'ssh: option requires an argument -- p'],
   ['scp --x', 'scp: unknown option -- -'],
   ['hey --x1 url', 'flag provided but not defined: -x1'],

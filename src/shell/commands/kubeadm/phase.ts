@@ -55,10 +55,8 @@ export function phasedCommand<Data>({ phases, flags, load, skipped, done, ...com
     return { use: name, short, commands: [commandOf({ name: 'all', short: 'Run all of these' }, path), ...children] };
   }
 
-  const list = all.map(({ name, short }) => `  ${name.replace(/.*\//, '  /').padEnd(32)}${short}`);
   return {
     ...command,
-    long: `${command.short}. Its phases are:\n\n${list.join('\n')}`,
     flags: [...flags, strings('skip-phases', 'The phases to skip, such as addon/kube-proxy')],
     commands: [{ use: 'phase', short: 'Run one phase', commands: phases.map((each) => commandOf(each, each.name)) }],
     run: (context) => run(context),
