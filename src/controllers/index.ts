@@ -5,6 +5,7 @@
 
 import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
 import { InformerFactory, newController, newEventRecorder, type RestClient } from '../client/index.ts';
+import { sleep } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
 import { type ControllerManagerConfig, defaultConfig } from './config.ts';
 import { controllers, enabledControllers } from './registry.ts';
@@ -43,10 +44,13 @@ export async function startControllerManager(env: Env, options: ControllerManage
       controller: (name, options) => newController({ ...options, env, name, onError: context.onError(name) }),
       onError: (controller) => (key, error) => onError(`${controller} ${key}`, error),
     };
-    const loops = enabled.map((name) => controllers[name]!(context));
+    const loops = enabled.map((name) => informers.track(() => controllers[name]!(context)));
     informers.start(signal);
-    if (!(await informers.waitForCacheSync(signal))) return;
-    await Promise.all(loops.map((loop) => loop.run(AbortSignal.any([signal]))));
+    // After 30 s, a resource that cannot be listed blocks only the controllers that need it, as upstream.
+    await Promise.race([informers.waitForCacheSync(signal), sleep(env.clock, 30_000, signal).catch(() => {})]);
+    const run = async ([loop, needed]: (typeof loops)[number], own: AbortSignal) =>
+      (await informers.waitForCacheSync(own, needed)) && loop.run(own);
+    await Promise.all(loops.map((loop) => run(loop, AbortSignal.any([signal]))));
   }
 
   return startComponent(

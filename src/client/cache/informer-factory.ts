@@ -26,6 +26,7 @@ export class InformerFactory {
   // Each value is a SharedInformer of the type its key's Resource names.
   readonly #informers = new Map<string, unknown>();
   readonly #running = new Set<string>();
+  #requested: string[] | undefined;
 
   constructor(env: Env, client: RestClient, options: InformerFactoryOptions = {}) {
     this.#env = env;
@@ -37,6 +38,7 @@ export class InformerFactory {
   of<T extends KubernetesObject>(resource: Resource<T>, selection: Selection = {}): SharedInformer<T> {
     const { namespace = '', labelSelector = '', fieldSelector = '' } = selection;
     const id = [groupResource(resource), resource.version, namespace, labelSelector, fieldSelector].join(' ');
+    this.#requested?.push(id);
     const known = this.#informers.get(id) as SharedInformer<T> | undefined;
     if (known) return known;
     const { onError, detectMutation } = this.#options;
@@ -54,6 +56,14 @@ export class InformerFactory {
     });
     this.#informers.set(id, informer);
     return informer;
+  }
+
+  /** Runs `init`, and also returns the IDs of the informers that it requested. */
+  track<T>(init: () => T): [T, string[]] {
+    this.#requested = [];
+    const result: [T, string[]] = [init(), this.#requested];
+    this.#requested = undefined;
+    return result;
   }
 
   /** The running informer for all of a resource, if this process has one. */
@@ -84,11 +94,9 @@ export class InformerFactory {
     }
   }
 
-  /** Resolves when all informers created so far have synced, or with false if the signal aborts. */
-  async waitForCacheSync(signal: AbortSignal): Promise<boolean> {
-    const all = [...this.#informers.values()].map((informer) =>
-      (informer as SharedInformer<KubernetesObject>).synced(),
-    );
+  /** Resolves when these informers (by default all so far) have synced, or with false if the signal aborts. */
+  async waitForCacheSync(signal: AbortSignal, ids = [...this.#informers.keys()]): Promise<boolean> {
+    const all = ids.map((id) => (this.#informers.get(id) as SharedInformer<KubernetesObject>).synced());
     const aborted = new Promise<void>((resolve) => {
       if (signal.aborted) resolve();
       else signal.addEventListener('abort', () => resolve(), { once: true });

@@ -3,6 +3,7 @@
 // Invariants: an object is watched exactly while a pod is registered for it; its first read waits for the initial list.
 
 import type { ConfigMap, Secret } from '../../api/generated/types.ts';
+import { ApiError } from '../../api/status.ts';
 import { SharedInformer } from '../../client/cache/shared-informer.ts';
 import { configMaps, type KubernetesObject, type Resource, secrets } from '../../client/resources.ts';
 import { ignoreNotFound } from '../../client/rest/errors.ts';
@@ -15,6 +16,8 @@ interface Watched<T extends KubernetesObject> {
   users: Set<string>;
   informer: SharedInformer<T> | undefined;
   stop: AbortController;
+  /** Rejects once the server fails to read the object, as it does without the encryption key. */
+  unreadable?: Promise<never>;
   fetched: { at: number; object: T | undefined } | undefined;
 }
 
@@ -56,7 +59,7 @@ class ObjectCache<T extends KubernetesObject> {
     }
     entry.users.add(podUid);
     if (entry.informer) {
-      await entry.informer.synced();
+      await (entry.informer.hasSynced() || Promise.race([entry.informer.synced(), entry.unreadable]));
       return entry.informer.lister.getByKey(key);
     }
     const now = monotonic(this.env.clock);
@@ -80,7 +83,11 @@ class ObjectCache<T extends KubernetesObject> {
   }
 
   private watch(entry: Watched<T>, namespace: string, name: string): SharedInformer<T> {
+    let fail: (error: unknown) => void;
+    entry.unreadable = new Promise((_, reject) => (fail = reject));
     const informer = new SharedInformer<T>({
+      onError: (error) =>
+        error instanceof ApiError && /^(InternalError|TooManyRequests)$/.test(error.reason) && fail(error),
       client: this.client,
       resource: this.resource,
       namespace,
