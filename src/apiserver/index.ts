@@ -37,6 +37,7 @@ import { startCompactor } from './storage/compactor.ts';
 import { expireEvents } from './storage/event-ttl.ts';
 import { startRetention } from './storage/retention.ts';
 import { Store } from './storage/store.ts';
+import { listFailure } from './storage/undecryptable.ts';
 import { WatchCache } from './storage/watch-cache.ts';
 import { builtInStrategies } from './strategies/index.ts';
 import { keepServiceRanges } from './strategies/service-range-keeper.ts';
@@ -46,6 +47,8 @@ export type { ApiServerConfig } from './config.ts';
 export interface ApiServer extends Running {
   /** Serves one request; never rejects. */
   handle(request: Request): Promise<Response>;
+  /** Set while a stored value cannot be decrypted. */
+  decryptionFailure(): string | undefined;
 }
 
 /** Starts a server without a listener. Resolves once the watch cache is synced and the bootstrap objects exist. */
@@ -109,6 +112,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     : config.history && startRetention(config.etcd, env.clock, config.history);
   return {
     handle: (request) => handle(core, request),
+    decryptionFailure: () => listFailure(cache),
     async stop() {
       core.stopping = true;
       compactor?.stop();
@@ -132,7 +136,7 @@ export async function startApiServer(env: Env, config: ApiServerConfig): Promise
     env.network.serve(host, (request) => server.handle(request)),
   );
   return {
-    handle: server.handle,
+    ...server,
     async stop() {
       for (const closable of served) closable.close();
       await server.stop();

@@ -59,6 +59,11 @@ export function bytesToUtf8(bytes: string): string {
   return isAscii(bytes) ? bytes : decoder.decode(bytesOfBinary(bytes));
 }
 
+/** Whether the API server encrypted a value. Such a value is binary, so it stays a byte string above the client too. */
+export const isEncrypted = (value: string): boolean => value.startsWith('k8s:enc:');
+
+export const valueToBytes = (value: string): string => (isEncrypted(value) ? value : utf8ToBytes(value));
+
 const base64 = /^[A-Za-z0-9+/]*={0,2}$/;
 
 /** Returns undefined for invalid base64. Ignores line breaks, as Go does. */

@@ -11,6 +11,7 @@ import { lowerBound } from '../../lib/key-index.ts';
 import type { Registry } from '../registry/registry.ts';
 import { decodeEntry } from '../storage/decode.ts';
 import type { Entry } from '../storage/entry.ts';
+import { checkCacheable, DecryptionError, listFailure } from '../storage/undecryptable.ts';
 import type { WatchCache } from '../storage/watch-cache.ts';
 import { type ListOptions, parseResourceVersion } from './list-options.ts';
 import type { Representation } from './representation.ts';
@@ -68,8 +69,26 @@ function decodeToken(text: string): ContinueToken {
   return { ...(token as ContinueToken), start };
 }
 
-/** Throws BadRequest, Expired (410) and Timeout (504: resourceVersion from the future). */
+/** Throws BadRequest, Expired (410), Timeout (504: resourceVersion from the future) and decryption errors. */
 export async function list(
+  registry: Registry,
+  namespace: string,
+  selection: Selection,
+  options: ListOptions,
+): Promise<ListResult> {
+  const result = await readList(registry, namespace, selection, options);
+  const { store, resource } = registry;
+  // Rewinding lists an exact revision, which the retained keys can read.
+  if (store.cache.undecryptable.size === 0 || options.resourceVersionMatch === 'Exact') return result;
+  if (options.resourceVersion !== '' && !(selection.all && options.limit > 0)) checkCacheable(store.cache, resource);
+  const prefix = registry.prefixOf(namespace);
+  const name = namespace !== '' || !resource.namespaced ? selection.name : undefined;
+  const failure = listFailure(store.cache, (key) => (name ? key === prefix + name : key.startsWith(prefix)));
+  if (failure) throw new DecryptionError(failure);
+  return result;
+}
+
+async function readList(
   registry: Registry,
   namespace: string,
   selection: Selection,

@@ -6,6 +6,7 @@
 import { ApiError, newTooLargeResourceVersion, newTooOldResourceVersion } from '../../api/status.ts';
 import type { PushSource } from '../request/push.ts';
 import type { Entry } from '../storage/entry.ts';
+import { checkCacheable } from '../storage/undecryptable.ts';
 import { eventLine, shownAs } from './audience.ts';
 import { parseResourceVersion } from './list-options.ts';
 import { type WatchEnvironment, Watcher } from './watcher.ts';
@@ -26,6 +27,7 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
         if (!(await cache.waitFor(revision, 3000))) throw newTooLargeResourceVersion(revision, cache.revision);
       } else if (!(await cache.waitFor(wanted, 3000))) throw newTooLargeResourceVersion(wanted, cache.revision);
     } else if (!cache.whole) await cache.waitFor(0, 3000);
+    checkCacheable(cache, registry.resource);
     const collection = cache.collection(registry.resource.storagePrefix);
     if (initial) {
       const add = (entries: readonly Entry[]) => {

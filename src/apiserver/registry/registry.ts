@@ -27,7 +27,7 @@ import { randomUuid } from '../../env/random.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
-import { ConvertedEntry, ConvertedStore, type ObjectStore } from '../storage/converted-store.ts';
+import { ConvertedStore, type ObjectStore } from '../storage/converted-store.ts';
 import { Entry } from '../storage/entry.ts';
 import type { CommitObserver, Store, WriteResult } from '../storage/store.ts';
 import { commitObserver, notePrecondition } from './commit-trace.ts';
@@ -337,8 +337,7 @@ export class Registry {
       await options.admit?.(object, old);
       strategy.beforeWrite?.(object);
       object.metadata.resourceVersion = old.metadata.resourceVersion;
-      const outdated = current instanceof ConvertedEntry && current.outdated;
-      if (equalIgnoringTimestamps(object, current.object) && !outdated) return current;
+      if (equalIgnoringTimestamps(object, current.object) && !current.outdated) return current;
       if (options.dryRun) return new Entry(current.key, current.revision, encodeForStorage(object));
       const observer = this.observer(context, context.info.verb === 'patch' ? 'patch' : 'update');
       if (shouldDeleteDuringUpdate(object)) {

@@ -3,6 +3,7 @@
 // Checks have upstream's names and order. Post-start hooks are listed only for work that this server also does.
 
 import type { RequestContext } from '../request/context.ts';
+import { listFailure } from '../storage/undecryptable.ts';
 import type { Core } from './core.ts';
 
 /** Resolves to the failure reason, or undefined if healthy. */
@@ -26,8 +27,10 @@ const etcdResponds: Check = ({ store, env }) =>
       .finally(cancel);
   });
 
-const cacheIsFilled: Check = async ({ store }) =>
-  store.cache.whole ? undefined : '1 informers not started yet: [watch cache]';
+const cacheIsFilled: Check = async ({ store }) => {
+  const cause = store.cache.whole ? listFailure(store.cache) : 'watch cache';
+  return cause && `1 informers not started yet: [${cause}]`;
+};
 
 // These always pass, because the server does not serve until startup is complete.
 const startHooks = [

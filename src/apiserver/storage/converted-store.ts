@@ -19,16 +19,8 @@ export interface VersionConversion {
   store(object: KubeObject): Promise<KubeObject>;
 }
 
-/** An entry converted to the served version. */
-export class ConvertedEntry extends Entry {
-  /** Stored in an old storage version, so even a no-op update must write it. */
-  readonly outdated: boolean;
-
-  constructor({ key, revision }: Entry, object: KubeObject, outdated: boolean) {
-    super(key, revision, encodeForStorage(object));
-    this.outdated = outdated;
-  }
-}
+const convertedEntry = ({ key, revision }: Entry, object: KubeObject, outdated: boolean) =>
+  new Entry(key, revision, encodeForStorage(object), undefined, outdated);
 
 /** The storage operations that a registry needs. */
 export type ObjectStore = Pick<Store, 'get' | 'known' | 'getFromStore' | 'create' | 'replace' | 'delete'>;
@@ -49,8 +41,8 @@ export class ConvertedStore implements ObjectStore {
     if (missing.length > 0) {
       const batch = this.#conversion.read(missing.map((entry) => this.#conversion.decode(entry.object)));
       for (const [i, entry] of missing.entries()) {
-        const outdated = entry.object.apiVersion !== this.#conversion.storage;
-        const one = batch.then((objects) => new ConvertedEntry(entry, objects[i] as KubeObject, outdated));
+        const outdated = entry.outdated || entry.object.apiVersion !== this.#conversion.storage;
+        const one = batch.then((objects) => convertedEntry(entry, objects[i] as KubeObject, outdated));
         // Failed conversions are not cached.
         one.catch(() => this.#converted.delete(entry));
         this.#converted.set(entry, one);
@@ -92,6 +84,6 @@ export class ConvertedStore implements ObjectStore {
 
   async #result(result: WriteResult, written: KubeObject): Promise<WriteResult> {
     if ('conflict' in result) return { conflict: await this.#one(result.conflict) };
-    return { entry: new ConvertedEntry(result.entry, written, false) };
+    return { entry: convertedEntry(result.entry, written, false) };
   }
 }

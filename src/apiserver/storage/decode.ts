@@ -6,17 +6,28 @@ import type { ObjectMeta } from '../../api/generated/types.ts';
 import { groupVersion, resources } from '../../api/resources.ts';
 import { decodeTyped } from '../../api/serializer/decode.ts';
 import { newUnclassifiedError } from '../../api/status.ts';
+import { isEncrypted } from '../../etcd/bytes.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import { Entry } from './entry.ts';
+import { DecryptionError, identityError } from './undecryptable.ts';
 
 export interface StoredValue {
   key: string;
   modRevision: number;
   value: string;
+  /** A key other than the first one decrypted it. */
+  stale?: boolean;
+  /** Why the encryption configuration cannot read it. A retained key may still have decrypted `value`. */
+  error?: string;
 }
+
+export const decryptionError = ({ error, value }: StoredValue) =>
+  error ?? (isEncrypted(value) ? identityError : undefined);
+export const entryOf = (stored: StoredValue, value: string) =>
+  new Entry(stored.key, stored.modRevision, value, undefined, stored.stale);
 
 /** How `encodeForStorage` starts. */
 export const canonicalStart = /^\{"kind":"[^"]*","apiVersion":"[^"]*","metadata":\{"/;
@@ -52,14 +63,16 @@ function decode({ key, value }: StoredValue): string {
 }
 
 export function mustDecodeEntry(stored: StoredValue): Entry {
+  const failure = decryptionError(stored);
+  if (failure) throw new DecryptionError(failure);
   try {
-    return new Entry(stored.key, stored.modRevision, decode(stored));
+    return entryOf(stored, decode(stored));
   } catch (error) {
     throw newUnclassifiedError(`StorageError: corrupt object, Key: ${stored.key}: ${messageOf(error)}`);
   }
 }
 
-/** Undefined if the value is corrupt. */
+/** Undefined if the value is corrupt, or no key decrypted it. */
 export function decodeEntry(stored: StoredValue): Entry | undefined {
-  return attempt(() => mustDecodeEntry(stored));
+  return attempt(() => entryOf(stored, decode(stored)));
 }

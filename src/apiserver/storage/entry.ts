@@ -10,12 +10,15 @@ export class Entry {
   readonly revision: number;
   /** The stored text, without resourceVersion. */
   readonly value: string;
+  /** Stored in an old version or with an old encryption key, so even a no-op update must write it. */
+  readonly outdated: boolean;
   #parsed: WeakRef<KubeObject> | undefined;
 
-  constructor(key: string, revision: number, value: string, parsed?: KubeObject) {
+  constructor(key: string, revision: number, value: string, parsed?: KubeObject, outdated = false) {
     this.key = key;
     this.revision = revision;
     this.value = value;
+    this.outdated = outdated;
     if (parsed) this.#parsed = new WeakRef(parsed);
   }
 

@@ -6,6 +6,7 @@ import { type Clock, sleep } from '../../env/clock.ts';
 import { PeerDownError } from '../../env/network.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
 import { isFetchFailure } from '../../lib/http/fetch-errors.ts';
+import { DecryptionError } from './undecryptable.ts';
 
 const initialBackoffMs = 100;
 const maxBackoffMs = 2000;
@@ -26,6 +27,7 @@ export async function retryTransient<T>(clock: Clock, work: () => Promise<T>): P
 
 function isTransient(error: unknown): boolean {
   if (error instanceof EtcdError) return transientCodes.has(error.code);
-  if (error instanceof ApiError) return error.code >= 500 || error.code === 429;
+  if (error instanceof ApiError)
+    return !(error instanceof DecryptionError) && (error.code >= 500 || error.code === 429);
   return error instanceof PeerDownError || isFetchFailure(error);
 }

@@ -8,7 +8,7 @@ import type { Clock } from '../../env/clock.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import type { Collection } from './collection.ts';
-import { mustDecodeEntry, type StoredValue } from './decode.ts';
+import { decryptionError, mustDecodeEntry, type StoredValue } from './decode.ts';
 import { Entry } from './entry.ts';
 import type { WatchCache } from './watch-cache.ts';
 
@@ -83,7 +83,8 @@ export class Store {
 
   /** The cached entry. It may be stale, which is safe for the first attempt of a compare-and-swap. */
   known(prefix: string, key: string): Entry | undefined {
-    return this.cache.whole ? this.cache.collection(prefix).entries.get(key) : undefined;
+    const { cache } = this;
+    return cache.whole && !cache.undecryptable.has(key) ? cache.collection(prefix).entries.get(key) : undefined;
   }
 
   #wrote(key: string, revision: number): void {
@@ -130,7 +131,11 @@ export class Store {
       success: [{ type: 'put', key, value }],
       failure: [{ type: 'range', key }],
     });
-    if (!response.succeeded) return { conflict: found(response.responses[0]?.kvs) };
+    if (!response.succeeded) {
+      const kvs = response.responses[0]?.kvs;
+      // A create does not need to read the object that exists.
+      return { conflict: found(previous ? kvs : kvs?.filter((kv) => !decryptionError(kv))) };
+    }
     const { revision } = response;
     this.#wrote(key, revision);
     observer?.after(key, revision, object, previous);

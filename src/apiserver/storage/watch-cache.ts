@@ -8,8 +8,8 @@ import { type Clock, sleep } from '../../env/clock.ts';
 import { prefixRangeEnd } from '../../etcd/bytes.ts';
 import { type EtcdClient, EtcdError, type WatchResponse } from '../../etcd/client/types.ts';
 import { Collection } from './collection.ts';
-import { canonicalStart, decodeEntry, type StoredValue } from './decode.ts';
-import { Entry } from './entry.ts';
+import { canonicalStart, decodeEntry, decryptionError, entryOf, type StoredValue } from './decode.ts';
+import type { Entry } from './entry.ts';
 
 const root = '/registry/';
 const pageSize = 2000;
@@ -31,6 +31,8 @@ export class WatchCache {
   readonly #stopped = new AbortController();
   /** Keys that cannot be decoded. Their last valid state stays cached, so dependents are not garbage collected. */
   readonly corrupt = new Set<string>();
+  /** Errors by key. What a retained key decrypts stays cached for the server's own use, and clients get the error. */
+  readonly undecryptable = new Map<string, string>();
   readonly #expected = new Map<string, string>();
   #revision = 0;
   #waiters: Waiter[] = [];
@@ -122,8 +124,13 @@ export class WatchCache {
   }
 
   #decode(kv: StoredValue, isTrusted: boolean): Entry | undefined {
-    const entry = isTrusted ? new Entry(kv.key, kv.modRevision, kv.value) : decodeEntry(kv);
-    if (!entry) this.corrupt.add(kv.key);
+    const entry = isTrusted ? entryOf(kv, kv.value) : decodeEntry(kv);
+    const error = decryptionError(kv);
+    if (!entry || error) this.corrupt.add(kv.key);
+    if (error) {
+      this.undecryptable.set(kv.key, error);
+      this.#owner(kv.key)?.cutAll();
+    }
     return entry;
   }
 
@@ -163,6 +170,7 @@ export class WatchCache {
     this.#collections.clear();
     this.#unclaimed.clear();
     this.corrupt.clear();
+    this.undecryptable.clear();
     this.#revision = revision;
     for (const prefix of prefixes) this.collection(prefix);
     for (const kv of loaded) {
@@ -192,7 +200,7 @@ export class WatchCache {
     for (const { type, kv } of response.events) {
       if (!kv.key.startsWith(root)) continue;
       const owner = this.#owner(kv.key);
-      this.corrupt.delete(kv.key);
+      if (this.corrupt.delete(kv.key)) this.undecryptable.delete(kv.key);
       if (type === 'put') {
         const entry = this.#decode(kv, this.#expected.get(kv.key) === kv.value);
         this.#expected.delete(kv.key);

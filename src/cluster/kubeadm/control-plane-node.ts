@@ -20,6 +20,7 @@ import { nodeFiles } from './files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from './files/layout.ts';
 import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from './files/objects.ts';
 import { installedBlob, parseInstalled } from './installed.ts';
+import { KeyRing } from './key-ring.ts';
 import { componentPrograms } from './programs.ts';
 import type { NodeSupervisor } from './supervisor.ts';
 import { installedVersion, releases } from './versions.ts';
@@ -51,6 +52,7 @@ export class ControlPlaneNode {
       etcdMembers: controlPlaneNodes(config),
       configuration: defaultConfiguration(config),
       pki: plan.pki as ClusterPki,
+      keyRing: new KeyRing(env, config),
     };
     this.#env = env;
     this.#plan = plan;
@@ -87,6 +89,7 @@ export class ControlPlaneNode {
   async prepare(os: NodeOs): Promise<void> {
     if (!os.files) throw new Error('a control-plane node needs a file system');
     this.#files = os.files;
+    await this.#layout.keyRing.open();
     const probeHttp = os.probeHttp.bind(os);
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
     this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
@@ -124,6 +127,8 @@ export class ControlPlaneNode {
   async #restore(): Promise<void> {
     this.#isRestoring = true;
     try {
+      // The restored manifest has no encryption configuration.
+      await this.#layout.keyRing.requestRecovery();
       await this.#restoreFiles();
     } finally {
       this.#isRestoring = false;

@@ -1,7 +1,9 @@
 // The process of one API server.
 
+import { reloadHost } from '../../apiserver/encryption/rules.ts';
 import { startApiServer } from '../../apiserver/index.ts';
 import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import type { Network } from '../../env/network.ts';
 import { createEtcdClient } from '../../etcd/client/index.ts';
 import { validationDates } from '../../lib/async/date-steps.ts';
@@ -29,7 +31,17 @@ export const apiServerProcess =
     // of each component the one that stands beside this server, as on a control-plane node
     const colocated = (role: ProcessRole) =>
       named(role).find((name) => name.endsWith(env.name.replace('kube-apiserver', ''))) ?? `${role}-1`;
-    const etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random: env.random });
+    let etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random: env.random });
+    if (settings?.encryption) {
+      const { encryptingClient } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
+      const client = encryptingClient(etcd, settings.encryption, env.random);
+      const reloads = env.network.serve(reloadHost(env.name), async (request) => {
+        client.reload(await request.json());
+        return new Response();
+      });
+      onKill(host, () => reloads.close());
+      etcd = client;
+    }
     const server = await start(env, {
       host: `${env.name}:${settings?.health.port ?? 6443}`,
       etcd,
@@ -49,7 +61,11 @@ export const apiServerProcess =
       ...settings?.options,
     });
     onKill(host, () => void server.stop());
-    return server;
+    const failure = server.decryptionFailure();
+    if (failure) host.logError?.(failure);
+    return settings
+      ? { ...server, inspect: () => ({ decryptionFailure: server.decryptionFailure() ?? null }) }
+      : server;
   };
 
 const trusting = ({ clock }: Env, caBundle: string) => ({

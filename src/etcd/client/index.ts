@@ -6,7 +6,7 @@
 import type { Clock } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import type * as wire from '../api/types.ts';
-import { bytesToUtf8, utf8ToBytes } from '../bytes.ts';
+import { bytesToUtf8, isEncrypted, utf8ToBytes, valueToBytes } from '../bytes.ts';
 import { grpc } from '../errors.ts';
 import { HttpTransport, type Transport } from './transport.ts';
 import {
@@ -72,7 +72,7 @@ export class TransportedClient implements EtcdClient {
   }
 
   async put(key: string, value: string, options: { lease?: string } = {}) {
-    const request: wire.PutRequest = { key: utf8ToBytes(key), value: utf8ToBytes(value) };
+    const request: wire.PutRequest = { key: utf8ToBytes(key), value: valueToBytes(value) };
     if (options.lease) request.lease = options.lease;
     const response = await this.transport.call<wire.PutResponse>('/v3/kv/put', request);
     return { revision: response.header?.revision ?? 0 };
@@ -178,7 +178,7 @@ function toCompare(compare: Compare): wire.Compare {
     case 'lease':
       return { key, result, target: 'LEASE', lease: compare.value };
     case 'value':
-      return { key, result, target: 'VALUE', value: utf8ToBytes(compare.value) };
+      return { key, result, target: 'VALUE', value: valueToBytes(compare.value) };
   }
 }
 
@@ -186,7 +186,7 @@ function toOp(op: Op): wire.RequestOp {
   if (op.type === 'range') return { requestRange: toRange(op) };
   const key = utf8ToBytes(op.key);
   if (op.type === 'put') {
-    const requestPut: wire.PutRequest = { key, value: utf8ToBytes(op.value) };
+    const requestPut: wire.PutRequest = { key, value: valueToBytes(op.value) };
     if (op.lease) requestPut.lease = op.lease;
     if (op.prevKv) requestPut.prevKv = true;
     return { requestPut };
@@ -211,7 +211,7 @@ function fromOp(op: wire.ResponseOp): OpResponse {
 function fromKeyValue(kv: wire.KeyValue): KeyValue {
   const pair = fromAscii(kv);
   pair.key = bytesToUtf8(pair.key);
-  pair.value = bytesToUtf8(pair.value);
+  if (!isEncrypted(pair.value)) pair.value = bytesToUtf8(pair.value);
   return pair;
 }
 

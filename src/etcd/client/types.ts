@@ -1,7 +1,8 @@
 // The client interface of the API server's storage layer: etcd v3's KV, watch and lease calls. It works with both
 // Drydock's members and a real etcd.
 //
-// Keys and values are decoded UTF-8 (the API server stores JSON). Revisions are numbers below 2^53.
+// Keys and values are decoded UTF-8 (the API server stores JSON), except that encrypted values are byte strings.
+// Revisions are numbers below 2^53.
 
 export interface KeyValue {
   key: string;

@@ -5,7 +5,7 @@
 
 import { CorruptLogError, type Disk } from '../../env/disk.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
-import { utf8ToBytes } from '../bytes.ts';
+import { utf8ToBytes, valueToBytes } from '../bytes.ts';
 import type { KeyValue } from '../client/types.ts';
 import { confOf } from '../raft/quorum.ts';
 import { foundingIdentity, hashId, hasStarted } from './identity.ts';
@@ -77,7 +77,7 @@ export function backupOf(revision: number, kvs: readonly KeyValue[], leases: Sta
   const versions = kvs.map(({ key, value, ...rest }) => ({
     ...rest,
     key: utf8ToBytes(key),
-    value: utf8ToBytes(value),
+    value: valueToBytes(value),
     sub: 0,
   }));
   const head = { currentRevision: revision, compactRevision: revision, leases, alarms: [], attributes: [] };

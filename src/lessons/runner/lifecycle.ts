@@ -151,7 +151,11 @@ export async function clearFaults({ cluster, rest }: Pick<Player, 'cluster' | 'r
   for (const name of [...(faults.troubles?.keys() ?? [])]) faults.setTrouble?.(name, {});
   if (cluster.config.racks) faults.setRouter({});
   for (const { name, state } of cluster.processes()) if (state !== 'running') faults.start(name);
-  while (!awaitsInit(cluster.processes()) && !(await cluster.fetch('/readyz').catch(() => undefined))?.ok) await rest();
+  while (
+    !awaitsInit(cluster.processes()) &&
+    !(await cluster.fetch('/readyz?exclude=informer-sync').catch(() => undefined))?.ok
+  )
+    await rest();
 }
 
 interface Cleanup {

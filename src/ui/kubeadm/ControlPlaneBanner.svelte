@@ -6,6 +6,7 @@
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
+  import DecryptionBanner from './DecryptionBanner.svelte';
   import SetupBanner from './SetupBanner.svelte';
   import StoppedReason from './StoppedReason.svelte';
 
@@ -101,6 +102,7 @@
 {:else if showsCause && !examMode.on && restore?.state !== 'running' && !connection.past}
   <SetupBanner />
 {/if}
+{#if showsCause && !examMode.on && restore?.state !== 'running'}<DecryptionBanner />{/if}
 
 <style>
   .actions {

@@ -119,7 +119,13 @@ const typeOf = ({ body, headers }: Call) => ({
 });
 const textOf = ({ body }: Call) => (body === undefined || typeof body === 'string' ? body : JSON.stringify(body));
 
-export async function startRealServer(binary: string, folder: string): Promise<RealServer> {
+/** `extraFlags` add to or replace the usual ones. If the server exits, rejects with the end of its log. */
+export async function startRealServer(
+  binary: string,
+  folder: string,
+  extraFlags = {},
+  readyPath = '/readyz',
+): Promise<RealServer> {
   const etcd = await startRealEtcd();
   const port = await freePort();
   const keys = generateKeyPairSync('rsa', {
@@ -145,13 +151,18 @@ export async function startRealServer(binary: string, folder: string): Promise<R
     'token-auth-file': file('tokens.csv', `${token},kubernetes-admin,,"system:masters"\n`),
     'allow-privileged': true,
     'endpoint-reconciler-type': 'none',
+    ...extraFlags,
   };
   const server: ChildProcess = spawn(
     binary,
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
-    { stdio: 'ignore' },
+    { stdio: ['ignore', 'ignore', 'pipe'] },
   );
-  const ended = new Promise<void>((resolve) => server.once('exit', () => resolve()));
+  let log = '';
+  server.stderr?.on('data', (chunk) => {
+    log = (log + chunk).slice(-4096);
+  });
+  const ended = new Promise<void>((resolve) => server.once('close', () => resolve()));
   const stop = async () => {
     server.kill('SIGKILL');
     await ended;
@@ -164,11 +175,11 @@ export async function startRealServer(binary: string, folder: string): Promise<R
     return fetched(call.path, { method: call.method, headers: typeOf(call), ...(body !== undefined && { body }) });
   };
   for (;;) {
-    const ready = await send({ method: 'GET', path: '/readyz' }).catch(() => undefined);
+    const ready = await send({ method: 'GET', path: readyPath }).catch(() => undefined);
     if (ready?.ok) return { send, port, token, child: server, etcd, stop };
     if (server.exitCode !== null) {
       await stop();
-      throw new Error(`kube-apiserver ended with ${server.exitCode}`);
+      throw new Error(`kube-apiserver ended with ${server.exitCode}:\n${log}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

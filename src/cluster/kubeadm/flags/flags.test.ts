@@ -2,12 +2,14 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
 import { parseYaml } from '../../../api/serializer/yaml-text.ts';
 import type { Clock } from '../../../env/clock.ts';
+import { Simulation } from '../../../env/simulated/simulation.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Component, components, controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
 import { makePki } from '../../config/pki.ts';
 import { defaultConfiguration } from '../files/configuration.ts';
 import { nodeFiles } from '../files/index.ts';
 import { manifestsDir, pkiDir } from '../files/layout.ts';
+import { KeyRing } from '../key-ring.ts';
 import { readSettings } from './index.ts';
 
 const now = Date.UTC(2026, 0, 1);
@@ -19,6 +21,7 @@ const layout = {
   etcdMembers: controlPlanes,
   configuration: defaultConfiguration(config),
   pki: await makePki(config, now),
+  keyRing: new KeyRing(new Simulation({ seed: 1 }).env('controlplane02'), config),
 };
 const files = await nodeFiles({ ...layout, now });
 

@@ -20,6 +20,7 @@ import {
   unknownAuthority,
 } from './checks.ts';
 import { FatalError, invalidArgument, quote } from './command-line.ts';
+import { encryptionSettings } from './encryption.ts';
 import { defined, type Settings, type Startup } from './settings.ts';
 
 const implementedPlugins = `AlwaysAdmit AlwaysPullImages CertificateApproval CertificateSigning
@@ -33,13 +34,7 @@ const otherPlugins = `AlwaysDeny ClusterTrustBundleAttest EventRateLimit Extende
   PodTolerationRestriction`.split(/\s+/);
 
 /** Files that must exist, although Drydock lacks their feature. */
-const unusedFiles = [
-  'audit-policy-file',
-  'authentication-config',
-  'authorization-config',
-  'encryption-provider-config',
-  'token-auth-file',
-];
+const unusedFiles = ['audit-policy-file', 'authentication-config', 'authorization-config', 'token-auth-file'];
 
 function admissionPlugins({ flags }: Startup) {
   const [enable = [], disable = []] = ['enable-admission-plugins', 'disable-admission-plugins'].map((flag) => {
@@ -135,6 +130,7 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
 
 export async function apiServerSettings(startup: Startup): Promise<Settings['kube-apiserver']> {
   const { flags } = startup;
+  const encryption = await encryptionSettings(startup);
   const options = defined({
     nodePortRange: nodePortRange(startup),
     serviceCidr: readCidr(startup, 'service-cluster-ip-range'),
@@ -149,5 +145,5 @@ export async function apiServerSettings(startup: Startup): Promise<Settings['kub
   await readKeyPair(startup, 'kubelet-client-certificate', 'kubelet-client-key');
   await readKeyPair(startup, 'proxy-client-cert-file', 'proxy-client-key-file');
   for (const flag of unusedFiles) if ((await readFlagFile(startup, flag)) !== undefined) flags.unused.add(flag);
-  return { options, health, etcdNodes: await etcdNodes(startup) };
+  return { options, health, encryption, etcdNodes: await etcdNodes(startup) };
 }

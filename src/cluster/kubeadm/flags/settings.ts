@@ -2,6 +2,7 @@
 
 import type { ManifestContext } from '../../../addons/addon.ts';
 import type { ApiServerConfig } from '../../../apiserver/config.ts';
+import type { EncryptionSettings } from '../../../apiserver/encryption/rules.ts';
 import type { ControllerManagerOptions } from '../../../controllers/index.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import type { Clock } from '../../../env/clock.ts';
@@ -9,6 +10,7 @@ import type { EtcdMemberConfig } from '../../../etcd/server/member.ts';
 import type { SchedulerOptions } from '../../../scheduler/index.ts';
 import type { ClusterPki } from '../../config/pki.ts';
 import type { ControlPlaneNode } from '../files/layout.ts';
+import type { KeyRing } from '../key-ring.ts';
 import type { CommandLine } from './command-line.ts';
 
 interface Common<Options> {
@@ -22,7 +24,7 @@ export interface Settings {
   /** `dataDir` is a path in the container. */
   etcd: Common<EtcdMemberConfig> & { dataDir: string };
   /** `etcdNodes`: the nodes of the members in --etcd-servers. */
-  'kube-apiserver': Common<ApiServerConfig> & { etcdNodes: string[] };
+  'kube-apiserver': Common<ApiServerConfig> & { etcdNodes: string[]; encryption: EncryptionSettings | undefined };
   /** `networking` is for the add-ons. Its `podSubnet` is empty if nodes are not assigned pod CIDRs. */
   'kube-controller-manager': Common<ControllerManagerOptions> & { networking: Partial<ManifestContext> };
   'kube-scheduler': Common<SchedulerOptions>;
@@ -35,6 +37,7 @@ export interface StartContext extends Pick<ControlPlaneNode, 'node'> {
   /** The cluster's clock. */
   clock: Clock;
   pki: ClusterPki;
+  keyRing: KeyRing;
 }
 
 export interface Startup extends StartContext {

@@ -18,7 +18,7 @@ import { examResultsData, resultsSetting } from '../learner/exam-results.ts';
 import { lessonsIn } from '../learner/imported-lessons.ts';
 import { progressSettings } from '../learner/progress.ts';
 import { withTaskOrigins } from '../learner/sitting.ts';
-import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
+import { diskOf, filesDatabaseOf, keyRingBlob, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
 import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
@@ -151,5 +151,12 @@ export async function exportAt(cluster: WorkerCluster, moment: { revision: numbe
   const history = kept['drydock/rewind'];
   if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));
   const store = await backupOfCluster(cluster, moment.revision);
-  return packSandbox(await withFiles(sandbox, { now: moment.time, kept, store }));
+  // A fork starts with the original manifests, so it needs the keys to decrypt its objects.
+  const staticPods: SandboxContent['staticPods'] = {};
+  for (const [node, blobs] of Object.entries(nodes ?? {})) {
+    const { keys = [] } = JSON.parse(blobs[keyRingBlob] ?? '{}');
+    if (keys.length > 0) staticPods[node] = { [keyRingBlob]: JSON.stringify({ keys, recover: true }) };
+  }
+  const content = { now: moment.time, kept, store, ...(Object.keys(staticPods).length > 0 && { staticPods }) };
+  return packSandbox(await withFiles(sandbox, content));
 }

@@ -70,6 +70,7 @@ function formatOf(content: SandboxContent | SandboxRecipe): number {
   const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
   // A stored configuration has not been validated.
   if (config.kubeadm?.bare || config.kubeadm?.version || nodeBlobs.includes(installedBlob)) return 10;
+  if (config.kubeadm && 'store' in content && content.store.includes('k8s:enc:')) return 10;
   if (config.racks || config.networking?.disableDefaultCNI) return 9;
   if (content.entries?.length) return 8;
   // Before format 7, nodes stored only directories of manifests, by path.

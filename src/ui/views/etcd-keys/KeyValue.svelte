@@ -7,14 +7,15 @@
   import { formatValue } from '../../rewind/field-changes.ts';
   import type { KeyVersion } from './history.ts';
   import { confidentialContent } from './registry-keys.ts';
-  import { maxShownBytes, parseObject, printable, rawText, secretData, valueChanges } from './values.ts';
+  import { encryptionOf, maxShownBytes, parseObject, printable, rawText, secretData, valueChanges } from './values.ts';
 
   let { version, previous }: { version: KeyVersion; previous: KeyVersion | undefined } = $props();
   const maxRows = 50;
   const maxLength = 300;
   const { key, value = '' } = $derived(version);
   const object = $derived(value.length <= maxShownBytes ? parseObject(value) : undefined);
-  const confidential = $derived(confidentialContent(key));
+  const encryption = $derived(encryptionOf(value));
+  const confidential = $derived(encryption ? undefined : confidentialContent(key));
   let revealed = $state(false);
   let raw = $state(false);
   const sizeNote = $derived.by(() => {
@@ -23,7 +24,12 @@
   });
 </script>
 
-{#if confidential}
+{#if encryption}
+  <p>
+    This value is <b>encrypted</b>. Its prefix, <code>{encryption.prefix}</code>, names the provider {encryption.provider}
+    and the key {encryption.key}. etcd stores only the ciphertext.
+  </p>
+{:else if confidential}
   <p class="secret">
     <span>
       This {confidential} is <b>not encrypted</b>. Anyone with access to etcd or its backups can read it, whatever RBAC
@@ -43,7 +49,7 @@
   </ul>
 {/if}
 {#if revealed || !confidential}
-  {#if previous?.version}
+  {#if previous?.version && !encryption && !encryptionOf(previous.value ?? '')}
     {@const changes = valueChanges(previous.value ?? '', value)}
     <p class="label">Changes from version {previous.version}</p>
     <ul class="mono" aria-label="Changes">

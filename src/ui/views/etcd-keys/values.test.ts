@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { maxShownBytes, objectKeyOf, rawText, secretData, valueChanges } from './values.ts';
+import { encryptionOf, maxShownBytes, objectKeyOf, rawText, secretData, valueChanges } from './values.ts';
 
 test('shows text as text, binary data as a hex dump, and only the start of a huge value', () => {
   expect(rawText('caf\xc3\xa9\n')).toBe('café\n');
@@ -16,4 +16,10 @@ test('compares objects by field and other values by byte', () => {
 test('tolerates values that the API server did not write', () => {
   expect(secretData('{"data":{"a":"aGk=","b":"%"}}')).toEqual([['a', 'hi']]);
   expect(objectKeyOf('{"kind":1,"metadata":null}')).toBeUndefined();
+});
+
+test('reads the provider and key from the prefix of an encrypted value', () => {
+  const prefix = 'k8s:enc:aescbc:v1:key1:';
+  expect(encryptionOf(`${prefix}\xff:\0`)).toEqual({ prefix, provider: 'aescbc', key: 'key1' });
+  expect(encryptionOf(`{"note":"${prefix}"}`)).toBeUndefined();
 });

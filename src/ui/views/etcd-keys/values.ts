@@ -31,6 +31,12 @@ export function rawText(bytes: string): string {
   return lines.join('\n');
 }
 
+/** The prefix of a value that the API server encrypted, and the provider and key that it names. */
+export function encryptionOf(bytes: string) {
+  const [prefix, provider, key] = /^k8s:enc:(\w+):v\d+:([^:]{1,253}):/.exec(bytes)?.map(printable) ?? [];
+  return prefix ? { prefix, provider, key } : undefined;
+}
+
 export function parseObject(bytes: string): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(bytesToUtf8(bytes));

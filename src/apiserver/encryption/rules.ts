@@ -1,0 +1,27 @@
+// Which keys apply to which resource. These values can be cloned to a worker.
+
+export interface Key {
+  provider: 'aescbc' | 'aesgcm' | 'secretbox';
+  name: string;
+  /** In base64. */
+  secret: string;
+}
+
+export interface Rule {
+  /** RESOURCE.GROUP, such as "secrets.", "*.apps" or "*.*". */
+  resource: string;
+  /** The first one encrypts. */
+  keys: (Key | 'identity')[];
+}
+
+export interface EncryptionSettings {
+  rules: Rule[];
+  /** Keys of this and earlier configurations, with which past revisions are read. */
+  retained: Key[];
+}
+
+/** Where an API server's process accepts new settings. */
+export const reloadHost = (process: string) => `${process}:6444`;
+
+/** The names that select a resource, most specific first. */
+export const namesFor = (resource: string) => [resource, resource.replace(/^[^.]*/, '*'), '*.*'];

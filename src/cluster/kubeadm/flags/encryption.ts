@@ -1,0 +1,56 @@
+// --encryption-provider-config and its automatic reload. Upstream: apiserver/pkg/server/options/encryptionconfig.
+
+import { klog } from '../../../api/util/klog.ts';
+import type { EncryptionSettings, Rule } from '../../../apiserver/encryption/rules.ts';
+import { sleep } from '../../../env/clock.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { quote } from './command-line.ts';
+import type { Startup } from './settings.ts';
+
+const flag = 'encryption-provider-config';
+const reloadInterval = 60_000;
+
+async function rulesOf(text: string | undefined, file: string): Promise<Rule[]> {
+  if (text === undefined)
+    throw new Error(
+      `error while parsing file: error while loading file: error reading encryption provider configuration file ${quote(file)}: open ${file}: no such file or directory`,
+    );
+  const { readEncryptionConfiguration } = await loadModule(
+    () => import('../../../apiserver/encryption/configuration.ts'),
+  );
+  return readEncryptionConfiguration(text, file);
+}
+
+/** Runs until the container ends. After an invalid change, the previous configuration stays in effect. */
+async function reloadOnChange({ host, clock, keyRing }: Startup, file: string, initial: string | undefined) {
+  for (let loaded = initial; ; ) {
+    await sleep(clock, reloadInterval, host.signal);
+    const text = await host.read(file);
+    if (text === loaded) continue;
+    try {
+      await keyRing.reload(await rulesOf(text, file), host.signal);
+      loaded = text;
+      host.log(klog(clock, 'I', 'controller.go', `Loaded the new encryption provider config from ${file}`));
+    } catch (error) {
+      host.log(klog(clock, 'E', 'controller.go', `"Failed to reload ${file}" err=${quote(messageOf(error))}`));
+    }
+  }
+}
+
+export async function encryptionSettings(startup: Startup): Promise<EncryptionSettings | undefined> {
+  const { flags, host, clock, keyRing } = startup;
+  const file = flags.string(flag);
+  const reloads = flags.bool(`${flag}-automatic-reload`);
+  const text = file && (await host.read(file));
+  if (await keyRing.ignores(file ? text : reloads ? '' : undefined)) {
+    host.log(
+      klog(clock, 'W', 'flags.go', `--${flag} was set in a release that ignored it. To enable it, change its file`),
+    );
+    return undefined;
+  }
+  if (reloads && !file) throw new Error(`--${flag}-automatic-reload must be set with --${flag}`);
+  const settings = await keyRing.settingsFor(file ? await rulesOf(text, file) : [], host.signal);
+  if (reloads && file) reloadOnChange(startup, file, text).catch(() => {});
+  return settings;
+}

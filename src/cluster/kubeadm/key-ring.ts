@@ -1,0 +1,82 @@
+// The encryption keys that a node's API server has been given, stored outside the node's file system. A real cluster has
+// no such copy. It keeps past revisions readable after a rotation, and lets a restore or a fork decrypt the data.
+//
+// Invariant: a key is stored here before it encrypts anything.
+
+import { type EncryptionSettings, type Key, type Rule, reloadHost } from '../../apiserver/encryption/rules.ts';
+import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { type ClusterConfig, controlPlaneNodes, processesOn } from '../config/config.ts';
+import { keyRingBlob } from '../storage/names.ts';
+
+interface Stored {
+  keys: Key[];
+  /** The configuration file that a release without encryption had accepted and ignored. */
+  ignored?: string | undefined;
+  /** After the next boot, what the configuration cannot read is rewritten. */
+  recover?: boolean;
+}
+
+export class KeyRing {
+  readonly #env: Env;
+  readonly #config: ClusterConfig;
+  #stored: Stored | undefined;
+  /** Only for a request from before this boot: until then, other nodes may still encrypt. */
+  #recovers = false;
+
+  constructor(env: Env, config: ClusterConfig) {
+    this.#env = env;
+    this.#config = config;
+  }
+
+  async open(): Promise<void> {
+    const bytes = await this.#env.disk.get(keyRingBlob);
+    if (bytes) this.#stored = JSON.parse(new TextDecoder().decode(bytes));
+    else if (this.#config.kubeadm?.bare) this.#stored = { keys: [] };
+    this.#recovers = this.#stored?.recover === true;
+  }
+
+  async #update(changes: Partial<Stored>): Promise<void> {
+    const next = { keys: [], ...this.#stored, ...changes };
+    if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
+    await this.#env.disk.put(keyRingBlob, toBytes(JSON.stringify(next)));
+    this.#stored = next;
+  }
+
+  /** Whether `text` dates from a release without encryption. It may be invalid, or unable to read the plain data. */
+  async ignores(text: string | undefined): Promise<boolean> {
+    const ignored = !this.#stored || this.#stored.ignored === text ? text : undefined;
+    // A full disk must not stop an API server that needs no new key.
+    await this.#update({ ignored }).catch(() => {});
+    return ignored !== undefined;
+  }
+
+  requestRecovery(): Promise<void> {
+    this.#recovers = false;
+    return this.#update({ recover: true });
+  }
+
+  /** Retains the keys of `rules`, and carries out a requested recovery. Undefined if the server needs no ciphers. */
+  async settingsFor(rules: Rule[], signal: AbortSignal): Promise<EncryptionSettings | undefined> {
+    const all = [...(this.#stored?.keys ?? []), ...rules.flatMap(({ keys }) => keys.filter((it) => it !== 'identity'))];
+    const retained = [...new Map(all.map((key) => [JSON.stringify(key), key])).values()];
+    const settings = retained.length + rules.length > 0 ? { rules, retained } : undefined;
+    if (settings) await this.#update({ keys: retained });
+    if (settings && this.#recovers) {
+      const { rewriteUnreadable } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
+      const endpoints = controlPlaneNodes(this.#config).map((_, i) => `http://etcd-${i + 1}:2379`);
+      await rewriteUnreadable(this.#env, endpoints, settings, signal);
+    }
+    if (this.#recovers) await this.#update({ recover: false });
+    this.#recovers = false;
+    return settings;
+  }
+
+  /** Gives new rules to the running API server. */
+  async reload(rules: Rule[], signal: AbortSignal): Promise<void> {
+    const process = processesOn(this.#config, this.#env.name).find((name) => name.startsWith('kube-apiserver'));
+    const body = JSON.stringify(await this.settingsFor(rules, signal));
+    await this.#env.network.fetch(`http://${reloadHost(process!)}`, { method: 'PUT', body, signal });
+  }
+}
