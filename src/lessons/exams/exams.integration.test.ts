@@ -59,7 +59,10 @@ test('every CKA paper starts with a cluster fault and has a node fault, also on 
     new Set(['control-plane node']),
   );
   const drawn = new Set(papers.flat());
-  expect(bank.filter((task) => task.domains.cka && !drawn.has(task)).map(({ id }) => id)).toEqual(['etcd-restore']);
+  expect(bank.filter((task) => task.domains.cka && !drawn.has(task)).map(({ id }) => id)).toEqual([
+    'encrypt-secrets',
+    'etcd-restore',
+  ]);
 }, 60_000);
 
 test('the node fault gets a worker that no other task reserves', () => {
