@@ -3,6 +3,7 @@
 import type { EtcdClient } from '../etcd/client/types.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
+import type { AuditPolicy } from './audit/policy.ts';
 import type { CertificateVerifier, StaticToken } from './auth/authenticator.ts';
 import type { RetentionLimits } from './storage/retention.ts';
 
@@ -52,6 +53,10 @@ export interface ApiServerConfig {
   admissionPlugins?: { enable: string[]; disable: string[] };
   /** The parsed --admission-control-config-file. */
   admission?: AdmissionConfiguration;
+  /** --audit-policy-file and the --audit-log flags. Sizes are in MiB, and ages in days. */
+  audit?: { policy: AuditPolicy; format: string; path: string } & Record<'maxAge' | 'maxBackups' | 'maxSize', number>;
+  /** Receives the audit log, some lines at a time. */
+  writeAudit?: (lines: string) => void;
   /** Calls URL webhooks. `ca` (PEM) replaces the system's trusted roots. Default: the cluster network. */
   fetch?: (url: string, init: RequestInit, ca?: string) => Promise<Response>;
   /** TLS over a connection to a webhook's Service. Default: lib/tls if there is a CA, and otherwise plain HTTP. */

@@ -1,6 +1,7 @@
 // The Kubernetes API server. `createApiServer` returns its handler; `startApiServer` also serves it on the network.
 
 import type { Env, Running } from '../env/env.ts';
+import { loadModule } from '../env/load-module.ts';
 import { Admission } from './admission/admission.ts';
 import { builtInPlugins } from './admission/plugins/index.ts';
 import { optionalPlugins } from './admission/plugins/optional.ts';
@@ -99,6 +100,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     stopping: false,
     rulesFor: (user, namespace) => rbac.rulesFor(user, namespace),
   };
+  if (config.audit) core.auditLog = (await loadModule(() => import('./audit/log-backend.ts'))).logBackend(core);
   await bootstrap(core);
   const definitions = runDefinitions(core);
   const flowControl = keepFlowControl(core);
@@ -115,6 +117,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     decryptionFailure: () => listFailure(cache),
     async stop() {
       core.stopping = true;
+      core.auditLog?.flush();
       compactor?.stop();
       events.stop();
       flowControl.stop();

@@ -134,8 +134,8 @@ export abstract class BaseCluster<Instance> {
   }
 
   /** Writes to the log of a process's container. */
-  protected logError(name: string, message: string): void {
-    void this.#supervisor?.then((supervisor) => supervisor.log(name, 'error', message));
+  protected log(name: string, kind: 'error' | 'audit', message: string): void {
+    void this.#supervisor?.then((supervisor) => supervisor.log(name, kind, message));
   }
 
   #loadSupervisor(): Promise<Supervisor> {

@@ -5,7 +5,7 @@ import type { Env } from '../env/env.ts';
 import { basename, dirname } from '../files/path.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { base64OfBytes, bytesOfBase64 } from '../lib/encoding/base64.ts';
-import { toBytes } from '../lib/encoding/bytes.ts';
+import { concat, toBytes } from '../lib/encoding/bytes.ts';
 import { byPath, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from './node-files.ts';
 
 interface Entry {
@@ -47,7 +47,7 @@ export class FileStore implements NodeFiles {
   }
 
   /** Creates a file, or a directory if there is no content. It is visible at once, and durable when this resolves. */
-  async put(path: string, content: Uint8Array | undefined, mode?: number): Promise<void> {
+  async put(path: string, content: Uint8Array | undefined, mode?: number, isDurable = true): Promise<void> {
     const old = this.#entries.get(path);
     if (old && !old.content !== !content) throw new Error(`${path}: ${content ? 'Is a directory' : 'File exists'}`);
     const growth = (content?.length ?? 0) - (old?.content?.length ?? 0);
@@ -56,7 +56,14 @@ export class FileStore implements NodeFiles {
     const entry = { content, mode: mode ?? old?.mode ?? (content ? 0o644 : 0o755), mtime: this.#env.clock.now() };
     const created = this.#insert(path, entry);
     for (const watcher of this.#watchers) if (watcher.path === dirname(path)) watcher.notify();
-    await this.#persist(created);
+    if (isDurable) await this.#persist(created);
+  }
+
+  /** For a log. Beyond 64 KiB it is persisted only every 256 KiB, because that stores the whole file. */
+  append(path: string, bytes: Uint8Array): Promise<void> {
+    const old = this.peek(path) ?? new Uint8Array();
+    const isDurable = old.length < 2 ** 16 || old.length >> 18 !== (old.length + bytes.length) >> 18;
+    return this.put(path, concat([old, bytes]), 0o600, isDurable);
   }
 
   async read(path: string): Promise<Uint8Array | undefined> {

@@ -38,7 +38,7 @@ const goScalars: Record<Scalar, string> = {
   intOrString: 'intstr.IntOrString',
 };
 
-const jsonType = (value: unknown): string => {
+export const jsonType = (value: unknown): string => {
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'boolean') return 'bool';
   return typeof value === 'object' ? 'object' : typeof value;

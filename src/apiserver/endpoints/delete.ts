@@ -18,6 +18,7 @@ async function optionsOf(context: RequestContext, { resource }: Served): Promise
   const bytes = await readBody(context.request);
   const body = bytes.length > 0 ? parseBody(bytes, bodyType(context.request)) : undefined;
   const options = readDeleteOptions(body, context.url.searchParams);
+  if (body) context.audit?.decoded({ ...options, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
   if (resource.type === 'Job' && options.propagationPolicy === undefined && options.orphanDependents === undefined)
     context.warnings.add(
       'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',

@@ -143,6 +143,7 @@ export async function create(environment: WriteEnvironment): Promise<Written> {
     query.fieldValidation,
     context.warnings,
   );
+  context.audit?.decoded(object);
   return { entry: await createObject(environment, object, query), code: 201 };
 }
 
@@ -179,6 +180,7 @@ export async function update(environment: WriteEnvironment): Promise<Written> {
   const content = await readContent(context.request);
   const decode = () => {
     const object = decodeObject(content, bodyType(context.request), resource, query.fieldValidation, context.warnings);
+    context.audit?.decoded(object);
     checkNames(object, environment);
     dropDuplicateOwners(object, context.warnings, false);
     return object;
@@ -214,6 +216,7 @@ export async function patch(environment: WriteEnvironment): Promise<Written> {
     );
   const query = readWriteQuery(context, 'PatchOptions');
   const content = await readContent(context.request);
+  context.audit?.patched(content);
   if (type === applyType) return apply(environment, query, content);
   const text = bodyText(content);
   const { entry, created } = await modify(environment, query, async (current) => {

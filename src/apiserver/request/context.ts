@@ -2,6 +2,7 @@
 
 import type { Env } from '../../env/env.ts';
 import type { RequestFacts, TraceContext } from '../../env/trace.ts';
+import type { RequestAudit } from '../audit/request-audit.ts';
 import type { Flow } from '../flowcontrol/classifier.ts';
 import type { KubeObject } from '../object.ts';
 import type { Entry } from '../storage/entry.ts';
@@ -30,7 +31,8 @@ export interface RequestContext {
   flow?: Flow;
   /** Set once the request has passed authorization. */
   authorized?: boolean;
-  /** Audit annotations added by admission. */
+  audit?: RequestAudit | undefined;
+  /** Audit annotations. */
   annotations?: Map<string, string>;
   /** Filled in while the request is served, if it is traced. */
   facts?: RequestFacts;

@@ -16,12 +16,16 @@ function whole(body: string | Uint8Array<ArrayBuffer>, status: number, type: str
   return bufferedResponse(body, { status, headers: { 'cache-control': uncached, 'content-type': type } });
 }
 
+/** The JSON of YAML and protobuf responses, for the audit log. */
+export const convertedFrom = new WeakMap<Response, string>();
+
 /** Responds with JSON text, converted to YAML or protobuf or pretty-printed as negotiated. */
 export function textResponse(json: string, code: number, accept?: Negotiated, mediaType = jsonType): Response {
-  if (accept?.encoding === 'yaml') return yamlResponse(json, code);
   const binary = accept?.encoding === 'protobuf' ? encodeProtobuf(JSON.parse(json)) : undefined;
-  if (binary) return whole(binary, code, protobufType);
-  return whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, mediaType);
+  const text = accept?.encoding === 'yaml' && yaml().toYaml(JSON.parse(json));
+  const converted = binary ? whole(binary, code, protobufType) : text && whole(text, code, 'application/yaml');
+  if (converted) convertedFrom.set(converted, json);
+  return converted || whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, mediaType);
 }
 
 const indented = (value: unknown): string => JSON.stringify(value, null, 2);
@@ -33,10 +37,6 @@ export function jsonResponse(value: unknown, code = 200, accept?: Negotiated): R
 /** Pretty-printed JSON, regardless of Accept (responsewriters.WriteRawJSON). */
 export function rawJsonResponse(value: unknown): Response {
   return whole(indented(value), 200, jsonType);
-}
-
-function yamlResponse(json: string, code: number): Response {
-  return whole(yaml().toYaml(JSON.parse(json)), code, 'application/yaml');
 }
 
 export function streamResponse(body: ReadableStream<Uint8Array<ArrayBuffer>>, mediaType: string): Response {

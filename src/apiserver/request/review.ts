@@ -27,5 +27,6 @@ export async function readReview(
   const { object, warnings } = decodeRequest<KubeObject>(document, { group, version, kind, type }, 'Warn');
   for (const warning of warnings) context.warnings.add(warning);
   object.metadata ??= { name: '' };
+  context.audit?.decoded(object);
   return object;
 }

@@ -3,6 +3,7 @@
 import type { PolicyRule } from '../../api/generated/types.ts';
 import type { Env } from '../../env/env.ts';
 import type { Admission } from '../admission/admission.ts';
+import type { RequestAudit } from '../audit/request-audit.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { Authorizer } from '../auth/authorizer.ts';
 import type { ServiceAccountTokens } from '../auth/service-account-tokens.ts';
@@ -24,6 +25,7 @@ export interface Core {
   store: Store;
   catalog: Catalog;
   admission: Admission;
+  auditLog?: { begin(context: RequestContext, id: string): RequestAudit; flush(): void };
   authenticator: Authenticator;
   authorizer: Authorizer;
   /** Classifies requests for API Priority and Fairness. */

@@ -19,7 +19,7 @@ import { detectBackground } from '../request/background.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
 import { checkTimeout } from '../request/query.ts';
-import { parseRequestInfo } from '../request/request-info.ts';
+import { parseRequestInfo, type RequestInfo } from '../request/request-info.ts';
 import { asApiError, errorResponse } from '../request/respond.ts';
 import { loadYaml, usesYaml, yaml } from '../request/yaml.ts';
 import type { Core } from './core.ts';
@@ -27,6 +27,7 @@ import { serveResource } from './dispatch.ts';
 import { servePath } from './paths.ts';
 
 const longRunning = new Set(['exec', 'attach', 'portforward', 'proxy', 'log']);
+const isLongRunning = ({ verb, subresource }: RequestInfo) => verb === 'watch' || longRunning.has(subresource);
 const maxFactLength = 300;
 
 /** Serves one request. Never rejects. */
@@ -61,6 +62,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   const auditId = request.headers.get('audit-id') || randomUuid(env.random);
   const began = env.clock.now();
   core.metrics.begin(context);
+  context.audit = core.auditLog?.begin(context, auditId);
   let response: Response;
   try {
     if (usesYaml(request)) await loadYaml();
@@ -73,6 +75,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
     }
   }
   core.metrics.end(core, context, response.status, since(env.clock, began));
+  response = context.audit?.responded(response, isLongRunning(info)) ?? response;
   if (context.warnings.size > 0) warn(response, context.warnings);
   if (env.trace.wants('request') && !context.background) audit(core, context, response, auditId, began);
   setHeader(response, 'audit-id', auditId);
@@ -121,15 +124,17 @@ function errorForm({ catalog }: Core, { request, url, info }: RequestContext): N
 
 async function serve(core: Core, context: RequestContext): Promise<Response> {
   const { info, request } = context;
-  if (info.verb !== 'watch' && !longRunning.has(info.subresource)) checkTimeout(context.url.searchParams);
+  if (!isLongRunning(info)) checkTimeout(context.url.searchParams);
   context.user = await core.authenticator.authenticate(request);
   detectBackground(context);
+  context.audit?.authenticated();
   await impersonate(core, context);
   if (!longRunning.has(info.subresource)) context.flow = core.flows.classify(context.user, info);
   if (/%(?![0-9a-fA-F]{2})/.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
   const misrouted = requestTargetError(request.method, request.url);
   if (misrouted) throw misrouted;
   const attributes = attributesOf(context.user, info, context.url.searchParams);
+  context.audit?.authorizing(attributes);
   try {
     demand(core.authorizer, attributes);
   } catch (error) {
@@ -162,7 +167,7 @@ function audit({ env }: Core, context: RequestContext, response: Response, audit
     intents: [{ type: 'request', method: request.method, path: url.pathname }],
     detail: {
       auditID,
-      stage: longRunning.has(info.subresource) || info.verb === 'watch' ? 'ResponseStarted' : 'ResponseComplete',
+      stage: isLongRunning(info) ? 'ResponseStarted' : 'ResponseComplete',
       verb: info.verb,
       requestURI: url.pathname + url.search,
       user: user.name,

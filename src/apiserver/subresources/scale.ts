@@ -135,6 +135,8 @@ async function serve(
   const gate = admissionOf(core, context, served, 'UPDATE');
   const wanted = info.verb === 'update' ? parseBody(bytes, bodyType(request)) : undefined;
   if (info.verb === 'patch' && !patchTypes.includes(type)) throw newUnsupportedMediaType(patchTypes);
+  if (wanted) context.audit?.decoded(wanted);
+  else context.audit?.patched(bytes);
   const query = readWriteQuery(context, info.verb === 'patch' ? 'PatchOptions' : 'UpdateOptions');
   const writer = { ...writerOf(context, query.fieldManager), type: 'Scale', force: query.force };
   const applied =

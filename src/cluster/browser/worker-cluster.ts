@@ -341,7 +341,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     const electionId = this.#electionId?.(name, this.#started.has(name));
     this.#started.add(name);
     const { launch } = entry;
-    const logError = launch && Comlink.proxy((message: string) => this.logError(name, message));
+    const log = launch && Comlink.proxy(this.log.bind(this, name));
     const start = async () => {
       const supervisor = await this.supervisorFor(entry);
       const pki = entry.status.role === 'etcd' ? undefined : await this.#pki;
@@ -361,7 +361,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
         progress,
         openEmulator,
         supervisor && Comlink.proxy(supervisor),
-        logError,
+        log,
       );
     };
     Promise.all([start(), this.#switchboard.started(name)]).then(

@@ -20,7 +20,7 @@ export interface WorkerProcess {
     progress: Progress,
     openEmulator: OpenEmulator,
     supervisor: ProcessHost['supervisor'],
-    logError: ProcessHost['logError'],
+    log: ProcessHost['log'],
   ): Promise<{ runtime?: MachineKind }>;
   inspect(): Promise<Json | undefined>;
   debugRaft(request: RaftRequest): Promise<RaftStatus | undefined>;
@@ -34,10 +34,10 @@ export function runProcess(startProcess: StartProcess): void {
   let running: ClusterProcess | undefined;
   let paused = false;
   const api: WorkerProcess = {
-    async start(workerInit, plan, control, progress, openEmulator, supervisor, logError) {
+    async start(workerInit, plan, control, progress, openEmulator, supervisor, log) {
       lockDisk(workerInit.disk);
       const env = createWorkerEnv(workerInit, control, openIndexedDbDisk);
-      running = await startProcess(env, plan, progress, { openEmulator, supervisor, logError });
+      running = await startProcess(env, plan, progress, { openEmulator, supervisor, log });
       // as any uncaught error of a worker this reaches the page, which ends the process
       void running.failed?.then(reportError);
       if (paused) running.setPaused?.(true);

@@ -20,7 +20,7 @@ import { apiServerProcess } from '../processes/kube-apiserver.ts';
 import { controllerManagerProcess } from '../processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../processes/node.ts';
-import type { ClusterProcess, Progress, StartProcess } from '../processes/process.ts';
+import type { ClusterProcess, ProcessHost, Progress, StartProcess } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
 import type { Host, HostEvents, OpenDisk } from './host.ts';
 import { createNodeHost } from './node-host.ts';
@@ -121,10 +121,10 @@ export class InProcessCluster extends BaseCluster<Instance> implements Cluster {
         this.#pki ??= withCrypto(() => makePki(this.config, this.clock.now()));
         this.plan.pki = await this.#pki;
       }
-      const logError =
-        launch && ((message: string) => void (entry.instance === instance && this.logError(name, message)));
+      const log: ProcessHost['log'] =
+        launch && ((kind, message) => void (entry.instance === instance && this.log(name, kind, message)));
       const plan = launch ? { ...this.plan, launch } : this.plan;
-      instance.process = await this.starters[entry.status.role](env, plan, progress, { killed, supervisor, logError });
+      instance.process = await this.starters[entry.status.role](env, plan, progress, { killed, supervisor, log });
     } catch (error) {
       fail(error);
       throw error;

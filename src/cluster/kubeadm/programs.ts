@@ -87,6 +87,9 @@ async function run(context: Context, component: Component, host: ContainerHost):
   if (component === 'kube-apiserver' && version) Object.assign(settings.options, { version });
   await serve(context, component, host, settings.health);
   const dataDirectory = 'dataDir' in settings ? await readDataDirectory(context, host, settings.dataDir) : undefined;
+  const audit = 'audit' in settings.options && settings.options.audit;
+  const writeAudit =
+    audit && (await (await loadModule(() => import('./audit-log.ts'))).openAuditLog(host, context.files(), audit));
   if (host.signal.aborted) return;
   log('info', `Starting ${component}${'dataDir' in settings ? ` with the data directory ${settings.dataDir}` : ''}`);
   const id = await supervisor.start(component, { settings: { [component]: settings }, dataDirectory });
@@ -98,7 +101,9 @@ async function run(context: Context, component: Component, host: ContainerHost):
   for (;;) {
     const { lines, exitCode } = await supervisor.read(id);
     if (host.signal.aborted) return;
-    for (const { severity, message } of lines) log(severity, message);
+    for (const { severity, message } of lines)
+      if (severity !== 'audit') log(severity, message);
+      else if (writeAudit) await writeAudit(message);
     if (exitCode !== undefined) return host.exit(exitCode);
   }
 }

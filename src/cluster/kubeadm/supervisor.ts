@@ -13,7 +13,8 @@ import { type Component, processesOn } from '../config/config.ts';
 import type { Launch } from '../config/plan.ts';
 
 interface Output {
-  lines: { severity: 'info' | 'error'; message: string }[];
+  /** An `audit` message is a batch of lines for the audit log. */
+  lines: { severity: 'info' | 'error' | 'audit'; message: string }[];
   /** Set once the process serves requests. */
   running?: boolean;
   exitCode?: number;
@@ -127,7 +128,7 @@ export class Supervisor {
     };
   }
 
-  log(process: string, severity: 'info' | 'error', message: string): void {
+  log(process: string, severity: 'info' | 'error' | 'audit', message: string): void {
     const run = this.#alive.get(process);
     if (!run) return;
     if (run.output.lines.push({ severity, message }) > maxUnreadLines) run.output.lines.shift();

@@ -58,6 +58,7 @@ export const apiServerProcess =
       advertisePort: advertiseAddress.port,
       ...(plan.pki ? trusting(env, plan.pki.authority.certificate) : {}),
       storageGeneration: plan.launch?.generation,
+      writeAudit: (lines) => host.log?.('audit', lines),
       ...settings?.options,
     });
     onKill(host, () => void server.stop());

@@ -35,8 +35,8 @@ export interface ProcessHost {
   openEmulator?: OpenEmulator;
   /** For a control-plane node. */
   supervisor?: NodeSupervisor | undefined;
-  /** For a static pod's process: writes to the container's log. */
-  logError?: ((message: string) => void) | undefined;
+  /** For a static pod's process: writes to the container's log, or to the audit log. */
+  log?: ((kind: 'error' | 'audit', message: string) => void) | undefined;
   /** Aborted when the process is killed, on hosts where that does not release its files and sockets. */
   killed?: AbortSignal | undefined;
 }
@@ -48,8 +48,8 @@ export function onKill({ killed }: ProcessHost, release: () => void): void {
 }
 
 /** A component's `onError` option. */
-export const errorLogging = ({ logError }: ProcessHost = {}) =>
-  logError && { onError: (where: string, error: unknown) => logError(`${where}: ${messageOf(error)}`) };
+export const errorLogging = ({ log }: ProcessHost = {}) =>
+  log && { onError: (where: string, error: unknown) => log('error', `${where}: ${messageOf(error)}`) };
 
 export const staticPodOnly = (component: string) =>
   new Error(

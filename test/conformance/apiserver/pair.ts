@@ -62,7 +62,7 @@ function inOrder(list: unknown[], key: string): unknown[] {
     : list.toSorted((a, b) => (JSON.stringify(normalize(a)) < JSON.stringify(normalize(b)) ? -1 : 1));
 }
 
-function normalize(value: unknown, key = ''): unknown {
+export function normalize(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) return inOrder(value, key).map((item) => normalize(item));
   if (value && typeof value === 'object')
     return Object.fromEntries(

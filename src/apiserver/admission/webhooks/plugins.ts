@@ -126,9 +126,10 @@ async function mutateAll(
   const calls = attributes.rounds?.of('MutatingAdmissionWebhook');
   let { object } = attributes;
   calls?.begin(object);
+  let index = 0;
   for (const { metadata, webhooks } of configurations)
     for (const webhook of webhooks ?? [])
-      object = await mutate(core, webhook, { ...attributes, object }, `${metadata.name} ${webhook.name}`, calls);
+      object = await mutate(core, webhook, { ...attributes, object }, metadata.name, index++, calls);
   calls?.end(object);
   return object;
 }
@@ -137,10 +138,12 @@ async function mutate(
   core: WebhookDependencies,
   webhook: MutatingWebhook,
   attributes: AdmissionAttributes,
-  key: string,
+  configuration: string,
+  index: number,
   calls: Calls | undefined,
 ): Promise<KubeObject | undefined> {
-  const { resource, object } = attributes;
+  const { resource, object, context, rounds } = attributes;
+  const key = `${configuration} ${webhook.name}`;
   const matched = await matchWebhook(core, webhook, attributes);
   if (!matched || calls?.skips(key)) return object;
   const result = await invoke(core, webhook, attributes, matched, true);
@@ -165,7 +168,9 @@ async function mutate(
     }
     out = await convert(changed, matched.resource, resource);
   }
-  calls?.called(key, webhook.reinvocationPolicy === 'IfNeeded', out !== object && !deepEqual(out, object));
+  const mutated = out !== object && !deepEqual(out, object);
+  calls?.called(key, webhook.reinvocationPolicy === 'IfNeeded', mutated);
+  context.audit?.webhookCalled(rounds?.again ? 1 : 0, index, { configuration, webhook: webhook.name }, mutated, result);
   return out;
 }
 

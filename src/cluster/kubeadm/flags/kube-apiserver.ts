@@ -34,7 +34,7 @@ const otherPlugins = `AlwaysDeny ClusterTrustBundleAttest EventRateLimit Extende
   PodTolerationRestriction`.split(/\s+/);
 
 /** Files that must exist, although Drydock lacks their feature. */
-const unusedFiles = ['audit-policy-file', 'authentication-config', 'authorization-config', 'token-auth-file'];
+const unusedFiles = ['authentication-config', 'authorization-config', 'token-auth-file'];
 
 function admissionPlugins({ flags }: Startup) {
   const [enable = [], disable = []] = ['enable-admission-plugins', 'disable-admission-plugins'].map((flag) => {
@@ -131,6 +131,7 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
 export async function apiServerSettings(startup: Startup): Promise<Settings['kube-apiserver']> {
   const { flags } = startup;
   const encryption = await encryptionSettings(startup);
+  const policy = flags.string('audit-policy-file');
   const options = defined({
     nodePortRange: nodePortRange(startup),
     serviceCidr: readCidr(startup, 'service-cluster-ip-range'),
@@ -139,6 +140,7 @@ export async function apiServerSettings(startup: Startup): Promise<Settings['kub
     issuer: flags.list('service-account-issuer')[0],
     admissionPlugins: admissionPlugins(startup),
     admission: await admissionConfiguration(startup),
+    audit: policy ? await (await loadModule(() => import('./audit.ts'))).auditSettings(startup, policy) : undefined,
   });
   await checkServiceAccountKeys(startup);
   const health = await readServing(startup, 6443);

@@ -106,6 +106,10 @@ export function containerHost(
       );
     },
     nodePath: (path) => resolveMount(config.mounts, path)?.hostPath,
+    appender(path) {
+      const mount = resolveMount(config.mounts, path);
+      return mount?.readonly === false ? (bytes) => files.host.append(mount.hostPath, bytes) : undefined;
+    },
     async read(path) {
       const content = files.readMounted(config.mounts, path);
       return content ? new TextDecoder().decode(content) : rootFiles.get(path);

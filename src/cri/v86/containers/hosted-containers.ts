@@ -7,6 +7,7 @@ import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
+import { resolveMount } from '../../hollow/files.ts';
 import { type ContainerHost, type HostedContainers, hostedContainerLabel } from '../../hosted-container.ts';
 import { execHosted, execProgramName } from '../../hosted-exec.ts';
 import type { ExecOptions, Process } from '../../runtime.ts';
@@ -153,6 +154,15 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
         `${uid}`,
         `${gid}`,
       ]);
+    },
+    appender(path) {
+      if (resolveMount(config.mounts, path)?.readonly) return undefined;
+      // One process for all writes, because starting one costs the emulator far more than a write.
+      const script = 'umask 77; /bin/busybox mkdir -p "$(/bin/busybox dirname "$0")"; exec /bin/busybox cat >> "$0"';
+      const stream = agent.exec({ command: ['/bin/sh', '-c', script, nodePathOf(container, path)], stdin: true });
+      void stream.result.catch(() => {}).then(onAbort(signal, () => stream.end()));
+      void new Response(stream.stderr).text().catch(messageOf).then(host.log);
+      return (bytes) => stream.write(bytes);
     },
     nodePath: (path) => nodePathOf(container, path),
     kill: (number) => container.stream?.control('signal', 'number', String(number)),

@@ -1,0 +1,130 @@
+// The audit events of one request, one for each stage (apiserver/pkg/endpoints/filters/audit.go).
+
+import type { Status } from '../../api/generated/types.ts';
+import { formatMicroTime } from '../../api/time.ts';
+import { attempt } from '../../lib/errors.ts';
+import { contentOf } from '../../lib/http/buffered-http.ts';
+import { channelStreamType } from '../../lib/http/channel-stream.ts';
+import type { Answer } from '../admission/webhooks/call.ts';
+import type { AuthorizationAttributes } from '../auth/authorizer.ts';
+import { defaults } from '../config.ts';
+import type { KubeObject } from '../object.ts';
+import { bodyText, type Content } from '../request/body.ts';
+import type { RequestContext, UserInfo } from '../request/context.ts';
+import { convertedFrom } from '../request/respond.ts';
+import type { Core } from '../server/core.ts';
+import { ruleFor } from './policy.ts';
+
+/** Larger bodies are left out. This is upstream's default with --audit-log-truncate-enabled. */
+const maxBodyLength = 100 * 1024;
+
+const nonEmpty = <T extends object>(fields: T) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it));
+const userOf = ({ name, uid, groups, extra }: UserInfo) =>
+  nonEmpty({ username: name, uid, groups, extra: Object.keys(extra).length > 0 && extra });
+
+function dropManagedFields(object: Partial<KubeObject> | undefined): void {
+  delete object?.metadata?.managedFields;
+  const children = /(List|^Table)$/.test(object?.kind ?? '') && (object?.['items'] ?? object?.['rows']);
+  if (Array.isArray(children)) for (const child of children) dropManagedFields(child?.object ?? child);
+}
+
+/** The structured fields that the legacy format prints. */
+export interface AuditEvent extends Record<string, unknown> {
+  user?: { username?: string; groups?: string[] };
+  impersonatedUser?: AuditEvent['user'];
+  sourceIPs?: string[];
+  objectRef?: { namespace?: string };
+  responseStatus?: { code: number };
+}
+
+export type RequestAudit = ReturnType<typeof auditRequest>;
+
+export function auditRequest(core: Core, context: RequestContext, auditID: string, write: (event: AuditEvent) => void) {
+  const { request, url, info, annotations = new Map<string, string>() } = context;
+  const { resource, namespace, name, group, version, subresource, verb } = info;
+  const agent = request.headers.get('user-agent')?.replace(/^(.{1024}).+/, '$1...TRUNCATED');
+  const forwarded = request.headers.get('x-forwarded-for')?.match(/[\da-f]*[.:][\da-f.:]+/gi) ?? [];
+  // In upstream's order, with the fields that only the request's object has.
+  const ref = { resource, namespace, name, uid: '', apiGroup: group, apiVersion: version, resourceVersion: '' };
+  const requestReceivedTimestamp = formatMicroTime(core.env.clock.now());
+  const results: { responseStatus?: object; requestObject?: KubeObject; responseObject?: KubeObject } = {};
+  let rule = ruleFor(core.config.audit!.policy, info);
+  let user: UserInfo | undefined;
+
+  function log(stage: string): void {
+    if (rule.level === 'None' || rule.omitStages?.includes(stage)) return;
+    const shown = [...annotations].filter(([key]) => rule.level !== 'Metadata' || !key.startsWith('patch.webhook.'));
+    const event = {
+      ...{ kind: 'Event', apiVersion: 'audit.k8s.io/v1', level: rule.level, auditID, stage },
+      ...{ requestURI: url.pathname + url.search, verb, user: user ? userOf(user) : {} },
+      impersonatedUser: user && user !== context.user && userOf(context.user),
+      // Requests carry no address, so all come from the load balancer.
+      ...{ sourceIPs: [...forwarded, defaults.advertiseAddress], userAgent: agent },
+      ...{ objectRef: info.isResource && nonEmpty({ ...ref, subresource }), responseStatus: undefined, ...results },
+      ...{ requestReceivedTimestamp, stageTimestamp: formatMicroTime(core.env.clock.now()) },
+      annotations: shown.length > 0 && Object.fromEntries(shown.sort(([a], [b]) => (a < b ? -1 : 1))),
+    };
+    write(nonEmpty(event));
+  }
+
+  function keep(field: 'requestObject' | 'responseObject', json: Content | undefined, isPatch = false): void {
+    if (!rule.level.startsWith('Request') || results[field]) return;
+    if (json === undefined || json.length > maxBodyLength) annotations.set('audit.k8s.io/truncated', 'true');
+    else results[field] = attempt(() => JSON.parse(bodyText(json)));
+    if (rule.omitManagedFields && !isPatch) dropManagedFields(results[field]);
+  }
+
+  return {
+    /** The policy applies to this user, not to one that it impersonates. */
+    authenticated(): void {
+      user = context.user;
+      rule = context.background ? { level: 'None' } : ruleFor(core.config.audit!.policy, info, user);
+      log('RequestReceived');
+    },
+    authorizing(attributes: AuthorizationAttributes): void {
+      const { decision, reason } = core.authorizer.authorize(attributes);
+      annotations.set('authorization.k8s.io/decision', decision === 'allow' ? decision : 'forbid');
+      annotations.set('authorization.k8s.io/reason', reason);
+    },
+    /** Takes the request's object with its defaults, before admission. */
+    decoded(object: Partial<KubeObject>): void {
+      for (const key of ['namespace', 'name', 'uid', 'resourceVersion'] as const)
+        ref[key] ||= object.metadata?.[key] ?? '';
+      if (rule.level.startsWith('Request')) keep('requestObject', JSON.stringify(object));
+    },
+    patched: (patch: Content) => keep('requestObject', patch, true),
+    webhookCalled(
+      round: number,
+      index: number,
+      names: Record<string, string>,
+      mutated: boolean,
+      answer?: Answer,
+    ): void {
+      const key = `webhook.admission.k8s.io/round_${round}_index_${index}`;
+      const patch = attempt(() => JSON.parse(answer?.patch ?? ''));
+      annotations.set(`mutation.${key}`, JSON.stringify({ ...names, mutated }));
+      if (patch?.length) annotations.set(`patch.${key}`, JSON.stringify({ ...names, patch, patchType: 'JSONPatch' }));
+      if (!answer) annotations.set(`failed-open.mutation.${key}`, names['webhook']!);
+    },
+    /** Returns the response to send. A stream is wrapped, to notice its end. */
+    responded(response: Response, isLongRunning: boolean): Response {
+      if (rule.level === 'None') return response;
+      const json = convertedFrom.get(response) ?? contentOf(response);
+      const mayBeStatus = !response.ok || verb === 'delete' || (verb === 'create' && subresource);
+      const body = json && mayBeStatus ? attempt(() => JSON.parse(bodyText(json))) : undefined;
+      const { status, message, reason, details }: Status = body?.kind === 'Status' ? body : {};
+      const code = response.headers.get('content-type') === channelStreamType ? 101 : response.status;
+      results.responseStatus = { metadata: {}, status, message, reason, details, code };
+      const hasObject = status || (info.path.startsWith('/api') && !isLongRunning);
+      if (rule.level === 'RequestResponse' && hasObject) keep('responseObject', json);
+      if (isLongRunning || !user) log('ResponseStarted');
+      const isDeprecated = context.authorized && core.catalog.find(group, version, resource)?.resource.deprecation;
+      if (isDeprecated) annotations.set('k8s.io/deprecated', 'true');
+      const complete = () => user && log('ResponseComplete');
+      const stream = isLongRunning && !json && response.body && new TransformStream();
+      if (stream) response.body?.pipeTo(stream.writable).then(complete, complete);
+      else complete();
+      return stream ? new Response(stream.readable, response) : response;
+    },
+  };
+}
