@@ -59,10 +59,8 @@ test('every CKA paper starts with a cluster fault and has a node fault, also on 
     new Set(['control-plane node']),
   );
   const drawn = new Set(papers.flat());
-  expect(bank.filter((task) => task.domains.cka && !drawn.has(task)).map(({ id }) => id)).toEqual([
-    'encrypt-secrets',
-    'etcd-restore',
-  ]);
+  const runsAlone = (task: (typeof bank)[0]) => !faultOf(task) && (task.cluster || task.reserves.includes('cluster'));
+  expect(bank.filter((task) => task.domains.cka && !drawn.has(task))).toEqual(bank.filter(runsAlone));
 }, 60_000);
 
 test('the node fault gets a worker that no other task reserves', () => {
