@@ -64,6 +64,7 @@ sections:
   - title: Cluster administration
     lessons:
       - build-a-cluster
+      - upgrade-a-cluster
   - title: Programming assignments
     lessons:
       - assignment-replicaset
