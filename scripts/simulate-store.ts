@@ -1,8 +1,8 @@
 // Runs the etcd simulation over many seeds. Prints the first failing seed and exits with 1.
 //
-//   npm run simulate -- --store --seeds=N --from=S [--mode=faults|storm|duel|lease|cluster] [--verbose]
+//   npm run simulate -- --store --seeds=N --from=S [--mode=faults|storm|duel|lease|cluster|members] [--verbose]
 //
-// The much slower `cluster` mode runs complete members behind HTTP.
+// The much slower `cluster` mode runs complete members behind HTTP, and `members` also changes their membership.
 
 import { parseArgs } from 'node:util';
 import { runCluster } from '../test/simulation/store-cluster.ts';
@@ -21,14 +21,15 @@ const { values } = parseArgs({
 });
 const seeds = wholeOption([`--seeds=${values.seeds}`], 'seeds', 1000);
 const from = wholeOption([`--from=${values.from}`], 'from', 1, 0);
-const modes = ['faults', 'storm', 'duel', 'lease', 'cluster'] as const;
+const modes = ['faults', 'storm', 'duel', 'lease', 'cluster', 'members'] as const;
 const mode = modes.find((known) => known === values.mode) ?? 'faults';
 const startTime = process.hrtime.bigint();
-const total = { steps: 0, operations: 0, acknowledged: 0, events: 0 };
+const total = { steps: 0, operations: 0, acknowledged: 0, events: 0, changes: 0 };
 
 for (let seed = from; seed < from + seeds; seed++) {
   try {
-    const report: Partial<typeof total> = mode === 'cluster' ? await runCluster(seed) : runStore({ seed, mode });
+    const report: Partial<typeof total> =
+      mode === 'cluster' || mode === 'members' ? await runCluster(seed, mode === 'members') : runStore({ seed, mode });
     for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += report[key] ?? 0;
     if (values.verbose) console.log(JSON.stringify(report));
   } catch (error) {
@@ -43,5 +44,5 @@ for (let seed = from; seed < from + seeds; seed++) {
 const seconds = Number(process.hrtime.bigint() - startTime) / 1e9;
 console.log(
   `${seeds} seeds from ${from} in ${seconds.toFixed(1)} s: ${total.steps} steps, ${total.operations} operations ` +
-    `(${total.acknowledged} acknowledged), ${total.events} events; no violation`,
+    `(${total.acknowledged} acknowledged), ${total.events} events${total.changes ? `, ${total.changes} membership changes` : ''}; no violation`,
 );

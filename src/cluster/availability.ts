@@ -13,8 +13,11 @@ export const awaitsInit = (processes: readonly ProcessStatus[]): boolean =>
 export function canServe(cluster: Pick<Cluster, 'config' | 'processes'>): boolean {
   const processes = cluster.processes();
   const members = processes.filter(({ role, state }) => role === 'etcd' && state !== 'absent');
-  const intact = members.filter((member) => isAlive(member) && (member.damage?.state ?? 'rejoined') === 'rejoined');
+  const voters = members[0]?.membership?.voters ?? members.map(({ name }) => name);
+  const intact = members.filter(
+    (member) => voters.includes(member.name) && isAlive(member) && (member.damage?.state ?? 'rejoined') === 'rejoined',
+  );
   // One endpoint of an external etcd is enough. Its proxy has a message while it is unreachable.
-  const hasEtcd = cluster.config.etcd ? intact.some(({ message }) => !message) : intact.length * 2 > members.length;
+  const hasEtcd = cluster.config.etcd ? intact.some(({ message }) => !message) : intact.length * 2 > voters.length;
   return hasEtcd && processes.some((process) => process.role === 'kube-apiserver' && isAlive(process));
 }

@@ -25,6 +25,7 @@ import type { ClusterPlan, Launch } from './config/plan.ts';
 import { underlayOf } from './config/underlay.ts';
 import type { NodeSupervisor, Supervisor } from './kubeadm/supervisor.ts';
 import { isCutOff, Partitions } from './partitions.ts';
+import type { MemberReport } from './processes/process.ts';
 
 /** A process's status and, while it is alive, the subclass's handles to it. */
 export interface ProcessEntry<Instance> {
@@ -49,6 +50,7 @@ export abstract class BaseCluster<Instance> {
   protected readonly partitions: Partitions;
   protected readonly processFaults = new Map<string, ProcessFaults>();
   readonly #subscribers = new Set<(processes: readonly ProcessStatus[]) => void>();
+  #etcd: Exclude<MemberReport, string> | undefined;
   #supervisor: Promise<Supervisor> | undefined;
 
   constructor(plan: ClusterPlan) {
@@ -202,9 +204,28 @@ export abstract class BaseCluster<Instance> {
     const { state: type, message = '' } = change;
     const isNewState = entry.status.state !== change.state;
     if (isNewState) this.#record(name, type === 'failed' ? { type, message } : { type });
-    entry.status = { name, role, ...change };
+    entry.status = {
+      name,
+      role,
+      ...change,
+      ...(role === 'etcd' && this.#etcd && { membership: this.#etcd.membership }),
+    };
     if (isNewState && role === 'node') this.#publishUnderlay();
     this.notify();
+  }
+
+  /** Ignores a membership that is older than the known one, unless a leader reports it. */
+  protected noteMember(entry: ProcessEntry<Instance>, report: MemberReport): void {
+    if (report === 'removed') {
+      this.end(entry, 'absent', 'It was removed from the etcd cluster');
+      // It was added again before it learned of its removal.
+      if (this.#etcd?.membership.unstarted.includes(entry.status.name)) this.start(entry.status.name);
+    } else if (report.isLeader || report.index > (this.#etcd?.index ?? 0)) {
+      this.#etcd = report;
+      for (const each of this.entries.values())
+        if (each.status.role === 'etcd') each.status = { ...each.status, membership: report.membership };
+      this.notify();
+    }
   }
 
   protected notify(): void {

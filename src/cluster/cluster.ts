@@ -4,6 +4,7 @@
 import type { Json } from '../env/env.ts';
 import type { ProcessFaults } from '../env/process-faults.ts';
 import type { Damage } from '../etcd/server/damage.ts';
+import type { Membership } from '../etcd/server/inspect.ts';
 import type { RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
 import type { RecoveryPlan } from '../etcd/server/recovery.ts';
 import type { DateSource } from '../lib/async/date-steps.ts';
@@ -27,6 +28,8 @@ export interface ProcessStatus {
   message?: string;
   /** Set for an etcd member that found its disk damaged at this start. */
   damage?: Damage;
+  /** On every built-in etcd process, once a member has reported it. */
+  membership?: Membership;
 }
 
 /** A recovery of etcd that waits for the user's decision. The members are stopped meanwhile. */

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
 import { NotMemberError } from './errors.ts';
+import { membersIn } from './server/backup.ts';
+import { offlineBackup } from './server/recovery.ts';
 import { b64, startCluster, unb64 } from './testing/cluster.ts';
 
 const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
@@ -207,4 +209,63 @@ test('a learner can be promoted across a leader change', async () => {
   await c.simulation.run(1000);
   expect([...c.member(rest[1] as string).inspect().voters].sort()).toEqual([...c.names, 'etcd-4'].sort());
   expect((await c.call('/v3/kv/range', { key: b64('a') }, 'etcd-4')).status).toBe(200);
+});
+
+test('a voter that is added to a cluster of one restores the quorum by starting', async () => {
+  const c = await startCluster({ count: 1 });
+  await c.call('/v3/cluster/member/add', { peerURLs: ['http://etcd-4:2380'] });
+  await c.simulation.run(3000);
+  expect(c.leader).toThrow('nobody leads');
+  await c.start('etcd-4', { members: [{ name: 'etcd-1', client: 'etcd-1:2379' }, newMember] });
+  await c.simulation.run(5000);
+  const { members } = (await c.call('/v3/cluster/member/list', {})).body;
+  expect((members as { name: string }[]).map(({ name }) => name).sort()).toEqual(['etcd-1', 'etcd-4']);
+});
+
+test('of two changes at once, the second is dropped and times out', async () => {
+  const c = await startCluster({ count: 5 });
+  await c.simulation.run(1000);
+  const removals = c.names
+    .filter((name) => name !== c.leader())
+    .slice(0, 2)
+    .map((name) => c.send('/v3/cluster/member/remove', { ID: c.member(name).inspect().id }));
+  const [first, second] = await c.simulation.finish(Promise.all(removals));
+  expect([first?.status, second?.body['message']]).toEqual([200, 'etcdserver: request timed out']);
+  expect(c.member(c.leader()).inspect().voters).toHaveLength(4);
+});
+
+test('a new member catches up by snapshot at its updated URL, and the membership survives a restart', async () => {
+  const c = await startCluster({ config: { snapshotBytes: 2000 } });
+  const members = [...c.names.map((name) => ({ name, client: `${name}:2379` })), newMember];
+  await c.simulation.run(1000);
+  await c.call('/v3/cluster/member/remove', { ID: c.member('etcd-3').inspect().id });
+  await c.simulation.run(5000);
+  const added = await c.call('/v3/cluster/member/add', { peerURLs: ['http://typo:2380'], isLearner: true });
+  await c.call('/v3/cluster/member/update', { ...(added.body['member'] as object), peerURLs: ['http://etcd-4:2380'] });
+  for (let i = 0; i < 50; i++) await c.call('/v3/kv/put', { key: b64(`${i}`), value: b64('v'.repeat(100)) });
+  const restart = async (names: string[]) => {
+    for (const name of names) c.kill(name);
+    await c.simulation.finish(Promise.all(names.map((name) => c.start(name, { members }))));
+    await c.simulation.run(10_000);
+  };
+  await restart([...c.names]);
+  await restart(['etcd-4']);
+  expect(c.member('etcd-4').inspect().firstIndex).toBeGreaterThan(1);
+  await restart([...c.names, 'etcd-4']);
+  for (const name of ['etcd-1', 'etcd-2', 'etcd-4'])
+    expect(c.member(name).inspect()).toMatchObject({ keys: 50, learners: ['etcd-4'] });
+  expect(c.member('etcd-3').inspect().role).toBe('stopped');
+  const refused = await c.call('/v3/kv/put', { key: b64('a') }, 'etcd-4');
+  expect(refused.body['message']).toBe('etcdserver: rpc not supported for learner');
+});
+
+test('a backup of stopped members names those that are members', async () => {
+  const c = await startCluster();
+  await c.simulation.run(1000);
+  await c.call('/v3/cluster/member/remove', { ID: c.member('etcd-3').inspect().id });
+  await c.simulation.run(5000);
+  for (const name of c.names) c.kill(name);
+  const backup = await offlineBackup(new Map(c.names.map((name) => [name, c.disk(name)])));
+  const processes = c.names.map((name) => ({ name }));
+  expect(membersIn(backup, processes)).toEqual(processes.slice(0, 2));
 });

@@ -26,8 +26,8 @@ export interface EtcdctlIo {
   stderr(text: string): void;
   /** Advice that the real program does not print. */
   hint?(sentence: string): void;
-  /** Called after `member add`, with the new member's peer URL. */
-  memberAdded?(peerUrl: string): void;
+  /** How to start a member that is about to be added. Throws if adding it would stop etcd for good. */
+  howToStart?(peerUrl: string, isLearner: boolean): string;
   stdin: ReadableStream<Uint8Array>;
   files: {
     read(path: string): Promise<string | undefined>;

@@ -37,6 +37,8 @@ export interface Process {
   name: string;
   role: string;
   state: string;
+  /** On etcd's processes: the members' names. */
+  membership?: { voters: string[]; unstarted: string[] };
 }
 
 export interface StaticPodHost {

@@ -7,3 +7,9 @@ const seeds = seedCount(12);
 test(`${seeds} seeds of whole members behind HTTP`, { timeout: 20_000 * seeds }, async () => {
   for (let seed = 1; seed <= seeds; seed++) expect((await runCluster(seed)).acknowledged).toBeGreaterThan(10);
 });
+
+test(`${seeds} seeds with membership changes`, { timeout: 20_000 * seeds }, async () => {
+  let changes = 0;
+  for (let seed = 1; seed <= seeds; seed++) changes += (await runCluster(seed, true)).changes;
+  expect(changes).toBeGreaterThan(2 * seeds);
+});

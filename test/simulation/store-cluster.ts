@@ -1,25 +1,35 @@
 // Simulates complete members (disk, identity, peers, services, HTTP) with HTTP clients, which the much faster
 // store-world.ts omits. Members are killed, partitioned, paused, skewed and wiped while clients write, read, watch and
-// compact.
+// compact. With `changesMembers`, an operator adds, promotes and removes members instead of disks being wiped.
 
-import { pick, randomInt } from '../../src/env/random.ts';
+import { pick, randomInt, shuffled } from '../../src/env/random.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { Simulation } from '../../src/env/simulated/simulation.ts';
+import type { Member } from '../../src/etcd/api/types.ts';
 import { createEtcdClient } from '../../src/etcd/client/index.ts';
 import { type EtcdClient, EtcdError } from '../../src/etcd/client/types.ts';
 import { type RunningEtcdMember, startEtcdMember } from '../../src/etcd/index.ts';
+import { Invariants } from './store-invariants.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
+import { operate } from './store-operator.ts';
 
-const names = ['etcd-1', 'etcd-2', 'etcd-3'];
-const members = names.map((name) => ({ name, client: `${name}:2379` }));
+const founders = ['etcd-1', 'etcd-2', 'etcd-3'];
+const configOf = (name = '') => ({ name, client: `${name}:2379` });
 const keys = ['a', 'b', 'c'];
 type History = Operation<RegisterInput, string>[];
 
-/** Runs one seed for `duration` virtual ms of faults. Rejects with the seed and what happened in the message. */
-export async function runCluster(seed: number, duration = 8000): Promise<{ operations: number; acknowledged: number }> {
-  const run = new ClusterRun(seed);
+interface Report {
+  operations: number;
+  acknowledged: number;
+  /** Acknowledged membership changes. */
+  changes: number;
+}
+
+/** Runs one seed with faults. Rejects with the seed and what happened in the message. */
+export async function runCluster(seed: number, changesMembers = false): Promise<Report> {
+  const run = new ClusterRun(seed, changesMembers);
   try {
-    return await run.all(duration);
+    return await run.all(changesMembers ? 20_000 : 8000);
   } catch (error) {
     throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : error}\n${run.log.join('\n')}`);
   }
@@ -36,9 +46,22 @@ class ClusterRun {
   private readonly acknowledged = new Map<number, string>();
   private readonly begun: number;
   private faults = true;
+  private readonly changesMembers: boolean;
+  /** As in static pods, members get --initial-cluster and their operator empties their disks. */
+  private readonly hasFlags: boolean;
+  private readonly names: string[];
+  private readonly invariants = new Invariants();
+  /** The membership at the highest index that any member has applied. */
+  private latest = { applied: -1, members: [] as Member[] };
+  /** The member ID on each process's disk. */
+  private readonly ids = new Map<string, string>();
+  private readonly emptied = new Set<string>();
 
-  constructor(seed: number) {
+  constructor(seed: number, changesMembers: boolean) {
     this.seed = seed;
+    this.changesMembers = changesMembers;
+    this.hasFlags = changesMembers && seed % 4 < 2;
+    this.names = this.hasFlags ? [...founders, 'etcd-4', 'etcd-5'] : founders;
     const loss = [0, 0.02, 0.1][seed % 3] as number;
     this.simulation = new Simulation({
       seed,
@@ -60,44 +83,92 @@ class ClusterRun {
   }
 
   private async start(name: string): Promise<void> {
-    this.running.set(
+    const initialCluster =
+      founders.includes(name) && !this.emptied.has(name)
+        ? { members: founders.map(configOf), state: 'new' as const }
+        : { members: this.latest.members.map((each) => configOf(each.name)), state: 'existing' as const };
+    const member = await startEtcdMember(this.simulation.env(name), {
       name,
-      await startEtcdMember(this.simulation.env(name), {
-        name,
-        members,
-        snapshotBytes: 20_000,
-        readMode: this.seed % 2 === 0 ? 'safe' : 'lease',
-        heartbeatTicks: this.seed % 3 === 0 ? 1 : 3,
-        // The largest injected clock skew.
-        maxClockRatio: 4,
-      }),
-    );
+      members: this.names.map(configOf),
+      ...(this.hasFlags && { initialCluster }),
+      snapshotBytes: 20_000,
+      readMode: this.seed % 2 === 0 ? 'safe' : 'lease',
+      heartbeatTicks: this.seed % 3 === 0 ? 1 : 3,
+      // The largest injected clock skew.
+      maxClockRatio: 4,
+    });
+    this.running.set(name, member);
+    this.invariants.forget(member.inspect(0).id);
+    void member.failed.then((error) => {
+      this.note(`${name} exits: ${error}`);
+      this.simulation.kill(name);
+    });
+  }
+
+  private ensureRunning({ name = '', ID }: Member): void {
+    if (this.hasFlags && (this.ids.get(name) ?? ID) !== ID) {
+      this.simulation.kill(name);
+      this.disks.wipe(name);
+      this.ids.delete(name);
+      this.emptied.add(name);
+    }
+    if (!this.simulation.isAlive(name)) void this.start(name);
+  }
+
+  /** Runs until `condition` holds, and checks Raft's invariants after every event. */
+  private runUntil(condition: () => boolean, limit: number): Promise<boolean> {
+    return this.simulation.runUntil(() => {
+      for (const [name, { server }] of this.running) {
+        const { replica, identity } = server;
+        if (identity && this.simulation.isAlive(name)) this.ids.set(name, identity.id);
+        if (!replica || !this.simulation.isAlive(name)) continue;
+        this.invariants.check(replica.raft);
+        // Compact the log early, so that new members need a snapshot.
+        const { log } = replica.raft;
+        if (this.seed % 5 < 2 && replica.applied > log.offset + 60) log.compact(replica.applied - 20);
+        if (replica.applied > this.latest.applied)
+          this.latest = { applied: replica.applied, members: server.backend.members() };
+      }
+      return condition();
+    }, limit);
   }
 
   private client(name: string): EtcdClient {
     const { network, clock, random } = this.simulation.env(name);
     const fetch = (input: string, init?: RequestInit) => network.fetch(input, init);
-    return createEtcdClient({ endpoints: names.map((member) => `http://${member}:2379`), fetch, clock, random });
+    return createEtcdClient({ endpoints: this.names.map((member) => `http://${member}:2379`), fetch, clock, random });
   }
 
-  async all(duration: number): Promise<{ operations: number; acknowledged: number }> {
-    const { simulation } = this;
-    await simulation.finish(Promise.all(names.map((name) => this.start(name))));
+  async all(duration: number): Promise<Report> {
+    const { simulation, names } = this;
+    await simulation.finish(Promise.all(founders.map((name) => this.start(name))));
     const end = simulation.now() + duration;
     const clients = Array.from({ length: 3 }, (_, i) => this.work(this.client(`client-${i}`), i, end));
     const stop = new AbortController();
     const watching = this.watch(this.client('watcher'), stop.signal);
     this.sabotage(end);
-    await simulation.run(duration);
+    const operated = {
+      simulation,
+      names,
+      members: () => this.latest.members,
+      ensureRunning: (member: Member) => this.ensureRunning(member),
+      note: (text: string) => this.note(text),
+    };
+    const changes = this.changesMembers ? operate(operated, end) : () => 0;
+    await this.runUntil(() => false, duration);
     this.faults = false;
     simulation.network.faults = {};
     for (const a of names) for (const b of names) if (a < b) simulation.network.heal(a, b);
     for (const name of names) {
-      if (!simulation.isAlive(name)) await simulation.finish(this.start(name));
+      if (!simulation.isAlive(name)) void this.start(name);
       this.running.get(name)?.faults.resume();
       this.running.get(name)?.faults.clockRate(1);
     }
-    await simulation.finish(Promise.all(clients), 120_000);
+    let working = clients.length;
+    for (const client of clients) client.finally(() => working--).catch(() => {});
+    // Until the last membership change has been applied or has timed out.
+    await this.runUntil(() => working === 0 && !(this.changesMembers && simulation.now() < end + 10_000), 120_000);
+    await simulation.finish(Promise.all(clients));
     await this.converge();
     const reader = this.client('reader');
     for (const key of keys) await simulation.finish(this.act(reader, key, { type: 'get' }));
@@ -105,23 +176,31 @@ class ClusterRun {
     const seen = await this.until(watching, stop, last.revision);
     this.verify(seen, last.revision);
     const all = [...this.histories.values()].flat();
-    return { operations: all.length, acknowledged: all.filter((op) => op.output !== undefined).length };
+    return {
+      operations: all.length,
+      acknowledged: all.filter((op) => op.output !== undefined).length,
+      changes: changes(),
+    };
   }
 
-  /** Waits until all members are voters with the same data. */
+  /** Waits until exactly the members run, with the same data and configuration. */
   private async converge(): Promise<void> {
-    const views = () => names.map((name) => (this.running.get(name) as RunningEtcdMember).inspect());
+    const alive = () => this.names.filter((name) => this.simulation.isAlive(name));
+    const views = () => alive().flatMap((name) => this.running.get(name)?.inspect(1) ?? []);
     const isSettled = () => {
       const all = views();
+      const expected = this.changesMembers ? this.latest.members.map(({ name }) => name).sort() : founders;
       return (
         all.filter(({ role }) => role === 'leader').length === 1 &&
+        `${alive()}` === `${expected}` &&
         all.every(
-          ({ voters, applied }) =>
-            voters.length === 3 && names.every((name) => voters.includes(name)) && applied === all[0]?.applied,
+          ({ voters, learners, applied }) =>
+            `${[...voters, ...(this.changesMembers ? learners : [])].sort()}` === `${expected}` &&
+            applied === all[0]?.applied,
         )
       );
     };
-    if (!(await this.simulation.runUntil(isSettled, 60_000)))
+    if (!(await this.runUntil(isSettled, 60_000)))
       throw new Error(`no calm after healing: ${JSON.stringify(views().map(({ log: _, ...view }) => view))}`);
     const leader = views().find(({ role }) => role === 'leader')?.name as string;
     const corrupt = await this.simulation.finish((this.running.get(leader) as RunningEtcdMember).checkCorruption());
@@ -223,7 +302,7 @@ class ClusterRun {
     const step = async (): Promise<void> => {
       if (!this.faults || simulation.now() >= end) return;
       simulation.after(300 + randomInt(random, 1500), () => void step());
-      const name = pick(random, names);
+      const name = pick(random, this.names);
       const kind = random.next();
       if (kind < 0.35) this.kill(name);
       else if (kind < 0.55) this.cut();
@@ -232,6 +311,7 @@ class ClusterRun {
         this.running.get(name)?.faults.pause();
         simulation.after(randomInt(random, 3000), () => this.running.get(name)?.faults.resume());
       } else if (kind < 0.8) this.running.get(name)?.faults.clockRate(pick(random, [0.5, 0.8, 1, 1.5, 2]));
+      else if (this.changesMembers) this.partition();
       else this.wipe(name);
     };
     simulation.after(500, () => void step());
@@ -248,18 +328,25 @@ class ClusterRun {
   }
 
   private cut(): void {
-    const [a, b] = pick(this.random, [
-      ['etcd-1', 'etcd-2'],
-      ['etcd-1', 'etcd-3'],
-      ['etcd-2', 'etcd-3'],
-    ]) as [string, string];
+    const [a, b] = shuffled(this.random, this.names) as [string, string];
     this.note(`cut ${a} ${b}`);
     this.simulation.network.cut(a, b);
     this.simulation.after(randomInt(this.random, 3000), () => this.simulation.network.heal(a, b));
   }
 
+  private partition(): void {
+    const { network } = this.simulation;
+    const rest = shuffled(this.random, this.names);
+    const side = rest.splice(0, 1 + randomInt(this.random, 2));
+    const links = side.flatMap((a) => rest.map((b) => [a, b] as const));
+    this.note(`cut ${side} from ${rest}`);
+    for (const link of links) network.cut(...link);
+    this.simulation.after(randomInt(this.random, 5000), () => links.map((link) => network.heal(...link)));
+  }
+
   /** Wipes a disk, provided that the other two members are healthy. */
   private wipe(name: string): void {
+    const { names } = this;
     const views = names
       .filter((other) => this.simulation.isAlive(other))
       .map((other) => this.running.get(other)?.inspect());

@@ -320,7 +320,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       // elections of the store are about real disks and wires: they do not speed up
       ...(entry.status.role === 'etcd' ? { maxRate: 1 } : {}),
     };
-    const progress = Comlink.proxy<Progress>((message, damage) => {
+    const progress = Comlink.proxy<Progress>((message, damage, report) => {
+      if (report) return entry.instance === instance && this.noteMember(entry, report);
       const state = entry.status.state === 'failed' ? 'starting' : entry.status.state;
       // The external etcd's proxy keeps reporting its status.
       if (entry.instance === instance && (state === 'starting' || (state === 'running' && role === 'etcd')))

@@ -108,7 +108,8 @@ export class InProcessCluster extends BaseCluster<Instance> implements Cluster {
     this.applyFaults(name, this.processFaults.get(name) ?? {});
     this.conductor.attach(name, trace);
     this.update(entry, { state: 'starting' });
-    const progress: Progress = (message, damage) => {
+    const progress: Progress = (message, damage, report) => {
+      if (report && entry.instance === instance) this.noteMember(entry, report);
       if (damage && entry.instance === instance) this.update(entry, { state: entry.status.state, message, damage });
     };
     const fail = (error: unknown) => {

@@ -14,6 +14,10 @@ export const defaultDataDir = '/var/lib/etcd';
 export const idFile = 'member/wal/id';
 /** A new directory whose ID starts with this gets the last working data. */
 export const adoptPrefix = 'adopt-';
+/** The same, and its member first starts as with --force-new-cluster. */
+export const forcePrefix = `${adoptPrefix}force-`;
+/** A new directory that is empty, and whose member is admitted to the running cluster without `member add`. */
+export const rejoinPrefix = 'rejoin-';
 
 interface PartitionTable {
   /** Least recently used first. `blank`: it started without data and has not joined an existing cluster. */
@@ -90,7 +94,8 @@ export async function openDataDirectory(
     return { id, partition, blank: snapshot === undefined };
   }
 
-  const directory = table.directories.find((each) => each.id === id) ?? (await create());
+  const known = table.directories.find((each) => each.id === id);
+  const directory = known ?? (await create());
   table.directories = [...table.directories.filter((each) => each !== directory), directory];
   const evicted = table.directories.length > maxDirectories ? table.directories.shift() : undefined;
   await writeTable(disk, table);
@@ -98,6 +103,7 @@ export async function openDataDirectory(
   if (evicted && !used.includes(evicted.partition)) await erase(partitionOf(disk, table, evicted.partition));
   return {
     disk: partitionOf(disk, table, directory.partition),
+    forcesNewCluster: !known && id.startsWith(forcePrefix),
     /** Call when the member has a leader. `joined`: it got its data from other members. */
     async markWorking(joined: boolean): Promise<void> {
       if (table.working === directory.partition || (directory.blank && !joined)) return;

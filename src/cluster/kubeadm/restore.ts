@@ -2,9 +2,10 @@
 
 import { encodeValue } from '../../cri/wire/calls.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
+import type { MemberInspection } from '../../etcd/server/inspect.ts';
 import type { Cluster, ProcessStatus } from '../cluster.ts';
-import { controlPlaneNodes, processesOn } from '../config/config.ts';
-import { defaultDataDir, idFile } from './data-directory.ts';
+import { controlPlaneNodes, nodeOfProcess, processesOn } from '../config/config.ts';
+import { defaultDataDir, forcePrefix, idFile, rejoinPrefix } from './data-directory.ts';
 
 type Restorable = Required<
   Pick<Cluster, 'clock' | 'config' | 'conductor' | 'faults' | 'processes' | 'fetchNode' | 'inspect'>
@@ -14,10 +15,15 @@ const timeout = 180_000;
 const pollInterval = 100;
 const builtByUser =
   'You built it with kubeadm, so it has no original configuration. To rewrite its manifests, run kubeadm init phase control-plane all with the flags or --config that you gave to init.';
+/** How long etcd's members get to form a cluster of all control-plane nodes by themselves. */
+const settleTimeout = 20_000;
 
 /** A kubelet restarts its static pods, but nothing restarts a node or repairs damaged data. */
 const cannotStart = ({ role, state, damage }: ProcessStatus) =>
   role === 'node' ? state !== 'starting' : damage?.state === 'no quorum';
+
+const notStarted = ({ name, message, state }: ProcessStatus) =>
+  new Error(`${name} did not start: ${message ?? `its state is "${state}"`}`);
 
 /** `clock` must not follow a fast-forward, which does not make a node boot sooner. */
 export async function restoreControlPlane(cluster: Restorable, clock: Clock): Promise<void> {
@@ -31,8 +37,7 @@ export async function restoreControlPlane(cluster: Restorable, clock: Clock): Pr
       const down = cluster.processes().filter(({ name, state }) => names.includes(name) && state !== 'running');
       if (down.length === 0) return;
       const failed = waited > timeout ? down[0] : down.find(cannotStart);
-      if (failed)
-        throw new Error(`${failed.name} did not start: ${failed.message ?? `its state is "${failed.state}"`}`);
+      if (failed) throw notStarted(failed);
       await sleep(clock, pollInterval);
     }
   }
@@ -50,12 +55,51 @@ export async function restoreControlPlane(cluster: Restorable, clock: Clock): Pr
     return text;
   }
 
-  /** The node whose etcd member is not in the quorum's cluster, because it missed a snapshot restore. */
-  async function findStray(): Promise<string | undefined> {
-    const members = await Promise.all(nodes.map((node) => cluster.inspect(processesOn(config, node)[0]!)));
-    const ids = members.map((member) => (member as { clusterId: string } | undefined)?.clusterId);
-    const quorum = ids.find((id) => ids.filter((other) => other === id).length > ids.length / 2);
-    return nodes.find((_, i) => quorum && ids[i] && ids[i] !== quorum);
+  let members = nodes.map((_, i) => `etcd-${i + 1}`);
+  const statuses = () => cluster.processes().filter(({ name }) => members.includes(name));
+  const formerVoters = statuses()[0]?.membership?.voters ?? members;
+
+  /** The members of the cluster that most voters belong to, the most up-to-date first. Waits until it is complete. */
+  async function inspectEtcd(patience: number): Promise<MemberInspection[]> {
+    const unstarted = new Set(members);
+    for (let waited = 0, left = patience; ; await sleep(clock, pollInterval)) {
+      const inspections = await Promise.all(members.map((name) => cluster.inspect(name)));
+      const joined = (inspections as unknown as (MemberInspection | undefined)[]).flatMap((each) =>
+        each?.id ? each : [],
+      );
+      for (const { name, state } of statuses()) if (state === 'running' || state === 'failed') unstarted.delete(name);
+      if (!cluster.clock.paused) waited += pollInterval;
+      if (!cluster.clock.paused && unstarted.size === 0) left -= pollInterval;
+      const isComplete = joined.length === members.length && new Set(joined.map((each) => each.clusterId)).size === 1;
+      if (left > 0 && waited < timeout && !(isComplete && joined.some(leadsAll))) continue;
+      const failed = statuses().find((each) => unstarted.has(each.name) || cannotStart(each) || joined.length === 0);
+      if (failed) throw notStarted(failed);
+      const votes = ({ clusterId }: MemberInspection) =>
+        joined.filter((each) => each.clusterId === clusterId && formerVoters.includes(each.name)).length;
+      const lastTerm = ({ log }: MemberInspection) => log.at(-1)?.term ?? 0;
+      joined.sort((a, b) => votes(b) - votes(a) || lastTerm(b) - lastTerm(a) || b.lastIndex - a.lastIndex);
+      return joined.filter(({ clusterId }) => clusterId === joined[0]?.clusterId);
+    }
+  }
+
+  const leadsAll = ({ role, voters, learners }: MemberInspection) =>
+    role === 'leader' && voters.toSorted().join() === members.join() && learners.length === 0;
+
+  /** Makes every node a voter. If the membership was changed, the most up-to-date member first removes the others. */
+  async function restoreMembers(): Promise<void> {
+    const found = await inspectEtcd(settleTimeout);
+    const isIntact = found.some(leadsAll);
+    // Even with the right membership, a member that missed a snapshot restore is in another cluster.
+    const changed = members.filter((member) => !isIntact || !found.some(({ name }) => name === member));
+    if (changed.length === 0) return;
+    const nodeOf = (member: string) => nodeOfProcess(config, member)?.name as string;
+    for (const member of changed) {
+      const id = `${member === found[0]?.name ? forcePrefix : rejoinPrefix}${cluster.clock.now()}\n`;
+      await post(nodeOf(member), '/files/remove', encodeValue([`${defaultDataDir}/member/snap`]));
+      await post(nodeOf(member), '/files/write', encodeValue([`${defaultDataDir}/${idFile}`, id, 0o600]));
+    }
+    await reboot(changed.map(nodeOf));
+    if (!(await inspectEtcd(timeout)).some(leadsAll)) throw new Error("etcd's members did not form a cluster");
   }
 
   conductor.resume();
@@ -68,18 +112,13 @@ export async function restoreControlPlane(cluster: Restorable, clock: Clock): Pr
   const installed = await Promise.all(nodes.map(async (node) => JSON.parse(await post(node, '/kubeadm/installed'))));
   // A node that the user reset and set up again is left as it is.
   if (installed.some((each) => each?.length) && !installed.includes(null)) throw new Error(builtByUser);
+  members = members.filter((_, i) => !installed[i]?.length || installed[i].includes('etcd'));
   nodes = nodes.filter((_, i) => !installed[i]?.length);
   all = nodes.flatMap((node) => [node, ...processesOn(config, node)]);
   // The first reboot repairs whatever was done to the operating system, and the second clears the restart backoff.
   await reboot(nodes.filter((node) => !off.includes(node)));
   for (const path of ['/kubeadm/restore', '/units/restore']) await Promise.all(nodes.map((node) => post(node, path)));
   await reboot();
-  await waitUntilRunning(all);
-  const stray = await findStray();
-  if (!stray) return;
-  // With an empty data directory, it joins the others.
-  for (const file of [idFile, 'member/snap'])
-    await post(stray, '/files/remove', encodeValue([`${defaultDataDir}/${file}`]));
-  await reboot([stray]);
+  await restoreMembers();
   await waitUntilRunning(all);
 }

@@ -169,7 +169,7 @@ export class Supervisor {
       .filter(({ name, role, state }) => role === 'etcd' && (state !== 'absent' || name === member));
     if ((this.#dataDirectories.get(member) ?? id) !== id) this.#replaced.add(member);
     this.#dataDirectories.set(member, id);
-    if (this.#replaced.size * 2 <= members.length) return;
+    if (this.#replaced.size * 2 <= (members[0]?.membership?.voters ?? members).length) return;
     this.#replaced.clear();
     this.#generation++;
     for (const { process, node, output } of [...this.#alive.values()]) {

@@ -3,10 +3,11 @@
 import { every } from '../../env/clock.ts';
 import type { Disk } from '../../env/disk.ts';
 import type { Json } from '../../env/env.ts';
-import { membersIn, restoreBackup, startEtcdMember } from '../../etcd/index.ts';
+import { NotMemberError } from '../../etcd/errors.ts';
+import { type EtcdMemberConfig, membersIn, restoreBackup, startEtcdMember } from '../../etcd/index.ts';
 import { type Damage, describeDamage } from '../../etcd/server/damage.ts';
 import { nodeOfProcess, processes } from '../config/config.ts';
-import { openDataDirectory } from '../kubeadm/data-directory.ts';
+import { openDataDirectory, rejoinPrefix } from '../kubeadm/data-directory.ts';
 import { onKill, type StartProcess } from './process.ts';
 
 /**
@@ -31,12 +32,13 @@ export const etcdProcess =
       progress(damage.state === 'rejoined' ? '' : describeDamage(damage), damage);
     };
     const { settings, dataDirectory } = plan.launch ?? {};
-    const config = {
+    const config: EtcdMemberConfig = {
       name: env.name,
       members,
       heartbeatTicks,
       foldsHistory: true,
       onDamage,
+      onMembership: (membership, at) => progress('', undefined, { membership, ...at }),
       ...settings?.etcd?.options,
     };
     const restore = (disk: Disk, snapshot: string) => {
@@ -45,6 +47,8 @@ export const etcdProcess =
       return restoreBackup(disk, snapshot, { name: env.name, members: restored });
     };
     const data = dataDirectory && (await openDataDirectory(env.disk, dataDirectory, restore));
+    if (data?.forcesNewCluster) config.forceNewCluster = true;
+    if (dataDirectory?.id.startsWith(rejoinPrefix)) config.initialCluster = { members, state: 'rejoin' };
     const member = await start(data ? { ...env, disk: data.disk } : env, config);
     if (data) {
       const cancel = every(env.clock, 200, () => {
@@ -63,7 +67,12 @@ export const etcdProcess =
       debugRaft: member.debugRaft,
       // Resuming releases held messages even if the Raft view fails to.
       setPaused: (paused) => void (paused || member.debugRaft({ hold: false })),
-      failed: member.failed,
+      failed: new Promise((resolve) =>
+        member.failed.then((error) =>
+          // A static pod's container exits and is restarted.
+          error instanceof NotMemberError && !plan.launch ? progress('', undefined, 'removed') : resolve(error),
+        ),
+      ),
       stop: () => member.stop(),
     };
   };

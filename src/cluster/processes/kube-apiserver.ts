@@ -31,7 +31,8 @@ export const apiServerProcess =
     // of each component the one that stands beside this server, as on a control-plane node
     const colocated = (role: ProcessRole) =>
       named(role).find((name) => name.endsWith(env.name.replace('kube-apiserver', ''))) ?? `${role}-1`;
-    let etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random: env.random });
+    const random = settings ? { next: () => 0 } : env.random; // picks the first endpoint to try
+    let etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random });
     if (settings?.encryption) {
       const { encryptingClient } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
       const client = encryptingClient(etcd, settings.encryption, env.random);

@@ -2,6 +2,7 @@
 
 import type { Env, Json, Running } from '../../env/env.ts';
 import type { Damage } from '../../etcd/server/damage.ts';
+import type { Membership } from '../../etcd/server/inspect.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Underlay } from '../../network/underlay.ts';
@@ -28,7 +29,10 @@ export interface ClusterProcess extends Running {
 export type OpenEmulator = () => Promise<MessagePort>;
 
 /** Reports what a process is doing while it starts. */
-export type Progress = (message: string, damage?: Damage) => void;
+export type Progress = (message: string, damage?: Damage, report?: MemberReport) => void;
+
+/** The membership that an etcd member has applied, or that it is not a member and has exited. */
+export type MemberReport = { membership: Membership; index: number; isLeader: boolean } | 'removed';
 
 /** Facilities that only some hosts provide. */
 export interface ProcessHost {

@@ -2,15 +2,18 @@
 
 import type { ObjectReference } from '../../env/trace.ts';
 import { bytesToUtf8 } from '../bytes.ts';
-import type { Store } from '../mvcc/store.ts';
 import type { Entry } from '../raft/types.ts';
 import type { Command } from './commands.ts';
+import { readConfChange } from './replica.ts';
+import type { State } from './state.ts';
 
 export interface EntrySummary {
   index: number;
   term: number;
-  /** 'put', 'delete', 'no-op', 'membership', or another command such as 'lease grant'. */
+  /** 'put', 'delete', 'no-op', a change such as 'add learner', or another command such as 'lease grant'. */
   operation: string;
+  /** Set for a configuration entry, whose `key` is the member's name. */
+  isConfiguration?: true;
   key?: string;
   /** The start of a value that is not an object. */
   value?: string;
@@ -18,8 +21,10 @@ export interface EntrySummary {
 }
 
 /** A transaction is summarized by the first write that it makes if its conditions hold. */
-export function summarizeEntry({ index, term, kind, data }: Entry, store: Store): EntrySummary {
-  if (kind === 1 || data === '') return { index, term, operation: kind === 1 ? 'membership' : 'no-op' };
+export function summarizeEntry(entry: Entry, { store, attributes }: State): EntrySummary {
+  const { index, term, kind, data } = entry;
+  if (kind === 1) return { index, term, isConfiguration: true, ...summarizeChange(entry, attributes) };
+  if (data === '') return { index, term, operation: 'no-op' };
   // With `omitsCommands`, an entry has only its ID.
   const command = JSON.parse(data.slice(data.indexOf(' ') + 1) || '{}') as Command;
   const write = command.txn?.success?.find((op) => op.requestPut ?? op.requestDeleteRange);
@@ -34,6 +39,15 @@ export function summarizeEntry({ index, term, kind, data }: Entry, store: Store)
   const value = bytesToUtf8((put ?? store.before(key, compared + 1))?.value ?? '');
   const object = key.startsWith('/registry/') ? objectIn(value) : undefined;
   return object ? { ...summary, object } : { ...summary, ...(put && { value: value.slice(0, 24) }) };
+}
+
+function summarizeChange(entry: Entry, attributes: State['attributes']): { operation: string; key: string } {
+  const { changes, transition, context = '{}' } = readConfChange(entry).change;
+  const { type, id = '' } = changes.at(-1) ?? {};
+  const added: string | undefined = JSON.parse(context).member?.name;
+  const simple = type === 'remove' ? type : type === 'addLearner' ? 'add learner' : added ? 'add voter' : 'promote';
+  const operation = { simple, joint: 'replace', leave: 'leave joint', force: 'keep only' }[transition];
+  return { operation, key: added ?? attributes.get(id)?.name ?? '' };
 }
 
 function objectIn(value: string): ObjectReference | undefined {

@@ -1,5 +1,7 @@
 // Exposes a member's internal state to the UI and tests.
 
+import type { Member } from '../api/types.ts';
+import { hasStarted } from './identity.ts';
 import type { EtcdMember } from './member.ts';
 
 export interface MemberInspection {
@@ -30,6 +32,27 @@ export interface MemberInspection {
   watchers: number;
   leases: number;
   alarms: string[];
+}
+
+/** The members by process name. `unstarted` ones were added, and are among the voters or learners. */
+export interface Membership {
+  voters: string[];
+  learners: string[];
+  unstarted: string[];
+}
+
+export function membershipOf({ backend }: EtcdMember): Membership {
+  const members = backend.members();
+  const names = (matches: (member: Member) => unknown) =>
+    members
+      .filter(matches)
+      .map(({ name = '' }) => name)
+      .sort();
+  return {
+    voters: names(({ isLearner }) => !isLearner),
+    learners: names(({ isLearner }) => isLearner),
+    unstarted: names((member) => !hasStarted(member)),
+  };
 }
 
 /** The member as it is now, with its last `entries` log entries. */

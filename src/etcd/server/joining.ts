@@ -65,7 +65,8 @@ export async function findIdentity(
     const missing = (allReplied || timedOut) && missingVoter(name, replies, awaited);
     if (joining && missing) return announcedIdentity(joining, missing);
     const isRefused = allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout;
-    if ((isLost || isRefused) && disk !== 'removed') noQuorum();
+    const hadData = reply ? typeof reply.standing === 'number' && !reply.announced : mayFound;
+    if ((isLost || isRefused) && (disk === 'damaged' || hadData)) noQuorum();
     if (joining && !isLost) {
       firstJoin = allReplied ? (firstJoin ?? monotonic(member.clock)) : undefined;
       const identity = await join(member, reply.name, joining, startTime);

@@ -18,6 +18,7 @@ import { Raft } from '../raft/raft.ts';
 import { checkRegularly } from './corruption.ts';
 import { type Damage, describeDamage } from './damage.ts';
 import { type HelloReply, hasStarted, type Identity } from './identity.ts';
+import { type Membership, membershipOf } from './inspect.ts';
 import { type DiskState, findIdentity } from './joining.ts';
 import { handleCall } from './leader-calls.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
@@ -63,8 +64,8 @@ export interface EtcdMemberConfig {
   /** Called when the disk turns out to be unusable, and with each change of `state`. */
   onDamage?: (damage: Damage) => void;
   onTornTail?: (message: string) => void;
-  /** Called after entries were applied or the role changed. */
-  onChange?: () => void;
+  /** Called when this member applies a change of membership, and when it becomes the leader. */
+  onMembership?: (membership: Membership, at: { index: number; isLeader: boolean }) => void;
 }
 
 const electionTicks = 10;
@@ -115,6 +116,7 @@ export class EtcdMember {
   private isLeaving = false;
   private damage: Damage | undefined;
   private shown = '';
+  private reported = '';
   /** The local clock: its reading at cluster time `since`, and its rate. */
   private own = { shown: 0, since: 0, rate: 1 };
   private lostLeaderTicks = 0;
@@ -145,6 +147,9 @@ export class EtcdMember {
         this.heardAt.set(message.from, this.now());
         this.ticker?.catchUp();
         this.replica?.receive(message);
+      },
+      committed: (index, term) => {
+        if (this.replica?.raft.log.matches(index, term)) this.replica.raft.log.commitTo(index);
       },
       isRemoved: (id) => this.isRemoved(id),
       removed: (id) => id === this.identity?.id && this.leave(),
@@ -293,9 +298,10 @@ export class EtcdMember {
       if (this.peers.paused) return;
       replica.tick();
       this.watchLeader();
-      const { promotable, sinceLeader, id } = replica.raft;
-      if (!promotable && sinceLeader % electionTicks === electionTicks - 1)
-        for (const { name } of this.config.members) if (name !== this.config.name) this.peers.ping(name, id);
+      // A member that does not campaign sends no message to which a peer could respond that it was removed.
+      const { promotable, sinceLeader } = replica.raft;
+      if (!promotable && sinceLeader % (electionTicks / 2) === 0)
+        for (const { name } of this.config.members) if (name !== this.config.name) this.peers.ping(name, replica.raft);
     };
     return new Ticker(
       {
@@ -382,7 +388,7 @@ export class EtcdMember {
     return ID === this.identity?.id || (hasStarted(member) && silence < 2 * electionTicks * this.tick);
   }
 
-  /** As etcd does, exits only after a second, in which responses and the commit index still go out. */
+  /** Exits once a peer has applied its removal, and so no longer needs its vote. Responses get a second to go out. */
   private leave(): void {
     if (this.isLeaving) return;
     this.isLeaving = true;
@@ -405,8 +411,10 @@ export class EtcdMember {
       });
       this.shown = now;
     }
-    if (this.isRemoved(raft.id)) this.leave();
-    this.config.onChange?.();
+    const [membership, isLeader] = [membershipOf(this), raft.role === 'leader'];
+    const reported = JSON.stringify([membership, isLeader]);
+    if (reported !== this.reported) this.config.onMembership?.(membership, { index: replica.applied, isLeader });
+    this.reported = reported;
     this.compact(raft);
     if (this.config.foldsHistory) this.state.store.fold(folding.newest, folding.most);
   }

@@ -9,6 +9,7 @@ import type { Random } from '../../env/random.ts';
 import type { Trace } from '../../env/trace.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
+import type { Raft } from '../raft/raft.ts';
 import type { Message } from '../raft/types.ts';
 import { packEntries, unpackEntries } from '../wal/records.ts';
 import type { HelloReply } from './identity.ts';
@@ -35,7 +36,8 @@ export interface LinkFault {
 
 type Wire =
   | { k: 'raft'; m: Message; packed?: string; cluster: string }
-  | { k: 'ping' | 'removed'; id: string; cluster: string }
+  | { k: 'ping'; id: string; cluster: string; commit: number; term: number }
+  | { k: 'removed'; id: string; cluster: string }
   | { k: 'hello'; incarnation: string | undefined }
   | { k: 'hello reply'; reply: HelloReply }
   | { k: 'call'; id: number; method: string; args: Json }
@@ -45,6 +47,8 @@ export interface PeersHost {
   nameOf(id: string): string | undefined;
   clusterId(): string;
   receive(message: Message): void;
+  /** A peer knows that the entry of this index and term is committed. */
+  committed(index: number, term: number): void;
   isRemoved(id: string): boolean;
   /** A peer reports that this ID was removed. */
   removed(id: string): void;
@@ -155,9 +159,13 @@ export class Peers {
     this.post(to, { k: 'hello', incarnation });
   }
 
-  /** Lets a peer tell a member that sends no Raft messages, such as a learner, that it was removed. */
-  ping(to: string, id: string): void {
-    this.post(to, { k: 'ping', id, cluster: this.host.clusterId() });
+  /**
+   * Asks whether this member was removed. It passes on the commit index, because the peer may have no other way to
+   * learn that the removal of its leader is committed.
+   */
+  ping(to: string, { id, log }: Raft): void {
+    const [commit, term] = [log.committed, log.termAt(log.committed) ?? 0];
+    this.post(to, { k: 'ping', id, cluster: this.host.clusterId(), commit, term });
   }
 
   /** Sends an RPC to a peer. Rejects with the peer's error, or timeout. */
@@ -212,7 +220,7 @@ export class Peers {
     if (this.paused || ('cluster' in wire && wire.cluster !== this.host.clusterId())) return;
     switch (wire.k) {
       case 'ping':
-        this.refuses(from, wire.id);
+        if (!this.refuses(from, wire.id)) this.host.committed(wire.commit, wire.term);
         return;
       case 'removed':
         this.host.removed(wire.id);

@@ -5,6 +5,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { Message, Role } from '../raft/types.ts';
 import { type EntrySummary, summarizeEntry } from './entry-summary.ts';
+import { type Membership, membershipOf } from './inspect.ts';
 import type { EtcdMember } from './member.ts';
 import type { Replica } from './replica.ts';
 
@@ -31,7 +32,7 @@ export interface HeldMessage extends Omit<Message, 'entries' | 'snapshot'> {
   entryCount: number;
 }
 
-export interface RaftStatus {
+export interface RaftStatus extends Membership {
   role: Role;
   term: number;
   /** Member names, or '' for none. */
@@ -39,7 +40,6 @@ export interface RaftStatus {
   leader: string;
   /** The members that granted this candidate's current request. */
   votes: string[];
-  voters: string[];
   /** The log in memory, as the first index of each term. */
   terms: { index: number; term: number }[];
   lastIndex: number;
@@ -118,7 +118,7 @@ export class RaftDebugger {
       vote: nameOf(raft.vote),
       leader: nameOf(raft.leader),
       votes: [...raft.votes].flatMap(([id, granted]) => (granted ? [nameOf(id)] : [])),
-      voters: raft.conf.voters.map(nameOf).sort(),
+      ...membershipOf(this.#member),
       terms: termsOf(raft),
       lastIndex: log.lastIndex,
       commit: log.committed,
@@ -136,12 +136,12 @@ export class RaftDebugger {
       saving: writing,
       replaced: replaced && {
         count: replaced.count,
-        entries: replaced.entries.map((entry) => summarizeEntry(entry, state.store)),
+        entries: replaced.entries.map((entry) => summarizeEntry(entry, state)),
       },
       responses: this.#responses,
       summaries: summarize.flatMap((index) => {
         const entry = log.entries[index - log.firstIndex];
-        return entry ? [summarizeEntry(entry, state.store)] : [];
+        return entry ? [summarizeEntry(entry, state)] : [];
       }),
     };
   }

@@ -10,12 +10,13 @@ import type { TxnRequest } from '../api/types.ts';
 import { bytesToUtf8 } from '../bytes.ts';
 import type { Entry } from '../raft/types.ts';
 import { salvageLog } from '../wal/salvage.ts';
-import { readBackup, writeBackup, writeMember } from './backup.ts';
+import { membersIn, readBackup, writeBackup, writeMember } from './backup.ts';
 import type { Command } from './commands.ts';
 import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
+import { readConfChange } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
-import { recoveryBlob } from './storage.ts';
+import { recoveryBlob, Storage } from './storage.ts';
 
 /** By member name. */
 export type MemberDisks = ReadonlyMap<string, Disk>;
@@ -49,9 +50,13 @@ export async function offlineBackup(disks: MemberDisks): Promise<string> {
   const state = new State();
   const damaged = new Set<Disk>();
   if (!(await loadInterrupted(disks, state))) await loadSalvaged(disks, state, damaged);
-  if (damaged.size > disks.size / 2) throw new Error('etcd has damaged data: start the cluster and recover it first');
-  return [...writeBackup(takeSnapshot(state))].join('');
+  const backup = [...writeBackup(takeSnapshot(state))].join('');
+  if (damaged.size > membersIn(backup, processesOf(disks)).length / 2)
+    throw new Error('etcd has damaged data: start the cluster and recover it first');
+  return backup;
 }
+
+const processesOf = (disks: MemberDisks) => [...disks.keys()].map((name) => ({ name, client: `${name}:2379` }));
 
 const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
@@ -74,7 +79,12 @@ async function loadInterrupted(disks: MemberDisks, state: State): Promise<boolea
 async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<Disk>()): Promise<Command[]> {
   let newest: LoadedSnapshot | undefined;
   const logs = [];
-  for (const disk of disks.values()) {
+  for (const [name, disk] of disks) {
+    const storage = new Storage(disk);
+    // A removed member's log may be that of an earlier cluster.
+    if (await storage.isRemoved()) continue;
+    const identity = await storage.readIdentity(name).catch(() => undefined);
+    for (const { id, ...attributes } of identity?.initial ?? []) state.attributes.set(id, attributes);
     const snapshot = await new DiskSnapshot(disk).load().catch((error: unknown) => {
       if (!(error instanceof CorruptLogError)) throw error;
       damaged.add(disk);
@@ -84,7 +94,10 @@ async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<
   }
   if (newest) loadSnapshot(state, newest.head, newest.chunks);
   const { entries, unreachable } = salvageLog(logs, newest ?? { index: 0, term: 0 });
-  for (const command of commandsOf(entries)) state.apply(command, 0);
+  for (const entry of entries) {
+    if (entry.kind === 1) state.reconfigure(readConfChange(entry).change);
+    for (const command of commandsOf([entry])) state.apply(command, 0);
+  }
   return commandsOf(unreachable);
 }
 
@@ -117,13 +130,13 @@ const keysOfTxn = ({ success = [], failure = [] }: TxnRequest): string[] =>
 
 async function rebuild(disks: MemberDisks, state: State): Promise<string[]> {
   const backup = [...writeBackup(takeSnapshot(state))].join('');
-  const members = [...disks.keys()].map((name) => ({ name, client: `${name}:2379` }));
+  const members = membersIn(backup, processesOf(disks));
   const movedTo = [];
   // no member starts while it has this blob, so old and new members never meet
   for (const disk of disks.values()) await disk.put(recoveryBlob, new TextEncoder().encode(backup));
   for (const [name, disk] of disks) {
     movedTo.push(await disk.setAside(recoveryBlob));
-    await writeMember(disk, backup, { name, members });
+    if (members.some((member) => member.name === name)) await writeMember(disk, backup, { name, members });
   }
   for (const disk of disks.values()) await disk.delete(recoveryBlob);
   return movedTo;

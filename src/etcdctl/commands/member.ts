@@ -13,7 +13,12 @@ const padded = (id: string | undefined) => hex(id).padStart(16);
 
 function peerUrlsOf({ flags }: Context): string[] {
   if (!flags.string('peer-urls')) throw badArgs('member peer urls not provided');
-  return flags.string('peer-urls').split(',');
+  const urls = flags.string('peer-urls').split(',');
+  for (const url of urls) {
+    if (!/^(http|unix)s?:/i.test(url)) throw new Error(`URL scheme must be http, https, unix, or unixs: ${url}`);
+    if (!/:\/\/.*:\d*(\/|$)/.test(url)) throw new Error(`URL address does not have the form "host:port": ${url}`);
+  }
+  return urls;
 }
 
 const add: Command = {
@@ -29,7 +34,9 @@ const add: Command = {
       args.length > 0 ? `too many arguments${guesses.join('')}` : 'member name not provided',
     );
     const peerURLs = peerUrlsOf(context);
-    const response = await client.api.memberAdd({ peerURLs, isLearner: flags.bool('learner') });
+    const isLearner = flags.bool('learner');
+    const hint = io.howToStart?.(peerURLs[0] ?? '', isLearner);
+    const response = await client.api.memberAdd({ peerURLs, isLearner });
     const { header, member = {}, members = [] } = response;
     const cluster = members.flatMap((each) =>
       (each.peerURLs ?? []).map((url) => `${each.ID === member.ID ? name : (each.name ?? '')}=${url}`),
@@ -46,7 +53,7 @@ const add: Command = {
         ].map(utf8ToBytes),
       json: () => jsonOf('/v3/cluster/member/add', response),
     });
-    io.memberAdded?.(member.peerURLs?.[0] ?? '');
+    if (hint) io.hint?.(hint);
   },
 };
 
@@ -83,6 +90,7 @@ export const memberCommands: Command[] = [
   {
     name: 'member list',
     short: 'List the members, including those that are down',
+    flags: [text('consistency', 'Has no effect: the member responds from its own state')],
     async run({ client, printer }) {
       const response = await client.api.members({});
       const members = (response.members ?? []).map((member) => ({

@@ -5,7 +5,7 @@ import { portabilityHint } from '../../api/portability.ts';
 import { quote } from '../../api/status.ts';
 import { bool, type Flags, int, text } from '../../command/flags.ts';
 import type { Version } from '../../etcd/mvcc/store.ts';
-import { readBackup, writeBackup } from '../../etcd/server/backup.ts';
+import { membersIn, readBackup, writeBackup } from '../../etcd/server/backup.ts';
 import { readPiece } from '../../etcd/server/snapshot.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
@@ -104,8 +104,12 @@ function checkMembership(flags: Flags): void {
 }
 
 /** Drydock keeps the members whatever the flags say. Real etcd takes them from the flags. */
-function membershipWarning({ membership }: EtcdctlIo, flags: Flags): string | undefined {
-  const { members = [], local } = membership ?? {};
+function membershipWarning({ membership }: EtcdctlIo, flags: Flags, backup: string): string | undefined {
+  const { members: nodes = [], local } = membership ?? {};
+  const members = membersIn(
+    backup,
+    nodes.map((node, i) => ({ node, name: `etcd-${i + 1}` })),
+  ).map(({ node }) => node);
   const own = members.find(({ name }) => name === local);
   if (!own || members.length < 2) return undefined;
   const peerUrl = ({ ip }: typeof own) => `https://${ip}:2380`;
@@ -174,9 +178,10 @@ export const restore: Command = {
       },
       release() {},
     });
-    await io.files.write(`${snapDirectory}/db`, [...lines].join(''));
+    const backup = [...lines].join('');
+    await io.files.write(`${snapDirectory}/db`, backup);
     log(io, 'info', 'restored snapshot', details);
-    const warning = membershipWarning(io, flags);
+    const warning = membershipWarning(io, flags, backup);
     if (warning && io.hint) io.hint(portabilityHint(warning));
     else if (warning) log(io, 'warn', portabilityHint(warning), {});
   },

@@ -42,10 +42,21 @@ export function explainAbsence(processes: readonly Process[]): Explanation | und
   return undefined;
 }
 
+/** The etcd members that count towards the quorum. One that has never started counts as stopped. */
+export function etcdVoters(processes: readonly Process[]): Process[] {
+  const present = processes.filter(({ role, state }) => role === 'etcd' && state !== 'absent');
+  const { voters, unstarted = [] } = present[0]?.membership ?? {};
+  const find = (name: string) => !unstarted.includes(name) && present.find((each) => each.name === name);
+  return voters?.map((name) => find(name) || { name, role: 'etcd', state: 'killed' }) ?? present;
+}
+
 /** The most severe control plane problem, if any. */
 export function explainControlPlane(processes: readonly Process[]): Explanation | undefined {
   const of = (role: string) => {
-    const all = processes.filter((each) => each.role === role && each.state !== 'absent');
+    const all =
+      role === 'etcd'
+        ? etcdVoters(processes)
+        : processes.filter((each) => each.role === role && each.state !== 'absent');
     const down = all.filter(({ state }) => state === 'killed' || state === 'failed');
     return { all: all.length, left: all.length - down.length, down };
   };
@@ -56,6 +67,17 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
   });
   const etcd = of('etcd');
   const majority = Math.floor(etcd.all / 2) + 1;
+  const unstarted = processes.find(({ membership }) => membership)?.membership?.unstarted ?? [];
+  const added = etcd.down.find(({ name }) => unstarted.includes(name))?.name;
+  if (added && etcd.all === 2)
+    return {
+      state: 'stuck',
+      sentence: `Quorum is lost: the etcd member ${added} was added as a voter, but has never started. That raised the quorum from 1 to 2, so etcd commits nothing, not even its removal. ${carryOn}`,
+      fix: {
+        text: 'Start the new member. On a control-plane node, you can instead add `--force-new-cluster` to the manifest of the old one, and delete that flag once etcd is back. No data is lost. Next time, add a member with `--learner`.',
+        ...(processes.some(({ name }) => name === added) && { start: added }),
+      },
+    };
   if (etcd.all > 0 && etcd.left < majority)
     return stuck(
       `Quorum is lost, with ${etcd.left} of ${pluralize(etcd.all, 'etcd member')} available: writes and linearizable reads fail. ${carryOn}`,

@@ -5,7 +5,7 @@ import { dateAfter, type Instant } from '../../lib/async/date-steps.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { Process } from '../cluster-reader.ts';
 import { formatList } from '../explanation.ts';
-import { explainControlPlane } from './control-plane.ts';
+import { etcdVoters, explainControlPlane } from './control-plane.ts';
 
 /**
  * 'off': killed or crashed. 'cut': partitioned. 'frozen': suspended. 'slow': added latency. 'lossy': packet loss.
@@ -54,7 +54,10 @@ export function faultImpact(faulty: FaultyProcess, around: FaultContext): FaultI
     return { ...rest, sentence: `It stopped because a write to its full disk failed. ${sentence}` };
   }
   if (faulty.role === 'node') return nodeOutlook(faulty, around);
-  const same = around.processes.filter(({ role }) => role === faulty.role);
+  const same =
+    faulty.role === 'etcd' ? etcdVoters(around.processes) : around.processes.filter(({ role }) => role === faulty.role);
+  if (faulty.role === 'etcd' && !same.some(({ name }) => name === faulty.name))
+    return { sentence: 'It is not a voter, so the quorum does not depend on it.' };
   const none = explainControlPlane(
     same.map((each) => (each.state === 'running' ? each : { ...each, state: 'killed' })),
   );
@@ -92,7 +95,7 @@ function storeSentence(faulty: FaultyProcess, { storeLeader }: FaultContext, oth
 
 /** For a control-plane node whose fault the other nodes cannot make up for. */
 function controlPlaneOutage({ how }: FaultyProcess, { processes }: FaultContext): string | undefined {
-  const members = processes.filter(({ role }) => role === 'etcd');
+  const members = etcdVoters(processes);
   if (how === 'full') return 'Its etcd member exits at its next write, and crash-loops until there is space.';
   if (how === 'cut' && members.length === 1)
     return 'The control plane cannot reach the workers, and marks them NotReady after 50 s. Their containers keep running.';
@@ -136,7 +139,7 @@ function mildly(
   if (how === 'slow') {
     if (role !== 'etcd')
       return 'Its requests and responses are delayed. It is still running, so there is no failover unless its heartbeats time out.';
-    const members = processes.filter((each) => each.role === role);
+    const members = etcdVoters(processes);
     const others = members.filter((each) => each.name !== name && each.state === 'running');
     if (storeLeader !== name && others.length <= members.length / 2)
       return 'The other members have no quorum without it, so writes wait for it.';

@@ -44,7 +44,7 @@ export function describeProcess(facts: ProcessFacts): string {
 }
 
 function member(detail: ReturnType<typeof asRecord>): string {
-  const { role, term, leader, revision, endpoint, version, voters, commit, applied } = detail;
+  const { role, term, leader, revision, endpoint, version, voters, learners, name = '', commit, applied } = detail;
   if (typeof endpoint === 'string')
     return version === undefined
       ? `The etcd at ${endpoint} does not report its status.`
@@ -54,6 +54,8 @@ function member(detail: ReturnType<typeof asRecord>): string {
     return `It is the etcd leader in term ${term}: every write goes through it${all > 1 ? `, and is committed once ${Math.floor(all / 2) + 1} of ${all} members have it on disk` : ''}. The latest revision is ${revision}.`;
   if (role === 'candidate' || role === 'preCandidate') return `It is a candidate, requesting votes in term ${term}.`;
   if (role !== 'follower') return 'It is connecting to the other etcd members.';
+  if (Array.isArray(learners) && learners.includes(name))
+    return 'It is a learner: it replicates the log, but does not vote or count towards the quorum.';
   if (!leader) return 'It is a follower with no known leader.';
   const behind = Number(commit) - Number(applied);
   const part =

@@ -171,7 +171,7 @@ const rules: Rule[] = [
       ),
   ],
   [
-    /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|Timeout/,
+    /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|:2379\b|Timeout/,
     (_, { processes }) =>
       explainControlPlane(processes) ??
       explainAbsence(processes) ??

@@ -1,8 +1,8 @@
 // Runs etcdctl or etcdutl (src/etcdctl) with the shell's streams, variables and files.
 
 import { portabilityHint } from '../../api/portability.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import { controlPlaneNodes } from '../../cluster/config/config.ts';
+import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
+import { controlPlaneNodes, nodeOfProcess } from '../../cluster/config/config.ts';
 import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from '../../cluster/kubeadm/etcd-listener.ts';
 import { componentImages } from '../../cluster/kubeadm/files/layout.ts';
 import { connectNode } from '../../cluster/node-client.ts';
@@ -22,12 +22,13 @@ function network(cluster: Cluster | undefined, from: string | undefined): Pick<E
   const fetchEtcd = cluster?.fetchEtcd?.bind(cluster);
   if (!cluster || !fetchEtcd)
     return { dial: () => Promise.reject(new CliError('only the tab that runs a Drydock cluster can reach its etcd')) };
-  const members = () => cluster.processes().filter(({ role }) => role === 'etcd');
+  const members = () => cluster.processes().filter(({ role, state }) => role === 'etcd' && state !== 'absent');
   const fetchFrom = (member: string) => (path: string, init: RequestInit) => fetchEtcd(member, path, init);
   const isDirect = !cluster.config.kubeadm || from === undefined;
-  // Like a load balancer, the default prefers members that are not partitioned.
+  // Like a load balancer, the default prefers voters that are not partitioned.
   const cuts = (name: string) => cluster.faults.cuts.filter(({ a, b }) => a === name || b === name).length;
-  const preferred = () => members().sort((a, b) => cuts(a.name) - cuts(b.name));
+  const isNonVoter = ({ name, membership }: ProcessStatus) => Number(membership?.voters.includes(name) === false);
+  const preferred = () => members().sort((a, b) => isNonVoter(a) - isNonVoter(b) || cuts(a.name) - cuts(b.name));
   return {
     endpoints: isDirect ? preferred().map(({ name }) => `${name}:2379`) : undefined,
     async dial(host, port) {
@@ -43,6 +44,32 @@ function network(cluster: Cluster | undefined, from: string | undefined): Pick<E
         : etcdListener(node.files, target.address, withNodeAddresses(cluster.config, fetchFrom(target.member)));
     },
   };
+}
+
+function howToStart(cluster: Cluster, peerUrl: string, isLearner: boolean): string {
+  const { config } = cluster;
+  if (config.etcd) return '';
+  const processes = cluster.processes().filter(({ role }) => role === 'etcd');
+  const host = /^https?:\/\/(.+):2380$/.exec(peerUrl)?.[1] ?? '';
+  const process = processes.find(({ name }) => name === (memberAt(config, host, undefined)?.member ?? host))?.name;
+  const losesQuorum = !isLearner && processes[0]?.membership?.voters.length === 1;
+  const quorum = losesQuorum
+    ? 'etcd now needs both members for a quorum, and commits nothing until the new one runs. '
+    : '';
+  const next = isLearner ? ' When it has caught up, run: etcdctl member promote ID' : '';
+  const node = process && nodeOfProcess(config, process)?.name;
+  if (node)
+    return `${quorum}To start it, empty /var/lib/etcd on ${node}, and give its etcd manifest --initial-cluster-state=existing and an --initial-cluster with all members.${next}`;
+  if (process)
+    return `${quorum}To start it with an empty disk, select ${process} in the cluster view and choose Start.${next}`;
+  const urls = processes.map(({ name }) =>
+    config.kubeadm ? `https://${nodeOfProcess(config, name)?.ip}:2380` : `http://${name}:2380`,
+  );
+  const problem = `no member can start at this URL. Members can run only at ${urls.join(', ')}`;
+  // Without a manifest, there is no --force-new-cluster to recover with.
+  if (losesQuorum && !config.kubeadm)
+    throw new CliError(`Drydock refuses this change, which would lose the quorum for good: ${problem}`);
+  return `${quorum}In this cluster, ${problem}. See ${manualUrl('etcd.md#changing-the-members')}`;
 }
 
 function fileAccess({ io, state }: CommandContext): EtcdctlIo['files'] {
@@ -71,6 +98,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
     stdout: (data) => run.outputs.get(1)?.(data),
     stderr: (text) => err(run, text),
     hint: (sentence) => io.hint?.(sentence),
+    howToStart: (url, isLearner) => (io.cluster ? howToStart(io.cluster, url, isLearner) : ''),
     files: fileAccess(run),
     exec: (words, env) =>
       run.words(['env', ...Object.entries(env).map((pair) => pair.join('=')), ...words], {

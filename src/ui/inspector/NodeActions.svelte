@@ -67,7 +67,7 @@
   ]);
 </script>
 
-{#if process && process.state !== 'absent'}
+{#if process && !(host && process.state === 'absent')}
   {#if process.role === 'node'}
     <button
       type="button"

@@ -16,15 +16,19 @@
     connection.processesNow.some(({ name, state }) => name === node && state === 'running');
   /** In an exam, the candidate has to find the component. */
   const processes = $derived(examMode.on ? [] : connection.processesNow);
+  const impact = $derived(explainControlPlane(processes));
+  /** The API server then stops too, but is not the cause. */
+  const awaitsMember = $derived(!!impact && processes.some(({ membership }) => membership?.unstarted.length));
   /** ActiveFaults reports nodes that are off. */
   const down = $derived(
-    processes.find(({ name, state }) => (state === 'killed' || state === 'failed') && isUp(connection.nodeOf(name))),
+    (awaitsMember ? [] : processes).find(
+      ({ name, state }) => (state === 'killed' || state === 'failed') && isUp(connection.nodeOf(name)),
+    ),
   );
   const node = $derived(down && connection.nodeOf(down.name));
   const hasNodeFault = $derived(
     connection.processesNow.some((each) => faults.faulty.some(({ name }) => name === connection.nodeOf(each.name))),
   );
-  const impact = $derived(explainControlPlane(processes));
   const isStale = $derived(lists.serving && !connection.awaitsInit && lists.nodes.state !== 'live');
   /** DamageNotice reports this, and a restore would not repair it. */
   const isDamaged = $derived(connection.processesNow.some(({ damage }) => damage?.state === 'no quorum'));

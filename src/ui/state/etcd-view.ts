@@ -29,7 +29,8 @@ function viewEtcd(status: Json | undefined): EtcdView | undefined {
     }
     return undefined;
   };
-  const word = String(flat['role'] ?? flat['state'] ?? '').toLowerCase();
+  const isLearner = [flat['learners']].flat().includes(flat['name'] ?? '');
+  const word = isLearner ? 'learner' : String(flat['role'] ?? flat['state'] ?? '').toLowerCase();
   return {
     role: (['leader', 'follower', 'candidate', 'learner'] as const).find((role) => word.includes(role)),
     term: number('term', 'raftTerm'),

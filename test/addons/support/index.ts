@@ -22,6 +22,8 @@ import { realTime, type Time, virtualTime } from './time.ts';
 
 interface Options {
   addons: readonly string[];
+  /** Outside a kubeadm-style cluster. Default 1. */
+  etcdMembers?: number;
   /** Default: hollow. */
   nodes?: 'hollow' | 'linux';
   /** Default: 2. */
@@ -60,7 +62,7 @@ export async function startAddonCluster(options: Options): Promise<AddonCluster>
         nodes: options.config?.racks
           ? options.config.nodes
           : [{ role: 'control-plane' }, ...Array.from({ length: workers }, () => ({ role: 'worker' as const }))],
-        controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
+        controlPlane: { etcd: options.etcdMembers ?? 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
       };
   const linux = !options.programs && (process.env.ADDON_NODES ?? options.nodes) === 'linux';
   const started = linux ? await startLinux(config, options) : await startHollow(config, options);

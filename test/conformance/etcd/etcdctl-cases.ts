@@ -7,6 +7,9 @@ const each = (list: string) => list.split(';').map((args) => `e ${args.trim()}`)
 const txn = (input: string, flags = '') => `e txn ${flags} <<'END'\n${input}\nEND`;
 const withLease = (script: string) => `L=$(e lease grant 500 | cut -d' ' -f2); ${script}; echo $?; e lease revoke $L`;
 
+/** Members are listed in the order of their random IDs. */
+const sorted = String.raw`sed -E 's#http://[^,"]*#URL#g' | tr -s ',"{}[] ' '\n' | grep -v '^:*[0-9a-f]*$' | LC_ALL=C sort`;
+
 export const cases = [
   ...each(`version; put a 1; put b 3; put a 2; put ab 0; put 'ü ñ' '日本 "x"'; put empty ''; put -- neg -1; put x y z`),
   String.raw`printf 'l1\n\tl2\\\n' | e put text`,
@@ -28,6 +31,21 @@ export const cases = [
     alarm list -w json; alarm disarm; endpoint status --cluster; endpoint health 2>&1; endpoint health -w json;
     endpoint health -w table; endpoint health -w fields; endpoint hashkv; endpoint hashkv -w table; txn a;
     get a --cacert none; get a --cert c; get a --cert=`),
+  ...each(`member add; member add a; member add a http://b:1; member add a --peer-urls=b:1; member remove; member remove x;
+    member add a --peer-urls=http://b;
+    member remove 1; member update 1; member update 1 --peer-urls=http://b:1; member promote; member promote 1 2`),
+  // etcd derives an ID from the URL and the second, so each case has its own. Only 3.6 prints "as learner".
+  ...formats.map(
+    (
+      format,
+      i,
+    ) => `e member add b --learner --peer-urls=http://127.9.9.9:1${i} -w ${format} | sed 's/ as learner//;s/etcd-1/n1/g' | ${sorted}
+      M=$(e member list | grep unstarted | cut -d, -f1)
+      e member add c --learner --peer-urls=http://127.9.9.9:2; e member promote $M
+      e member remove $M -w ${format}`,
+  ),
+  `for verb in promote remove; do e member $verb $(e member list | cut -d, -f1); done`,
+  'e member update $(e member list | cut -d, -f1) --peer-urls=$(e member list | cut -d, -f4)',
   'e move-leader $(e member list | cut -d, -f1)',
   'export ETCDCTL_API=3 ETCDCTL_WRITE_OUT=json; e get a',
   'export ETCDCTL_HEX=true; e get a',

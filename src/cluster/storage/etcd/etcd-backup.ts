@@ -65,7 +65,9 @@ export async function restoreMembers(
   openDisk: (member: string) => Disk,
   nodes?: NodeBlobs,
 ): Promise<void> {
-  const { restoreBackup } = await import('../../../etcd/server/backup.ts');
-  const members = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
+  const { membersIn, restoreBackup } = await import('../../../etcd/server/backup.ts');
+  const all = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
+  // A machine that is not a member may have no static pod to run etcd.
+  const members = config.kubeadm ? membersIn(backup, all) : all;
   for (const { name } of members) await restoreBackup(openDisk(name), backup, { name, members });
 }

@@ -5,6 +5,7 @@ import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
 import { sleep } from '../../../env/clock.ts';
 import { find } from '../../../explain/cluster-reader.ts';
+import { explainControlPlane } from '../../../explain/diagnose/control-plane.ts';
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
 import { explainConnection } from '../../../explain/diagnose/network/connection.ts';
 import { formatDuration } from '../../../explain/explanation.ts';
@@ -249,6 +250,8 @@ export async function explainLastFailure(run: CommandContext): Promise<RequestRe
     if (failing) return failing;
   }
   const none = 'no request has failed in this terminal, or it has succeeded since';
+  const outage = !last && explainControlPlane(run.io.cluster?.processes() ?? []);
+  if (outage) return toRequestReport({ command: 'The control plane' }, { ...outage, state: 'failed', steps: [] });
   if (!last) return none;
   const age = formatDuration(now - last.time);
   const deleted = await deletedNamespace(last, run);

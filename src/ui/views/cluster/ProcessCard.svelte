@@ -15,13 +15,16 @@
     thin?: boolean;
   }
   let { process, geometry, leads = false, note = '', label = process.name, thin = false }: Props = $props();
-  const { faults, selection, stepping, traffic } = useFeatures();
+  const { connection, faults, selection, stepping, traffic } = useFeatures();
   const up = $derived(process.state === 'running');
   const selected = $derived(selection.current?.type === 'process' && selection.current.name === process.name);
   const doing = $derived(traffic.active.get(process.name));
   const held = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
   const next = $derived(stepping.steps[0]?.event.component === process.name);
-  const words: Record<string, string> = { killed: 'down', absent: 'not set up' };
+  const words: Record<string, string> = {
+    killed: 'down',
+    absent: connection.cluster?.config.kubeadm ? 'not set up' : 'removed',
+  };
   const state = $derived(
     up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : (words[process.state] ?? process.state),
   );

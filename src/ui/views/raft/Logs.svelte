@@ -59,7 +59,7 @@
     <section class="row {member.state}" aria-label="Log of {member.name}">
       <header>
         <p>
-          <b>{member.name}</b> <span class:leader={isLeader(member)}>{roleOf(member)}</span>
+          <b>{member.name}</b> <span class:leader={isLeader(member)}>{roleOf(frame, member)}</span>
           <small class="text-caption">{member.term > 0 ? indexesText(frame, member) : 'log not recorded'}</small>
         </p>
         {@render actions(member)}
@@ -82,6 +82,7 @@
               <button
                 type="button"
                 class="entry"
+                class:configuration={entry?.isConfiguration}
                 class:uncommitted={index > member.commit}
                 style:--hue={hueOf(term)}
                 title={text}
@@ -196,6 +197,12 @@
   .uncommitted {
     border: 2px dashed var(--term);
     background: color-mix(in srgb, var(--term) 10%, var(--surface));
+  }
+
+  .configuration {
+    border-left: 4px solid var(--ink);
+    border-radius: 0;
+    font-weight: 600;
   }
 
   .entry[aria-current='true'] {

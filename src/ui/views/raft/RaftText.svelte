@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Column } from './columns.ts';
-  import { entryText, memberText, messageText } from './describe.ts';
+  import { entryText, memberText, messageText, quorumText } from './describe.ts';
   import { type Frame, type Member, termAt } from './frame.ts';
   import type { RaftSession } from './session.svelte.ts';
 
@@ -27,6 +27,7 @@
 </script>
 
 <div class="scroll fill-height">
+  <p>{quorumText(frame)}</p>
   <ul aria-label="Members">
     {#each frame.members as member (member.name)}
       <li class="hstack">

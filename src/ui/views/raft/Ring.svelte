@@ -2,7 +2,7 @@
 <script lang="ts">
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
-  import { describeMessage, memberText, messageText } from './describe.ts';
+  import { describeMessage, memberText, messageText, quorumText, roleOf, standingOf } from './describe.ts';
   import { type Frame, hueOf, isLeader, type Message, obstacle } from './frame.ts';
   import { along, placeMembers, radius } from './geometry.ts';
 
@@ -49,9 +49,9 @@
         <path d="M0 0l-7 -3v6z" transform="translate({end.x} {end.y}) rotate({end.angle})" />
       </g>
     {/each}
-    {#each nodes as { name, x, y, timer, role } (name)}
+    {#each nodes as { name, x, y, timer, role, voters } (name)}
       <circle class="track" cx={x} cy={y} r={radius} />
-      {#if timer && role !== 'leader'}
+      {#if timer && role !== 'leader' && voters.includes(name)}
         <circle
           class="timer"
           cx={x}
@@ -64,6 +64,7 @@
       {/if}
     {/each}
   </svg>
+  <p class="quorum">{quorumText(frame)}</p>
   {#each nodes as node (node.name)}
     {@const text = memberText(frame, node)}
     <button
@@ -82,8 +83,8 @@
       <span class="badge" aria-hidden="true" class:above={node.y < height / 2}>
         {#if isLeader(node)}
           <Icon name="flag" size={12} />leader
-        {:else if node.state !== 'running'}
-          {node.state}
+        {:else if node.state !== 'running' || standingOf(frame, node)}
+          {roleOf(frame, node)}
         {:else if node.votes.length > 0}
           votes {node.voters.map((voter) => (node.votes.includes(voter) ? '●' : '○')).join('')}
         {:else if node.vote && !node.leader}
@@ -128,6 +129,12 @@
     width: 100%;
     height: 100%;
     stroke: var(--line-2);
+  }
+
+  .quorum {
+    position: absolute;
+    inset: 4px 66% auto 8px;
+    font-weight: 600;
   }
 
   .cut {

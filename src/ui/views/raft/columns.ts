@@ -72,6 +72,7 @@ function byPriority(frame: Frame, last: number, options: ColumnOptions): number[
     last,
     ...contested.flatMap((indexes) => indexes.slice(0, 2)),
     ...newest(options.isSelected, 1),
+    ...newest(({ isConfiguration }) => !!isConfiguration, 2),
     ...members.flatMap(({ commit, lastIndex, name }) => [commit, lastIndex, progressOf(frame, name)?.match ?? 0]),
     ...newest(isNotable, 1),
     ...contested.flat(),

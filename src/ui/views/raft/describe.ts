@@ -1,7 +1,7 @@
 // Labels and captions for Raft's messages, entries and state changes, in the terms of the Raft paper.
 
 import type { EntrySummary } from '../../../cluster/cluster.ts';
-import { type Frame, type Member, type Message, memberOf, obstacle, progressOf } from './frame.ts';
+import { type Frame, latestMember, type Member, type Message, memberOf, obstacle, progressOf } from './frame.ts';
 
 /** The key that *Write* puts. It is outside /registry, so Kubernetes ignores it. */
 export const demoKey = 'x';
@@ -62,14 +62,34 @@ export function entryLabel(entry: EntrySummary | undefined): [string, string] {
 
 export function entryText(entry: EntrySummary | undefined): string {
   if (!entry) return 'content not recorded';
-  if (entry.operation === 'no-op') return 'no-op (a new leader’s empty entry)';
+  if (entry.operation === 'no-op') return 'no-op (a new leader’s empty entry, or a refused configuration change)';
+  if (entry.isConfiguration) return `configuration change: ${entryLabel(entry).join(' ').trim()}`;
   return entry.object ? `${entry.operation} ${entry.key}` : entryLabel(entry).join(' ').trim();
 }
 
-export function roleOf({ state, role, voters, name }: Member): string {
-  if (state !== 'running') return state;
-  if (voters.length > 0 && !voters.includes(name)) return 'learner';
-  return role === 'preCandidate' ? 'pre-candidate' : role;
+/** Undefined for a voter that has started. */
+export function standingOf(frame: Frame, { name }: Member): string | undefined {
+  const { voters, learners, unstarted } = latestMember(frame);
+  if (unstarted.includes(name)) return 'unstarted';
+  if (learners.includes(name)) return 'learner';
+  return voters.length > 0 && !voters.includes(name) ? 'not a member' : undefined;
+}
+
+export function roleOf(frame: Frame, member: Member): string {
+  const { state, role } = member;
+  const standing = standingOf(frame, member);
+  if (state !== 'running') return standing === 'learner' ? `${state} learner` : (standing ?? state);
+  return standing ?? (role === 'preCandidate' ? 'pre-candidate' : role);
+}
+
+const quorumOf = ({ voters }: Member) => `${(voters.length >> 1) + 1} of ${voters.length}`;
+
+export function quorumText(frame: Frame): string {
+  const member = latestMember(frame);
+  const unstarted = member.voters.filter((name) => member.unstarted.includes(name));
+  return member.voters.length > 0
+    ? `Quorum: ${quorumOf(member)}${unstarted.map((name) => `, ${name} unstarted`).join('')}`
+    : '';
 }
 
 export function indexesText(frame: Frame, { name, commit }: Member): string {
@@ -82,7 +102,7 @@ export function memberText(frame: Frame, member: Member): string {
   const progress = progressOf(frame, name);
   const deadline = role === 'leader' ? 'quorum check' : 'election timeout';
   return [
-    `${name}: ${roleOf(member)}`,
+    `${name}: ${roleOf(frame, member)}`,
     term > 0 && `term ${term}, ${indexesText(frame, member)}`,
     progress && `next ${progress.next}`,
     vote && `voted for ${vote}`,
@@ -104,6 +124,8 @@ function describeRole(before: Member, { role, term, leader }: Member): string | 
   return leader ? `follows ${leader} in term ${term}` : `is a follower in term ${term}`;
 }
 
+const configurationOf = ({ voters, learners }: Member) => `${voters} ${learners}`;
+
 /** What changed between two frames. Without `replication`, routine appends and commits are left out. */
 export function describeChanges(previous: Frame, frame: Frame, replication: boolean): string {
   const sentences = frame.members.flatMap((member) => {
@@ -120,6 +142,9 @@ export function describeChanges(previous: Frame, frame: Frame, replication: bool
         ? `replaced its uncommitted ${entries(lost.index, lost.index + replaced.count - 1)} with the leader’s log`
         : replication && lastIndex > before.lastIndex && `appended ${entries(before.lastIndex + 1, lastIndex)}`,
       replication && commit > before.commit && `committed up to ${commit}`,
+      (replication || member.role === 'leader') &&
+        configurationOf(member) !== configurationOf(before) &&
+        `applied a configuration with a quorum of ${quorumOf(member)}`,
     ].filter(Boolean);
     const responses = member.responses
       .filter(({ value }) => !before.responses.some((known) => known.value === value))

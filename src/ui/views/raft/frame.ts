@@ -34,6 +34,8 @@ export const unknownMember = (name: string): Member => ({
   leader: '',
   votes: [],
   voters: [],
+  learners: [],
+  unstarted: [],
   terms: [],
   lastIndex: 0,
   commit: 0,
@@ -60,6 +62,10 @@ export function progressOf({ members }: Frame, name: string): Member['progress']
   const [leader] = members.filter(isLeader).sort((a, b) => b.term - a.term);
   return leader?.name === name ? undefined : leader?.progress[name];
 }
+
+/** The member whose configuration is shown: a leader, or the one that has committed most. */
+export const latestMember = ({ members }: Frame): Member =>
+  members.toSorted((a, b) => Number(isLeader(b)) - Number(isLeader(a)) || b.commit - a.commit)[0] ?? unknownMember('');
 
 /** Why a message would not be processed now, if so. */
 export function obstacle(frame: Frame, { from, to }: { from: string; to: string }): string | undefined {

@@ -67,6 +67,9 @@ test('a learner joins with the ID that it was given', async () => {
 test('--force-new-cluster recovers from a voter that never started', async () => {
   await c.ok(`${etcdctl} member add ghost --peer-urls=https://10.0.0.9:2380; sleep 5`);
   expect((await c.sh(`${etcdctl} put a 1`)).code).toBe(1);
+  expect(await c.ok('why')).toContain('10.0.0.9 was added as a voter, but has never started');
+  await c.sh('kubectl get nodes');
+  expect(await c.ok('why')).toContain('--force-new-cluster');
   await restart('controlplane', { cluster: first, flags: ['--force-new-cluster'], empty: false });
   await isServed();
   expect(await members()).toHaveLength(1);
@@ -78,4 +81,11 @@ test('a list of one founds a cluster of one', async () => {
   await c.eventually(async () =>
     expect(await c.ok(`${other} put a 1 && ${other} member list`)).toMatch(/^OK\n.*02.*\n$/),
   );
+});
+
+test('restoring the control plane makes every node a voter, also without a quorum', async () => {
+  await c.ok(`${etcdctl} member add ghost --peer-urls=https://10.0.0.9:2380; sleep 5`);
+  await c.run(c.cluster.restoreControlPlane!());
+  await isServed();
+  expect(await members()).toEqual(Array(3).fill(expect.stringMatching(/ started, .*false$/)));
 });
