@@ -105,8 +105,11 @@ test('a node that was reset joins only with the right token and CA hash', async 
   await c.ok('kubectl delete node node01');
   await expectFailure(join.replace(':6443', ':6444'), 'connection refused');
   await expectFailure(join.replace('abcdef.', 'zzzzzz.'), 'could not find a JWS signature');
+  expect(await c.ok('why')).toContain('`zzzzzz` does not exist');
   await expectFailure(join.replace('.0123', '.3210'), 'failed to verify JWS signature');
+  expect(await c.ok('why')).toContain('has another secret');
   await expectFailure(join.replace(/\w{64}/, '0'.repeat(64)), 'are pinned');
+  expect((await c.sh('why')).stderr).toContain('no request has failed');
   await expectFailure('kubectl get node node01', 'not found');
   await c.ok(join);
   await c.ok('kubectl run joined --image=nginx; kubectl wait --for=condition=Ready pod/joined --timeout=3m');

@@ -18,7 +18,10 @@ import { Input } from '../interpreter/streams.ts';
  * The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP
  * addresses.
  */
-function network(cluster: Cluster | undefined, from: string | undefined): Pick<EtcdctlIo, 'dial' | 'endpoints'> {
+export function etcdNetwork(
+  cluster: Cluster | undefined,
+  from: string | undefined,
+): Pick<EtcdctlIo, 'dial' | 'endpoints'> {
   const fetchEtcd = cluster?.fetchEtcd?.bind(cluster);
   if (!cluster || !fetchEtcd)
     return { dial: () => Promise.reject(new CliError('only the tab that runs a Drydock cluster can reach its etcd')) };
@@ -88,7 +91,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
   const { io, state } = run;
   const stdin = run.input.lend();
   const code = await runEtcdctl(program, args, {
-    ...network(io.cluster, io.node?.name),
+    ...etcdNetwork(io.cluster, io.node?.name),
     image: io.cluster?.config.kubeadm && componentImages.etcd,
     membership: io.cluster && { members: controlPlaneNodes(io.cluster.config), local: io.node?.name },
     env: state.environment(),

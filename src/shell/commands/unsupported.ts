@@ -18,6 +18,8 @@ const reasons: Record<string, string> = {
   eksctl: cluster,
   az: cluster,
   ctr: 'Use crictl on a node: ssh NODE crictl ps',
+  'ssh-add': 'ssh NODE needs no key here.',
+  'ssh-agent': 'ssh NODE needs no key here.',
   'ssh-keyscan': 'ssh NODE needs no key here.',
   'ssh-copy-id': 'ssh NODE needs no key here.',
   make: "Run the target's commands from the Makefile yourself, without a leading @ and with each $(NAME) replaced by its value.",

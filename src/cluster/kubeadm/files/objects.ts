@@ -32,18 +32,31 @@ const bind = (name: string, role: string, group: string) =>
     subjects: [{ apiGroup, kind: 'Group', name: group }],
   });
 
-/** A ConfigMap with one YAML document, and a role that lets `readers` get it. */
-function sharedConfig(path: string, document: object, role: string, kind: 'User' | 'Group', readers: string[]) {
-  const [namespace, name = '', key = ''] = path.split('/');
-  const metadata = { namespace, name: role };
+/** A role that lets `readers` get one object, and its binding. */
+export function readerRole(
+  resource: string,
+  object: { namespace: string; name: string },
+  role: string,
+  kind: 'User' | 'Group',
+  readers: string[],
+) {
+  const metadata = { namespace: object.namespace, name: role };
   return [
-    manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
-    manifest(roles, { metadata, rules: [{ ...rule('', ['configmaps'], ['get']), resourceNames: [name] }] }),
+    manifest(roles, { metadata, rules: [{ ...rule('', [resource], ['get']), resourceNames: [object.name] }] }),
     manifest(roleBindings, {
       metadata,
       roleRef: { apiGroup, kind: 'Role', name: role },
       subjects: readers.map((reader) => ({ apiGroup, kind, name: reader })),
     }),
+  ];
+}
+
+/** A ConfigMap with one YAML document, and its readers' role. */
+function sharedConfig(path: string, document: object, role: string, kind: 'User' | 'Group', readers: string[]) {
+  const [namespace = '', name = '', key = ''] = path.split('/');
+  return [
+    manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
+    ...readerRole('configmaps', { namespace, name }, role, kind, readers),
   ];
 }
 

@@ -21,6 +21,7 @@ import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import { toYaml } from '../../../lib/encoding/yaml.ts';
 import { wrapError } from '../../../lib/errors.ts';
 import { requireNode } from './host.ts';
+import { newCertificateKey } from './upload-certs.ts';
 
 const flags = [text('cert-dir', 'The directory of the certificates', { default: pkiDir })];
 
@@ -138,6 +139,11 @@ export const certs: Command = {
   aliases: ['certificates'],
   short: "Check and renew the control plane's certificates",
   commands: [
+    {
+      use: 'certificate-key',
+      short: 'Print a random key for --upload-certs',
+      run: async ({ kube }) => void kube.out(`${newCertificateKey()}\n`),
+    },
     checkExpiration,
     {
       use: 'renew',

@@ -17,6 +17,15 @@ const component = {
   ...overrides,
   extraVolumes: [{ name: '', hostPath: '', mountPath: '', readOnly: false, pathType: '' }],
 };
+const localAPIEndpoint = { advertiseAddress: '', bindPort: 6443 };
+const nodeRegistration = {
+  ...withoutEffect('imagePullPolicy imagePullSerial'),
+  criSocket: '',
+  ignorePreflightErrors: [''],
+  kubeletExtraArgs: args,
+  name: '',
+  taints: [{ key: '', value: '', effect: '' }],
+};
 
 export const shapes: Record<string, Shape> = {
   ClusterConfiguration: {
@@ -45,15 +54,22 @@ export const shapes: Record<string, Shape> = {
     bootstrapTokens: [{ token: '', description: '', ttl: '', expires: null, usages: [''], groups: [''] }],
     certificateKey: '',
     dryRun: false,
-    localAPIEndpoint: { advertiseAddress: '', bindPort: 6443 },
-    nodeRegistration: {
-      ...withoutEffect('imagePullPolicy imagePullSerial'),
-      criSocket: '',
-      ignorePreflightErrors: [''],
-      kubeletExtraArgs: args,
-      name: '',
-      taints: [{ key: '', value: '', effect: '' }],
+    localAPIEndpoint,
+    nodeRegistration,
+    skipPhases: [''],
+  },
+  JoinConfiguration: {
+    ...header,
+    ...withoutEffect('patches timeouts'),
+    caCertPath: '/etc/kubernetes/pki/ca.crt',
+    controlPlane: { certificateKey: '', localAPIEndpoint },
+    discovery: {
+      ...withoutEffect('file timeout'),
+      bootstrapToken: { apiServerEndpoint: '', caCertHashes: [''], token: '', unsafeSkipCAVerification: false },
+      tlsBootstrapToken: '',
     },
+    dryRun: false,
+    nodeRegistration,
     skipPhases: [''],
   },
 };

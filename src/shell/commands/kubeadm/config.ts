@@ -55,7 +55,7 @@ export function decodeDocuments(values: unknown[], warn: (message: string) => vo
     } else if (kind === 'KubeProxyConfiguration') {
       withoutEffect = Object.keys(document).filter((field) => !['apiVersion', 'kind', 'mode'].includes(field));
       documents[kind] = document;
-    } else if (apiVersion === kubeadmApiVersion && /^(Join|Reset|Upgrade)Configuration$/.test(kind))
+    } else if (apiVersion === kubeadmApiVersion && /^(Reset|Upgrade)Configuration$/.test(kind))
       warn(`Drydock ignores a ${kind}`);
     else reject(`unknown configuration ${type}`);
     if (withoutEffect.length > 0)

@@ -7,6 +7,8 @@ import { parseKubeconfig } from '../../../cluster/kubeadm/flags/kubeconfig.ts';
 import { signDetached } from '../../../controllers/bootstrap/bootstrap-signer-controller.ts';
 import { sleep } from '../../../env/clock.ts';
 import { withCrypto } from '../../../env/crypto.ts';
+import { explainJoinToken } from '../../../explain/diagnose/join-token.ts';
+import { ExplainedError } from '../../../explain/request/explained-error.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { ApiClient } from '../../../kubectl/rest/client.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
@@ -37,6 +39,7 @@ const signatureWaitSeconds = 10;
 /** With no `pins`, any CA is accepted. */
 export async function discover(io: KubectlIo, endpoint: string, tokenText: string, pins: string[]) {
   const token = parseToken(tokenText);
+  const tokenError = (message: string) => new ExplainedError(message, (reader) => explainJoinToken(reader, token));
   // The API server treats a password as anonymous, while a request without the header would be the administrator's.
   const anonymous = new ApiClient(io, async () => ({ Authorization: 'Basic Og==' }), endpoint, 10_000);
   for (let waited = 0; waited < signatureWaitSeconds; waited++) {
@@ -44,12 +47,12 @@ export async function discover(io: KubectlIo, endpoint: string, tokenText: strin
     const signature = info.data[`jws-kubeconfig-${token.id}`];
     if (!signature) await sleep(io.clock, 1000, io.signal);
     else if (signature !== (await signDetached(info.kubeconfig, token)))
-      throw new Error("failed to verify JWS signature of received cluster info object, can't trust this API Server");
+      throw tokenError("failed to verify JWS signature of received cluster info object, can't trust this API Server");
     else if (pins.length > 0 && !pins.some((pin) => pin.toLowerCase() === info.hash))
       throw new Error(
         `cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "${info.hash}" are pinned`,
       );
     else return info;
   }
-  throw new Error(`could not find a JWS signature in the cluster-info ConfigMap for token ID "${token.id}"`);
+  throw tokenError(`could not find a JWS signature in the cluster-info ConfigMap for token ID "${token.id}"`);
 }

@@ -8,7 +8,7 @@ import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { dialError, isLoopback, parseUrl } from '../../../cluster/kubeadm/flags/checks.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
-import { type Flags, text } from '../../../command/flags.ts';
+import { text } from '../../../command/flags.ts';
 import { lookUpHost } from '../../../cri/pod-files.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { isReason } from '../../../kubectl/cli/errors.ts';
@@ -29,6 +29,15 @@ export function requireNode(io: Omit<ShellIo, 'files'>, example: string): NodeCl
   requirePreset(io);
   if (!io.node) throw new Error(`this command runs on a node. Log in first: ssh ${example}`);
   return io.node;
+}
+
+export function requireControlPlane(io: Omit<ShellIo, 'files'>): NodeClient {
+  const node = requireNode(io, 'controlplane');
+  const names = controlPlaneNodes(requirePreset(io).config).map(({ name }) => name);
+  if (names.includes(node.name)) return node;
+  throw new Error(
+    `${node.name} is not a control-plane node. In Drydock, only these can be: ${names.join(', ')}. To get three, choose Menu > kubeadm cluster`,
+  );
 }
 
 /** The client of --kubeconfig, or else of one of the node's kubeconfigs. */
@@ -83,7 +92,6 @@ export async function controlKubelet(node: NodeClient, action: 'stop' | 'restart
 
 export const criSocketFlag = text('cri-socket', "The container runtime's socket", { default: runtimeEndpoint });
 
-export function checkCriSocket(flags: Flags): void {
-  const endpoint = flags.string('cri-socket');
+export function checkCriSocket(endpoint = runtimeEndpoint): void {
   if (!isRuntimeEndpoint(endpoint)) throw new Error(runtimeValidationError(endpoint));
 }

@@ -27,7 +27,7 @@ import { criSocketFlag } from './host.ts';
 import { ignoreErrorsFlag } from './preflight.ts';
 import { resolveVersion } from './version-policy.ts';
 
-interface InitConfiguration {
+export interface InitConfiguration {
   bootstrapTokens: { token?: string; description?: string; ttl?: string; usages?: string[]; groups?: string[] }[];
   certificateKey?: string;
   dryRun?: boolean;
@@ -60,8 +60,8 @@ const clusterFlags = {
   'networking.podSubnet': text('pod-network-cidr', 'The range from which each node is assigned its pod CIDR'),
   'networking.serviceSubnet': text('service-cidr', "The range of Services' IP addresses", { default: '10.96.0.0/12' }),
 };
-const nodeFlags = {
-  certificateKey: text('certificate-key', 'The key for --upload-certs, as 64 hexadecimal digits'),
+export const nodeFlags = {
+  certificateKey: text('certificate-key', 'The key of the Secret kubeadm-certs, as 64 hexadecimal digits'),
   dryRun: bool('dry-run', 'Write the files to a temporary directory, and start nothing'),
   'localAPIEndpoint.advertiseAddress': text('apiserver-advertise-address', "This node's IP address"),
   'localAPIEndpoint.bindPort': int('apiserver-bind-port', "The API server's port (no effect)", { default: '6443' }),
@@ -83,7 +83,15 @@ export const initFlags = [
 const allowedWithConfig =
   /^(config|cri-socket|dry-run|ignore-preflight-errors|kubeconfig|node-name|skip-.*|upload-certs|v)$/;
 
-function documentOf(flags: Flags, kind: string, fields: Record<string, FlagSpec>): unknown {
+export async function readConfigFlag(context: CommandContext, strict = false): Promise<Documents> {
+  const { flags } = context;
+  const path = flags.string('config');
+  const mixed = [...new Set(flags.given.map(([name]) => name))].filter((name) => !allowedWithConfig.test(name));
+  if (path && mixed.length > 0) throw new Error(`can not mix '--config' with arguments [${mixed.sort().join(' ')}]`);
+  return path ? await readConfigFile(context, path, strict) : {};
+}
+
+export function documentOf(flags: Flags, kind: string, fields: Record<string, FlagSpec>): unknown {
   let document: unknown = { apiVersion: kubeadmApiVersion, kind };
   for (const [path, { name, kind }] of Object.entries(fields)) {
     if (!flags.changed(name)) continue;
@@ -169,10 +177,7 @@ function validate(configuration: ClusterConfiguration, init: InitConfiguration, 
 /** A cluster that the page initialized supplies its own networking and endpoint as the defaults. */
 export async function readInitOptions(context: CommandContext, strict = false) {
   const { flags, kube } = context;
-  const path = flags.string('config');
-  const mixed = [...new Set(flags.given.map(([name]) => name))].filter((name) => !allowedWithConfig.test(name));
-  if (path && mixed.length > 0) throw new Error(`can not mix '--config' with arguments [${mixed.sort().join(' ')}]`);
-  const file: Documents = path ? await readConfigFile(context, path, strict) : {};
+  const file = await readConfigFlag(context, strict);
   const given = decodeDocuments(
     [documentOf(flags, 'ClusterConfiguration', clusterFlags), documentOf(flags, 'InitConfiguration', nodeFlags)],
     warner(context),

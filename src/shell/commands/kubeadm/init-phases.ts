@@ -68,7 +68,7 @@ export const writeManifests: Step = async ({ kube }, layout, names) => {
 };
 
 /** Polls until `check` is truthy. Undefined after `seconds`. */
-async function poll<T>({ io, signal }: Kube, seconds: number, check: () => Promise<T>): Promise<T | undefined> {
+export async function poll<T>({ io, signal }: Kube, seconds: number, check: () => Promise<T>): Promise<T | undefined> {
   for (let waited = 0; waited < seconds; waited += 0.5) {
     const result = await check();
     if (result) return result;

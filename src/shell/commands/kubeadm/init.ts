@@ -22,16 +22,17 @@ import { installAddon } from './addons.ts';
 import { displayName } from './certs.ts';
 import { uploadConfiguration } from './config.ts';
 import { readClusterInfo } from './discovery.ts';
-import { adminClient, controlKubelet, createOrUpdate, requireNode, requirePreset } from './host.ts';
+import { adminClient, controlKubelet, createOrUpdate, requireControlPlane, requirePreset } from './host.ts';
 import { initFlags, readInitOptions } from './init-options.ts';
 import { markControlPlane, waitForControlPlane, writeCertificates, writeManifests } from './init-phases.ts';
 import { type Phase, phasedCommand } from './phase.ts';
-import { checkFirstNode } from './preflight.ts';
+import { checkControlPlaneNode } from './preflight.ts';
 import { createToken, randomToken } from './token.ts';
+import { newCertificateKey, parseCertificateKey, uploadCerts } from './upload-certs.ts';
 
 /** Redirects writes to the node's files into `directory`, where reads look first. */
 function withOverlay(context: CommandContext, directory: string): CommandContext {
-  const node = requireNode(context.kube.io, 'controlplane');
+  const node = requireControlPlane(context.kube.io);
   const files: typeof node.files = {
     ...node.files,
     read: async (path) => (await node.files.read(directory + path)) ?? node.files.read(path),
@@ -43,15 +44,12 @@ function withOverlay(context: CommandContext, directory: string): CommandContext
 
 async function load(command: CommandContext, phase?: string) {
   const { io } = command.kube;
-  const { name, ip } = requireNode(io, 'controlplane');
+  const { name, ip } = requireControlPlane(io);
   const { config } = requirePreset(io);
-  const machines = controlPlaneNodes(config);
-  if (!machines.some((machine) => machine.name === name))
-    throw new Error(
-      `${name} is not a control-plane node. In Drydock, only these can be: ${machines.map((each) => each.name).join(', ')}`,
-    );
   const options = await readInitOptions(command);
   const { configuration, init } = options;
+  init.certificateKey ||= newCertificateKey();
+  parseCertificateKey(init.certificateKey);
   if ((init.nodeRegistration?.name ?? name) !== name)
     throw new Error(
       `nodeRegistration.name: Invalid value: "${init.nodeRegistration?.name}": Drydock cannot rename ${name}`,
@@ -61,7 +59,7 @@ async function load(command: CommandContext, phase?: string) {
   const layout: ControlPlaneNode = {
     node,
     configuration,
-    etcdMembers: phase && !config.kubeadm?.bare ? machines : [node],
+    etcdMembers: phase && !config.kubeadm?.bare ? controlPlaneNodes(config) : [node],
   };
   if (!phase) io.stdout(`[init] Using Kubernetes version: ${configuration.kubernetesVersion}\n`);
   const dryRunDir = `${kubernetesDir}/tmp/kubeadm-init-dryrun${Math.floor(io.clock.now())}`;
@@ -69,7 +67,7 @@ async function load(command: CommandContext, phase?: string) {
   const context = init.dryRun ? withOverlay(command, dryRunDir) : command;
   const tokens = init.bootstrapTokens.map((spec) => ({ ...spec, token: spec.token || randomToken() }));
   const say = (line: string) => io.stdout(`${line}\n`);
-  return { ...options, context, layout, tokens, say, node: requireNode(context.kube.io, name) };
+  return { ...options, context, layout, tokens, say, node: requireControlPlane(context.kube.io) };
 }
 
 type Data = Awaited<ReturnType<typeof load>>;
@@ -193,7 +191,7 @@ const phases: Phase<Data>[] = [
   {
     name: 'preflight',
     short: 'Check that the machine is ready and unused',
-    run: ({ context, layout, init }) => checkFirstNode(context, layout, init.nodeRegistration),
+    run: ({ context, layout, init }) => checkControlPlaneNode(context, layout, init.nodeRegistration),
   },
   {
     name: 'certs',
@@ -236,6 +234,13 @@ const phases: Phase<Data>[] = [
       }),
     ],
   },
+  live('upload-certs', 'With --upload-certs, store the encrypted CAs in a Secret', async (data) => {
+    const { context, init, say } = data;
+    if (!context.flags.bool('upload-certs')) return say('[upload-certs] Skipping phase. Please see --upload-certs');
+    await uploadCerts(context.kube, await clientOf(data), init.certificateKey!);
+    if (!context.flags.bool('skip-certificate-key-print'))
+      say(`[upload-certs] Using certificate key:\n${init.certificateKey}`);
+  }),
   live('mark-control-plane', 'Label and taint the Node', async (data) =>
     markControlPlane(data.context, await clientOf(data), data.node, data.init.nodeRegistration?.taints),
   ),

@@ -1,71 +1,91 @@
-// `kubeadm join`: verifies the cluster, gives the kubelet a bootstrap token, and waits until it has registered.
+// `kubeadm join`: verifies the cluster, gives the kubelet a bootstrap token, and waits until it has registered. A
+// control-plane node also gets its certificates and static pods, and joins etcd as a learner.
 
 import type { Node } from '../../../api/generated/types.ts';
 import { apiPath } from '../../../api/paths.ts';
-import { kubeconfigText } from '../../../cluster/kubeadm/files/certificates.ts';
-import { kubernetesDir } from '../../../cluster/kubeadm/files/layout.ts';
-import type { NodeClient } from '../../../cluster/node-client.ts';
-import { bool, strings, text } from '../../../command/flags.ts';
-import { sleep } from '../../../env/clock.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import { components } from '../../../cluster/config/config.ts';
+import { kubeconfigText, managedCertificates } from '../../../cluster/kubeadm/files/certificates.ts';
+import { type ControlPlaneNode, kubernetesDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
+import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { isNotFound } from '../../../kubectl/cli/errors.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
 import { ApiClient } from '../../../kubectl/rest/client.ts';
 import { caFile, kubeconfigFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { discover, parseToken } from './discovery.ts';
-import { checkCriSocket, controlKubelet, criSocketFlag, endpointError, requireNode } from './host.ts';
+import { messageOf, wrapError } from '../../../lib/errors.ts';
+import { fetchConfiguration } from './config.ts';
+import { discover } from './discovery.ts';
+import { connectEtcd } from './etcd.ts';
+import { adminClient, controlKubelet, endpointError } from './host.ts';
+import { markControlPlane, poll, waitForControlPlane, writeCertificates, writeManifests } from './init-phases.ts';
+import { joinFlags, readJoinOptions } from './join-options.ts';
 import { fetchKubeletConfig } from './kubelet-config.ts';
-import { ignoreErrorsFlag, runChecks } from './preflight.ts';
+import { type Phase, phasedCommand } from './phase.ts';
+import { checkControlPlaneNode, runChecks } from './preflight.ts';
+import { downloadCerts, sharedFiles } from './upload-certs.ts';
 
 const bootstrapConf = `${kubernetesDir}/bootstrap-kubelet.conf`;
-const kubeletWaitSeconds = 40;
 
-const failWith = (prefix: string) => (error: unknown) => Promise.reject(new Error(`${prefix}: ${messageOf(error)}`));
-
-function readOptions({ flags, args: [endpoint] }: CommandContext, node: NodeClient) {
-  if (endpoint === 'phase') throw new Error("'join phase' is not supported by Drydock's kubeadm");
-  const discoveryToken = flags.string('discovery-token') || flags.string('token');
-  const token = flags.string('tls-bootstrap-token') || flags.string('token') || discoveryToken;
-  if (!endpoint || !discoveryToken) throw new Error('discovery: Invalid value: "": bootstrapToken or file must be set');
-  if (!/^[\w.-]+:\d+$/.test(endpoint))
-    throw new Error(`discovery.bootstrapToken.apiServerEndpoint: Invalid value: "${endpoint}": must be HOST:PORT`);
-  parseToken(token);
-  const pins = flags.list('discovery-token-ca-cert-hash');
-  if (pins.length === 0 && !flags.bool('discovery-token-unsafe-skip-ca-verification'))
-    throw new Error(
-      'discovery.bootstrapToken: Invalid value: "": using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-unsafe-skip-ca-verification flag to continue',
-    );
-  if (!pins.every((pin) => /^sha256:[0-9a-f]{64}$/i.test(pin)))
-    throw new Error('invalid discovery token CA certificate hash: expected "sha256:" and 64 hexadecimal digits');
-  if (![node.name, ''].includes(flags.string('node-name'))) throw new Error(`Drydock cannot rename ${node.name}`);
-  checkCriSocket(flags);
-  return { endpoint, discoveryToken, token, pins };
+async function load(context: CommandContext, phase?: string) {
+  const { kube } = context;
+  const options = await readJoinOptions(context, phase);
+  const { node, ip, endpoint, discoveryToken, token, pins } = options;
+  async function trust() {
+    const error = await endpointError(kube.io, node, endpoint);
+    if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
+    const { server, ca } = await discover(kube.io, endpoint, discoveryToken, pins);
+    const headers = async () => ({ Authorization: `Bearer ${token}` });
+    return { server, ca, client: new ApiClient(kube.io, headers, server, 10_000) };
+  }
+  async function connect() {
+    const found = endpoint
+      ? await trust().catch(wrapError("couldn't validate the identity of the API Server"))
+      : { server: '', ca: '', client: await adminClient(context) };
+    kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
+    const failed = wrapError('unable to fetch the kubeadm-config ConfigMap');
+    const configuration = await fetchConfiguration(found.client).catch(failed);
+    return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
+  }
+  let cluster: ReturnType<typeof connect> | undefined;
+  return { ...options, context, kube, cluster: () => (cluster ??= connect()) };
 }
 
-async function preflight(context: CommandContext, node: NodeClient): Promise<void> {
-  context.kube.out('[preflight] Running pre-flight checks\n');
+type Data = Awaited<ReturnType<typeof load>>;
+
+async function preflight({ context, kube, node, cluster, isControlPlane, certificateKey, nodeRegistration }: Data) {
+  kube.out('[preflight] Running pre-flight checks\n');
   const problems = new Map<string, string>();
-  for (const path of [kubeconfigFile, bootstrapConf, caFile])
+  for (const path of [kubeconfigFile, bootstrapConf, ...(isControlPlane ? [] : [caFile])])
     if (await node.files.stat(path))
       problems.set(`FileAvailable-${path.replaceAll('/', '-')}`, `${path} already exists`);
   await node.runtime
     .listPodSandboxes()
     .catch((error) => problems.set('CRI', `container runtime is not running: ${messageOf(error)}`));
-  runChecks(context, problems);
+  runChecks(context, problems, nodeRegistration.ignorePreflightErrors);
+  const { layout } = await cluster();
+  if (!isControlPlane) return;
+  let problem = layout.configuration.controlPlaneEndpoint
+    ? ''
+    : "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address\n";
+  for (const path of certificateKey ? [] : sharedFiles.map((file) => `${pkiDir}/${file}`))
+    if (!(await node.files.stat(path))) problem += `failure loading ${path}: no such file or directory\n`;
+  if (problem)
+    throw new Error(
+      `\nOne or more conditions for hosting a new control plane instance is not satisfied.\n\n${problem}\nPlease ensure that:\n* The cluster has a stable controlPlaneEndpoint address.\n* The certificates that must be shared among control plane instances are provided.`,
+    );
+  await checkControlPlaneNode(context, layout, nodeRegistration, ' before initializing the new control plane instance');
 }
 
-async function checkEndpoint({ io }: Kube, node: NodeClient, endpoint: string): Promise<void> {
-  const error = await endpointError(io, node, endpoint);
-  if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
-}
+const getNode = async ({ node, cluster }: Data) =>
+  (await cluster()).client
+    .json<Node>(apiPath`/api/v1/nodes/${node.name}`)
+    .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
 
-async function startKubelet(kube: Kube, node: NodeClient, client: ApiClient, credentials: Record<string, string>) {
-  const getNode = () =>
-    client
-      .json<Node>(apiPath`/api/v1/nodes/${node.name}`)
-      .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
-  if ((await getNode())?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'))
+async function startKubelet(data: Data): Promise<void> {
+  const { kube, node, token, nodeRegistration } = data;
+  const { server, ca, client } = await data.cluster();
+  // An interrupted join may have registered the Node before it joined etcd.
+  const isResumed = data.isControlPlane && (await node.files.stat(kubeconfigFile));
+  const { conditions = [] } = (await getNode(data))?.status ?? {};
+  if (!isResumed && conditions.some(({ type, status }) => type === 'Ready' && status === 'True'))
     throw new Error(
       `a Node with name "${node.name}" and status "Ready" already exists in the cluster. You must delete the existing Node or change the name of this new joining Node`,
     );
@@ -74,63 +94,95 @@ async function startKubelet(kube: Kube, node: NodeClient, client: ApiClient, cre
     kube.out(`[kubelet-start] WARNING: using the default kubelet configuration: ${messageOf(error)}\n`);
     return undefined;
   });
-  try {
-    await controlKubelet(node, 'stop');
-    for (const [path, content] of Object.entries({ ...credentials, ...kubeletConfigFiles(configuration) })) {
-      kube.out(`[kubelet-start] Writing "${path}"\n`);
-      await node.files.write(path, content, path === bootstrapConf ? 0o600 : 0o644);
-    }
-    kube.out('[kubelet-start] Starting the kubelet\n');
-    await controlKubelet(node, 'restart');
-    kube.out('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n');
-    for (let waited = 0; !((await node.files.stat(kubeconfigFile)) && (await getNode())); waited++) {
-      if (waited === kubeletWaitSeconds)
-        throw new Error(
-          "timed out waiting for the kubelet. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'",
-        );
-      await sleep(kube.io.clock, 1000, kube.signal);
-    }
-  } finally {
-    await node.files.remove(bootstrapConf);
+  const args = nodeRegistration.kubeletExtraArgs?.map(({ name, value = '' }) => `--${name}=${value}`);
+  const kubeconfig = kubeconfigText(server, ca, 'tls-bootstrap-token-user', { token });
+  const files = { [caFile]: ca, [bootstrapConf]: kubeconfig, ...kubeletConfigFiles(configuration, args) };
+  await controlKubelet(node, 'stop');
+  for (const [path, content] of Object.entries(files)) {
+    kube.out(`[kubelet-start] Writing "${path}"\n`);
+    await node.files.write(path, content, path === bootstrapConf ? 0o600 : 0o644);
   }
+  kube.out('[kubelet-start] Starting the kubelet\n');
+  await controlKubelet(node, 'restart');
 }
 
-export const join: Command = {
-  use: 'join [api-server-endpoint]',
-  short: 'Join this node to the cluster as a worker',
-  examples: ['ssh node01 "$(kubeadm token create --print-join-command)"'],
-  flags: [
-    text('token', 'The default for --discovery-token and --tls-bootstrap-token'),
-    text('discovery-token', "The token that verifies the cluster's information"),
-    text('tls-bootstrap-token', 'The token with which the kubelet first authenticates'),
-    strings('discovery-token-ca-cert-hash', "The hash of the CA's public key, as sha256:HEX"),
-    bool('discovery-token-unsafe-skip-ca-verification', 'Join without checking the CA'),
-    ignoreErrorsFlag,
-    text('node-name', 'The name of the node, which must be its host name'),
-    criSocketFlag,
-  ],
-  async run(context) {
-    const { kube } = context;
-    const node = requireNode(kube.io, 'node01');
-    const { endpoint, discoveryToken, token, pins } = readOptions(context, node);
-    const phase = 'error execution phase preflight';
-    await preflight(context, node).catch(failWith(phase));
-    const { server, ca } = await checkEndpoint(kube, node, endpoint)
-      .then(() => discover(kube.io, endpoint, discoveryToken, pins))
-      .catch(failWith(`${phase}: couldn't validate the identity of the API Server`));
-    const client = new ApiClient(kube.io, async () => ({ Authorization: `Bearer ${token}` }), server, 10_000);
-    kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
-    await client
-      .json('/api/v1/namespaces/kube-system/configmaps/kubeadm-config')
-      .catch(failWith(`${phase}: unable to fetch the kubeadm-config ConfigMap`));
-    const credentials = {
-      [caFile]: ca,
-      [bootstrapConf]: kubeconfigText(server, ca, 'tls-bootstrap-token-user', { token }),
-    };
-    await startKubelet(kube, node, client, credentials).catch(failWith('error execution phase kubelet-start'));
-    kube.out(
-      "\nThis node has joined the cluster.\n\nRun 'kubectl get nodes' on the control-plane to see this node join the cluster.\n",
-    );
-    return 0;
-  },
+async function waitForKubelet(data: Data): Promise<void> {
+  const { kube, node } = data;
+  kube.out('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n');
+  const isRegistered = async () => (await node.files.stat(kubeconfigFile)) && getNode(data);
+  if (!(await poll(kube, 40, isRegistered).finally(() => node.files.remove(bootstrapConf))))
+    throw new Error("timed out waiting for the kubelet. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
+}
+
+async function joinEtcd({ context, kube }: Data, layout: ControlPlaneNode): Promise<void> {
+  const etcd = await connectEtcd(context);
+  const etcdMembers = await etcd.addLearner();
+  kube.out('[etcd] Announced new etcd member joining to the existing etcd cluster\n');
+  await writeManifests(context, { ...layout, etcdMembers, joinsEtcd: true }, ['etcd']);
+  kube.out('[etcd] Waiting for the learner to catch up, to promote it to a voting member. This can take up to 2m0s\n');
+  await etcd.promote();
+}
+
+/** A phase that a worker skips. */
+const controlPlane = (name: string, short: string, run: typeof joinEtcd): Phase<Data> => ({
+  name,
+  short,
+  run: async (data) => (data.isControlPlane ? run(data, (await data.cluster()).layout) : undefined),
+});
+
+const credentials = (name: string, short: string, pattern: RegExp) => {
+  const names = Object.keys(managedCertificates).filter((each) => pattern.test(each));
+  return controlPlane(name, short, ({ context }, layout) => writeCertificates(context, layout, names));
 };
+
+export const join = phasedCommand<Data>({
+  use: 'join [api-server-endpoint]',
+  short: 'Join this machine to the cluster, as a worker or a control-plane node',
+  examples: ['ssh node01 "$(kubeadm token create --print-join-command)"'],
+  flags: joinFlags,
+  load,
+  skipped: ({ skipPhases }) => skipPhases,
+  phases: [
+    { name: 'preflight', short: 'Check the machine, and verify the cluster', run: preflight },
+    {
+      name: 'control-plane-prepare',
+      short: "Write a control-plane node's files",
+      phases: [
+        controlPlane(
+          'download-certs',
+          'Decrypt the Secret kubeadm-certs',
+          async ({ kube, cluster, certificateKey }) => {
+            if (certificateKey) await downloadCerts(kube, (await cluster()).client, certificateKey);
+          },
+        ),
+        credentials('certs', "Issue this node's certificates", /^[^.]+$/),
+        credentials('kubeconfig', 'Generate the kubeconfigs', /^(?!super-admin).*\.conf$/),
+        controlPlane('control-plane', "Write the static pods, except etcd's", ({ context }, layout) =>
+          writeManifests(context, layout, components.slice(1)),
+        ),
+      ],
+    },
+    controlPlane('check-etcd', "Check that etcd's members respond", async ({ context, kube }) => {
+      kube.out('[check-etcd] Checking that the etcd cluster is healthy\n');
+      await (await connectEtcd(context)).checkHealth();
+    }),
+    { name: 'kubelet-start', short: 'Configure and restart the kubelet', run: startKubelet },
+    controlPlane('etcd-join', 'Add an etcd learner, start it and promote it', joinEtcd),
+    { name: 'kubelet-wait-bootstrap', short: 'Wait until the kubelet has registered', run: waitForKubelet },
+    {
+      name: 'control-plane-join',
+      short: 'Finish joining the control plane',
+      phases: [
+        controlPlane('mark-control-plane', 'Label and taint the Node', async ({ context, node, nodeRegistration }) =>
+          markControlPlane(context, await adminClient(context), node, nodeRegistration.taints),
+        ),
+      ],
+    },
+    controlPlane('wait-control-plane', 'Wait for the static pods', ({ context }) => waitForControlPlane(context)),
+  ],
+  done({ kube, isControlPlane }) {
+    const also = isControlPlane ? ' and a new control plane instance was created' : '';
+    kube.out(`\nThis node has joined the cluster${also}.\n\n`);
+    kube.out("Run 'kubectl get nodes' on the control-plane to see this node join the cluster.\n");
+  },
+});

@@ -47,14 +47,11 @@ const tree: CommandTree = {
   manual: 'kubeadm.md#the-kubeadm-command',
   errorPrefix: 'error',
   unsupported: [
-    [
-      /^(--control-plane|--certificate-key|--apiserver-[\w-]+|certs certificate-key)$/,
-      'The control-plane nodes are fixed. For a cluster with three, choose Menu > kubeadm cluster',
-    ],
+    [/^join phase control-plane-join etcd$/, "It is now 'join phase etcd-join'"],
     [/^config (migrate|print \S+)$/, "See 'kubeadm config print init-defaults'"],
     [/^(kubeconfig|certs generate-csr)$/, "Use 'openssl req' and a CertificateSigningRequest"],
     [
-      /^(alpha|completion|reset phase|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,
+      /^(alpha|completion|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,
       'The --help of each command lists what it supports',
     ],
   ],

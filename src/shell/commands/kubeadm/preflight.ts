@@ -26,11 +26,12 @@ export function runChecks({ kube, flags }: CommandContext, problems: Map<string,
     );
 }
 
-/** The checks of `kubeadm init`. Upstream lacks the two of addresses, and fails minutes later instead. */
-export async function checkFirstNode(
+/** For `init` and `join --control-plane`. Upstream lacks the two of addresses, and fails minutes later instead. */
+export async function checkControlPlaneNode(
   context: CommandContext,
   { configuration, node: { ip } }: ControlPlaneNode,
   { criSocket = runtimeEndpoint, ignorePreflightErrors = [] as string[] } = {},
+  occasion = '',
 ): Promise<void> {
   const { kube } = context;
   const node = requireNode(kube.io, 'controlplane');
@@ -38,7 +39,7 @@ export async function checkFirstNode(
   const problems = new Map<string, string>();
   const check = (name: string, problem: string | false | undefined) =>
     problem && problems.set(name.replaceAll('/', '-'), problem);
-  kube.out('[preflight] Running pre-flight checks\n');
+  kube.out(`[preflight] Running pre-flight checks${occasion}\n`);
   for (const port of [6443, 10259, 10257, 10250, 2379]) {
     const connection = await node.dial('127.0.0.1', port, kube.signal).catch(() => undefined);
     await connection?.writable.abort();

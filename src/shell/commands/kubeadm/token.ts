@@ -58,6 +58,7 @@ const create: Command = {
   use: 'create [token]',
   short: 'Create a bootstrap token on the server',
   flags: [
+    text('certificate-key', 'With --print-join-command, print the command for a control-plane node'),
     text('description', 'What the token is for'),
     strings('groups', 'Extra groups that the token authenticates as', { default: nodeTokenGroup }),
     bool('print-join-command', "Print the whole 'kubeadm join' command instead of the token"),
@@ -66,12 +67,15 @@ const create: Command = {
   ],
   async run({ kube, flags, args: [token = randomToken()] }) {
     requirePreset(kube.io);
+    const key = flags.string('certificate-key');
+    if (key && !flags.bool('print-join-command'))
+      throw new Error('cannot use --certificate-key without --print-join-command');
     const info = flags.bool('print-join-command') && (await readClusterInfo(kube.client));
     const [usages, groups, ttl] = [flags.list('usages'), flags.list('groups'), flags.duration('ttl')];
     await createToken(kube, kube.client, { token, description: flags.string('description'), ttl, usages, groups });
     kube.out(
       info
-        ? `kubeadm join ${new URL(info.server).host} --token ${token} --discovery-token-ca-cert-hash ${info.hash} \n`
+        ? `kubeadm join ${new URL(info.server).host} --token ${token} --discovery-token-ca-cert-hash ${info.hash} ${key && `--control-plane --certificate-key ${key}`}\n`
         : `${token}\n`,
     );
     return 0;
