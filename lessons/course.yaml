@@ -64,6 +64,7 @@ sections:
   - title: Cluster administration
     lessons:
       - build-a-cluster
+      - grow-the-control-plane
       - upgrade-a-cluster
   - title: Programming assignments
     lessons:

@@ -2,7 +2,8 @@
 
 import type * as api from '../../src/api/generated/types.ts';
 import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
-import { components } from '../../src/cluster/config/config.ts';
+import { components, processesOn } from '../../src/cluster/config/config.ts';
+import { etcdApi } from '../../src/cluster/etcd-api.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
 import { cleanPath } from '../../src/files/path.ts';
@@ -68,6 +69,30 @@ export async function nodeIsReady(look: Look, name: string | undefined): Promise
   must(lease, `The kubelet of ${name} sends no heartbeats.`);
   for (const unit of await unitsOf(look, name))
     must(unit.sub === 'running', `The unit ${unit.name} is not running on ${name}.`);
+}
+
+/** As the leader has them. `process` is empty for a member that has never started. */
+export async function etcdMembers(look: Look) {
+  for (const name of running(look, 'etcd')) {
+    const api = etcdApi(look.cluster, name);
+    const status = await api.status({}).catch(() => undefined);
+    if (!status?.leader || status.leader !== status.header?.memberId) continue;
+    const { members = [] } = await api.members({});
+    return members.map(({ name = '', peerURLs = [], isLearner = false }) => ({ process: name, peerURLs, isLearner }));
+  }
+  must(false, 'etcd has no leader.');
+}
+
+/** Asserts that the node has the role, runs all four components, and votes in etcd. */
+export async function isControlPlaneNode(look: Look, name: string): Promise<void> {
+  const { labels = {} } = (await clusterObject(look, 'Node', name)).metadata;
+  const processes = processesOn(look.cluster.config, name);
+  const member = (await etcdMembers(look)).find(({ process }) => processes.includes(process));
+  must(member, `${name} has no started etcd member. Was it joined with --control-plane?`);
+  must(!member.isLearner, `The etcd member of ${name} is still a learner.`);
+  must('node-role.kubernetes.io/control-plane' in labels, `${name} is not labelled as a control-plane node.`);
+  const stopped = components.filter((each) => !running(look, each).some((process) => processes.includes(process)));
+  must(stopped.length === 0, `Not running on ${name}: ${stopped.join(', ')}.`);
 }
 
 /** Whether no node can match without the label. Affinity terms are alternatives, so each must require it. */

@@ -1,0 +1,11 @@
+import { etcdMembers, isControlPlaneNode } from '../queries-cka.ts';
+import { criterion, must } from '../queries-common.ts';
+
+export const checks = {
+  removed: criterion(async (look, { host }) => {
+    const url = `https://172.18.0.${host}:2380`;
+    must(!(await etcdMembers(look)).some(({ peerURLs }) => peerURLs.includes(url)), `${url} is still a member.`);
+  }),
+  second: criterion((look) => isControlPlaneNode(look, 'controlplane02')),
+  third: criterion((look) => isControlPlaneNode(look, 'controlplane03')),
+};
