@@ -2,9 +2,11 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Secret } from '../../src/api/generated/types.ts';
+import { keyRingBlob } from '../../src/apiserver/encryption/rules.ts';
 import { fetchAt } from '../../src/client/rest/at-revision.ts';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { keyRingBlob } from '../../src/cluster/storage/names.ts';
+import type { Disk } from '../../src/env/disk.ts';
+import { toBytes } from '../../src/lib/encoding/bytes.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 let c: AddonCluster;
@@ -43,10 +45,14 @@ const addFlags = (more = '') =>
 
 const serving = () => c.eventually(() => c.ok('kubectl get --raw /livez'));
 
-async function reboot(): Promise<void> {
+async function reboot(changeDisk = async (_: Disk) => {}): Promise<void> {
+  const { starters } = c.cluster;
+  const startNode = starters.node;
+  starters.node = (env, ...rest) => changeDisk(env.disk).then(() => startNode(env, ...rest));
   c.cluster.faults.kill('controlplane');
   c.cluster.faults.start('controlplane');
   await c.sleep(5000);
+  starters.node = startNode;
 }
 
 async function configure(...providers: string[]): Promise<void> {
@@ -144,11 +150,7 @@ sed -i 's#path: /var/lib/etcd$#&-restored#' /etc/kubernetes/manifests/etcd.yaml`
   test('a configuration from a release that ignored it stays ignored until it changes', async () => {
     await writeConfiguration([key('aesgcm', 'key4')]);
     await addFlags();
-    const { starters } = c.cluster;
-    const startNode = starters.node;
-    starters.node = (env, ...rest) => env.disk.delete(keyRingBlob).then(() => startNode(env, ...rest));
-    await reboot();
-    starters.node = startNode;
+    await reboot((disk) => disk.delete(keyRingBlob));
     await serving();
     await reboot();
     await serving();
@@ -169,14 +171,22 @@ sed -i 's#path: /var/lib/etcd$#&-restored#' /etc/kubernetes/manifests/etcd.yaml`
     );
   });
 
+  test('a node that has only the retained keys, as in a fork, decrypts the data', async () => {
+    await reboot(async (disk) => {
+      const { keys } = JSON.parse(new TextDecoder().decode(await disk.get(keyRingBlob)));
+      for (const name of await disk.list()) await disk.delete(name);
+      await disk.put(keyRingBlob, toBytes(JSON.stringify({ keys, recover: true })));
+    });
+    await serving();
+    expect([await prefixOf('released'), await readSecret('released')]).toEqual(['plain', 'released']);
+  });
+
   test.each([
     ['{kms: {name: vault}}', 'the kms provider is not supported in Drydock'],
     [key('aescbc', 'key5'), 'no matching prefix found'],
   ])('the server exits if everything has the provider %s', async (provider, message) => {
     await writeConfiguration([provider], '*.*');
-    await ssh(
-      `grep -q encryption-provider ${manifest} || sed -i 's#^\\( *\\)- kube-apiserver$#&\\n\\1- --encryption-provider-config=${file}#' ${manifest}`,
-    );
+    if (!(await ssh(`cat ${manifest}`)).includes(file)) await addFlags();
     await c.eventually(async () => expect(await serverLog()).toContain(message));
   });
 });

@@ -2,8 +2,9 @@
 
 import { type FieldPath, invalid, notSupported, path, renderErrors, required } from '../../api/field-error.ts';
 import { isDns1123Subdomain } from '../../api/names.ts';
-import { jsonType, strictDecodingError } from '../../api/serializer/decode.ts';
+import { strictDecodingError } from '../../api/serializer/decode.ts';
 import { parseYamlDocument } from '../../api/serializer/documents.ts';
+import { decodeGoStruct, type GoStructs } from '../../api/serializer/go-struct.ts';
 import { withErrorContext } from '../../lib/errors.ts';
 import { type AuditPolicy, type AuditRule, levels } from './policy.ts';
 
@@ -11,28 +12,11 @@ const stages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic
 const strings = (names: string) => Object.fromEntries(names.split(' ').map((name) => [name, '[]string']));
 const selectors = strings('users userGroups verbs namespaces nonResourceURLs');
 const omissions = { omitStages: '[]v1.Stage', omitManagedFields: 'bool' };
-/** The Go types of the fields. */
-const structs: Record<string, Record<string, string>> = {
+const structs: GoStructs = {
   'v1.Policy': { apiVersion: 'string', kind: 'string', metadata: 'any', rules: '[]v1.PolicyRule', ...omissions },
   'v1.PolicyRule': { level: 'v1.Level', resources: '[]v1.GroupResources', ...selectors, ...omissions },
   'v1.GroupResources': { group: 'string', ...strings('resources resourceNames') },
 };
-
-/** Checks types, and drops null and unknown fields. `owner` is the enclosing struct. */
-function decode(value: unknown, type: string, at: FieldPath, owner: string, unknown: string[]): unknown {
-  const fields = structs[type];
-  if (value === null || type === 'any') return fields ? {} : '';
-  const target = owner ? `struct field ${owner.slice(3)}.${at.text.replace(/\[\d+]/g, '')}` : 'value';
-  if (jsonType(value) !== (fields ? 'object' : type.startsWith('[]') ? 'array' : type === 'bool' ? type : 'string'))
-    throw new Error(`json: cannot unmarshal ${jsonType(value)} into Go ${target} of type ${type}`);
-  if (Array.isArray(value)) return value.map((item, i) => decode(item, type.slice(2), at.index(i), owner, unknown));
-  if (!fields) return value;
-  const decoded: Record<string, unknown> = {};
-  for (const [name, inner] of Object.entries(value as object))
-    if (!Object.hasOwn(fields, name)) unknown.push(`unknown field ${JSON.stringify(at.child(name).text)}`);
-    else if (inner !== null) decoded[name] = decode(inner, fields[name]!, at.child(name), type, unknown);
-  return decoded;
-}
 
 function* stageErrors({ omitStages = [] }: AuditPolicy | AuditRule, at: FieldPath) {
   for (const [i, stage] of omitStages.entries())
@@ -62,7 +46,7 @@ function* ruleErrors(rule: AuditRule, at: FieldPath) {
 /** Rejects if the policy is invalid. As upstream, unknown and duplicate fields are only a warning. */
 export async function parsePolicy(text: string, warn: (message: string) => void): Promise<AuditPolicy> {
   const { value, strictErrors: lapses } = withErrorContext('failed decoding', () => parseYamlDocument(text));
-  const policy = withErrorContext('failed decoding', () => decode(value, 'v1.Policy', path(), '', lapses));
+  const policy = withErrorContext('failed decoding', () => decodeGoStruct(structs, 'v1.Policy', value, lapses));
   const { apiVersion, kind = 'Policy', rules = [] } = policy as Partial<AuditPolicy> & Record<string, string>;
   if (!apiVersion) throw new Error(`unknown group version field audit.k8s.io/__internal, Kind=${kind} in policy`);
   const unregistered = `no kind "${kind}" is registered for version "${apiVersion}" in scheme "pkg/audit/scheme.go:30"`;

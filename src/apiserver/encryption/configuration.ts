@@ -4,6 +4,7 @@
 import { type FieldPath, invalid, path, renderErrors, required } from '../../api/field-error.ts';
 import { strictDecodingError } from '../../api/serializer/decode.ts';
 import { parseYamlDocument } from '../../api/serializer/documents.ts';
+import { decodeGoStruct, type GoStructs } from '../../api/serializer/go-struct.ts';
 import { quote } from '../../api/status.ts';
 import { fromBase64 } from '../../etcd/bytes.ts';
 import { withErrorContext } from '../../lib/errors.ts';
@@ -14,43 +15,21 @@ const keyed = ['aesgcm', 'aescbc', 'secretbox'] as const;
 type Provider = { [name in Key['provider'] | 'identity' | 'kms']?: { keys?: { name?: string; secret?: string }[] } };
 type Item = { resources?: string[]; providers?: Provider[] };
 
-/** The Go types of each struct's fields. */
-const structs: Record<string, Record<string, string>> = {
-  EncryptionConfiguration: { kind: 'string', apiVersion: 'string', resources: '[]v1.ResourceConfiguration' },
-  ResourceConfiguration: { resources: '[]string', providers: '[]v1.ProviderConfiguration' },
-  ProviderConfiguration: {
+const structs: GoStructs = {
+  'v1.EncryptionConfiguration': { kind: 'string', apiVersion: 'string', resources: '[]v1.ResourceConfiguration' },
+  'v1.ResourceConfiguration': { resources: '[]string', providers: '[]v1.ProviderConfiguration' },
+  'v1.ProviderConfiguration': {
     aesgcm: 'v1.AESConfiguration',
     aescbc: 'v1.AESConfiguration',
     secretbox: 'v1.SecretboxConfiguration',
     identity: 'v1.IdentityConfiguration',
-    kms: 'v1.KMSConfiguration',
+    kms: 'any',
   },
-  AESConfiguration: { keys: '[]v1.Key' },
-  SecretboxConfiguration: { keys: '[]v1.Key' },
-  IdentityConfiguration: {},
-  Key: { name: 'string', secret: 'string' },
+  'v1.AESConfiguration': { keys: '[]v1.Key' },
+  'v1.SecretboxConfiguration': { keys: '[]v1.Key' },
+  'v1.IdentityConfiguration': {},
+  'v1.Key': { name: 'string', secret: 'string' },
 };
-
-/** Drops null fields, collects unknown ones, and throws for a value of the wrong type. */
-function decodeValue(value: unknown, type: string, at: FieldPath, parent: string, unknown: string[]): unknown {
-  const struct = type.replace('v1.', '');
-  const fields = structs[struct];
-  if (struct === 'KMSConfiguration')
-    throw new Error('the kms provider is not supported in Drydock: use aescbc, aesgcm or secretbox');
-  if (type === 'string' && typeof (value ?? '') === 'string') return value ?? '';
-  if (type.startsWith('[]') && Array.isArray(value))
-    return value.map((item, i) => decodeValue(item, type.slice(2), at.index(i), parent, unknown));
-  if (!fields || !isObject(value ?? {})) {
-    const found = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
-    const field = `${parent}.${at.text.replace(/\[\d+\]/g, '')}`;
-    throw new Error(`json: cannot unmarshal ${found} into Go struct field ${field} of type ${type}`);
-  }
-  const result: Record<string, unknown> = {};
-  for (const [name, field] of Object.entries(value ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)))
-    if (!Object.hasOwn(fields, name)) unknown.push(`unknown field ${quote(at.child(name).text)}`);
-    else if (field !== null) result[name] = decodeValue(field, fields[name]!, at.child(name), struct, unknown);
-  return result;
-}
 
 function decode(text: string): Item[] {
   const { value, strictErrors } = parseYamlDocument(text);
@@ -58,7 +37,7 @@ function decode(text: string): Item[] {
   if (!kind || !apiVersion) throw new Error(`Object '${kind ? 'apiVersion' : 'Kind'}' is missing in '${text}'`);
   if (!/^(apiserver\.config\.k8s\.io\/v1 EncryptionConfiguration|v1 EncryptionConfig)$/.test(`${apiVersion} ${kind}`))
     throw new Error(`no kind ${quote(`${kind}`)} is registered for version ${quote(`${apiVersion}`)}`);
-  const decoded = decodeValue(value, 'EncryptionConfiguration', path(), '', strictErrors) as { resources?: Item[] };
+  const decoded = decodeGoStruct(structs, 'v1.EncryptionConfiguration', value, strictErrors) as { resources?: Item[] };
   if (strictErrors.length > 0) throw new Error(strictDecodingError(strictErrors));
   return decoded.resources ?? [];
 }
@@ -99,6 +78,8 @@ function* validateResources(resources: string[], at: FieldPath) {
 
 function* validateProvider(provider: Provider, at: FieldPath) {
   const names = Object.keys(provider);
+  if ('kms' in provider)
+    throw new Error('the kms provider is not supported in Drydock: use aescbc, aesgcm or secretbox');
   if (names.length !== 1) yield invalid(at, names, names.length === 0 ? noProvider : severalProviders);
   const type = keyed.find((name) => provider[name]);
   if (!type) return;

@@ -20,6 +20,9 @@ export interface EncryptionSettings {
   retained: Key[];
 }
 
+/** Where a control-plane node's disk has the retained keys. */
+export const keyRingBlob = 'encryption-keys';
+
 /** Where an API server's process accepts new settings. */
 export const reloadHost = (process: string) => `${process}:6444`;
 

@@ -3,12 +3,17 @@
 //
 // Invariant: a key is stored here before it encrypts anything.
 
-import { type EncryptionSettings, type Key, type Rule, reloadHost } from '../../apiserver/encryption/rules.ts';
+import {
+  type EncryptionSettings,
+  type Key,
+  keyRingBlob,
+  type Rule,
+  reloadHost,
+} from '../../apiserver/encryption/rules.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type ClusterConfig, controlPlaneNodes, processesOn } from '../config/config.ts';
-import { keyRingBlob } from '../storage/names.ts';
 
 interface Stored {
   keys: Key[];

@@ -64,7 +64,7 @@ export const apiServerProcess =
     });
     onKill(host, () => void server.stop());
     const failure = server.decryptionFailure();
-    if (failure) host.logError?.(failure);
+    if (failure) host.log?.('error', failure);
     return settings
       ? { ...server, inspect: () => ({ decryptionFailure: server.decryptionFailure() ?? null }) }
       : server;

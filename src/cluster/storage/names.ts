@@ -18,9 +18,6 @@ export function imageDiskOf(id: string): string {
   return id.startsWith('separate-') ? diskOf(id, 'images') : 'drydock images';
 }
 
-/** A control-plane node's retained encryption keys (kubeadm/key-ring.ts). */
-export const keyRingBlob = 'encryption-keys';
-
 /** The package mirror's cache, which a site's sandboxes share. */
 export const packageDisk = 'drydock packages';
 

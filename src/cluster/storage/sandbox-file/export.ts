@@ -1,5 +1,6 @@
 // Reads a whole sandbox: from its cluster if this tab runs it, and otherwise from its disks.
 
+import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
@@ -18,7 +19,7 @@ import { examResultsData, resultsSetting } from '../learner/exam-results.ts';
 import { lessonsIn } from '../learner/imported-lessons.ts';
 import { progressSettings } from '../learner/progress.ts';
 import { withTaskOrigins } from '../learner/sitting.ts';
-import { diskOf, filesDatabaseOf, keyRingBlob, volumeSetKey, volumesOf } from '../names.ts';
+import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
 import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
