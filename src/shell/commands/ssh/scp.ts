@@ -99,6 +99,8 @@ export const scp: ShellCommand = async ([...args], run) => {
     return error instanceof SshError ? sshFailure : 1;
   }
   const target = locations.pop()!;
+  if (/^(?!root@)[^/:]+@[^/:]+:(?!\/)/.test(args.at(-1)!))
+    run.io.hint?.('Every user is root on these nodes, so the home directory is /root, not one in /home.');
   const sources = (await Promise.all(locations.map(expand))).flat();
   if (sources.length > 1 && (await target.files.stat(target.path))?.type !== 'directory') {
     err(run, `scp: ${target.name}: Not a directory\n`);
