@@ -47,10 +47,7 @@ export const versionFlag = text('kubernetes-version', 'The version of the contro
 
 /** Flags by the field that they set. */
 const clusterFlags = {
-  'apiServer.certSANs': strings(
-    'apiserver-cert-extra-sans',
-    "Further names and IP addresses for the API server's certificate",
-  ),
+  'apiServer.certSANs': strings('apiserver-cert-extra-sans', "Further names for the API server's certificate"),
   certificatesDir: text('cert-dir', 'The directory of the certificates (no effect)'),
   controlPlaneEndpoint: text('control-plane-endpoint', 'A stable address for all API servers, such as 172.18.0.1:6443'),
   featureGates: text('feature-gates', "kubeadm's feature gates (no effect)"),
@@ -78,7 +75,7 @@ export const initFlags = [
   text('token', 'The bootstrap token, such as abcdef.0123456789abcdef'),
   duration('token-ttl', 'The time until the token is deleted; 0 for never', { default: '24h0m0s' }),
   bool('upload-certs', 'Store the CAs in the Secret kubeadm-certs, for further control-plane nodes'),
-].sort((a, b) => (a.name < b.name ? -1 : 1));
+];
 
 const allowedWithConfig =
   /^(config|cri-socket|dry-run|ignore-preflight-errors|kubeconfig|node-name|skip-.*|upload-certs|v)$/;
@@ -96,10 +93,8 @@ export function documentOf(flags: Flags, kind: string, fields: Record<string, Fl
   for (const [path, { name, kind }] of Object.entries(fields)) {
     if (!flags.changed(name)) continue;
     const value = flags[kind === 'strings' ? 'list' : kind === 'bool' || kind === 'int' ? kind : 'string'](name);
-    document = applyMergePatch(
-      document,
-      path.split('.').reduceRight<unknown>((child, key) => ({ [key]: child }), value),
-    );
+    const patch = path.split('.').reduceRight<unknown>((child, key) => ({ [key]: child }), value);
+    document = applyMergePatch(document, patch);
   }
   return document;
 }
@@ -114,18 +109,16 @@ function deployableVersion(wanted: string, own: string): string {
   return version;
 }
 
-function subnetProblem(subnet: string, isPods: boolean): string | undefined {
+function subnetProblem(subnet: string, isPods: boolean): string | false {
   const cidrs = subnet.split(',').map((each) => parseCidrBlock(each));
   if (cidrs.includes(undefined)) return "couldn't parse subnet";
   const { ip, bits } = cidrs[0]!;
   if (cidrs.length > 1 || isIpv6Address(ip)) return 'Drydock supports one IPv4 subnet only';
   if (bits > 28) return `subnet with ${2 ** (32 - bits)} address(es) is too small, the minimum is ${isPods ? 14 : 10}`;
   if (!isPods)
-    return bits < 12
-      ? 'specified service subnet is too large; for 32-bit addresses, the mask must be >= 12'
-      : undefined;
+    return bits < 12 && 'specified service subnet is too large; for 32-bit addresses, the mask must be >= 12';
   if (bits > 24) return `the size of pod subnet with mask ${bits} is smaller than the size of node subnet with mask 24`;
-  return bits < 8 ? `pod subnet mask (${bits}) and node-mask (24) difference is greater than 16` : undefined;
+  return bits < 8 && `pod subnet mask (${bits}) and node-mask (24) difference is greater than 16`;
 }
 
 function validate(configuration: ClusterConfiguration, init: InitConfiguration, proxyMode: string | undefined): void {
@@ -151,11 +144,7 @@ function validate(configuration: ClusterConfiguration, init: InitConfiguration, 
   check('networking.podSubnet', podSubnet, podSubnet && subnetProblem(podSubnet, true));
   for (const name of apiServer?.certSANs ?? [])
     if (!parseIp(name) && isDns1123Subdomain(name).length > 0 && isWildcardDns1123Subdomain(name).length > 0)
-      check(
-        'apiServer.certSANs',
-        name,
-        'altname is not a valid IP address, DNS label or a DNS label with subdomain wildcards',
-      );
+      check('apiServer.certSANs', name, 'altname is not a valid IP address or DNS label');
   for (const [path, component] of Object.entries({ apiServer, controllerManager, scheduler, 'etcd.local': etcd.local }))
     for (const [i, { name }] of (component?.extraArgs ?? []).entries())
       check(`${path}.extraArgs`, `index ${i}`, !name && 'argument has no name');
@@ -164,13 +153,8 @@ function validate(configuration: ClusterConfiguration, init: InitConfiguration, 
     if (token) parseToken(token);
     check('bootstrapTokens.ttl', ttl, parseDuration(ttl) === undefined && 'must be a duration, such as 24h');
   }
-  check(
-    'mode',
-    proxyMode,
-    proxyMode &&
-      !proxyModes.some((mode) => mode === proxyMode) &&
-      `Drydock's kube-proxy has the modes ${proxyModes.join(', ')}`,
-  );
+  if (proxyMode && !proxyModes.some((mode) => mode === proxyMode))
+    check('mode', proxyMode, `Drydock's kube-proxy has the modes ${proxyModes.join(', ')}`);
   if (errors.length > 0) throw new Error(joinErrors(errors));
 }
 

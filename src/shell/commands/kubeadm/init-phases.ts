@@ -31,14 +31,12 @@ export const writeCertificates: Step = async (context, layout, names) => {
     const [certificate, key] = await Promise.all(paths.map((path) => node.files.read(path)));
     let files = isIssued ? undefined : authorityFiles(name, await node.authorities());
     const isKubeconfig = name.endsWith('.conf');
-    const what = name === 'sa' ? 'key and public key' : 'certificate and key';
+    const [tag, verb] = isKubeconfig ? ['kubeconfig', 'Writing'] : ['certs', 'Generating'];
+    const what = isKubeconfig ? 'kubeconfig file' : name === 'sa' ? 'key and public key' : 'certificate and key';
     // A CA without its key is an external one.
     if (certificate && (key || isKubeconfig || name.endsWith('ca'))) {
-      kube.out(
-        isKubeconfig
-          ? `[kubeconfig] Using existing kubeconfig file: "${paths[0]}"\n`
-          : `[certs] Using existing ${name} ${what} on disk\n`,
-      );
+      const existing = isKubeconfig ? `kubeconfig file: "${paths[0]}"` : `${name} ${what} on disk`;
+      kube.out(`[${tag}] Using existing ${existing}\n`);
       if (files && !includesCertificate(new TextDecoder().decode(certificate), files[paths[0]]!))
         kube.err(`[certs] WARNING: Drydock's components do not use a custom ${paths[0]}. Delete it and its key\n`);
       continue;
@@ -48,9 +46,7 @@ export const writeCertificates: Step = async (context, layout, names) => {
       if (!authority) throw new Error(`cannot sign "${name}" without the key of its CA`);
       files = await issuedFiles(name, authority, layout);
     }
-    kube.out(
-      isKubeconfig ? `[kubeconfig] Writing "${name}" kubeconfig file\n` : `[certs] Generating "${name}" ${what}\n`,
-    );
+    kube.out(`[${tag}] ${verb} "${name}" ${what}\n`);
     // The key comes first, so that an interrupted CA does not look like an external one.
     for (const path of paths.toReversed())
       await node.files.write(path, files[path]!, path.endsWith('.crt') ? 0o644 : 0o600);
@@ -80,13 +76,9 @@ export async function poll<T>({ io, signal }: Kube, seconds: number, check: () =
 /** Waits for the components that have a manifest. Unlike upstream, it gives up on one that keeps crashing. */
 export async function waitForControlPlane({ kube }: CommandContext): Promise<void> {
   const [node, cluster] = [requireNode(kube.io, 'controlplane'), requirePreset(kube.io)];
-  kube.out(
-    `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${manifestsDir}"\n`,
-  );
+  kube.out('[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods\n');
   if (!(await poll(kube, 40, () => isKubeletRunning(node))))
-    throw new Error(
-      "the kubelet is not healthy after 40s. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'",
-    );
+    throw new Error("the kubelet is not healthy. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
   kube.out('[kubelet-check] The kubelet is healthy\n');
   kube.out('[control-plane-check] Waiting for healthy control plane components. This can take up to 4m0s\n');
   const startedAt = kube.io.clock.now();
@@ -99,9 +91,7 @@ export async function waitForControlPlane({ kube }: CommandContext): Promise<voi
       return containers.some(({ metadata, finishedAt }) => metadata.attempt > 1 && finishedAt > startedAt);
     });
     if (outcome !== 'healthy')
-      throw new Error(
-        `${component} is not healthy. See 'crictl ps -a' and 'crictl logs $(crictl ps -q --latest --name ${component})'`,
-      );
+      throw new Error(`${component} is not healthy. See 'crictl logs $(crictl ps -q --latest --name ${component})'`);
     kube.out(`[control-plane-check] ${component} is healthy\n`);
   }
 }

@@ -3,7 +3,7 @@
 import { apiPath } from '../../../api/paths.ts';
 import { parseDuration } from '../../../api/time.ts';
 import { components, controlPlaneNodes } from '../../../cluster/config/config.ts';
-import { type ControlPlaneNode, kubernetesDir, manifestsDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
+import { kubernetesDir, manifestsDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { adminBinding, bootstrapObjects, kubeletConfigObjects } from '../../../cluster/kubeadm/files/objects.ts';
 import { parseKubeconfig } from '../../../cluster/kubeadm/flags/kubeconfig.ts';
 import { readTextFile } from '../../../cri/node-files.ts';
@@ -51,16 +51,13 @@ async function load(command: CommandContext, phase?: string) {
   init.certificateKey ||= newCertificateKey();
   parseCertificateKey(init.certificateKey);
   if ((init.nodeRegistration?.name ?? name) !== name)
-    throw new Error(
-      `nodeRegistration.name: Invalid value: "${init.nodeRegistration?.name}": Drydock cannot rename ${name}`,
-    );
+    throw new Error(`nodeRegistration.name must be "${name}": Drydock cannot rename a node`);
   const node = { name, ip: init.localAPIEndpoint?.advertiseAddress?.replace(/^0\.0\.0\.0$/, ip) ?? ip };
+  const { apiServer } = configuration;
+  if (node.ip !== ip) configuration.apiServer = { ...apiServer, certSANs: [...(apiServer?.certSANs ?? []), ip] };
   // On a cluster that the page initialized, a single phase repairs one of its members.
-  const layout: ControlPlaneNode = {
-    node,
-    configuration,
-    etcdMembers: phase && !config.kubeadm?.bare ? controlPlaneNodes(config) : [node],
-  };
+  const etcdMembers = phase && !config.kubeadm?.bare ? controlPlaneNodes(config) : [node];
+  const layout = { node, configuration, etcdMembers };
   if (!phase) io.stdout(`[init] Using Kubernetes version: ${configuration.kubernetesVersion}\n`);
   const dryRunDir = `${kubernetesDir}/tmp/kubeadm-init-dryrun${Math.floor(io.clock.now())}`;
   if (init.dryRun) io.stdout(`[dryrun] Writing all files below "${dryRunDir}"\n`);
@@ -86,22 +83,18 @@ const live = (name: string, short: string, run: (data: Data) => Promise<void>): 
   run: async (data) => (data.init.dryRun ? data.say(`[dryrun] Skipping the phase "${name}"`) : run(data)),
 });
 
-const credentials = (names: string) =>
-  names.split(' ').map(
-    (name): Phase<Data> => ({
-      name: displayName(name).replace('.conf', ''),
-      short: `Generate ${name.endsWith('.conf') ? name : `${name}.${name === 'sa' ? 'pub' : 'crt'} and its key`}, if missing`,
-      run({ context, layout, node }) {
-        const { configuration } = layout;
-        const certSANs = [layout.node.ip, ...(configuration.apiServer?.certSANs ?? [])];
-        return writeCertificates(
-          context,
-          { ...layout, node, configuration: { ...configuration, apiServer: { certSANs } } },
-          [name],
-        );
-      },
-    }),
-  );
+const credential = (name: string): Phase<Data> => ({
+  name: displayName(name).replace('.conf', ''),
+  short: `Generate ${name.endsWith('.conf') ? name : `the key pair ${name}`}, if missing`,
+  run: ({ context, layout }) => writeCertificates(context, layout, [name]),
+});
+
+const group = (name: string, short: string, phases: Phase<Data>[], heading?: string): Phase<Data> => ({
+  name,
+  short,
+  phases,
+  run: async ({ say }) => void (heading && say(`[${name}] Using ${heading}`)),
+});
 
 const staticPod = (component: string): Phase<Data> => ({
   name: component === 'etcd' ? 'local' : component.replace('kube-', ''),
@@ -112,9 +105,8 @@ const staticPod = (component: string): Phase<Data> => ({
 async function startKubelet({ node, kubelet, init, say }: Data): Promise<void> {
   const args = init.nodeRegistration?.kubeletExtraArgs?.map(({ name, value = '' }) => `--${name}=${value}`);
   for (const [path, content] of Object.entries(kubeletConfigFiles(toYaml(kubelet), args)).reverse()) {
-    say(
-      `[kubelet-start] Writing kubelet ${path.endsWith('.env') ? 'environment file with flags' : 'configuration'} to file "${path}"`,
-    );
+    const what = path.endsWith('.env') ? 'environment file with flags' : 'configuration';
+    say(`[kubelet-start] Writing kubelet ${what} to file "${path}"`);
     await node.files.write(path, content);
   }
   if (init.dryRun) return;
@@ -187,53 +179,35 @@ Nodes stay NotReady until you install a pod network. In Drydock, run "addons ena
   say(`To add a worker node, run this on it as root:\n\n${join}`);
 }
 
+const keyPairs = `ca apiserver apiserver-kubelet-client front-proxy-ca front-proxy-client etcd/ca etcd/server etcd/peer
+  etcd/healthcheck-client apiserver-etcd-client sa`.split(/\s+/);
+const kubeconfigs = ['admin.conf', 'super-admin.conf', 'kubelet.conf', 'controller-manager.conf', 'scheduler.conf'];
+const kubePods = components.slice(1).map(staticPod);
+
 const phases: Phase<Data>[] = [
   {
     name: 'preflight',
     short: 'Check that the machine is ready and unused',
     run: ({ context, layout, init }) => checkControlPlaneNode(context, layout, init.nodeRegistration),
   },
-  {
-    name: 'certs',
-    short: 'Generate the CAs and certificates',
-    run: async ({ say }) => say(`[certs] Using certificateDir folder "${pkiDir}"`),
-    phases: credentials(
-      'ca apiserver apiserver-kubelet-client front-proxy-ca front-proxy-client etcd/ca etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client sa',
-    ),
-  },
-  {
-    name: 'kubeconfig',
-    short: 'Generate the kubeconfigs',
-    run: async ({ say }) => say(`[kubeconfig] Using kubeconfig folder "${kubernetesDir}"`),
-    phases: credentials('admin.conf super-admin.conf kubelet.conf controller-manager.conf scheduler.conf'),
-  },
-  { name: 'etcd', short: "Write etcd's static pod", phases: [staticPod('etcd')] },
-  {
-    name: 'control-plane',
-    short: 'Write the other static pods',
-    run: async ({ say }) => say(`[control-plane] Using manifest folder "${manifestsDir}"`),
-    phases: components.slice(1).map(staticPod),
-  },
+  group('certs', 'Generate the CAs and certificates', keyPairs.map(credential), `certificateDir folder "${pkiDir}"`),
+  group('kubeconfig', 'Generate the kubeconfigs', kubeconfigs.map(credential), `kubeconfig folder "${kubernetesDir}"`),
+  group('etcd', "Write etcd's static pod", [staticPod('etcd')]),
+  group('control-plane', 'Write the other static pods', kubePods, `manifest folder "${manifestsDir}"`),
   { name: 'kubelet-start', short: 'Configure and restart the kubelet', run: startKubelet },
   live('wait-control-plane', 'Wait until the static pods are healthy', ({ context }) => waitForControlPlane(context)),
-  {
-    name: 'upload-config',
-    short: 'Store the configuration in ConfigMaps',
-    phases: [
-      live('kubeadm', 'Store the ClusterConfiguration', async (data) => {
-        data.say(
-          '[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace',
-        );
-        await uploadConfiguration(await clientOf(data), data.configuration);
-      }),
-      live('kubelet', 'Store the KubeletConfiguration', async (data) => {
-        data.say(
-          '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
-        );
-        await createOrUpdate(await clientOf(data), kubeletConfigObjects(data.kubelet));
-      }),
-    ],
-  },
+  group('upload-config', 'Store the configuration in ConfigMaps', [
+    live('kubeadm', 'Store the ClusterConfiguration', async (data) => {
+      data.say(
+        `[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace`,
+      );
+      await uploadConfiguration(await clientOf(data), data.configuration);
+    }),
+    live('kubelet', 'Store the KubeletConfiguration', async (data) => {
+      data.say('[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system');
+      await createOrUpdate(await clientOf(data), kubeletConfigObjects(data.kubelet));
+    }),
+  ]),
   live('upload-certs', 'With --upload-certs, store the encrypted CAs in a Secret', async (data) => {
     const { context, init, say } = data;
     if (!context.flags.bool('upload-certs')) return say('[upload-certs] Skipping phase. Please see --upload-certs');
@@ -245,16 +219,10 @@ const phases: Phase<Data>[] = [
     markControlPlane(data.context, await clientOf(data), data.node, data.init.nodeRegistration?.taints),
   ),
   live('bootstrap-token', 'Create the token and the objects that joining nodes need', createTokens),
-  {
-    name: 'kubelet-finalize',
-    short: "Finish the kubelet's configuration",
-    phases: [live('enable-client-cert-rotation', 'Move its certificate out of kubelet.conf', enableRotation)],
-  },
-  {
-    name: 'addon',
-    short: 'Install the add-ons',
-    phases: [addon('coredns', 'CoreDNS'), addon('kube-proxy', 'kube-proxy')],
-  },
+  group('kubelet-finalize', "Finish the kubelet's configuration", [
+    live('enable-client-cert-rotation', 'Move its certificate out of kubelet.conf', enableRotation),
+  ]),
+  group('addon', 'Install the add-ons', [addon('coredns', 'CoreDNS'), addon('kube-proxy', 'kube-proxy')]),
   live('show-join-command', 'Print the next steps', showJoinCommand),
 ];
 

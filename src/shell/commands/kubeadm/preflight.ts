@@ -35,7 +35,6 @@ export async function checkControlPlaneNode(
 ): Promise<void> {
   const { kube } = context;
   const node = requireNode(kube.io, 'controlplane');
-  const read = async (path: string) => new TextDecoder().decode(await node.files.read(path)).trim();
   const problems = new Map<string, string>();
   const check = (name: string, problem: string | false | undefined) =>
     problem && problems.set(name.replaceAll('/', '-'), problem);
@@ -43,19 +42,16 @@ export async function checkControlPlaneNode(
   for (const port of [6443, 10259, 10257, 10250, 2379]) {
     const connection = await node.dial('127.0.0.1', port, kube.signal).catch(() => undefined);
     await connection?.writable.abort();
-    check(
-      `Port-${port}`,
-      (connection || (port === 10250 && (await isKubeletRunning(node)))) && `Port ${port} is in use`,
-    );
+    if (connection || (port === 10250 && (await isKubeletRunning(node))))
+      check(`Port-${port}`, `Port ${port} is in use`);
   }
   for (const path of components.map((component) => `${manifestsDir}/${component}.yaml`))
     check(`FileAvailable-${path}`, (await node.files.stat(path)) && `${path} already exists`);
   const { dataDir } = configuration.etcd.local;
   check(`DirAvailable-${dataDir}`, (await node.files.list(dataDir)).length > 0 && `${dataDir} is not empty`);
   const forward = '/proc/sys/net/ipv4/ip_forward';
-  check(`FileContent-${forward}`, (await read(forward)) === '0' && `${forward} contents are not set to 1`);
-  if ((await read('/proc/swaps')).includes('\n'))
-    kube.err('\t[WARNING Swap]: swap is enabled. Disable it with swapoff -a\n');
+  const isOff = new TextDecoder().decode(await node.files.read(forward)).trim() === '0';
+  check(`FileContent-${forward}`, isOff && `${forward} contents are not set to 1`);
   const failure = isRuntimeEndpoint(criSocket)
     ? await node.runtime.listPodSandboxes().then(() => '', messageOf)
     : dialError(criSocket);
