@@ -81,7 +81,7 @@ export interface EditOptions {
 
 export interface KubectlIo {
   /** On a node: the version of its package. */
-  installedVersion?(name: 'kubectl' | 'kubeadm'): Promise<string>;
+  installedVersion?(name: 'kubectl' | 'kubeadm' | 'kubelet'): Promise<string>;
   /** Throws if a kubeconfig's server is known to be unreachable. `fetch` itself ignores that URL. */
   checkServer?(server: string): void;
   /** Sends a request to the API server; `path` begins with a slash. */

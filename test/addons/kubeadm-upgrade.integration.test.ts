@@ -165,15 +165,39 @@ describe('one control-plane node', () => {
     await runKubelet('node01', '1.36.0');
     expect(await c.ok('why node/node01')).toContain('It is ready');
   });
+
+  test('an upgrade that drops the encryption configuration warns, and its backup recovers the Secrets', async () => {
+    const provider = '{aescbc: {keys: [{name: k, secret: MDEyMzQ1Njc4OWFiY2RlZg==}]}}';
+    await on(
+      'controlplane',
+      `cd /etc/kubernetes; rm -r tmp
+      printf '%s\\n' 'apiVersion: apiserver.config.k8s.io/v1' 'kind: EncryptionConfiguration' 'resources: [{resources: [secrets], providers: [${provider}, {identity: {}}]}]' > pki/enc.yaml
+      sed -i 's#^    - kube-apiserver$#&\\n    - --encryption-provider-config=/etc/kubernetes/pki/enc.yaml#' manifests/kube-apiserver.yaml
+      sleep 30; kubectl create secret generic token`,
+    );
+    const { stderr } = await c.sh('ssh controlplane kubeadm upgrade apply v1.36.0 -y');
+    expect(stderr).toMatch(/^\[upgrade\] WARNING.*--encryption-provider-config.*CANNOT READ/s);
+    expect((await c.sh('kubectl get secret token')).code).toBe(1);
+    await on('controlplane', 'cd /etc/kubernetes; cp tmp/*/kube-apiserver.yaml manifests');
+    await c.eventually(() => c.ok('kubectl get secret token'));
+  });
 });
 
 describe('three control-plane nodes', () => {
-  useCluster({ controlPlanes: 3, workers: 0, version: 'v1.34.0' });
+  useCluster({ controlPlanes: 3, workers: 1, version: 'v1.34.0' });
 
   test('kubeadm refuses a control plane that is two minor versions older', async () => {
     await install('controlplane', 'kubeadm', '1.36.0');
     await expectFailure('controlplane', 'kubeadm upgrade plan', 'control plane version >= 1.35.0');
     expect((await c.sh('why')).stdout).toContain('skips v1.35');
+  });
+
+  test('join refuses an old kubelet, and a kubeadm that is too new', async () => {
+    const join = `kubeadm reset -f; ${await c.ok('kubeadm token create --print-join-command')}`;
+    await install('node01', 'kubeadm', '1.36.0');
+    await expectFailure('node01', join, 'control plane version >= 1.35.0');
+    await install('node01', 'kubelet', '1.32.0');
+    await expectFailure('node01', join, '[ERROR KubeletVersion]');
   });
 
   test('apply upgrades the first, and node the others', async () => {

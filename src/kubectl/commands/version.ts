@@ -20,7 +20,7 @@ export const clientVersion = {
 };
 
 /** On a node, the version is that of the installed package. */
-export async function versionOf(io: KubectlIo, program: 'kubectl' | 'kubeadm'): Promise<typeof clientVersion> {
+export async function versionOf(io: KubectlIo, program: 'kubectl' | 'kubeadm' | 'kubelet') {
   const gitVersion = (await io.installedVersion?.(program)) ?? clientVersion.gitVersion;
   return { ...clientVersion, minor: gitVersion.split('.')[1]!, gitVersion };
 }

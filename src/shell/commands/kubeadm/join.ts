@@ -6,8 +6,10 @@ import { apiPath } from '../../../api/paths.ts';
 import { components } from '../../../cluster/config/config.ts';
 import { kubeconfigText, managedCertificates } from '../../../cluster/kubeadm/files/certificates.ts';
 import { type ControlPlaneNode, kubernetesDir, pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
+import { maxKubeletSkew } from '../../../explain/diagnose/version-skew.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { isNotFound } from '../../../kubectl/cli/errors.ts';
+import { versionOf } from '../../../kubectl/commands/version.ts';
 import { ApiClient } from '../../../kubectl/rest/client.ts';
 import { caFile, kubeconfigFile, kubeletConfigFiles } from '../../../kubelet/service/files.ts';
 import { messageOf, wrapError } from '../../../lib/errors.ts';
@@ -21,6 +23,7 @@ import { fetchKubeletConfig } from './kubelet-config.ts';
 import { type Phase, phasedCommand } from './phase.ts';
 import { checkControlPlaneNode, runChecks } from './preflight.ts';
 import { downloadCerts, sharedFiles } from './upload-certs.ts';
+import { checkControlPlaneVersion } from './version-policy.ts';
 
 const bootstrapConf = `${kubernetesDir}/bootstrap-kubelet.conf`;
 
@@ -42,6 +45,7 @@ async function load(context: CommandContext, phase?: string) {
     kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
     const failed = wrapError('unable to fetch the kubeadm-config ConfigMap');
     const configuration = await fetchConfiguration(found.client).catch(failed);
+    checkControlPlaneVersion((await versionOf(kube.io, 'kubeadm')).gitVersion, configuration.kubernetesVersion);
     return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
   }
   let cluster: ReturnType<typeof connect> | undefined;
@@ -59,6 +63,9 @@ async function preflight({ context, kube, node, cluster, isControlPlane, certifi
   await node.runtime
     .listPodSandboxes()
     .catch((error) => problems.set('CRI', `container runtime is not running: ${messageOf(error)}`));
+  const [kubeadm, kubelet] = [await versionOf(kube.io, 'kubeadm'), await versionOf(kube.io, 'kubelet')];
+  const tooOld = `Kubelet version "${kubelet.gitVersion}" is lower than kubeadm can support. Please upgrade kubelet`;
+  if (Number(kubeadm.minor) - Number(kubelet.minor) > maxKubeletSkew) problems.set('KubeletVersion', tooOld);
   runChecks(context, problems, nodeRegistration.ignorePreflightErrors);
   const { layout } = await cluster();
   if (!isControlPlane) return;
