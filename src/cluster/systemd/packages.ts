@@ -4,7 +4,7 @@ import type { NodeFiles } from '../../cri/node-files.ts';
 import type { ClusterConfig } from '../config/config.ts';
 import { dpkgStatusFile, initialVersion, installedPackage, minorOf } from '../kubeadm/versions.ts';
 
-export const packageNames = ['kubeadm', 'kubectl', 'kubelet'];
+const packageNames = ['kubeadm', 'kubectl', 'kubelet'];
 export const sourcesFile = '/etc/apt/sources.list.d/kubernetes.list';
 
 export const repositoryOf = (minor: number) => `https://pkgs.k8s.io/core:/stable:/v1.${minor}/deb`;
