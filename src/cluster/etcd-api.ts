@@ -3,8 +3,9 @@
 import { type MemberApi, memberApi } from '../etcd/client/member-api.ts';
 import type { Cluster } from './cluster.ts';
 
-export type { KeyValue } from '../etcd/api/types.ts';
+export type { KeyValue, Member } from '../etcd/api/types.ts';
 export { bytesToUtf8, prefixRangeEnd, utf8ToBytes } from '../etcd/bytes.ts';
+export { memberApi };
 export type EtcdApi = MemberApi;
 
 export const etcdApi = (cluster: Pick<Cluster, 'fetchEtcd'>, member: string): EtcdApi =>

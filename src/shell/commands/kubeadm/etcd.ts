@@ -1,10 +1,9 @@
 // kubeadm's calls to the stacked etcd cluster, from a control-plane node. Upstream: cmd/kubeadm/app/util/etcd.
 
 import type { Pod } from '../../../api/generated/types.ts';
+import { type EtcdApi, type Member, memberApi } from '../../../cluster/etcd-api.ts';
 import { pkiDir } from '../../../cluster/kubeadm/files/layout.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
-import type { Member } from '../../../etcd/api/types.ts';
-import { type MemberApi, memberApi } from '../../../etcd/client/member-api.ts';
 import { handshakeError } from '../../../etcdctl/tls.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
@@ -24,7 +23,7 @@ function limited<T>({ kube }: CommandContext, work: (signal: AbortSignal) => Pro
     .finally(cancel);
 }
 
-async function callMember<T>(context: CommandContext, url: string, request: (api: MemberApi) => Promise<T>) {
+async function callMember<T>(context: CommandContext, url: string, request: (api: EtcdApi) => Promise<T>) {
   const { io } = context.kube;
   const { name, files } = requireNode(io, 'controlplane');
   const read = async (file: string) => new TextDecoder().decode(await files.read(`${pkiDir}/etcd/${file}`));
@@ -49,7 +48,7 @@ export async function connectEtcd(context: CommandContext) {
   let urls = pods.items.flatMap(({ metadata }) => metadata.annotations?.[urlsAnnotation] ?? []);
   // This node's member may still be catching up, so it is asked last.
   urls.sort((a, b) => Number(a.includes(`/${node.ip}:`)) - Number(b.includes(`/${node.ip}:`)));
-  const call = <T>(request: (api: MemberApi) => Promise<T>) =>
+  const call = <T>(request: (api: EtcdApi) => Promise<T>) =>
     urls.reduce<Promise<T>>(
       (previous, url) => previous.catch(() => callMember(context, url, request)),
       Promise.reject(new Error(`could not retrieve the list of etcd endpoints: no pod has ${urlsAnnotation}`)),
