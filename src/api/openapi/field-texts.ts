@@ -51,3 +51,11 @@ export function fieldText(goName: string, field: string): string | undefined {
   if (field === 'status') return `The last observed state of the ${owner}. It is written by the system.`;
   return texts[`${goName}.${field}`] ?? texts[field];
 }
+
+export type Descriptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** Descriptions of types (under the key "") and fields. Half a megabyte, so they are loaded on first use. */
+export async function loadDescriptions(): Promise<Descriptions> {
+  const { descriptionsText } = await import('../generated/descriptions.ts');
+  return JSON.parse(descriptionsText) as Descriptions;
+}

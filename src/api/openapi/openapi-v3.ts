@@ -1,6 +1,4 @@
 // OpenAPI v3 documents, one per group and version, from the schema. Used by kubectl explain, apply, diff and create.
-//
-// Descriptions are large and optional: pass the table from `loadDescriptions()` to include them.
 
 import { type Resource, resources } from '../resources.ts';
 import {
@@ -11,17 +9,10 @@ import {
   typeNames,
   typeSchema,
 } from '../schema/schema.ts';
-import { fieldText } from './field-texts.ts';
+import { type Descriptions, fieldText, loadDescriptions } from './field-texts.ts';
 import { type JsonSchema, pathsOf } from './openapi-paths.ts';
 
 export type { JsonSchema };
-export type Descriptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
-
-/** Descriptions of types (under the key "") and fields. Half a megabyte, so they are loaded on first use. */
-export async function loadDescriptions(): Promise<Descriptions> {
-  const { descriptionsText } = await import('../generated/descriptions.ts');
-  return JSON.parse(descriptionsText) as Descriptions;
-}
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 
@@ -198,3 +189,7 @@ export function openApiV3(group: string, version: string, descriptions: Descript
     components: { schemas: builder.schemas },
   };
 }
+
+/** With the descriptions, which are large. */
+export const describedOpenApiV3 = async (group: string, version: string) =>
+  openApiV3(group, version, await loadDescriptions());

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { resources } from '../resources.ts';
 import { findType } from '../schema/schema.ts';
-import { loadDescriptions, openApiV3 } from './openapi-v3.ts';
+import { loadDescriptions } from './field-texts.ts';
+import { openApiV3 } from './openapi-v3.ts';
 
 type Schemas = Record<string, { properties: Record<string, Record<string, unknown>>; [key: string]: unknown }>;
 const schemasOf = (document: Record<string, unknown>) => (document['components'] as { schemas: Schemas }).schemas;

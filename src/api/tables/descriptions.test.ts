@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadDescriptions } from '../openapi/openapi-v3.ts';
+import { loadDescriptions } from '../openapi/field-texts.ts';
 import { resources } from '../resources.ts';
 import { typeSchema } from '../schema/schema.ts';
 import { describeColumns } from './descriptions.ts';

@@ -3,8 +3,7 @@
 // Field descriptions take half a megabyte, so they are loaded for the first table, and only those of columns are
 // cached.
 
-import { fieldText } from '../openapi/field-texts.ts';
-import { type Descriptions, loadDescriptions } from '../openapi/openapi-v3.ts';
+import { type Descriptions, fieldText, loadDescriptions } from '../openapi/field-texts.ts';
 import { typeSchema } from '../schema/schema.ts';
 import type { ColumnDefinition } from './columns.ts';
 

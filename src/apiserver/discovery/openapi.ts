@@ -1,16 +1,10 @@
 // /openapi/v3: one document per group version, including CRDs. URLs contain a content hash so clients can cache them.
 
-import type { JSONSchemaProps } from '../../api/generated/types.ts';
-import { pathsOf } from '../../api/openapi/openapi-paths.ts';
-import { type JsonSchema, loadDescriptions, openApiV3 } from '../../api/openapi/openapi-v3.ts';
+import type { JsonSchema } from '../../api/openapi/openapi-v3.ts';
 import { loadModule } from '../../env/load-module.ts';
-import { isObject } from '../../lib/is-object.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
-
-const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
-const scale = 'io.k8s.api.autoscaling.v1.Scale';
 
 /** A non-cryptographic content hash based on FNV-1a: 64 bits, repeated to make 32 hex digits. */
 export function fingerprint(text: string): string {
@@ -101,11 +95,11 @@ export class OpenApi {
     return [...this.#catalog.all()].map(({ resource }) => resource).filter((resource) => pathOf(resource) === path);
   }
 
-  #make(resources: ResourceInfo[]): Promise<Document> {
+  async #make(resources: ResourceInfo[]): Promise<Document> {
+    const { describedOpenApiV3, customDocument } = await loadModule(() => import('./openapi-documents.ts'));
     if (resources.some(({ custom }) => custom)) return customDocument(resources).then(written);
     const { group, version } = resources[0] as ResourceInfo;
-    const key = `${group}/${version}`;
-    return getOrInsert(builtIn, key, () => loadDescriptions().then((all) => written(openApiV3(group, version, all))));
+    return getOrInsert(builtIn, `${group}/${version}`, () => describedOpenApiV3(group, version).then(written));
   }
 }
 
@@ -118,88 +112,3 @@ function written(document: JsonSchema): Document {
 }
 
 const pathOf = ({ group, version }: ResourceInfo) => (group === '' ? `api/${version}` : `apis/${group}/${version}`);
-
-/** "stable.example.com" -> "com.example.stable" */
-const reversed = (group: string) => group.split('.').reverse().join('.');
-
-const objectProperties = {
-  apiVersion: {
-    type: 'string',
-    description: 'APIVersion defines the versioned schema of this representation of an object.',
-  },
-  kind: {
-    type: 'string',
-    description: 'Kind is a string value representing the REST resource this object represents.',
-  },
-  metadata: {
-    allOf: [{ $ref: `#/components/schemas/${meta}.ObjectMeta` }],
-    description: "Standard object's metadata.",
-  },
-};
-
-/** A CRD's schema with what its extensions imply written out, for clients that do not know them. */
-function published({ example: _, externalDocs: __, ...schema }: JSONSchemaProps, isRoot = false): JsonSchema {
-  const { properties, required } = schema;
-  const out: JsonSchema = { ...schema };
-  const embedded = schema['x-kubernetes-embedded-resource'];
-  if (properties || embedded || isRoot)
-    out['properties'] = {
-      ...Object.fromEntries(Object.entries(properties ?? {}).map(([name, inner]) => [name, published(inner)])),
-      ...((embedded || isRoot) && objectProperties),
-    };
-  for (const key of ['items', 'additionalProperties']) if (isObject(out[key])) out[key] = published(out[key]);
-  // Schemas under `items` are stored unchecked, and `required: true` is a common mistake.
-  const names = Array.isArray(required) ? required : [];
-  out['required'] = embedded ? [...new Set([...names, 'kind', 'apiVersion'])] : names.length > 0 ? names : undefined;
-  if (schema['x-kubernetes-int-or-string']) out['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
-  return out;
-}
-
-/** The built-in types that custom kinds refer to. Cached, because any change of a CRD rebuilds all custom documents. */
-let sharedSchemas: Promise<[string, JsonSchema][]> | undefined;
-
-async function customDocument(resources: ResourceInfo[]): Promise<JsonSchema> {
-  sharedSchemas ??= loadDescriptions().then((all) => {
-    const { components } = openApiV3('', 'v1', all) as { components: { schemas: Record<string, JsonSchema> } };
-    return Object.entries(components.schemas).filter(([name]) => name.startsWith(meta) || name.startsWith(scale));
-  });
-  const schemas = Object.fromEntries(await sharedSchemas);
-  const paths: Record<string, JsonSchema> = {};
-  for (const resource of resources) {
-    const { group, version, kind, schema, listKind } = resource;
-    const name = `${reversed(group)}.${version}.${kind}`;
-    const gvk = { group, version, kind };
-    const fields = resource.selectableFields.map((fieldPath) => ({ fieldPath }));
-    const selectable = fields.length > 0 && { 'x-kubernetes-selectable-fields': fields };
-    schemas[name] = {
-      ...published(schema ?? {}, true),
-      type: 'object',
-      'x-kubernetes-group-version-kind': [gvk],
-      ...selectable,
-    };
-    schemas[`${reversed(group)}.${version}.${listKind}`] = {
-      type: 'object',
-      required: ['items'],
-      properties: {
-        apiVersion: { type: 'string' },
-        kind: { type: 'string' },
-        metadata: { allOf: [{ $ref: `#/components/schemas/${meta}.ListMeta` }] },
-        items: { type: 'array', items: { $ref: `#/components/schemas/${name}` } },
-      },
-      'x-kubernetes-group-version-kind': [{ group, version, kind: listKind }],
-      ...selectable,
-    };
-    const nameOf = (type: string) => {
-      if (type === kind) return name;
-      if (type === `${kind}List` || type === listKind) return `${reversed(group)}.${version}.${listKind}`;
-      return type === 'Scale' ? scale : `${meta}.${type}`;
-    };
-    Object.assign(paths, pathsOf({ ...resource, plural: resource.resource }, nameOf));
-  }
-  return {
-    openapi: '3.0.0',
-    info: { title: 'Kubernetes CRD Swagger', version: 'v0.1.0' },
-    paths,
-    components: { schemas },
-  };
-}

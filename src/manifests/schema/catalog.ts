@@ -9,8 +9,8 @@ const fallbackDelay = 1000;
 async function builtIn(apiVersion: string): Promise<Document | undefined> {
   const resource = resources.find((each) => groupVersion(each) === apiVersion);
   if (!resource) return undefined;
-  const { loadDescriptions, openApiV3 } = await import('../../api/openapi/openapi-v3.ts');
-  return openApiV3(resource.group, resource.version, await loadDescriptions());
+  const { describedOpenApiV3 } = await import('../../api/openapi/openapi-v3.ts');
+  return describedOpenApiV3(resource.group, resource.version);
 }
 
 export class SchemaCatalog {
