@@ -132,6 +132,7 @@ describe('one control-plane node', () => {
     await configure(identity, key('secretbox', 'key2'));
     await c.ok('kubectl get secret before -o json | kubectl replace -f -');
     expect(await prefixOf('before')).toBe('plain');
+    await c.eventually(async () => expect(await c.ok('kubectl get pod app')).toContain('Running'));
     const spec = { resource: { resource: 'secrets' } };
     const apiVersion = 'storagemigration.k8s.io/v1beta1';
     await c.apply({ apiVersion, kind: 'StorageVersionMigration', metadata: { name: 'secrets' }, spec });
@@ -179,6 +180,13 @@ sed -i 's#path: /var/lib/etcd$#&-restored#' /etc/kubernetes/manifests/etcd.yaml`
     });
     await serving();
     expect([await prefixOf('released'), await readSecret('released')]).toEqual(['plain', 'released']);
+  });
+
+  test('reloading does not occupy a port that the server could have', async () => {
+    await ssh(`sed -i s/6443/6444/ ${manifest}`);
+    await c.sleep(30_000);
+    expect(await ssh('crictl ps --name kube-apiserver')).toContain('Running');
+    await ssh(`sed -i s/6444/6443/ ${manifest}`);
   });
 
   test.each([

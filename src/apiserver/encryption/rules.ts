@@ -23,8 +23,8 @@ export interface EncryptionSettings {
 /** Where a control-plane node's disk has the retained keys. */
 export const keyRingBlob = 'encryption-keys';
 
-/** Where an API server's process accepts new settings. */
-export const reloadHost = (process: string) => `${process}:6444`;
+/** Where an API server's process accepts new settings. On its own host name, --secure-port could take any port. */
+export const reloadHost = (process: string) => `${process}-encryption:80`;
 
 /** The names that select a resource, most specific first. */
 export const namesFor = (resource: string) => [resource, resource.replace(/^[^.]*/, '*'), '*.*'];
