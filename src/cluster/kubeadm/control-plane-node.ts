@@ -101,12 +101,13 @@ export class ControlPlaneNode {
     );
   }
 
-  /** Serves /kubeadm/{installed,reset,restore} on the node's console. Each responds with the installed components. */
-  async handle({ url }: Request): Promise<Response> {
+  /** Serves /kubeadm/{installed,reset,restore,decrypt} on the node's console. Responds with the installed components. */
+  async handle({ url, signal }: Request): Promise<Response> {
     if (url.endsWith('/reset')) {
       await this.#env.disk.put(installedBlob, toBytes('[]'));
       this.#installed = this.#readInstalled();
     } else if (url.endsWith('/restore')) await this.#restore();
+    else if (url.endsWith('/decrypt')) await this.#layout.keyRing.recover([], signal);
     return Response.json((await this.#installed) ?? null);
   }
 

@@ -68,14 +68,18 @@ export class KeyRing {
     const retained = [...new Map(all.map((key) => [JSON.stringify(key), key])).values()];
     const settings = retained.length + rules.length > 0 ? { rules, retained } : undefined;
     if (settings) await this.#update({ keys: retained });
-    if (settings && this.#recovers) {
-      const { rewriteUnreadable } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
-      const endpoints = controlPlaneNodes(this.#config).map((_, i) => `http://etcd-${i + 1}:2379`);
-      await rewriteUnreadable(this.#env, endpoints, settings, signal);
-    }
-    if (this.#recovers) await this.#update({ recover: false });
+    if (this.#recovers) await this.recover(rules, signal).then(() => this.#update({ recover: false }));
     this.#recovers = false;
     return settings;
+  }
+
+  /** Rewrites what only the retained keys can read, so that `rules` can. */
+  async recover(rules: Rule[], signal: AbortSignal): Promise<void> {
+    const retained = this.#stored?.keys ?? [];
+    if (retained.length === 0) return;
+    const { rewriteUnreadable } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
+    const endpoints = controlPlaneNodes(this.#config).map((_, i) => `http://etcd-${i + 1}:2379`);
+    await rewriteUnreadable(this.#env, endpoints, { rules, retained }, signal);
   }
 
   /** Gives new rules to the running API server. */

@@ -100,6 +100,8 @@ export async function restoreControlPlane(cluster: Restorable, clock: Clock): Pr
     }
     await reboot(changed.map(nodeOf));
     if (!(await inspectEtcd(timeout)).some(leadsAll)) throw new Error("etcd's members did not form a cluster");
+    // At boot, a node may have decrypted the data of a cluster that has now been discarded.
+    for (const node of nodes) await post(node, '/kubeadm/decrypt');
   }
 
   conductor.resume();
