@@ -1,6 +1,7 @@
 // Starts one etcd member, which serves the v3 JSON gateway on its client address. The client is in ./client.
 
 import type { Env, Running } from '../env/env.ts';
+import { loadModule } from '../env/load-module.ts';
 import type { Handler } from '../env/network.ts';
 import type { Raft } from './raft/raft.ts';
 import { checkCorruption } from './server/corruption.ts';
@@ -8,20 +9,18 @@ import { createHandler } from './server/http.ts';
 import { inspect, type MemberInspection } from './server/inspect.ts';
 import { EtcdMember, type EtcdMemberConfig } from './server/member.ts';
 import type { LinkFault } from './server/peers.ts';
-import { RaftDebugger } from './server/raft-debugger.ts';
-
-export { backupAt, backupOf, membersIn, restoreBackup } from './server/backup.ts';
+import type { RaftDebugger } from './server/raft-debugger.ts';
 
 export type { EtcdMemberConfig } from './server/member.ts';
 export type { MemberConfig } from './server/peers.ts';
 
 export interface RunningEtcdMember extends Running {
   /** For clients in the same thread (client/direct.ts). */
-  readonly server: Pick<EtcdMember, 'backend' | 'halted' | 'identity' | 'replica' | 'streams'>;
+  readonly server: Pick<EtcdMember, 'backend' | 'halted' | 'identity' | 'peers' | 'replica' | 'streams'>;
   /** Returns internal state, with the last `entries` log entries. */
   inspect(entries?: number): MemberInspection;
-  /** Reads and steps Raft, for the Raft view. */
-  readonly debugRaft: RaftDebugger['handle'];
+  /** Reads and steps Raft, for the Raft view. Loaded on first use. */
+  raftDebugger(): Promise<RaftDebugger>;
   /** The HTTP handler of the client address. */
   readonly handler: Handler;
   /** Resolves when the member has joined the cluster, which may not have a leader yet. */
@@ -74,9 +73,14 @@ export async function startEtcdMember(env: Env, config: EtcdMemberConfig): Promi
     member.halt();
   };
   void member.failed.then(() => server.close());
-  const raftDebugger = new RaftDebugger(member);
+  let raftDebugger: Promise<RaftDebugger> | undefined;
   return {
-    debugRaft: (request) => raftDebugger.handle(request),
+    raftDebugger: () => {
+      raftDebugger ??= loadModule(() => import('./server/raft-debugger.ts')).then(
+        ({ RaftDebugger }) => new RaftDebugger(member),
+      );
+      return raftDebugger;
+    },
     inspect: (entries) => inspect(member, entries),
     server: member,
     handler,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backupAt, restoreBackup } from './index.ts';
+import { backupAt, restoreBackup } from './server/backup.ts';
 import { b64, startCluster } from './testing/cluster.ts';
 
 /** What etcdctl snapshot save would write. */

@@ -14,7 +14,7 @@ export interface ClusterProcess extends Running {
   /** Internal state, for the inspector. */
   inspect?(): Json | Promise<Json>;
   /** For a built-in etcd member. */
-  debugRaft?(request: RaftRequest): RaftStatus | undefined;
+  debugRaft?(request: RaftRequest): Promise<RaftStatus | undefined>;
   /** Resolves with the error if it ends unexpectedly. */
   failed?: Promise<unknown>;
   /** For a node: the kind of machine. */

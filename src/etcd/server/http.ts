@@ -13,9 +13,8 @@ import type { LeaseId, RangeResponse, WatchRequest, WatchResponse } from '../api
 import { EtcdError } from '../client/types.ts';
 import { grpc, httpStatus, statusText } from '../errors.ts';
 import type { Backend } from './backend.ts';
-import { observe } from './concurrency.ts';
 import { jsonValues } from './json-stream.ts';
-import { byLeader, calls } from './service.ts';
+import { byLeader, calls, loadConcurrency } from './service.ts';
 import { maxRequestBytes } from './validate.ts';
 import { WatchSession } from './watch-stream.ts';
 
@@ -47,7 +46,8 @@ async function serve(backend: Backend, request: Request, path: Path, method: Met
     if (path === '/v3/watch') return await watch(backend, request, codec);
     if (path === '/v3/lease/keepalive') return await keepAlive(backend, request, codec);
     const message = await readMessage(request, method, codec);
-    if (path === '/v3/election/observe') return stream(observe(backend, message, request.signal) as Responses, codec);
+    if (path === '/v3/election/observe')
+      return stream((await loadConcurrency()).observe(backend, message, request.signal) as Responses, codec);
     if (path === '/v3/maintenance/snapshot') return stream(snapshot(backend), codec);
     const call = calls[path];
     if (!call) throw new EtcdError(grpc.unimplemented, 'Method not allowed');

@@ -3,13 +3,13 @@
 // Invariant: calls wait for the member to join, and have a timeout.
 
 import type { Json } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { AlarmMember, Member, MemberChangeResponse, ResponseHeader, StatusResponse } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import { allMembers } from '../raft/quorum.ts';
 import type { Backend, MemberChange } from './backend.ts';
-import { writeBackup } from './backup.ts';
 import type { Command } from './commands.ts';
 import { handleCall, requestChange } from './leader-calls.ts';
 import type { EtcdMember } from './member.ts';
@@ -137,6 +137,7 @@ export class MemberBackend implements Backend {
 
   async *snapshot(): AsyncGenerator<string> {
     await this.member.running();
+    const { writeBackup } = await loadModule(() => import('./backup.ts'));
     yield* writeBackup(takeSnapshot(this.state));
   }
 }

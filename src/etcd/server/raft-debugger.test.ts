@@ -6,7 +6,11 @@ import type { RaftRequest, RaftStatus } from './raft-debugger.ts';
 async function start(options: Parameters<typeof startCluster>[0] = {}) {
   const cluster = await startCluster(options);
   await cluster.simulation.run(500);
-  const debug = (name: string, request: RaftRequest = {}) => cluster.member(name).debugRaft(request) as RaftStatus;
+  const debuggers = await cluster.simulation.finish(
+    Promise.all(cluster.names.map((name) => cluster.member(name).raftDebugger())),
+  );
+  const debug = (name: string, request: RaftRequest = {}) =>
+    debuggers[cluster.names.indexOf(name)]?.handle(request) as RaftStatus;
   const logOf = (name: string) =>
     debug(name, { summarize: Array.from({ length: debug(name).lastIndex }, (_, i) => i + 1) }).summaries;
   return { cluster, debug, logOf };

@@ -1,9 +1,9 @@
 // Handlers for the v3 API's unary calls. See watch-stream.ts for watches, and concurrency.ts for locks and elections.
 
+import { loadModule } from '../../env/load-module.ts';
 import { randomHex } from '../../env/random.ts';
 import type {
   AlarmRequest,
-  CampaignRequest,
   CompactionRequest,
   DeleteRangeRequest,
   HashKvRequest,
@@ -12,11 +12,9 @@ import type {
   LeaseId,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-  LockRequest,
   MemberAddRequest,
   MemberChangeResponse,
   MemberUpdateRequest,
-  ProclaimRequest,
   PutRequest,
   RangeRequest,
   RangeResponse,
@@ -28,7 +26,6 @@ import { etcdError, grpc } from '../errors.ts';
 import { maxLeaseTtl } from '../lease/lessor.ts';
 import { authCalls } from './auth.ts';
 import type { Backend } from './backend.ts';
-import { campaign, leader, lock, proclaim, resign, unlock } from './concurrency.ts';
 import { isReadOnly, isSerializable, range, txn } from './txn.ts';
 import { checkDeleteRange, checkPut, checkRange, checkSize, checkTxn, readPeerUrls } from './validate.ts';
 
@@ -196,11 +193,14 @@ async function doMoveLeader(backend: Backend, request: { targetID?: string }): P
   return {};
 }
 
+/** Kubernetes uses neither locks nor elections. */
+export const loadConcurrency = () => loadModule(() => import('./concurrency.ts'));
+
 /** etcd's lock and election services use an internal client, so their errors lose the gRPC code. */
-function viaClient(call: Call): Call {
+function viaClient(name: 'lock' | 'unlock' | 'campaign' | 'proclaim' | 'leader' | 'resign'): Call {
   return async (backend, request, signal) => {
     try {
-      return await call(backend, request, signal);
+      return await (await loadConcurrency())[name](backend, request, signal);
     } catch (error) {
       throw error instanceof EtcdError ? new EtcdError(grpc.unknown, error.message) : error;
     }
@@ -232,11 +232,11 @@ export const calls: Record<string, Call> = {
   '/v3/maintenance/hash': (backend) => doHash(backend),
   '/v3/maintenance/hashkv': (backend, request: HashKvRequest) => doHashKv(backend, request),
   '/v3/maintenance/transfer-leadership': (backend, request: { targetID?: string }) => doMoveLeader(backend, request),
-  '/v3/lock/lock': viaClient((backend, request: LockRequest, signal) => lock(backend, request, signal)),
-  '/v3/lock/unlock': viaClient((backend, request: { key?: string }) => unlock(backend, request)),
-  '/v3/election/campaign': viaClient((backend, request: CampaignRequest, signal) => campaign(backend, request, signal)),
-  '/v3/election/proclaim': viaClient((backend, request: ProclaimRequest) => proclaim(backend, request)),
-  '/v3/election/leader': viaClient((backend, request: { name?: string }) => leader(backend, request)),
-  '/v3/election/resign': viaClient((backend, request: ProclaimRequest) => resign(backend, request)),
+  '/v3/lock/lock': viaClient('lock'),
+  '/v3/lock/unlock': viaClient('unlock'),
+  '/v3/election/campaign': viaClient('campaign'),
+  '/v3/election/proclaim': viaClient('proclaim'),
+  '/v3/election/leader': viaClient('leader'),
+  '/v3/election/resign': viaClient('resign'),
   ...authCalls,
 };

@@ -81,7 +81,7 @@ async function read(store: EtcdAccess, at?: number): Promise<Content> {
 /** A backup for restoreBackup, of the current or a given revision. Rejects if that revision was compacted. */
 export async function backupFrom(store: EtcdAccess, at?: number): Promise<string> {
   const { revision, kvs, leases } = await read(store, at);
-  const { backupOf } = await import('../../../etcd/index.ts');
+  const { backupOf } = await import('../../../etcd/server/backup.ts');
   return backupOf(
     revision,
     kvs,

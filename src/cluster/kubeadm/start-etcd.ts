@@ -1,0 +1,39 @@
+// Starts a static pod's etcd member on the data that its data directory selects.
+
+import { every } from '../../env/clock.ts';
+import type { Disk } from '../../env/disk.ts';
+import type { Env } from '../../env/env.ts';
+import type { EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
+import { membersIn, restoreBackup } from '../../etcd/server/backup.ts';
+import { type DataDirectory, openDataDirectory, rejoinPrefix } from './data-directory.ts';
+
+export async function startInDirectory(
+  start: typeof startEtcdMember,
+  env: Env,
+  config: EtcdMemberConfig,
+  directory: DataDirectory,
+) {
+  const { name, members, initialCluster } = config;
+  const restore = (disk: Disk, snapshot: string) => {
+    const listed = [{ name }, ...membersIn(snapshot, members), ...(initialCluster?.members ?? [])];
+    const restored = members.filter((member) => listed.some((each) => each.name === member.name));
+    return restoreBackup(disk, snapshot, { name, members: restored });
+  };
+  const data = await openDataDirectory(env.disk, directory, restore);
+  const member = await start(
+    { ...env, disk: data.disk },
+    {
+      ...config,
+      ...(data.forcesNewCluster && { forceNewCluster: true }),
+      ...(directory.id.startsWith(rejoinPrefix) && { initialCluster: { members, state: 'rejoin' } }),
+    },
+  );
+  const cancel = every(env.clock, 200, () => {
+    if (!member.server.replica?.raft.leader) return;
+    cancel();
+    const { id, initial = [] } = member.server.identity ?? {};
+    // On a full disk, the member itself fails.
+    data.markWorking(!initial.some((founder) => founder.id === id)).catch(() => {});
+  });
+  return member;
+}
