@@ -23,7 +23,10 @@ export async function findStuck(
   reader: ClusterReader,
   inView: (namespace: string | undefined) => boolean,
 ): Promise<Stuck | undefined> {
-  const plane = explainControlPlane(reader.processes) ?? (await explainAddonFailure(reader));
+  const outage = explainControlPlane(reader.processes);
+  // A kubeadm-style cluster has its own banner for this.
+  if (outage && !outage.fix?.start && (await reader.hostOf?.('etcd-1'))) return undefined;
+  const plane = outage ?? (await explainAddonFailure(reader));
   if (plane) return { why: plane };
   for (const object of await candidates(reader, inView)) {
     const key = keyOf(object);

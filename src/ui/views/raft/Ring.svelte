@@ -133,7 +133,8 @@
 
   .quorum {
     position: absolute;
-    inset: 4px 66% auto 8px;
+    inset: 4px auto auto 8px;
+    width: 92px;
     font-weight: 600;
   }
 
