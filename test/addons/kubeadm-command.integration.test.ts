@@ -86,6 +86,12 @@ test('certificates are listed, renewed and regenerated', async () => {
   expect((await certificate('apiserver')).verify((await certificate('ca')).publicKey)).toBe(true);
 });
 
+test('init keeps a custom key whose other half is missing', async () => {
+  await onControlPlane('cp -r pki /root/pki; rm pki/sa.pub; cp pki/apiserver.key pki/sa.key');
+  await expectFailure('ssh controlplane kubeadm init phase certs all', 'sa.key is a custom key');
+  await onControlPlane('cmp pki/apiserver.key pki/sa.key; cp /root/pki/sa.key pki; kubeadm init phase certs sa');
+});
+
 test('a node takes its configuration from the kubelet-config ConfigMap, if that is valid', async () => {
   const edit = (script: string) =>
     c.ok(`kubectl -n kube-system get cm kubelet-config -o yaml | sed '${script}' | kubectl replace -f -`);

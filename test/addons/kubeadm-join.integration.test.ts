@@ -83,6 +83,17 @@ describe('on bare machines', { timeout: 900_000 }, () => {
     expect(nodes.trim().split('\n')).toHaveLength(3);
   });
 
+  test('an upgrade drops no setting of init or join, and does not restart etcd', async () => {
+    const install = 'apt-get install -y --allow-change-held-packages kubeadm';
+    for (const line of [
+      `controlplane '${install}; kubeadm upgrade apply v1.36.1 -y'`,
+      `controlplane02 '${install}; kubeadm upgrade node'`,
+    ]) {
+      const stdout = expect.stringMatching(/etcd are equal.*"kube-scheduler" upgraded/s);
+      expect(await c.sh(`ssh ${line}`)).toMatchObject({ code: 0, stdout, stderr: '' });
+    }
+  });
+
   test('the cluster works without its first node', async () => {
     c.cluster.faults.kill('controlplane');
     await c.eventually(() => c.ok('kubectl create deployment web --image=nginx'));
@@ -129,6 +140,8 @@ describe('on the preset with three nodes', { timeout: 300_000 }, () => {
   test('a member that was not removed blocks the join', async () => {
     await c.ok('ssh controlplane03 kubeadm reset phase cleanup-node');
     await c.eventually(() => c.ok('kubectl delete node controlplane03 --ignore-not-found'));
+    await expectFailure('ssh controlplane03 $JOIN', '/var/lib/etcd is not empty');
+    await c.ok('ssh controlplane03 rm -r /var/lib/etcd/member');
     await expectFailure('ssh controlplane03 $JOIN', 'not healthy: failed to dial endpoint https://172.18.0.4:2379');
     await reset('controlplane03');
     await c.ok('ssh controlplane03 $JOIN');

@@ -41,6 +41,8 @@ export const writeCertificates: Step = async (context, layout, names) => {
         kube.err(`[certs] WARNING: Drydock's components do not use a custom ${paths[0]}. Delete it and its key\n`);
       continue;
     }
+    if (files && key && !includesCertificate(new TextDecoder().decode(key), files[paths[1]!]!))
+      throw new Error(`${paths[1]} is a custom key, and ${paths[0]} is missing. Restore that file, or move the key`);
     if (!files) {
       const authority = await loadAuthority(context, name);
       if (!authority) throw new Error(`cannot sign "${name}" without the key of its CA`);

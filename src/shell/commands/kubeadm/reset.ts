@@ -25,8 +25,9 @@ async function preflight({ kube, flags }: CommandContext): Promise<void> {
 }
 
 async function etcdDataDirectory({ files }: NodeClient): Promise<string | undefined> {
-  const manifest = new TextDecoder().decode(await files.read(`${manifestsDir}/etcd.yaml`));
-  const pod = parseYaml(manifest)[0]?.value as Partial<Pod> | undefined;
+  const manifest = await files.read(`${manifestsDir}/etcd.yaml`);
+  if (!manifest) return defaultDataDir;
+  const pod = parseYaml(new TextDecoder().decode(manifest))[0]?.value as Partial<Pod> | undefined;
   return pod?.spec?.volumes?.find(({ name }) => name === 'etcd-data')?.hostPath?.path;
 }
 
@@ -41,24 +42,25 @@ async function removePods({ runtime }: NodeClient): Promise<void> {
 const warn = (kube: Kube, what: string) => (error: unknown) =>
   void (kube.signal?.aborted || kube.err(`[reset] WARNING: ${what}: ${messageOf(error)}\n`));
 
-type Data = CommandContext & { node: NodeClient };
+/** `etcd` is the data directory to delete. As upstream, it stays if the phase remove-etcd-member is left out. */
+type Data = CommandContext & { node: NodeClient; etcd?: string | undefined };
 
 async function removeMember(data: Data): Promise<void> {
+  data.etcd = await etcdDataDirectory(data.node).catch(warn(data.kube, "Failed to read etcd's manifest"));
   const failed = warn(data.kube, 'Failed to remove the etcd member. If other members remain, remove it with etcdctl');
   if (await data.node.files.stat(`${pkiDir}/etcd/healthcheck-client.crt`))
     await connectEtcd(data).then((etcd) => etcd.remove().catch(failed), failed);
 }
 
-async function cleanUpNode({ kube, node }: Data): Promise<void> {
-  const etcd = (await etcdDataDirectory(node).catch(warn(kube, "Failed to read etcd's manifest"))) ?? defaultDataDir;
+async function cleanUpNode({ kube, node, etcd }: Data): Promise<void> {
   kube.out('[reset] Stopping the kubelet service\n');
   await controlKubelet(node, 'stop').catch(warn(kube, 'The kubelet service could not be stopped'));
   // From here on, the page does not report this machine's control-plane components as an outage.
   await (await node.fetch('/kubeadm/reset', { method: 'POST' })).text();
   await removePods(node).catch(warn(kube, 'Failed to remove containers'));
   // Upstream deletes it a phase earlier, while the kubelet could still restart etcd.
-  const member = `${etcd.replace(/\/$/, '')}/member`;
-  const hadData = await node.files.stat(member);
+  const member = `${etcd?.replace(/\/$/, '')}/member`;
+  const hadData = etcd && (await node.files.stat(member));
   if (hadData) {
     await node.files.remove(member);
     kube.out(`[reset] Deleted contents of the etcd data directory: ${etcd}\n`);
