@@ -24,6 +24,7 @@ import { CommandLine } from './flags/command-line.ts';
 import { readSettings } from './flags/index.ts';
 import type { Settings, StartContext } from './flags/settings.ts';
 import type { NodeSupervisor } from './supervisor.ts';
+import { releases } from './versions.ts';
 
 interface Context {
   env: Env;
@@ -84,6 +85,8 @@ async function run(context: Context, component: Component, host: ContainerHost):
 
   const settings = await readSettings(component, args, { ...layout, host, clock: env.clock });
   const version = /:(v1\.\d+\.\d+)/.exec(host.image ?? '')?.[1];
+  if (version && !releases.includes(version))
+    host.log(klog(env.clock, 'W', component, `Drydock has no version ${version}. Every version runs the same code`));
   if (component === 'kube-apiserver' && version) Object.assign(settings.options, { version });
   await serve(context, component, host, settings.health);
   const dataDirectory = 'dataDir' in settings ? await readDataDirectory(context, host, settings.dataDir) : undefined;

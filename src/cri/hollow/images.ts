@@ -16,8 +16,6 @@ export interface HollowImage {
 
 /** References that fail even without a list of images: reserved hosts (RFC 2606) and the tag does-not-exist. */
 const nonexistent = /^[^/]*\.invalid\/|:does-not-exist$/;
-/** As on Linux nodes, the control plane's images exist only for the releases in cluster/kubeadm/versions.ts. */
-const unreleased = /\/kube-(apiserver|controller-manager|scheduler):(?!v?1\.3[2-6]\.[01]\b|latest)/;
 
 /** Images whose default command is a shell, which exits without stdin. */
 const shellImages = /\/(busybox|alpine|debian|ubuntu|bash)$/;
@@ -83,7 +81,7 @@ export class HollowImages {
   }
 
   private lookup(name: string, repository: string): Image | undefined {
-    if (this.known ? !this.match(name, repository) : nonexistent.test(name) || unreleased.test(name)) return undefined;
+    if (this.known ? !this.match(name, repository) : nonexistent.test(name)) return undefined;
     return getOrInsert(this.seen, name, () => describeImage(name, repository));
   }
 
@@ -94,7 +92,7 @@ export class HollowImages {
           const parsed = parseImageReference(image.name);
           return !('error' in parsed) && imageRepository(parsed) === repository;
         })
-      : name.endsWith(':does-not-exist') || unreleased.test(name);
+      : name.endsWith(':does-not-exist');
     if (knownRepository) return new RuntimeError('NotFound', `${context}${name}: not found`);
     return new RuntimeError(
       'Unavailable',
