@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { previousVersion, releases } from '../../src/cluster/kubeadm/versions.ts';
+import { previousVersion } from '../../src/cluster/kubeadm/versions.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 let c: AddonCluster;
@@ -84,10 +84,14 @@ describe('one control-plane node', () => {
     await runKubelet('node01', '1.35.0');
   });
 
-  test('exactly the releases have images', async () => {
-    const pull = (tag: string) => `crictl pull registry.k8s.io/kube-scheduler:${tag}`;
-    await on('node01', releases.map(pull).join('\n'));
-    for (const tag of ['v1.36.2', 'v1.36.10', 'v1.37.0']) await expectFailure('node01', pull(tag), 'not found');
+  test('a manifest with an unknown version runs, with a warning', async () => {
+    const retag = (tag: string) =>
+      on('controlplane', `sed -i 's/scheduler:v.*/scheduler:${tag}/' /etc/kubernetes/manifests/kube-scheduler.yaml`);
+    await retag('v1.36.2');
+    await c.eventually(async () =>
+      expect(await c.ok('kubectl -n kube-system logs kube-scheduler-controlplane')).toContain('no version v1.36.2'),
+    );
+    await retag(previousVersion);
   });
 
   test.each([
@@ -97,7 +101,7 @@ describe('one control-plane node', () => {
     ['apply v1.35.1', 'Upgrade kubeadm first'],
     ['apply v1.34.0', 'can only be used to upgrade to Kubernetes version 1.35'],
     ['apply v1.33.0 --force', 'can downgrade only 1 minor version'],
-    ['apply v1.35.7 --force', '[ERROR ImagePull]'],
+    ['apply v1.35.7 --force', 'Drydock has no version v1.35.7'],
     ['apply v1.35.0 < /dev/null', "won't proceed"],
   ])('upgrade %s is refused', (args, message) => expectFailure('controlplane', `kubeadm upgrade ${args}`, message));
 
@@ -141,16 +145,20 @@ describe('one control-plane node', () => {
     await expectFailure('controlplane', 'kubeadm upgrade apply v1.36.0 -y', 'unknown flag: --typo');
     expect(await on('controlplane', 'cat /etc/kubernetes/manifests/*')).toBe(before);
     await c.eventually(async () => expect(await c.ok('kubectl version')).toContain('Server Version: v1.35.0'));
-    await edit('s/name: typo, value: x/name: v, value: "2"/');
+    await edit('s/extraArgs/extraArg/');
+    expect((await c.sh('ssh controlplane kubeadm upgrade plan')).stderr).toContain('field "scheduler.extraArg"');
+    await edit('s/extraArg/extraArgs/; s/name: typo, value: x/name: v, value: "2"/');
   });
 
   test('an interrupted upgrade is repeated', async () => {
     await on('controlplane', 'killall -s SIGTERM kube-apiserver; sleep 20');
+    await c.eventually(() => c.ok('kubectl delete clusterrolebinding kubeadm:kubelet-bootstrap'));
     const certificate = await on('controlplane', 'cat /etc/kubernetes/pki/apiserver.crt');
     expect((await c.sh('ssh controlplane timeout 5 kubeadm upgrade apply v1.36.0 -y')).code).toBe(124);
     await c.eventually(() => c.ok('kubectl get nodes'));
     const { stdout, stderr } = await c.sh('echo y | ssh controlplane sudo kubeadm upgrade apply v1.36.0');
-    expect(stdout).toMatch(/same code.*kube-apiserver are equal.*"kube-scheduler" upgraded.*SUCCESS/s);
+    expect(stdout).toMatch(/same code.*kube-apiserver are equal.*"kube-scheduler" upgraded.*Skipping.*SUCCESS/s);
+    await c.ok('kubectl get clusterrolebinding kubeadm:kubelet-bootstrap');
     expect(stderr).toBe('');
     expect(await c.ok('kubectl version')).toContain('Server Version: v1.36.0');
     expect(await c.ok('kubectl -n kube-system get cm kubeadm-config -o yaml')).toContain('kubernetesVersion: v1.36.0');

@@ -79,9 +79,10 @@ export async function readConfigFile(context: CommandContext, path: string, stri
   return decodeDocuments(valuesOf(text), warner(context), strict);
 }
 
-export async function fetchConfiguration(client: ApiClient): Promise<ClusterConfiguration> {
+export async function fetchConfiguration(context: CommandContext, client: ApiClient): Promise<ClusterConfiguration> {
   const { data } = await client.json<ConfigMap>('/api/v1/namespaces/kube-system/configmaps/kubeadm-config');
-  const stored = decodeDocuments(valuesOf(data?.['ClusterConfiguration'] ?? ''), () => {})['ClusterConfiguration'];
+  const values = valuesOf(data?.['ClusterConfiguration'] ?? '');
+  const stored = decodeDocuments(values, warner(context))['ClusterConfiguration'];
   if (!stored)
     throw new Error(
       'unexpected error when reading kubeadm-config ConfigMap: ClusterConfiguration key value pair missing',

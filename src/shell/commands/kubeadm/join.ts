@@ -44,7 +44,7 @@ async function load(context: CommandContext, phase?: string) {
       : { server: '', ca: '', client: await adminClient(context) };
     kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
     const failed = wrapError('unable to fetch the kubeadm-config ConfigMap');
-    const configuration = await fetchConfiguration(found.client).catch(failed);
+    const configuration = await fetchConfiguration(context, found.client).catch(failed);
     checkControlPlaneVersion((await versionOf(kube.io, 'kubeadm')).gitVersion, configuration.kubernetesVersion);
     return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
   }

@@ -1,6 +1,7 @@
 // Commands that consist of phases, which can be skipped or run alone. Upstream: cmd/kubeadm/app/cmd/phases/workflow.
 
 import { type FlagSpec, strings } from '../../../command/flags.ts';
+import { isWithin } from '../../../cri/node-files.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
 import { wrapError } from '../../../lib/errors.ts';
 
@@ -29,8 +30,6 @@ const flatten = <Data>(phases: Phase<Data>[] = [], prefix = ''): Phase<Data>[] =
     { ...phase, name: prefix + phase.name },
     ...flatten(phase.phases, `${prefix}${phase.name}/`),
   ]);
-
-const isWithin = (name: string, parent: string) => `${name}/`.startsWith(`${parent}/`);
 
 export function phasedCommand<Data>({ phases, flags, load, skipped, done, ...command }: Workflow<Data>): Command {
   const all = flatten(phases);

@@ -10,7 +10,7 @@ import { kubernetesDir, manifestsDir } from '../../../cluster/kubeadm/files/layo
 import { manifestFiles } from '../../../cluster/kubeadm/files/manifests.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { readTextFile } from '../../../cri/node-files.ts';
-import { rfc3339, sleep } from '../../../env/clock.ts';
+import { rfc3339 } from '../../../env/clock.ts';
 import { inspectStaticPod } from '../../../explain/diagnose/static-pod.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import type { ApiClient } from '../../../kubectl/rest/client.ts';
@@ -19,6 +19,7 @@ import { parseManifest } from '../../../kubelet/static/manifest.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { renew } from './certs.ts';
+import { poll } from './init-phases.ts';
 
 export interface Upgrade {
   context: CommandContext;
@@ -89,14 +90,14 @@ async function waitForPod({ context: { kube }, node, client }: Upgrade, name: st
   const path = apiPath`/api/v1/namespaces/kube-system/pods/${`${name}-${node.name}`}`;
   const [start, crashes] = [kube.io.clock.now(), new Set<string>()];
   // Upstream waits for the whole five minutes, however often the container crashes.
-  for (let seconds = 0; seconds < 300 && crashes.size < 3; seconds++) {
+  const outcome = await poll(kube, 300, async () => {
     const pod = await client.json<Pod>(path).catch(() => undefined);
-    if (pod && pod.metadata.annotations?.[hashAnnotation] === uid && isReady(pod)) return;
+    if (pod && pod.metadata.annotations?.[hashAnnotation] === uid && isReady(pod)) return 'ready';
     for (const { id, labels, finishedAt } of await node.runtime.listContainers())
       if (labels['io.kubernetes.pod.uid'] === uid && finishedAt >= start) crashes.add(id);
-    await sleep(kube.io.clock, 1000, kube.signal);
-  }
-  throw new Error((await inspectStaticPod(node, name)).sentence);
+    return crashes.size >= 3;
+  });
+  if (outcome !== 'ready') throw new Error((await inspectStaticPod(node, name)).sentence);
 }
 
 export async function upgradeStaticPods(upgrade: Upgrade): Promise<void> {

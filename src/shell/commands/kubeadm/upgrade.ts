@@ -5,7 +5,7 @@ import { isReady } from '../../../api/helpers/readiness.ts';
 import { components } from '../../../cluster/config/config.ts';
 import { imageOf } from '../../../cluster/kubeadm/files/configuration.ts';
 import { manifestsDir } from '../../../cluster/kubeadm/files/layout.ts';
-import { controlPlaneTaint } from '../../../cluster/kubeadm/files/objects.ts';
+import { bootstrapObjects, controlPlaneTaint } from '../../../cluster/kubeadm/files/objects.ts';
 import { bool } from '../../../command/flags.ts';
 import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
 import { versionOf } from '../../../kubectl/commands/version.ts';
@@ -13,13 +13,13 @@ import { unifiedDiff } from '../../../kubectl/print/unified-diff.ts';
 import { configFile } from '../../../kubelet/service/files.ts';
 import { messageOf, wrapError } from '../../../lib/errors.ts';
 import { fetchConfiguration, uploadConfiguration } from './config.ts';
-import { adminClient, confirm, requireNode } from './host.ts';
+import { adminClient, confirm, createOrUpdate, requireNode } from './host.ts';
 import { fetchKubeletConfig } from './kubelet-config.ts';
 import { type Phase, phasedCommand } from './phase.ts';
 import { ignoreErrorsFlag, runChecks } from './preflight.ts';
 import { printPlan } from './upgrade-plan.ts';
 import { backupPath, planManifests, type Upgrade, upgradeStaticPods, warnOfLosses } from './upgrade-static-pods.ts';
-import { checkControlPlaneVersion, enforcePolicies, resolveVersion } from './version-policy.ts';
+import { checkControlPlaneVersion, checkReleased, enforcePolicies, resolveVersion } from './version-policy.ts';
 
 const flags = [
   bool('dry-run', 'Print what would be done, and change nothing'),
@@ -36,7 +36,7 @@ async function load(context: CommandContext, kubeconfig?: string): Promise<Upgra
   const node = requireNode(kube.io, 'controlplane');
   const client = await adminClient(context, kubeconfig);
   kube.out('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
-  const configuration = await fetchConfiguration(client).catch(wrapError('[upgrade] FATAL'));
+  const configuration = await fetchConfiguration(context, client).catch(wrapError('[upgrade] FATAL'));
   const { gitVersion: kubeadm } = await versionOf(kube.io, 'kubeadm');
   checkControlPlaneVersion(kubeadm, configuration.kubernetesVersion);
   const kubernetesVersion = resolveVersion(args[0] ?? configuration.kubernetesVersion, kubeadm);
@@ -94,10 +94,16 @@ const controlPlane: Phase<Upgrade> = {
       : upgrade.context.kube.out('[upgrade/control-plane] Skipping phase. Not a control plane node.\n'),
 };
 
-/** Phases that exist so that upstream's command lines are accepted. */
-const withoutWork = (name: string): Phase<Upgrade> => ({ name, short: 'Nothing differs between versions in Drydock' });
-const addon = { ...withoutWork('addon'), phases: ['coredns', 'kube-proxy'].map(withoutWork) };
-const lastPhases = [addon, withoutWork('post-upgrade')];
+const skipped = (name: string, reason: string): Phase<Upgrade> => ({
+  name,
+  short: `No effect: ${reason}`,
+  run: async ({ context }) => context.kube.out(`[upgrade/${name}] Skipping phase: ${reason}\n`),
+});
+const addons = ['coredns', 'kube-proxy'].map((name) => skipped(name, `Drydock has only one version of ${name}`));
+const lastPhases = [
+  { name: 'addon', short: 'No effect: the add-ons have one version each', phases: addons },
+  skipped('post-upgrade', 'in Drydock, no version needs a migration'),
+];
 
 async function preflight(upgrade: Upgrade): Promise<void> {
   const { context, kubeadm, configuration } = upgrade;
@@ -105,6 +111,7 @@ async function preflight(upgrade: Upgrade): Promise<void> {
   const target = configuration.kubernetesVersion;
   kube.out(`[upgrade/preflight] You have chosen to upgrade the cluster version to "${target}"\n`);
   enforcePolicies(context, await checkCluster(upgrade), kubeadm, target);
+  checkReleased(target);
   await warnOfLosses(upgrade);
   if (!['yes', 'force', 'dry-run'].some((name) => flags.bool(name)) && !(await confirm(kube, 'upgrade')))
     throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
@@ -126,7 +133,13 @@ const apply = phasedCommand<Upgrade>({
       uploadConfiguration(client, configuration),
     ),
     kubeletConfig,
-    withoutWork('bootstrap-token'),
+    change('bootstrap-token', 'Configure the RBAC rules that joining nodes need', ({ client, node, configuration }) => {
+      const objects = bootstrapObjects({ node, configuration, etcdMembers: [] }, '');
+      return createOrUpdate(
+        client,
+        objects.filter(({ kind }) => kind !== 'ConfigMap'),
+      );
+    }),
     ...lastPhases,
   ],
   async load(context, phase) {

@@ -19,13 +19,15 @@ export function resolveVersion(text: string, own: string): string {
   throw new Error(`version "${text}" doesn't match ${expected}`);
 }
 
+export function checkReleased(version: string): void {
+  if (!releases.includes(version)) throw new Error(`Drydock has no version ${version}, only ${releases.join(', ')}`);
+}
+
 /** kubeadm manages control planes of its own minor version and of the previous one. */
-export function checkControlPlaneVersion(kubeadm: string, version: string): void {
-  if (minorOf(version) < minorOf(kubeadm) - 1)
-    throw new ExplainedError(
-      `this version of kubeadm only supports deploying clusters with the control plane version >= 1.${minorOf(kubeadm) - 1}.0. Current version: ${version}`,
-      () => explainSkippedMinor(version, kubeadm),
-    );
+export function checkControlPlaneVersion(kubeadm: string, version: string, isRunning = true): void {
+  if (!(minorOf(version) < minorOf(kubeadm) - 1)) return;
+  const message = `this version of kubeadm only supports deploying clusters with the control plane version >= 1.${minorOf(kubeadm) - 1}.0. Current version: ${version}`;
+  throw isRunning ? new ExplainedError(message, () => explainSkippedMinor(version, kubeadm)) : new Error(message);
 }
 
 export type Versions = { cluster: string; nodes: Node[] };
