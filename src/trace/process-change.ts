@@ -3,12 +3,12 @@
 import type { Intent, ProcessIntent } from '../env/intent.ts';
 import type { UnplacedEvent } from './event.ts';
 
-type ProcessChange = 'starts' | 'runs' | 'stops' | 'impaired' | 'recovers';
+type ProcessChange = 'starts' | 'runs' | 'stops' | 'impaired' | 'recovers' | 'absent';
 
 const changes: Readonly<Partial<Record<Intent['type'], ProcessChange>>> = {
   starting: 'starts',
   running: 'runs',
-  absent: 'recovers',
+  absent: 'absent',
   killed: 'stops',
   failed: 'stops',
   cut: 'impaired',

@@ -47,11 +47,13 @@ test('Flannel needs pod CIDRs, and takes the range that the cluster has', async 
     code: 1,
     stderr: expect.stringContaining('--allocate-node-cidrs=true'),
   });
-  await prints('kubectl get nodes', /NotReady/);
+  await c.sleep(30_000);
+  expect((await c.sh('why node/controlplane')).stdout).toMatch(/NotReady.*pod CIDR/s);
   await ssh('kubeadm init phase control-plane controller-manager --pod-network-cidr=192.168.0.0/16');
   await prints('kubectl get nodes', / Ready/);
   await c.ok(`kubectl apply -f ${flannel}`);
   await prints('kubectl -n kube-flannel get configmap kube-flannel-cfg -o yaml', /"192\.168\.0\.0\/16"/);
+  await prints('kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide', /Running.*controlplane/);
 }, 120_000);
 
 test('reset and init give the preset an empty cluster, which a restore does not replace', async () => {

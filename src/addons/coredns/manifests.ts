@@ -1,6 +1,6 @@
 // The objects of cluster DNS, as kubeadm creates them: a Deployment `coredns` behind the Service `kube-dns`.
 
-import type { Deployment, ObjectMeta, Service } from '../../api/generated/types.ts';
+import type { Deployment, ObjectMeta, Service, Toleration } from '../../api/generated/types.ts';
 import { configMaps, type Draft, deployments, services } from '../../client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
@@ -20,7 +20,7 @@ const corefile = (dnsDomain: string) => `.:53 {
 }
 `;
 
-const deployment: Draft<Deployment> = {
+const deployment = (tolerations: Toleration[]): Draft<Deployment> => ({
   metadata: { name: 'coredns', namespace, labels },
   spec: {
     replicas: 2,
@@ -34,7 +34,7 @@ const deployment: Draft<Deployment> = {
         serviceAccountName: 'coredns',
         // It must not forward queries to itself.
         dnsPolicy: 'Default',
-        tolerations: [{ key: 'CriticalAddonsOnly', operator: 'Exists' }],
+        tolerations: [{ key: 'CriticalAddonsOnly', operator: 'Exists' }, ...tolerations],
         affinity: {
           podAntiAffinity: {
             preferredDuringSchedulingIgnoredDuringExecution: [
@@ -64,7 +64,7 @@ const deployment: Draft<Deployment> = {
       },
     },
   },
-};
+});
 
 const service = (clusterIP: string): Draft<Service> => ({
   metadata: {
@@ -87,10 +87,14 @@ const rules = [
   rule('discovery.k8s.io', ['endpointslices'], ['list', 'watch']),
 ];
 
-export const manifests = ({ serviceSubnet, dnsDomain = 'cluster.local' }: ManifestContext): Manifest[] => [
+export const manifests = ({
+  serviceSubnet,
+  dnsDomain = 'cluster.local',
+  tolerations = [],
+}: ManifestContext & { tolerations?: Toleration[] }): Manifest[] => [
   ...serviceAccountManifests(namespace, 'coredns', rules, 'system:coredns'),
   manifest(configMaps, { metadata: { name: 'coredns', namespace }, data: { Corefile: corefile(dnsDomain) } }),
   // Kubelets write this address into pods' resolv.conf.
   manifest(services, service(serviceSubnet.replace(/\d+\/\d+$/, '10'))),
-  manifest(deployments, deployment),
+  manifest(deployments, deployment(tolerations)),
 ];

@@ -37,7 +37,6 @@ import { legacyManifests, otherInstaller } from './legacy.ts';
 import { onLinuxNodes, requireLinuxNode } from './linux-nodes.ts';
 import { displayName, Waiting } from './objects.ts';
 import { type Requests, readState, requestStates } from './state.ts';
-import { uninstall } from './uninstall.ts';
 
 interface Options {
   server: string;
@@ -101,14 +100,8 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
         intent: { type: spec.state === 'disabled' ? 'removeAddon' : 'installAddon', name: key },
       });
     try {
-      if (addon.podNetwork && spec.state === 'enabled' && !options.networking.disableDefaultCNI)
-        throw new Error(
-          `this cluster already has a pod network, and nothing was installed. It needs a cluster with networking.disableDefaultCNI, such as the preset racks. To dismiss this error, run: addons disable ${key}`,
-        );
-      if (addon.podNetwork && isNew && spec.state === 'enabled' && !options.networking.podSubnet)
-        throw new Error(
-          'the nodes have no pod CIDRs. Add --allocate-node-cidrs=true and --cluster-cidr=10.244.0.0/16 to /etc/kubernetes/manifests/kube-controller-manager.yaml, or run kubeadm reset, and kubeadm init with --pod-network-cidr',
-        );
+      if (addon.podNetwork && spec.state === 'enabled')
+        (await loadModule(() => import('./pod-network.ts'))).checkPodNetwork(key, options.networking, isNew);
       if (isNew && spec.state === 'enabled') await requireLinuxNode(client, addon);
       const written = await loadModule(() => addon.manifests(options.networking, spec.values));
       const manifests = addon.needsLinux ? written.map(onLinuxNodes) : written;
@@ -187,6 +180,7 @@ async function sync(
   const { objects, completedGeneration } = addonStatusOf(state, addon.name);
   if (spec.state === 'disabled') {
     const known = new Map([...(objects ?? []), ...all].map((manifest) => [displayName(manifest), manifest]));
+    const { uninstall } = await loadModule(() => import('./uninstall.ts'));
     await uninstall(client, addon, [...known.values()], spec.deleteResources);
     return [];
   }

@@ -5,7 +5,7 @@ import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList } from '../explanation.ts';
-import { explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
+import { explainMissingCidr, explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
 import { explainKubeletSkew } from './version-skew.ts';
 
 const pressures: Record<string, string> = {
@@ -39,10 +39,12 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
       return { state: 'waiting', sentence: 'It has registered, but its kubelet has not reported a status yet.' };
     if (lacksPodNetwork(node)) return explainPodNetwork(reader, node, 'It is NotReady');
     if (ready.status === 'False')
-      return {
-        state: 'waiting',
-        sentence: `Its kubelet reports that the node is not ready: ${ready.message ?? ''}.`,
-      };
+      return (
+        explainMissingCidr(reader, node) ?? {
+          state: 'waiting',
+          sentence: `Its kubelet reports that the node is not ready: ${ready.message ?? ''}.`,
+        }
+      );
     const silent = elapsedSince(Date.parse(ready.lastTransitionTime ?? ''), reader.instant);
     const left = toleration - silent;
     return {

@@ -1,6 +1,7 @@
 // Finds the most important problem in the cluster that has lasted long enough to report unprompted.
 
 import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
 import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { explainAddonFailure } from '../addons/failure.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
@@ -47,7 +48,7 @@ async function candidates(
   const nodes = (await reader.list<Node>('Node')).filter(
     (node) =>
       node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown' ||
-      (lacksPodNetwork(node) && old(node)),
+      ((lacksPodNetwork(node) || (!isReady(node) && !node.spec?.podCIDR)) && old(node)),
   );
   const deployments = seen(await reader.list<Deployment>('Deployment')).filter(
     ({ spec, status }) =>

@@ -120,7 +120,8 @@ export class TraceIndex {
     const { component } = event;
     const change = processChangeOf(event);
     if (change === 'stops') this.#stopped.add(component);
-    if (change === 'runs' || (change === 'starts' && !this.#stopped.delete(component))) return;
+    if (change === 'absent') this.#stopped.delete(component);
+    if (change === 'absent' || change === 'runs' || (change === 'starts' && !this.#stopped.delete(component))) return;
     this.#actionAt(event, 'faults').faults.push(event);
   }
 

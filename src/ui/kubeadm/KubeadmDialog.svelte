@@ -19,7 +19,7 @@
     {
       slot: 'kubeadm-bare',
       label: 'Bare machines',
-      note: 'Three machines with the packages installed. Build the cluster with kubeadm init and join.',
+      note: 'Three machines, from which you build the cluster with kubeadm init and join.',
     },
     {
       slot: 'kubeadm-bare-ha',

@@ -107,6 +107,10 @@ export class Rewind {
   #readFault(event: TraceEvent): void {
     const { component, time } = event;
     const change = processChangeOf(event);
+    if (change === 'absent') {
+      this.#killed.delete(component);
+      return;
+    }
     const began = change === 'starts' || change === 'runs';
     if (began && !this.#killed.delete(component)) return;
     if (change === 'stops') this.#killed.add(component);

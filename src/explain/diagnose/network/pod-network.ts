@@ -17,6 +17,19 @@ const cniError = ({ status }: Node) =>
 /** A node without a pod CIDR has the same condition, even with the add-on. */
 export const lacksPodNetwork = (node: Node): boolean => Boolean(node.spec?.podCIDR && cniError(node));
 
+/** For a node that has waited too long for its pod CIDR. */
+export function explainMissingCidr(reader: ClusterReader, { metadata, spec }: Node): Explanation | undefined {
+  if (spec?.podCIDR || elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) < 30_000)
+    return undefined;
+  return {
+    state: 'stuck',
+    sentence: 'It is NotReady: the controller manager has not assigned it a pod CIDR, which the pod network needs.',
+    fix: {
+      text: 'kube-controller-manager must run with `--allocate-node-cidrs=true` and a large enough `--cluster-cidr`. `kubeadm init` sets them only with `--pod-network-cidr`.',
+    },
+  };
+}
+
 /** `intro` says what is affected, up to a colon. */
 export async function explainPodNetwork(reader: ClusterReader, node: Node, intro: string): Promise<Explanation> {
   const { name } = node.metadata;

@@ -5,6 +5,7 @@ import { kubeProxy } from '../../../addons/kube-proxy/addon.ts';
 import { install } from '../../../addons/manager/install.ts';
 import { addonClient } from '../../../addons/manager/operations.ts';
 import { requestStates } from '../../../addons/manager/state.ts';
+import { controlPlaneTaint } from '../../../cluster/kubeadm/files/objects.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { requirePreset } from './host.ts';
 
@@ -16,7 +17,8 @@ export async function installAddon(
   const cluster = requirePreset(kube.io);
   const client = addonClient((path, init) => cluster.fetch(path, { ...init, signal: kube.signal ?? null }));
   const addon = name === 'coredns' ? coreDns : kubeProxy;
-  const values = { podSubnet: '', ...networking };
+  // CoreDNS must run before any worker has joined.
+  const values = { podSubnet: '', ...networking, tolerations: [controlPlaneTaint] };
   await install(client, addon, await addon.manifests(cluster.config.networking, values), [], true);
   // From now on, the add-on manager upgrades it.
   await requestStates(client, () => ({ [name]: { state: 'enabled', values } }));

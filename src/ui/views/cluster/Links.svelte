@@ -7,7 +7,6 @@
   import { routeUpward } from './link-routing.ts';
   import type { ServiceView } from './model.ts';
   import Signals from './Signals.svelte';
-  import { describeLinkFaults } from './text-view.ts';
 
   interface Props {
     geometry: Geometry;
@@ -20,6 +19,9 @@
   }
   let { geometry, services, apart, focus }: Props = $props();
   const { connection, faults, traffic } = useFeatures();
+  /** Loaded for the first tooltip. Without it, the tooltip is shorter. */
+  let texts = $state.raw<typeof import('./text-view.ts')>();
+  const loadTexts = async () => (texts ??= await import('./text-view.ts').catch(() => undefined));
 
   const role = $derived(new Map(connection.processes.map((process) => [process.name, process])));
   const members = $derived(connection.processes.filter((process) => process.role === 'etcd'));
@@ -163,9 +165,14 @@
     {#if !connection.past && !connection.readOnly}
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
       <!-- biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the same action in the inspector -->
-      <path class="handle" d={wire.d} onclick={() => faults.setWire(...wire.ends, !wire.cut)}>
+      <path
+        class="handle"
+        d={wire.d}
+        onpointerenter={loadTexts}
+        onclick={() => faults.setWire(...wire.ends, !wire.cut)}
+      >
         <title>
-          {wire.cut ? 'Restore' : 'Cut'} the link between {wire.ends[0]} and {wire.ends[1]}. {describeLinkFaults(
+          {wire.cut ? 'Restore' : 'Cut'} the link between {wire.ends[0]} and {wire.ends[1]}. {texts?.describeLinkFaults(
             wire.ends.map((end) => role.get(end)?.role),
           )}
         </title>
