@@ -23,8 +23,9 @@ import {
 } from './config/config.ts';
 import type { ClusterPlan, Launch } from './config/plan.ts';
 import { underlayOf } from './config/underlay.ts';
+import { isCutOff } from './cuts.ts';
 import type { NodeSupervisor, Supervisor } from './kubeadm/supervisor.ts';
-import { isCutOff, Partitions } from './partitions.ts';
+import { Partitions } from './partitions.ts';
 import type { MemberReport } from './processes/process.ts';
 
 /** A process's status and, while it is alive, the subclass's handles to it. */

@@ -9,7 +9,7 @@ import type { Duplex } from '../lib/socket.ts';
 import type { Cluster } from './cluster.ts';
 import { allNodes, type MachineKind } from './config/config.ts';
 import type { ClusterPki } from './config/pki.ts';
-import { isCutOff } from './partitions.ts';
+import { isCutOff } from './cuts.ts';
 
 export interface NodeClient {
   name: string;

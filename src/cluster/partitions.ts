@@ -5,10 +5,6 @@
 import { memoize } from '../lib/memoize.ts';
 import type { Cut } from './cluster.ts';
 
-/** Whether one of `cuts` separates a process or rack from everything else. */
-export const isCutOff = (cuts: readonly Cut[], name: string): boolean =>
-  cuts.some(({ a, b }) => (a === name && b === '*') || (a === '*' && b === name));
-
 export class Partitions {
   /** The requested cuts, in order. */
   readonly cuts: Cut[] = [];

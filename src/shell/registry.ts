@@ -1,6 +1,5 @@
 // The terminal's commands. Dispatch, `help`, `type`, `which` and completion all read this registry.
 
-import { awaitsInit } from '../cluster/availability.ts';
 import { describeTabs, formatTable } from '../command/tabwriter.ts';
 import { pluginCandidates } from '../kubectl/plugins.ts';
 import { manualUrl } from '../lib/manual.ts';
@@ -22,10 +21,7 @@ const kubectl: ShellCommand = async (args, run) => {
     const path = await findInPath(plugin.name, run);
     if (path) return run.words([path, ...plugin.args], run);
   }
-  const code = await runClient(run, (io) => runRecordedKubectl(args, io, run));
-  if (code === 1 && awaitsInit(run.io.cluster?.processes() ?? []))
-    run.io.hint?.('There is no API server yet. To create the cluster, run `kubeadm init` on controlplane.');
-  return code;
+  return runClient(run, (io) => runRecordedKubectl(args, io, run));
 };
 const nodeTools = () => import('./commands/systemd/index.ts');
 

@@ -8,6 +8,7 @@
 // Invariants: variables, functions, aliases and the working directory persist between calls to `run`; calls do not
 // overlap.
 
+import { awaitsInit } from '../cluster/availability.ts';
 import { suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -27,6 +28,7 @@ export { isIncomplete, withoutPrompt } from './interpreter/parse.ts';
 
 const maxDepth = 200;
 const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;
+const apiClients = /^(kubectl|k|helm|addons)$/;
 
 /** Runs one command given as words: an alias, a function, a program, or a file of the editor. */
 async function runWords(words: string[], { lookup, ...caller }: CommandContext): Promise<number> {
@@ -49,6 +51,8 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
     if ((run.io.inScenario || run.io.cluster?.config.kubeadm?.bare) && downloaders.test(name))
       run.io = (await loadModule(() => import('./installers.ts'))).withInstallers(args, { ...run });
     const code = await (node ? runOnNode(node, words, run, lookUp) : lookUp(name)?.(args, run));
+    if (code === 1 && apiClients.test(name) && awaitsInit(run.io.cluster?.processes() ?? []))
+      run.io.hint?.('There is no API server yet. To create the cluster, run `kubeadm init` on controlplane.');
     if (code !== undefined) return code;
     const path = name.includes('/') ? name : !node && (await findInPath(name, run));
     if (path) return await runFile(path, args, run);

@@ -37,7 +37,10 @@ test('a component is absent until it has run, also after a reboot, and is down f
 
 test('Flannel needs pod CIDRs, and takes the range that the cluster has', async () => {
   await start(kubeadmConfig({ workers: 0, bare: true }));
+  const began = c.now();
   await ssh('kubeadm init --service-cidr=10.32.0.0/24');
+  // Checking a closed port must not wait for the API server.
+  expect(c.now() - began).toBeLessThan(30_000);
   await prints('kubectl -n kube-system get service kube-dns', /10\.32\.0\.10/);
   expect(await c.sh('kubectl apply -f https://docs.projectcalico.org/manifests/calico.yaml')).toMatchObject({
     code: 1,

@@ -75,6 +75,7 @@ test('kubeadm builds a cluster from bare machines', { tag: '@release' }, async (
     await ok(page, 'scale deployment web --replicas=0');
     await prints(page, 'get pods -o name', /^$/);
     await ssh(page, 'node01', 'kubeadm reset -f');
+    await ok(page, 'delete node node01');
     await ssh(page, 'node01', (await ssh(page, 'controlplane', 'kubeadm token create --print-join-command')).trim());
   });
 });

@@ -4,7 +4,7 @@
 
 import type { Cut } from '../../cluster/cluster.ts';
 import { nodesInRack, processesOn } from '../../cluster/config/config.ts';
-import { isCutOff } from '../../cluster/partitions.ts';
+import { isCutOff } from '../../cluster/cuts.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import type { FaultKind, FaultyProcess } from '../../explain/diagnose/fault-impact.ts';
 import { messageOf } from '../../lib/errors.ts';

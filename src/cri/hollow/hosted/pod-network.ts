@@ -119,6 +119,8 @@ export class PodNetwork {
       const mapping = config.portMappings?.find((each) => each.protocol === 'TCP' && each.hostPort === port);
       if (mapping && status.ip) return { ip: status.ip, port: mapping.containerPort };
     }
+    // No Service is at a loopback address, and waiting for the routes needs an API server.
+    if (isLoopback(ip)) return info.destination;
     const endpoint = (await this.#clusterRoutes(signal)).endpointFor(info);
     if (endpoint === null) throw new Error(refused);
     return endpoint ?? info.destination;

@@ -3,6 +3,7 @@
 
 import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '../../../api/generated/types.ts';
 import { matches } from '../../../api/selection/requirement.ts';
+import { selects } from './policy-selector.ts';
 
 /** Keys of two pods; the first cannot call the second. */
 export interface IsolatedPair {
@@ -11,11 +12,6 @@ export interface IsolatedPair {
 }
 
 const keyOf = ({ metadata }: Pod) => `${metadata.namespace}/${metadata.name}`;
-
-export const selects = ({ metadata, spec }: NetworkPolicy, pod: Pod): boolean =>
-  metadata.namespace === pod.metadata.namespace &&
-  !pod.spec.hostNetwork &&
-  matches(spec.podSelector, pod.metadata.labels);
 
 export const limits = ({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress') =>
   (spec.policyTypes ?? (spec.egress ? ['Ingress', 'Egress'] : ['Ingress'])).includes(type);

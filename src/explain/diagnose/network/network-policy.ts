@@ -11,7 +11,8 @@ import { matches } from '../../../api/selection/requirement.ts';
 import { pluralize } from '../../../lib/pluralize.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { type Explanation, formatList } from '../../explanation.ts';
-import { limits, selects } from './isolation.ts';
+import { limits } from './isolation.ts';
+import { selects } from './policy-selector.ts';
 
 interface Rule {
   peers: readonly NetworkPolicyPeer[];

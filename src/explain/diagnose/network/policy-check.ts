@@ -12,10 +12,11 @@ import { formatLabels } from '../../../api/selection/labels.ts';
 import { matches } from '../../../api/selection/requirement.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList } from '../../explanation.ts';
-import { limits, matchesPeer, selects } from './isolation.ts';
+import { limits, matchesPeer } from './isolation.ts';
 import { portsOf } from './listeners.ts';
 import { isMeshPort } from './mesh.ts';
 import { describePeer, describePort, rulesOf } from './network-policy.ts';
+import { selects } from './policy-selector.ts';
 
 interface Port {
   port: number;

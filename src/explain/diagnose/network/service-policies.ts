@@ -3,10 +3,11 @@
 import type { NetworkPolicy, Pod, Service } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { code, type Finding, finding, formatList } from '../../explanation.ts';
-import { limits, selects } from './isolation.ts';
+import { limits } from './isolation.ts';
 import { declaredPorts } from './listeners.ts';
 import { describePeer, describePort, rulesOf } from './network-policy.ts';
 import { allows, targetPorts } from './policy-check.ts';
+import { selects } from './policy-selector.ts';
 import { withPort } from './service-ports.ts';
 import { servicesSelecting } from './service-selector.ts';
 

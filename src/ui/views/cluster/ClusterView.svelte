@@ -1,7 +1,6 @@
 <!-- The live diagram of the cluster. -->
 <script lang="ts">
   import { addonNamespaces } from '../../../addons/system-namespaces.ts';
-  import { isolatedPairs } from '../../../explain/diagnose/network/isolation.ts';
   import type { Chip } from '../../common/chip.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
@@ -106,14 +105,19 @@
     const busy = services.filter(({ endpoints }) => endpoints.length > 0);
     return own.length === 0 && busy.length <= 3 && geometry.width >= 520 && !hasRacks ? busy : own;
   });
+  let isolation = $state.raw<typeof import('../../../explain/diagnose/network/isolation.ts')>();
+  $effect(() => {
+    if (objects.NetworkPolicy?.length)
+      void import('../../../explain/diagnose/network/isolation.ts').then((module) => (isolation = module));
+  });
   const apart = $derived.by(() => {
-    if (chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
+    if (!isolation || chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
     const policies = objects.NetworkPolicy ?? [];
     const policy = policies.find(
       ({ metadata }) => metadata.name === chosen.name && metadata.namespace === chosen.namespace,
     );
     const running = pods.filter(({ status }) => status?.phase === 'Running');
-    return policy ? isolatedPairs(policy, policies, running, objects.Namespace ?? []) : [];
+    return policy ? isolation.isolatedPairs(policy, policies, running, objects.Namespace ?? []) : [];
   });
 
   function wheel(event: WheelEvent) {

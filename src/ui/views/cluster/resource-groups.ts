@@ -2,7 +2,7 @@
 
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
 import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../../api/generated/types.ts';
-import { selects } from '../../../explain/diagnose/network/isolation.ts';
+import { selects } from '../../../explain/diagnose/network/policy-selector.ts';
 import type { Chip } from '../../common/chip.ts';
 import { counted } from '../../common/counted.ts';
 import { type KubeObject, keyOf } from '../../state/kube.ts';

@@ -1,0 +1,9 @@
+// Which pods a NetworkPolicy applies to. Apart from isolation.ts, because the first paint needs it.
+
+import type { NetworkPolicy, Pod } from '../../../api/generated/types.ts';
+import { matches } from '../../../api/selection/requirement.ts';
+
+export const selects = ({ metadata, spec }: NetworkPolicy, pod: Pod): boolean =>
+  metadata.namespace === pod.metadata.namespace &&
+  !pod.spec.hostNetwork &&
+  matches(spec.podSelector, pod.metadata.labels);
