@@ -202,29 +202,37 @@ sed -i 's#path: /var/lib/etcd$#&-restored#' /etc/kubernetes/manifests/etcd.yaml`
 describe('three control-plane nodes', () => {
   useCluster(3);
 
-  const restoreAlone = `${etcdctl} snapshot save /opt/alone.db
-etcdutl --data-dir /var/lib/etcd-alone snapshot restore /opt/alone.db
-sed -i 's#path: /var/lib/etcd$#&-alone#' /etc/kubernetes/manifests/etcd.yaml`;
+  test('Restore control plane decrypts everything with a key that only one node had', async () => {
+    await createSecret('before');
+    await writeConfiguration([key('aesgcm', 'key1'), identity], '*.*');
+    await addFlags();
+    await c.sleep(20_000);
+    for (const node of ['controlplane02', 'controlplane03']) await ssh(`mv ${manifest} /root/`, node);
+    await c.sleep(10_000);
+    await c.ok(replaceAll);
+    expect(await prefixOf('before')).toBe('k8s:enc:aesgcm:v1:key1:');
+    await c.run(c.cluster.restoreControlPlane!());
+    expect(await readSecret('before')).toBe('before');
+    expect(await ssh(`${etcdctl} get /registry/ --prefix | grep -c k8s:enc: || true`)).toBe('0\n');
+  });
 
   test.each([
-    ['intact', 'true'],
-    ['split', restoreAlone],
-  ])(
-    'Restore control plane decrypts everything with a key that only one node had, if etcd is %s',
-    async (name, script) => {
-      await createSecret(name);
-      await writeConfiguration([key('aesgcm', 'key1'), identity], '*.*');
-      await addFlags();
-      await c.sleep(20_000);
-      for (const node of ['controlplane02', 'controlplane03']) await ssh(`mv ${manifest} /root/`, node);
-      await c.sleep(10_000);
-      await c.ok(replaceAll);
-      expect(await prefixOf(name)).toBe('k8s:enc:aesgcm:v1:key1:');
-      await ssh(script);
-      await c.sleep(10_000);
-      await c.run(c.cluster.restoreControlPlane!());
-      expect(await readSecret(name)).toBe(name);
-      expect(await ssh(`${etcdctl} get /registry/ --prefix | grep -c k8s:enc: || true`)).toBe('0\n');
-    },
-  );
+    ['was reset', 'kubeadm reset --force'],
+    [
+      'restored a snapshot alone',
+      `${etcdctl} snapshot save /opt/alone.db; etcdutl --data-dir /var/lib/etcd-alone snapshot restore /opt/alone.db
+sed -i 's#path: /var/lib/etcd$#&-alone#' /etc/kubernetes/manifests/etcd.yaml`,
+    ],
+  ])('Restore control plane decrypts everything after the node with the key %s', async (_, script) => {
+    await addFlags();
+    for (const node of ['controlplane02', 'controlplane03']) await ssh(`mv ${manifest} /root/`, node);
+    await c.sleep(30_000);
+    await serving();
+    await c.ok(replaceAll);
+    expect(await prefixOf('before')).toBe('k8s:enc:aesgcm:v1:key1:');
+    await ssh(script);
+    await c.sleep(20_000);
+    await c.run(c.cluster.restoreControlPlane!());
+    expect([await readSecret('before'), await prefixOf('before')]).toEqual(['before', 'plain']);
+  });
 });

@@ -158,6 +158,8 @@ export class ControlPlaneNode {
       if (Object.keys(componentImages).some((name) => text?.includes(`component: ${name}\n`))) await moveAside(path);
     }
     await this.#writeFiles(true, moveAside);
+    // Otherwise, a component that starts before the reboot would write the record again.
+    this.#installed = Promise.resolve(undefined);
     for (const blob of ['kubeadm-objects', installedBlob]) await this.#env.disk.delete(blob);
   }
 
