@@ -52,6 +52,15 @@ test('a removed member exits, and cannot join without being added', async () => 
   await logs('controlplane02', 'member count is unequal');
 });
 
+test('a restored snapshot has the remaining member, although the manifest lists three', async () => {
+  await c.ok(`${etcdctl} snapshot save /root/snapshot.db`);
+  await c.ok(`ssh controlplane 'mv ${manifest} /root/etcd.yaml; sleep 30; rm -rf /var/lib/etcd'`);
+  await c.ok('ssh controlplane etcdutl snapshot restore /root/snapshot.db --data-dir=/var/lib/etcd');
+  await c.ok(`ssh controlplane mv /root/etcd.yaml ${manifest}; sleep 30`);
+  expect(await members()).toHaveLength(1);
+  await isServed();
+});
+
 test('a learner joins with the ID that it was given', async () => {
   const added = await c.ok(`${etcdctl} member add controlplane02 --learner --peer-urls=https://172.18.0.3:2380`);
   expect(added).toContain(`ETCD_INITIAL_CLUSTER="${first},${second}"`);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { adoptPrefix, currentData, openDataDirectory } from './data-directory.ts';
+import { adoptPrefix, currentData, forcePrefix, openDataDirectory } from './data-directory.ts';
 
 async function member() {
   const disk = createMemoryDisks().open('etcd-1');
@@ -28,4 +28,12 @@ test('old directories are erased, but never the last working data', async () => 
   for (let i = 0; i < 20; i++) await (await open(`empty-${i}`)).markWorking(false);
   expect(await disk.list()).not.toContain('original');
   expect(await contents(`${adoptPrefix}1`)).toEqual(['working']);
+});
+
+test('a directory forces a new cluster once, and not again in a copy of the sandbox', async () => {
+  const { open } = await member();
+  const id = `${forcePrefix}1`;
+  const copy = () => openDataDirectory(createMemoryDisks().open('etcd-1'), { id }, async () => {});
+  const opened = [await open(id), await open(id), await copy()];
+  expect(opened.map(({ forcesNewCluster }) => forcesNewCluster)).toEqual([true, false, false]);
 });

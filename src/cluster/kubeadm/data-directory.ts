@@ -8,6 +8,8 @@ export interface DataDirectory {
   id: string;
   /** The contents of member/snap/db, which fill a directory that has not been used yet. */
   snapshot?: string | undefined;
+  /** The voters that have started, if known. A snapshot is restored for them and for its own members. */
+  voters?: string[] | undefined;
 }
 
 export const defaultDataDir = '/var/lib/etcd';
@@ -95,6 +97,7 @@ export async function openDataDirectory(
   }
 
   const known = table.directories.find((each) => each.id === id);
+  const forcesNewCluster = !known && table.directories.length > 0 && id.startsWith(forcePrefix);
   const directory = known ?? (await create());
   table.directories = [...table.directories.filter((each) => each !== directory), directory];
   const evicted = table.directories.length > maxDirectories ? table.directories.shift() : undefined;
@@ -103,7 +106,7 @@ export async function openDataDirectory(
   if (evicted && !used.includes(evicted.partition)) await erase(partitionOf(disk, table, evicted.partition));
   return {
     disk: partitionOf(disk, table, directory.partition),
-    forcesNewCluster: !known && id.startsWith(forcePrefix),
+    forcesNewCluster,
     /** Call when the member has a leader. `joined`: it got its data from other members. */
     async markWorking(joined: boolean): Promise<void> {
       if (table.working === directory.partition || (directory.blank && !joined)) return;

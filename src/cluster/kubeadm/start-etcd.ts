@@ -15,9 +15,10 @@ export async function startInDirectory(
 ) {
   const { name, members, initialCluster } = config;
   const restore = (disk: Disk, snapshot: string) => {
-    const listed = [{ name }, ...membersIn(snapshot, members), ...(initialCluster?.members ?? [])];
-    const restored = members.filter((member) => listed.some((each) => each.name === member.name));
-    return restoreBackup(disk, snapshot, { name, members: restored });
+    // --initial-cluster is not updated when a member is added or removed.
+    const current = directory.voters ?? initialCluster?.members.map((each) => each.name) ?? [];
+    const listed = [name, ...membersIn(snapshot, members).map((each) => each.name), ...current];
+    return restoreBackup(disk, snapshot, { name, members: members.filter((each) => listed.includes(each.name)) });
   };
   const data = await openDataDirectory(env.disk, directory, restore);
   const member = await start(

@@ -91,7 +91,10 @@ export class Supervisor {
         if (!process || !isCurrent()) throw new Error(`${node} is not a running control-plane node`);
         if (this.#alive.has(process)) throw new Error(`Drydock runs one ${component} per node, and ${node} has one`);
         if (launch.dataDirectory) this.#noteDataDirectory(process, launch.dataDirectory.id);
-        this.#control.start(process, { ...launch, generation: this.#generation });
+        const { voters, unstarted } = statuses().find(({ name }) => name === process)?.membership ?? {};
+        const started = voters?.filter((name) => !unstarted?.includes(name));
+        const dataDirectory = launch.dataDirectory && { ...launch.dataDirectory, voters: started };
+        this.#control.start(process, { ...launch, dataDirectory, generation: this.#generation });
         const run: Run = { process, node, output: { lines: [] } };
         this.#alive.set(process, run);
         runs.set(++lastId, run);
