@@ -1,8 +1,7 @@
 // The upgrade of a kubeadm-style cluster: package commands, reported versions, skew rules and static pods.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { previousVersion } from '../../src/cluster/kubeadm/versions.ts';
+import { kubeadmConfig, previousVersion } from '../../src/cluster/config/config.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 let c: AddonCluster;

@@ -4,8 +4,6 @@ import type { NodeFiles } from '../../cri/node-files.ts';
 import { kubeletVersion } from '../../kubelet/config.ts';
 import type { ClusterConfig } from '../config/config.ts';
 
-export { previousVersion } from '../config/config.ts';
-
 /** In ascending order. They reach back far enough for a kubelet to be too old. */
 export const releases = [32, 33, 34, 35, 36].flatMap((minor) => [`v1.${minor}.0`, `v1.${minor}.1`]);
 

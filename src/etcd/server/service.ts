@@ -155,10 +155,8 @@ function clusterResponse(backend: Backend, response: MemberChangeResponse): Memb
 async function doMemberAdd(backend: Backend, request: MemberAddRequest): Promise<RpcResponse> {
   const peerURLs = readPeerUrls(request.peerURLs);
   if (nobodyLeads(backend)) throw etcdError('unhealthy');
-  return clusterResponse(
-    backend,
-    await backend.changeMember({ type: 'add', peerURLs, isLearner: !!request.isLearner }),
-  );
+  const isLearner = request.isLearner === true;
+  return clusterResponse(backend, await backend.changeMember({ type: 'add', peerURLs, isLearner }));
 }
 
 /** Rejects invalid URLs, which crash etcd 3.4. */

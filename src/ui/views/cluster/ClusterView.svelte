@@ -108,7 +108,7 @@
   let isolation = $state.raw<typeof import('../../../explain/diagnose/network/isolation.ts')>();
   $effect(() => {
     if (objects.NetworkPolicy?.length)
-      void import('../../../explain/diagnose/network/isolation.ts').then((module) => (isolation = module));
+      import('../../../explain/diagnose/network/isolation.ts').then((module) => (isolation = module)).catch(() => {});
   });
   const apart = $derived.by(() => {
     if (!isolation || chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
