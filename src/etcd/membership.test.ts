@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
 import { NotMemberError } from './errors.ts';
 import { membersIn } from './server/backup.ts';
-import { offlineBackup } from './server/recovery.ts';
-import { b64, startCluster, unb64 } from './testing/cluster.ts';
+import { offlineBackup, planRecovery } from './server/recovery.ts';
+import { b64, startCluster, type TestCluster, unb64 } from './testing/cluster.ts';
 
 const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
 
@@ -265,7 +265,56 @@ test('a backup of stopped members names those that are members', async () => {
   await c.call('/v3/cluster/member/remove', { ID: c.member('etcd-3').inspect().id });
   await c.simulation.run(5000);
   for (const name of c.names) c.kill(name);
-  const backup = await offlineBackup(new Map(c.names.map((name) => [name, c.disk(name)])));
+  const backup = await offlineBackup(disksOf(c));
   const processes = c.names.map((name) => ({ name }));
   expect(membersIn(backup, processes)).toEqual(processes.slice(0, 2));
+});
+
+const disksOf = (c: TestCluster) => new Map(c.names.map((name) => [name, c.disk(name)]));
+
+/** Stops all members, and starts them after a recovery. */
+async function recover(c: TestCluster, start: readonly string[]) {
+  for (const name of c.names) c.kill(name);
+  await (await planRecovery(disksOf(c))).apply();
+  await c.simulation.finish(Promise.all(start.map((name) => c.start(name))));
+  await c.simulation.run(15_000);
+}
+
+test('members that were removed neither found a cluster nor return after a recovery', async () => {
+  const c = await startCluster();
+  for (const name of ['etcd-3', 'etcd-2']) {
+    await c.simulation.run(5000);
+    await c.call('/v3/cluster/member/remove', { ID: c.member(name).inspect().id });
+  }
+  await c.simulation.run(5000);
+  await recover(c, ['etcd-2', 'etcd-3']);
+  expect(c.leader).toThrow('nobody leads');
+  await recover(c, c.names);
+  expect(c.member(c.leader()).inspect().voters).toEqual(['etcd-1']);
+});
+
+test.each(['forced', 'founded'])('the log of a %s cluster is not merged with that of another', async (how) => {
+  const c = await startCluster();
+  const put = (key: string) => c.call('/v3/kv/put', { key: b64(key) });
+  c.kill('etcd-1');
+  for (const key of ['old-1', 'old-2', 'old-3']) {
+    for (const name of ['etcd-2', 'etcd-3']) c.kill(name);
+    await c.simulation.finish(Promise.all([c.start('etcd-2'), c.start('etcd-3')]));
+    await c.simulation.run(5000);
+    await put(key);
+  }
+  for (const name of c.names) c.kill(name);
+  if (how === 'founded') c.wipe('etcd-1');
+  const initialCluster = { members: [{ name: 'etcd-1', client: 'etcd-1:2379' }], state: 'new' as const };
+  for (const key of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5']) {
+    await c.simulation.finish(
+      c.start('etcd-1', { initialCluster, forceNewCluster: how === 'forced' && key === 'new-1' }),
+    );
+    await c.simulation.run(3000);
+    await put(key);
+    c.kill('etcd-1');
+    if (how === 'forced') break;
+  }
+  const keys = (await offlineBackup(disksOf(c))).match(/(old|new)-\d/g);
+  expect(keys).toEqual(how === 'forced' ? ['new-1'] : ['old-1', 'old-2', 'old-3']);
 });

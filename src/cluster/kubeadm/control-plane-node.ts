@@ -19,7 +19,7 @@ import { defaultConfiguration } from './files/configuration.ts';
 import { nodeFiles } from './files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from './files/layout.ts';
 import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from './files/objects.ts';
-import { installedBlob, parseInstalled } from './installed.ts';
+import { filesBlob, installedBlob, parseInstalled } from './installed.ts';
 import { KeyRing } from './key-ring.ts';
 import { componentPrograms } from './programs.ts';
 import type { NodeSupervisor } from './supervisor.ts';
@@ -94,7 +94,7 @@ export class ControlPlaneNode {
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
     this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
     const isPreset = !(await this.#installed);
-    await this.#once('kubeadm-files', async (isFirst) => (isPreset || !isFirst) && this.#writeFiles(isFirst));
+    await this.#once(filesBlob, async (isFirst) => (isPreset || !isFirst) && this.#writeFiles(isFirst));
     // If the disk is full, this is repeated at the next start.
     this.#once('kubeadm-objects', async (isFirst) => (isPreset || !isFirst) && this.#createObjects(isFirst)).catch(
       () => {},
@@ -226,9 +226,8 @@ export class ControlPlaneNode {
         return undefined;
       });
     });
-    steps.push(
-      async () => void (await client.patch(nodes, { name }, type, { metadata: { labels: controlPlaneLabels } })),
-    );
+    const metadata = { labels: controlPlaneLabels };
+    steps.push(async () => void (await client.patch(nodes, { name }, type, { metadata })));
     for (const step of all ? steps : [publishCa])
       for (
         let delay = 100;

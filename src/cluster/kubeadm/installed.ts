@@ -4,6 +4,8 @@
 
 import { type ClusterConfig, type Component, components } from '../config/config.ts';
 
+/** Exists once a control-plane machine has booted. */
+export const filesBlob = 'kubeadm-files';
 export const installedBlob = 'kubeadm-installed';
 
 /** The components that have run since the machine was bare or was reset. Undefined if Drydock set it up. */

@@ -58,6 +58,9 @@ export function membersIn<T extends { name: string }>(text: string, processes: r
   return members.length > 0 ? members : [...processes];
 }
 
+/** For a process that is not a member of a restored cluster. With empty disks, such processes would found another. */
+export const markRemoved = (disk: Disk) => new Storage(disk).markRemoved();
+
 /** Rewinds a backup to an earlier revision. Throws RangeError if it is corrupt or lacks that revision. */
 export function backupAt(text: string, revision: number): string {
   const { head, chunks } = readBackup(text);

@@ -162,19 +162,21 @@ export class EtcdMember {
   /** Loads the disk and starts Raft. An empty or damaged member continues discovery in the background. */
   async start(): Promise<void> {
     let loaded: Loaded | undefined;
+    let disk: DiskState = 'empty';
     try {
       this.identity = await this.storage.readIdentity(this.config.name);
       loaded = await this.storage.load(this.identity);
       if (this.storage.tornTail) this.config.onTornTail?.(this.storage.tornTail);
       if (this.identity && this.config.forceNewCluster) await this.storage.forceNewCluster(this.identity.id, loaded);
-      if (this.identity && !(await this.storage.isRemoved())) return this.run(loaded);
+      // A sandbox file leaves only the mark, which must not outlast the next `member add`.
+      if (!this.identity && this.config.initialCluster?.state === 'existing') await this.storage.markRemoved(false);
+      if (await this.storage.isRemoved()) disk = 'removed';
+      else if (this.identity) return this.run(loaded);
     } catch (error) {
       if (!(error instanceof CorruptLogError)) throw error;
-      this.identity = undefined;
-      loaded = undefined;
+      disk = 'damaged';
       this.report({ state: 'waiting', problem: error.message });
     }
-    const disk = this.identity ? 'removed' : loaded ? 'empty' : 'damaged';
     if (disk === 'removed' && this.config.initialCluster) return this.fail(new NotMemberError());
     this.identity = undefined;
     this.diskState = disk;

@@ -10,13 +10,13 @@ import type { TxnRequest } from '../api/types.ts';
 import { bytesToUtf8 } from '../bytes.ts';
 import type { Entry } from '../raft/types.ts';
 import { salvageLog } from '../wal/salvage.ts';
-import { membersIn, readBackup, writeBackup, writeMember } from './backup.ts';
+import { markRemoved, membersIn, readBackup, writeBackup, writeMember } from './backup.ts';
 import type { Command } from './commands.ts';
 import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
 import { readConfChange } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
-import { recoveryBlob, Storage } from './storage.ts';
+import { forcedBlob, recoveryBlob, Storage } from './storage.ts';
 
 /** By member name. */
 export type MemberDisks = ReadonlyMap<string, Disk>;
@@ -75,15 +75,28 @@ async function loadInterrupted(disks: MemberDisks, state: State): Promise<boolea
   return false;
 }
 
+/** Only the logs of one cluster can be merged: that of most disks, without the members that it has forced out. */
+async function disksOfCluster(disks: MemberDisks) {
+  const all = [];
+  for (const [name, disk] of disks) {
+    const storage = new Storage(disk);
+    const [identity, isForced] = [await storage.readIdentity(name).catch(() => undefined), await disk.get(forcedBlob)];
+    if (!(await storage.isRemoved())) all.push({ name, disk, identity, isForced });
+  }
+  const ids = all.flatMap(({ identity }) => identity?.clusterId ?? []);
+  const sizeOf = (id: string) => ids.filter((each) => each === id).length;
+  const [largest] = ids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  const found = all.filter(({ identity }) => !identity || identity.clusterId === largest);
+  const [forced, state] = [found.find(({ isForced }) => isForced), new State()];
+  if (forced && found.length > 1) await loadSalvaged(new Map([[forced.name, forced.disk]]), state);
+  return found.filter((each) => each === forced || !state.attributes.get(each.identity?.id ?? '')?.removed);
+}
+
 /** Resolves with the commands that are readable but cannot be applied. Adds corrupt disks to `damaged`. */
 async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<Disk>()): Promise<Command[]> {
   let newest: LoadedSnapshot | undefined;
   const logs = [];
-  for (const [name, disk] of disks) {
-    const storage = new Storage(disk);
-    // A removed member's log may be that of an earlier cluster.
-    if (await storage.isRemoved()) continue;
-    const identity = await storage.readIdentity(name).catch(() => undefined);
+  for (const { disk, identity } of await disksOfCluster(disks)) {
     for (const { id, ...attributes } of identity?.initial ?? []) state.attributes.set(id, attributes);
     const snapshot = await new DiskSnapshot(disk).load().catch((error: unknown) => {
       if (!(error instanceof CorruptLogError)) throw error;
@@ -134,10 +147,11 @@ async function rebuild(disks: MemberDisks, state: State): Promise<string[]> {
   const movedTo = [];
   // no member starts while it has this blob, so old and new members never meet
   for (const disk of disks.values()) await disk.put(recoveryBlob, new TextEncoder().encode(backup));
-  for (const [name, disk] of disks) {
-    movedTo.push(await disk.setAside(recoveryBlob));
-    if (members.some((member) => member.name === name)) await writeMember(disk, backup, { name, members });
-  }
+  for (const [name, disk] of disks)
+    if (members.some((member) => member.name === name)) {
+      movedTo.push(await disk.setAside(recoveryBlob));
+      await writeMember(disk, backup, { name, members });
+    } else if ((await disk.list()).includes('member')) await markRemoved(disk);
   for (const disk of disks.values()) await disk.delete(recoveryBlob);
   return movedTo;
 }

@@ -27,6 +27,8 @@ export const recoveryBlob = 'recovery';
 
 /** Exists once the member knows that it was removed from the cluster. */
 const removedBlob = 'removed';
+/** Exists once --force-new-cluster has made this log differ from those of the other members. */
+export const forcedBlob = 'forced';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -174,7 +176,8 @@ export class Storage {
     const entries: Entry[] = [{ term, index, kind: 1, data: JSON.stringify(change) }];
     const hardState = { term, vote: id, commit: index };
     await this.save({ hardState, entries, snapshot: undefined, saved: false, afterSave: [] });
-    await this.disk.delete(removedBlob);
+    await this.disk.put(forcedBlob, new Uint8Array(1));
+    await this.markRemoved(false);
     Object.assign(loaded, {
       hardState,
       log: new RaftLog(log.offset, log.offsetTerm, [...log.entries, ...entries], index),
@@ -185,8 +188,8 @@ export class Storage {
     return (await this.disk.get(removedBlob)) !== undefined;
   }
 
-  markRemoved(): Promise<void> {
-    return this.disk.put(removedBlob, new Uint8Array(1));
+  markRemoved(isRemoved = true): Promise<void> {
+    return isRemoved ? this.disk.put(removedBlob, new Uint8Array(1)) : this.disk.delete(removedBlob);
   }
 
   wipe(): Promise<void> {

@@ -5,7 +5,7 @@ import type { MemberInspection } from '../../../etcd/server/inspect.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { type ClusterConfig, nodeOfProcess, processes, withoutExternalHosts } from '../../config/config.ts';
-import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
+import { filesBlob, installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
 import type { EtcdAccess } from './migrate-etcd.ts';
 
 /** The contents of each node's own disk, by node name and blob. */
@@ -65,9 +65,12 @@ export async function restoreMembers(
   openDisk: (member: string) => Disk,
   nodes?: NodeBlobs,
 ): Promise<void> {
-  const { membersIn, restoreBackup } = await import('../../../etcd/server/backup.ts');
+  const { markRemoved, membersIn, restoreBackup } = await import('../../../etcd/server/backup.ts');
   const all = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
-  // A machine that is not a member may have no static pod to run etcd.
-  const members = config.kubeadm ? membersIn(backup, all) : all;
-  for (const { name } of members) await restoreBackup(openDisk(name), backup, { name, members });
+  // A machine that keeps its files may have no static pod to run etcd. Any other gets the original manifest.
+  const keepsFiles = (name: string) => nodes?.[nodeOfProcess(config, name)?.name ?? '']?.[filesBlob];
+  const members = all.filter((each) => !keepsFiles(each.name) || membersIn(backup, all).includes(each));
+  for (const member of all)
+    if (members.includes(member)) await restoreBackup(openDisk(member.name), backup, { name: member.name, members });
+    else await markRemoved(openDisk(member.name));
 }
