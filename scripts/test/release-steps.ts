@@ -138,7 +138,7 @@ export function releaseSteps(seed?: number): Step[] {
     ...some(2, walks),
     ...suite('exams-linux', chunks(taskIds(true), 2), (ids) => onLinux(examsCheck, '--linux', ...ids)),
     ...suite('papers-linux', examNames, (exam) => onLinux(...paper(exam), '--linux'), String),
-    ...some(6, lessonChecks),
+    ...some(5, lessonChecks),
     ...some(3, exams),
     ...some(2, programs),
     ...suite('papers', examNames, (exam) => simulated(...paper(exam)), String),

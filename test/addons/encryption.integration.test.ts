@@ -163,6 +163,20 @@ sed -i 's#path: /var/lib/etcd$#&-restored#' /etc/kubernetes/manifests/etcd.yaml`
     expect(await prefixOf('released')).toBe('k8s:enc:aesgcm:v1:key4:');
   });
 
+  test('so does an audit policy, which may be invalid', async () => {
+    const policy = '/etc/kubernetes/pki/audit.yaml';
+    await ssh(
+      `echo 'rules: 1' > ${policy}; sed -i '/- kube-apiserver$/{p;s,kube-apiserver,--audit-policy-file=${policy},}' ${manifest}`,
+    );
+    await c.eventually(async () => expect(await serverLog()).toContain('loading audit policy file'));
+    await reboot(async (disk) => {
+      const { ignoredAudit: _, ...stored } = JSON.parse(new TextDecoder().decode(await disk.get(keyRingBlob)));
+      await disk.put(keyRingBlob, toBytes(JSON.stringify(stored)));
+    });
+    await serving();
+    expect(await serverLog()).toContain('--audit-policy-file was set in a release that ignored it');
+  });
+
   test('without the flag, encrypted Secrets are unreadable', async () => {
     await ssh(`sed -i /encryption-provider/d ${manifest}`);
     await c.eventually(async () =>

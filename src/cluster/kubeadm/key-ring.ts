@@ -17,8 +17,9 @@ import { type ClusterConfig, controlPlaneNodes, processesOn } from '../config/co
 
 interface Stored {
   keys: Key[];
-  /** The configuration file that a release without encryption had accepted and ignored. */
-  ignored?: string | undefined;
+  /** The settings that an earlier release had accepted and ignored, or null. Missing until the API server first starts. */
+  ignoredEncryption?: string | null;
+  ignoredAudit?: string | null;
   /** After the next boot, what the configuration cannot read is rewritten. */
   recover?: boolean;
 }
@@ -38,7 +39,7 @@ export class KeyRing {
   async open(): Promise<void> {
     const bytes = await this.#env.disk.get(keyRingBlob);
     if (bytes) this.#stored = JSON.parse(new TextDecoder().decode(bytes));
-    else if (this.#config.kubeadm?.bare) this.#stored = { keys: [] };
+    else if (this.#config.kubeadm?.bare) this.#stored = { keys: [], ignoredEncryption: null, ignoredAudit: null };
     this.#recovers = this.#stored?.recover === true;
   }
 
@@ -49,12 +50,14 @@ export class KeyRing {
     this.#stored = next;
   }
 
-  /** Whether `text` dates from a release without encryption. It may be invalid, or unable to read the plain data. */
-  async ignores(text: string | undefined): Promise<boolean> {
-    const ignored = !this.#stored || this.#stored.ignored === text ? text : undefined;
+  /** Whether `text` dates from a release that ignored it. It may be invalid, or unable to read the plain data. */
+  async ignores(feature: 'Encryption' | 'Audit', text: string | undefined): Promise<boolean> {
+    const field = `ignored${feature}` as const;
+    const previous = this.#stored?.[field];
+    const ignored = previous === undefined || previous === text ? (text ?? null) : null;
     // A full disk must not stop an API server that needs no new key.
-    await this.#update({ ignored }).catch(() => {});
-    return ignored !== undefined;
+    await this.#update({ [field]: ignored }).catch(() => {});
+    return ignored !== null;
   }
 
   requestRecovery(): Promise<void> {

@@ -43,7 +43,7 @@ export async function encryptionSettings(startup: Startup): Promise<EncryptionSe
   const file = flags.string(flag);
   const reloads = flags.bool(`${flag}-automatic-reload`);
   const text = file && (await host.read(file));
-  if (await keyRing.ignores(file ? text : reloads ? '' : undefined)) {
+  if (await keyRing.ignores('Encryption', file ? text : reloads ? '' : undefined)) {
     host.log(
       klog(clock, 'W', 'flags.go', `--${flag} was set in a release that ignored it. To enable it, change its file`),
     );

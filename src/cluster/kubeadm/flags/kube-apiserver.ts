@@ -128,10 +128,21 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
   );
 }
 
+async function audited(startup: Startup) {
+  const { flags, host, clock, keyRing } = startup;
+  const file = flags.string('audit-policy-file');
+  const text = file ? await host.read(file) : undefined;
+  if (await keyRing.ignores('Audit', text)) {
+    const warning = '--audit-policy-file was set in a release that ignored it. To enable it, change its file';
+    return void host.log(klog(clock, 'W', 'flags.go', warning));
+  }
+  return file ? (await loadModule(() => import('./audit.ts'))).auditSettings(startup, file) : undefined;
+}
+
 export async function apiServerSettings(startup: Startup): Promise<Settings['kube-apiserver']> {
   const { flags } = startup;
   const encryption = await encryptionSettings(startup);
-  const policy = flags.string('audit-policy-file');
+  const audit = await audited(startup);
   const options = defined({
     nodePortRange: nodePortRange(startup),
     serviceCidr: readCidr(startup, 'service-cluster-ip-range'),
@@ -140,7 +151,7 @@ export async function apiServerSettings(startup: Startup): Promise<Settings['kub
     issuer: flags.list('service-account-issuer')[0],
     admissionPlugins: admissionPlugins(startup),
     admission: await admissionConfiguration(startup),
-    audit: policy ? await (await loadModule(() => import('./audit.ts'))).auditSettings(startup, policy) : undefined,
+    audit,
   });
   await checkServiceAccountKeys(startup);
   const health = await readServing(startup, 6443);
