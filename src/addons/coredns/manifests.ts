@@ -5,6 +5,7 @@ import { configMaps, type Draft, deployments, services } from '../../client/reso
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
 
+export const coreDnsImage = 'registry.k8s.io/coredns/coredns:v1.12.1';
 const namespace = 'kube-system';
 const labels = { 'k8s-app': 'kube-dns' };
 
@@ -48,7 +49,7 @@ const deployment = (tolerations: Toleration[]): Draft<Deployment> => ({
         containers: [
           {
             name: 'coredns',
-            image: 'registry.k8s.io/coredns/coredns:v1.12.1',
+            image: coreDnsImage,
             args: ['-conf', '/etc/coredns/Corefile'],
             ports: [
               { name: 'dns', containerPort: 53, protocol: 'UDP' },

@@ -310,7 +310,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       if (entry.instance !== instance) return;
       this.end(entry, 'failed', message);
     };
-    worker.onerror = (event) => fail(event.message || `The worker could not be loaded. ${reloadAdvice}`);
+    worker.onerror = ({ message }) =>
+      fail(message?.replace(/^(Uncaught )?Error: /, '') || `The worker could not be loaded. ${reloadAdvice}`);
     const control = this.#attach(name);
     const workerInit = {
       ...this.#workerInit(name),

@@ -18,6 +18,7 @@ const reasons: Record<string, string> = {
   eksctl: cluster,
   az: cluster,
   ctr: 'Use crictl on a node: ssh NODE crictl ps',
+  ipvsadm: "Drydock's kube-proxy has no ipvs mode, so there are no IPVS tables to list or clear.",
   'ssh-add': 'ssh NODE needs no key here.',
   'ssh-agent': 'ssh NODE needs no key here.',
   'ssh-keyscan': 'ssh NODE needs no key here.',

@@ -12,7 +12,7 @@
     '--pod-network-cidr=10.244.0.0/16',
     ...(connection.cluster?.config.controlPlane.apiServers === 1
       ? []
-      : [`--control-plane-endpoint=${advertiseAddress.address}`]),
+      : [`--control-plane-endpoint=${advertiseAddress.address}:${advertiseAddress.port}`, '--upload-certs']),
   ]);
 </script>
 

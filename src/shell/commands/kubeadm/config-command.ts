@@ -1,5 +1,6 @@
 // `kubeadm config`: prints and validates configuration files, and lists and pulls the images.
 
+import { coreDnsImage } from '../../../addons/coredns/manifests.ts';
 import { components } from '../../../cluster/config/config.ts';
 import { baseConfiguration, imageOf, kubeadmApiVersion } from '../../../cluster/kubeadm/files/configuration.ts';
 import { nodeTokenGroup } from '../../../cluster/kubeadm/files/objects.ts';
@@ -44,12 +45,12 @@ const validate: Command = {
 
 async function imagesOf(context: CommandContext): Promise<string[]> {
   const { kubernetesVersion } = (await readInitOptions(context)).configuration;
-  return components.map((component) => imageOf(component, kubernetesVersion));
+  return [...components.map((component) => imageOf(component, kubernetesVersion)), coreDnsImage];
 }
 
 const listImages: Command = {
   use: 'list',
-  short: "List the images of the control plane's static pods",
+  short: "List the images of the control plane and CoreDNS. Drydock's kube-proxy and pod sandboxes need none",
   flags: [configFlag, versionFlag],
   run: async (context) => void context.kube.out(`${(await imagesOf(context)).join('\n')}\n`),
 };

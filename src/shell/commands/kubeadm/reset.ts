@@ -75,9 +75,10 @@ async function cleanUpNode({ kube, node, etcd }: Data): Promise<void> {
   ];
   kube.out(`[reset] Deleting files: [${files.join(' ')}]\n`);
   for (const path of files) await node.files.remove(path);
-  if (hadData)
-    kube.io.hint?.('To bring this node back, use `kubeadm join` or `init`, or Menu > Restore control plane.');
-  kube.io.hint?.(`The Node object remains until you run \`kubectl delete node ${node.name}\`.`);
+  kube.out('[reset] The CNI configuration in /etc/cni/net.d, and iptables and nftables rules, are not removed\n');
+  kube.out('[reset] Neither are copies of kubeconfig files. Check $HOME/.kube/config\n');
+  const back = ' To bring this node back, use `kubeadm join` or `init`, or Menu > Restore control plane.';
+  kube.io.hint?.(`The Node object remains until you run \`kubectl delete node ${node.name}\`.${hadData ? back : ''}`);
 }
 
 export const reset = phasedCommand<Data>({

@@ -3,7 +3,7 @@
 import type { Pod } from '../../../api/generated/types.ts';
 import { components } from '../../../cluster/config/config.ts';
 import { imageOf } from '../../../cluster/kubeadm/files/configuration.ts';
-import { minorOf } from '../../../cluster/kubeadm/versions.ts';
+import { minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
 import { formatTable } from '../../../command/tabwriter.ts';
 import type { Upgrade } from './upgrade-static-pods.ts';
 import { isNewer, latestOf, type Versions } from './version-policy.ts';
@@ -18,7 +18,12 @@ export async function printPlan({ context, client, kubeadm, configuration }: Upg
   const targets = (context.args[0] ? [configuration.kubernetesVersion] : [...latest]).filter((it) =>
     isNewer(it, cluster),
   );
-  if (targets.length === 0) context.kube.out("\nAwesome, you're up-to-date! Enjoy!\n");
+  const at = (release: string) => pods.filter(({ spec }) => tagOf(spec.containers[0]?.image) === release);
+  const [newest, ...older] = releases.filter((release) => at(release).length > 0).reverse();
+  const behind = older.flatMap((release) => at(release).map(({ metadata }) => `\t${metadata.name} is at ${release}\n`));
+  const advice = `Repeat an interrupted 'upgrade apply'. On further control-plane nodes, run 'upgrade node'.`;
+  if (older[0]) context.kube.out(`\nThe upgrade to ${newest} is not finished:\n${behind.join('')}${advice}\n`);
+  else if (targets.length === 0) context.kube.out("\nAwesome, you're up-to-date! Enjoy!\n");
   for (const target of targets) {
     const kubelets = nodes.map((it) => ['kubelet', it.metadata.name, it.status?.nodeInfo?.kubeletVersion, target]);
     const staticPods = components.flatMap((name) =>

@@ -33,6 +33,8 @@ export function connect(host: string, io: ShellIo): NodeClient {
   }
   const node = connectNode(cluster, target);
   const reason = node.unreachable(io.node?.name);
+  if (cluster.processes().some(({ name, state }) => name === node.name && state === 'starting'))
+    throw failure(`${reason}\n${node.name} is still booting. Try again in a few seconds.`);
   if (reason) throw failure(node.kind === 'docker' ? `${reason}\nUse a terminal on the Docker host.` : reason);
   return node;
 }
