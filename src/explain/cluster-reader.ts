@@ -38,7 +38,7 @@ export interface Process {
   role: string;
   state: string;
   /** On etcd's processes: the members' names. */
-  membership?: { voters: string[]; unstarted: string[] };
+  membership?: { voters: string[]; learners?: string[]; unstarted: string[] };
 }
 
 export interface StaticPodHost {

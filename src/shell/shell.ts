@@ -17,6 +17,7 @@ import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, out } 
 import { findAllInPath, findInPath, runFile } from './commands/bash.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
 import { unsupportedReason } from './commands/unsupported.ts';
+import { recordFailure } from './commands/why/failed-requests.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
 import { parseScript, plainText } from './interpreter/parse.ts';
@@ -73,6 +74,7 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   const reason =
     unsupportedReason(name) ??
     (node?.kind === 'hollow' ? 'This is a hollow node, which runs no Linux programs.' : undefined);
+  if (reason) recordFailure(run, { from: 'tool', args: [name], error: `command not found. ${reason}` });
   const close =
     reason || name.length < 3 ? [] : suggestions(name, ['kubectl', 'grep', 'curl', 'watch', 'export']).slice(0, 1);
   const typographic = /[“”‘’–—]/.test(words.join(' '))

@@ -40,6 +40,16 @@ for (const nodes of ['hollow', 'linux'] as const)
     }, 600_000);
     afterAll(() => c.stop());
 
+    test('why finds a policy that is on the node, but not mounted', async () => {
+      await ssh(`echo {} > /root/policy.yaml
+        sed -i 's#^    - kube-apiserver$#&\\n    - --audit-policy-file=/root/policy.yaml#' ${manifest}`);
+      await c.eventually(async () =>
+        expect((await c.sh('kubectl get ns; why')).stdout).toMatch(
+          /no such file.*but is not mounted.*Next: Add a hostPath/s,
+        ),
+      );
+    });
+
     test('an invalid policy and a read-only volume crash the container', async () => {
       await configure('{level: All}', []);
       await prints(containerLog, /"command failed" err="loading audit policy file: rules\[0].level: Unsupported value/);

@@ -102,12 +102,20 @@ test('a node takes its configuration from the kubelet-config ConfigMap, if that 
   expect(await c.ok(update)).toContain('maxPods: 55');
 });
 
+test('the images include CoreDNS, and a missing ipvsadm is explained', async () => {
+  expect(await c.ok('ssh controlplane kubeadm config images pull')).toMatch(/Pulled \S+\/coredns:v/);
+  expect((await c.sh('ssh node01 ipvsadm -C')).stderr).toContain('no ipvs mode');
+});
+
 test('a node that was reset joins only with the right token and CA hash', async () => {
   const join = `ssh node01 ${(await c.ok('kubeadm token create abcdef.0123456789abcdef --print-join-command')).trim()}`;
   const publicKey = (await certificate('ca')).publicKey.export({ type: 'spki', format: 'der' });
   expect(join).toContain(`sha256:${createHash('sha256').update(publicKey).digest('hex')}`);
   await expectFailure(join, 'kubelet.conf already exists');
-  await c.ok('echo y | ssh node01 kubeadm reset');
+  expect(await c.ok('kubeadm join --help > /dev/null; why')).toMatch(
+    /kubeadm join: failed.*kubelet.conf already exists/s,
+  );
+  expect(await c.ok('echo y | ssh node01 kubeadm reset')).toMatch(/cni\/net.d.*iptables.*\.kube\/config/s);
   await c.ok('kubectl delete node node01');
   await expectFailure(join.replace(':6443', ':6444'), 'connection refused');
   await expectFailure(join.replace('abcdef.', 'zzzzzz.'), 'could not find a JWS signature');
@@ -115,7 +123,7 @@ test('a node that was reset joins only with the right token and CA hash', async 
   await expectFailure(join.replace('.0123', '.3210'), 'failed to verify JWS signature');
   expect(await c.ok('why')).toContain('has another secret');
   await expectFailure(join.replace(/\w{64}/, '0'.repeat(64)), 'are pinned');
-  expect((await c.sh('why')).stderr).toContain('no request has failed');
+  expect(await c.ok('why')).toContain("not the hash of this cluster's CA");
   await expectFailure('kubectl get node node01', 'not found');
   await c.ok(join);
   await c.ok('kubectl run joined --image=nginx; kubectl wait --for=condition=Ready pod/joined --timeout=3m');

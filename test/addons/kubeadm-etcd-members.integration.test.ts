@@ -2,6 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
+import type { ShellIo } from '../../src/shell/command.ts';
+import { connect } from '../../src/shell/commands/ssh/connection.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
@@ -48,6 +50,9 @@ test('a removed member exits, and cannot join without being added', async () => 
     await logs(node, 'permanently removed');
   }
   await isServed();
+  expect((await c.sh('why pod/etcd-controlplane03 -n kube-system')).stdout).toMatch(/was removed.*kubeadm reset -f/s);
+  expect((await c.sh('why pod/etcd-controlplane03 -n kube-system')).stdout).not.toContain('hostPath');
+  expect(await c.ok('why pod/etcd-controlplane -n kube-system')).not.toContain('removed');
   await join();
   await logs('controlplane02', 'member count is unequal');
 });
@@ -97,4 +102,10 @@ test('restoring the control plane makes every node a voter, also without a quoru
   await c.run(c.cluster.restoreControlPlane!());
   await isServed();
   expect(await members()).toEqual(Array(3).fill(expect.stringMatching(/ started, .*false$/)));
+});
+
+test('ssh says that a node is booting', () => {
+  c.cluster.faults.kill('controlplane03');
+  c.cluster.faults.start('controlplane03');
+  expect(() => connect('controlplane03', { cluster: c.cluster } as unknown as ShellIo)).toThrow('still booting');
 });

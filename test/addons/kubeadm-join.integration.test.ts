@@ -56,6 +56,7 @@ describe('on bare machines', { timeout: 900_000 }, () => {
       'ssh controlplane02 $JOIN --certificate-key $(kubeadm certs certificate-key)',
       'cipher: message authentication failed',
     );
+    expect(await c.ok('why')).toContain('does not decrypt the certificates');
   });
 
   test('a node joins with the key, and another with copied certificates and a configuration file', async () => {
@@ -158,5 +159,6 @@ describe('on the preset with three nodes', { timeout: 300_000 }, () => {
     await c.eventually(() => expectFailure('kubectl get secret kubeadm-certs -n kube-system', 'not found'));
     await reset('controlplane03');
     await expectFailure('ssh controlplane03 $JOIN', 'This Secret might have expired');
+    expect(await c.ok('why')).toContain('expired after two hours');
   });
 });

@@ -62,7 +62,10 @@ describe('one control-plane node', () => {
       'without --allow-downgrades',
       100,
     ],
-  ])('%s is refused', (text, message, code) => expectFailure('node01', text, message, code));
+  ])('%s is refused', async (text, message, code) => {
+    await expectFailure('node01', text, message, code);
+    expect(await c.ok('why')).toContain(message.replace('E: ', '') || 'exit status 1');
+  });
 
   test('a repository counts once it is read, and an install lifts the hold', async () => {
     const madison = 'apt-cache madison kubeadm';
@@ -104,6 +107,15 @@ describe('one control-plane node', () => {
     ['apply v1.35.0 < /dev/null', "won't proceed"],
   ])('upgrade %s is refused', (args, message) => expectFailure('controlplane', `kubeadm upgrade ${args}`, message));
 
+  test('why lists only the remaining steps for a kubeadm that is too old', async () => {
+    await expectFailure('controlplane', 'kubeadm upgrade apply v1.36.1', '(36 > 35)');
+    expect(await c.ok('why')).toMatch(/older than v1.36.1.*select v1.36.*apt-get update.*unhold/s);
+    await on('controlplane', useRepository('1.36'));
+    expect(await c.ok('why')).toContain(
+      'Next: On controlplane, run `apt-mark unhold kubeadm` and run `apt-get install',
+    );
+  });
+
   test('why explains a skipped minor version and a kubelet that is too new', async () => {
     await expectFailure('controlplane', 'kubeadm upgrade apply v1.37.0', 'can upgrade only 1 minor version');
     expect((await c.sh('why')).stdout).toContain('skips v1.36');
@@ -113,6 +125,8 @@ describe('one control-plane node', () => {
 
   test('a kubelet that would be too old stops the upgrade', async () => {
     await install('controlplane', 'kubeadm', '1.36.0');
+    await expectFailure('controlplane', 'kubeadm upgrade apply v1.37.0', 'too high');
+    expect(await c.ok('why')).toContain('Next: Upgrade with `kubeadm upgrade apply v1.36.0`');
     await runKubelet('node01', '1.32.1');
     await expectFailure(
       'controlplane',
@@ -155,6 +169,11 @@ describe('one control-plane node', () => {
     const certificate = await on('controlplane', 'cat /etc/kubernetes/pki/apiserver.crt');
     expect((await c.sh('ssh controlplane timeout 5 kubeadm upgrade apply v1.36.0 -y')).code).toBe(124);
     await c.eventually(() => c.ok('kubectl get nodes'));
+    await c.eventually(async () =>
+      expect(await on('controlplane', 'kubeadm upgrade plan')).toMatch(
+        /v1.36.0 is not finished.*scheduler-controlplane is at v1.35.0/s,
+      ),
+    );
     const { stdout, stderr } = await c.sh('echo y | ssh controlplane sudo kubeadm upgrade apply v1.36.0');
     expect(stdout).toMatch(/same code.*kube-apiserver are equal.*"kube-scheduler" upgraded.*Skipping.*SUCCESS/s);
     await c.ok('kubectl get clusterrolebinding kubeadm:kubelet-bootstrap');

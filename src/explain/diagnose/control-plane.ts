@@ -21,6 +21,14 @@ export async function explainStopped(
   return { ...cause, state: 'stuck', sentence: `${sentence} ${cause.sentence}` };
 }
 
+/** Like explainControlPlane, but with the cause on the node if the stopped process is a static pod. */
+export async function diagnoseControlPlane(reader: ClusterReader): Promise<Explanation | undefined> {
+  const outage = explainControlPlane(reader.processes);
+  const process = reader.processes.find(({ name }) => name === outage?.fix?.start);
+  if (!outage?.fix || !process || process.membership?.unstarted.includes(process.name)) return outage;
+  return explainStopped(reader, process, outage.sentence, outage.fix.text);
+}
+
 const effectsOfAbsence = {
   'kube-apiserver': 'There is no API server yet, so kubectl has nothing to connect to.',
   etcd: 'There is no etcd yet, so the API server has nowhere to store objects.',

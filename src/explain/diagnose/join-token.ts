@@ -1,4 +1,4 @@
-// Why the cluster did not accept the bootstrap token of `kubeadm join`.
+// Why the cluster did not accept the bootstrap token or CA hash of `kubeadm join`.
 
 import type { Secret } from '../../api/generated/types.ts';
 import { expirationOf, usableToken } from '../../api/helpers/bootstrap-token.ts';
@@ -7,16 +7,17 @@ import { code } from '../explanation.ts';
 import type { Cause } from '../request/model.ts';
 import { explainControlPlane } from './control-plane.ts';
 
+const fix = { text: 'Use a new join command.', command: 'kubeadm token create --print-join-command' };
+const mismatch = "`--discovery-token-ca-cert-hash` is not the hash of this cluster's CA";
+export const wrongCaHash = (): Cause => ({ sentence: `${mismatch}. It is mistyped, or from another cluster.`, fix });
+
 export async function explainJoinToken(reader: ClusterReader, token: { id: string; key: string }): Promise<Cause> {
   const name = `bootstrap-token-${token.id}`;
   const secret = await find<Secret>(reader, { kind: 'Secret', namespace: 'kube-system', name });
   if (reader.unread?.size) return { sentence: 'The bootstrap tokens cannot be read now.' };
   const invalid = (problem: string) => ({
     sentence: `The bootstrap token with the ID ${code(token.id)} ${problem}.`,
-    fix: {
-      text: 'Create a token, and use the command it prints.',
-      command: 'kubeadm token create --print-join-command',
-    },
+    fix,
   });
   if (!secret)
     return invalid('does not exist. It is mistyped, or was deleted when it expired, by default after 24 hours');

@@ -3,7 +3,7 @@
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { ClusterReader } from '../cluster-reader.ts';
+import type { ClusterReader, Process } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList } from '../explanation.ts';
 import { explainMissingCidr, explainPodNetwork, lacksPodNetwork } from './network/pod-network.ts';
 import { explainKubeletSkew } from './version-skew.ts';
@@ -18,10 +18,25 @@ const pressures: Record<string, string> = {
 const grace = 50_000;
 const toleration = 300_000;
 
+/** Static pods, whose owner is the Node, and DaemonSet pods tolerate a failed node indefinitely. */
+export const staysOnNode = ({ metadata }: Pod): boolean =>
+  metadata.ownerReferences?.some(({ kind }) => kind === 'Node' || kind === 'DaemonSet') ?? false;
+
+/** Undefined unless `process` is an etcd that the members on the other nodes no longer list. */
+export function explainRemoval(node: string, { name, membership }: Process, processes: readonly Process[]) {
+  const members = [...(membership?.voters ?? []), ...(membership?.learners ?? [])];
+  if (members.includes(name) || !processes.some((other) => members.includes(other.name))) return undefined;
+  const command = `ssh ${node} kubeadm reset -f && kubectl delete node ${node}`;
+  const sentence = `The etcd member on ${node} was removed from the cluster. Reset the node, and join it again.`;
+  return { sentence, fix: { text: 'Run this, and then `kubeadm join --control-plane` on the node.', command } };
+}
+
 export async function explainNode(reader: ClusterReader, node: Node): Promise<Explanation> {
   const { metadata, spec, status } = node;
   const allPods = await reader.list<Pod>('Pod');
   const pods = allPods.filter((pod) => pod.spec.nodeName === metadata.name);
+  const evicted = pods.filter((pod) => !staysOnNode(pod)).length;
+  const eviction = `${pluralize(evicted, 'pod')}${evicted < pods.length ? ' (without static and DaemonSet pods)' : ''} ${evicted === 1 ? 'is' : 'are'} by default evicted`;
   const process = reader.processes.find(({ name }) => name === metadata.name);
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const off = process && process.state !== 'running' && process.state !== 'starting';
@@ -30,7 +45,7 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
     const left = grace - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
     return {
       state: 'stuck',
-      sentence: `It is down, and the control plane has not detected it yet: it will be marked NotReady ${left > 0 ? `in about ${formatDuration(left)}` : 'soon'}, and its ${pluralize(pods.length, 'pod')} ${pods.length === 1 ? 'is' : 'are'} by default evicted five minutes later.`,
+      sentence: `It is down, and the control plane has not detected it yet: it will be marked NotReady ${left > 0 ? `in about ${formatDuration(left)}` : 'soon'}${evicted > 0 ? `, and its ${eviction} five minutes later` : ''}.`,
       fix,
     };
   }
@@ -49,7 +64,7 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
     const left = toleration - silent;
     return {
       state: 'stuck',
-      sentence: `Its kubelet has stopped sending heartbeats${off ? ', because the node is down' : ''}. ${pods.length === 0 ? 'No pods are on it.' : left > 0 ? `Its ${pluralize(pods.length, 'pod')} ${pods.length === 1 ? 'is' : 'are'} by default evicted in ${formatDuration(left)}.` : 'The default toleration of five minutes has expired: pods without a longer one are evicted.'}`,
+      sentence: `Its kubelet has stopped sending heartbeats${off ? ', because the node is down' : ''}. ${pods.length === 0 ? 'No pods are on it.' : evicted === 0 ? 'It has only static and DaemonSet pods, which are not evicted.' : left > 0 ? `Its ${eviction} in ${formatDuration(left)}.` : 'The default toleration of five minutes has expired: pods without a longer one are evicted.'}`,
       ...(off ? { fix } : {}),
     };
   }

@@ -5,6 +5,7 @@ import { parseYaml } from '../../api/serializer/yaml-text.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Process, StaticPodHost } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';
+import { explainRemoval } from './node.ts';
 
 type Cause = Pick<Explanation, 'sentence' | 'fix'>;
 
@@ -45,8 +46,16 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
   const { id, state, exitCode, message } = latest;
   const line = (await lastLogLine(host, id)) || message;
   const outcome = state === 'exited' ? `exited with code ${exitCode}` : 'has not finished starting';
+  const sentence = `The ${component} container on ${host.name} ${outcome}.${line && ` Last message: ${code(line)}`}`;
+  const { command = [], volumeMounts = [] } = pod?.spec?.containers?.[0] ?? {};
+  const file = command.map((flag) => /=(\/.+)/.exec(flag)?.[1]).find((value) => value && line.includes(value));
+  if (file && !volumeMounts.some((it) => file.startsWith(it.mountPath)) && (await host.files.read(file)))
+    return {
+      sentence: `${sentence} The file ${code(file)} exists on the node, but is not mounted in the container.`,
+      fix: { text: `Add a hostPath volume and a volumeMount for it to ${code(path)} on ${host.name}.` },
+    };
   return {
-    sentence: `The ${component} container on ${host.name} ${outcome}.${line && ` Last message: ${code(line)}`}`,
+    sentence,
     fix: {
       text: `The kubelet restarts it after each exit. If it keeps failing, check its log and ${code(path)}.`,
       command: `ssh ${host.name} crictl logs ${id}`,
@@ -56,10 +65,10 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
 
 export async function explainStaticPod(
   host: StaticPodHost,
-  { role, state: own }: Process,
+  process: Process,
   processes: readonly Process[],
 ): Promise<Cause> {
-  const { name } = host;
+  const [{ name }, { role, state: own }] = [host, process];
   const state = processes.find((each) => each.name === name)?.state;
   if (own === 'absent') {
     const text = 'Log in, and run `kubeadm init`, one of its phases, or `kubeadm join --control-plane`.';
@@ -67,6 +76,8 @@ export async function explainStaticPod(
   }
   if (state === 'starting') return { sentence: `Node ${name} is starting.` };
   if (state !== 'running') return { sentence: `Node ${name} is down.`, fix: { text: 'Start the node.', start: name } };
+  const removal = explainRemoval(name, process, processes);
+  if (removal) return removal;
   return inspectStaticPod(host, role).catch((error) => ({
     sentence: `Node ${name} cannot be inspected: ${code(messageOf(error))}.`,
   }));

@@ -2,19 +2,17 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { Explanation } from '../explanation.ts';
-import type { Cause } from '../request/model.ts';
 
 /** By how many minor versions a kubelet may be older than the API server. */
 export const maxKubeletSkew = 3;
 
 const minorOf = (version: string) => Number(/v1\.(\d+)[^/]*$/.exec(version)?.[1]);
 
-export const explainSkippedMinor = (cluster: string, wanted: string): Cause => ({
-  sentence: `The control plane is at ${cluster}, so ${wanted} skips v1.${minorOf(cluster) + 1}. A control plane is upgraded one minor version at a time, because only adjacent versions of the API server are guaranteed to read each other's stored objects.`,
-  fix: {
-    text: `Select the repository of v1.${minorOf(cluster) + 1} in /etc/apt/sources.list.d/kubernetes.list, install its kubeadm, and upgrade the cluster to that version first.`,
-  },
-});
+/** Why kubeadm refused `wanted`, if it skips a minor version or is newer than kubeadm. */
+export const describeVersionGap = (cluster: string, wanted: string): string =>
+  minorOf(wanted) <= minorOf(cluster) + 1
+    ? `kubeadm was older than ${wanted}, and cannot set up a version newer than its own.`
+    : `The control plane is at ${cluster}, so ${wanted} skips v1.${minorOf(cluster) + 1}. A control plane is upgraded one minor version at a time, because only adjacent versions of the API server are guaranteed to read each other's stored objects.`;
 
 /** Compares a kubelet with the oldest API server among `pods`. */
 export function explainKubeletSkew({ metadata, status }: Node, pods: readonly Pod[]): Explanation | undefined {

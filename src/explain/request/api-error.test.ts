@@ -13,3 +13,11 @@ test.each([
   const { fix } = await explainApiError(fakeCluster([]), { message, namespace: 'a; b' });
   expect(fix?.command).toContain(command);
 });
+
+test.each(['no matching prefix found', 'no matching key was found for the provided AES transformer'])(
+  '"%s" is traced to the encryption configuration',
+  async (message) => {
+    const { sentence } = await explainApiError(fakeCluster([]), { message, namespace: 'default' });
+    expect(sentence).toContain('EncryptionConfiguration');
+  },
+);

@@ -3,7 +3,7 @@
 import { resources } from '../../api/resources.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
-import { explainAbsence, explainControlPlane } from '../diagnose/control-plane.ts';
+import { diagnoseControlPlane, explainAbsence } from '../diagnose/control-plane.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import { closestMatch, code, formatList, namespaceFlag, type ObjectKey } from '../explanation.ts';
 import { explainDenial, parseDenial } from './forbidden.ts';
@@ -162,6 +162,14 @@ const rules: Rule[] = [
       ),
   ],
   [
+    /no matching (?:prefix found|key was found)/,
+    () =>
+      cause(
+        'An object is stored with a key or provider that the EncryptionConfiguration lacks. Unencrypted objects need `identity`.',
+        'Put it back in the file that --encryption-provider-config names, and restart the API server.',
+      ),
+  ],
+  [
     /must be logged in/,
     () =>
       cause(
@@ -172,9 +180,9 @@ const rules: Rule[] = [
   ],
   [
     /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|:2379\b|Timeout/,
-    (_, { processes }) =>
-      explainControlPlane(processes) ??
-      explainAbsence(processes) ??
+    async (_, reader) =>
+      (await diagnoseControlPlane(reader)) ??
+      explainAbsence(reader.processes) ??
       cause(
         'The API server did not serve the request, and no control plane process is stopped now.',
         "Repeat the command, and check the context's server.",

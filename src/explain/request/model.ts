@@ -4,7 +4,7 @@ import type { Explanation, ObjectKey } from '../explanation.ts';
 import type { Hop } from '../packet-path/model.ts';
 
 export interface Step {
-  layer: 'dns' | 'connect' | 'service' | 'policy' | 'tls' | 'proxy' | 'response' | 'authn' | 'authz' | 'api';
+  layer: 'dns' | 'connect' | 'service' | 'policy' | 'tls' | 'proxy' | 'response' | 'authn' | 'authz' | 'api' | 'tool';
   text: string;
   failed?: boolean;
 }

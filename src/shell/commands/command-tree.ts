@@ -2,7 +2,6 @@
 
 import { findCall } from '../../command/call.ts';
 import { UsageError } from '../../command/errors.ts';
-import { findExplained } from '../../explain/request/explained-error.ts';
 import type { Command } from '../../kubectl/cli/command.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -41,14 +40,14 @@ async function dispatch({ root, unsupported, manual }: CommandTree, words: strin
 
 export const treeCommand = (tree: CommandTree) =>
   clientCommand(tree.root, async (words, io, shell) => {
-    const args = [tree.root.use, ...words.slice(0, 1)];
-    recordSuccess(shell, args);
+    const { path } = findCall(tree.root, words);
     try {
-      return (await dispatch(tree, words, io)) ?? 0;
+      const code = (await dispatch(tree, words, io)) ?? 0;
+      if (!words.includes('--help')) recordSuccess(shell, [path]);
+      return code;
     } catch (error) {
       if (io.signal?.aborted) return 130;
-      const explained = findExplained(error);
-      if (explained) recordFailure(shell, { from: 'tool', args, error: explained });
+      recordFailure(shell, { from: 'tool', args: [path], error });
       io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
       return 1;
     }

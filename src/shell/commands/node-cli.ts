@@ -7,6 +7,7 @@ import type { FlagSpec, Flags } from '../../command/flags.ts';
 import type { CommandNode } from '../../command/tree.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
+import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
 export interface NodeContext {
   node: NodeClient;
@@ -27,12 +28,14 @@ interface Options {
   globalFlags?: FlagSpec[];
   errorPrefix?: string;
   errorCode?: number;
+  /** Whether a bare `why` explains its failures. */
+  isRecorded?: boolean;
   before?(context: NodeContext): Promise<void>;
 }
 
 export function nodeCli(
   root: NodeCommand,
-  { globalFlags = [], errorPrefix = '', errorCode = 1, before }: Options = {},
+  { globalFlags = [], errorPrefix = '', errorCode = 1, isRecorded, before }: Options = {},
 ): ShellCommand {
   const tree: NodeCommand = { ...root, globalFlags };
 
@@ -49,7 +52,10 @@ export function nodeCli(
     }
     const context = { node, flags, args, run, now: clock.now() };
     await before?.(context);
-    return command.action(context);
+    const code = await command.action(context);
+    if (isRecorded && code) recordFailure(run, { from: 'tool', args: [path], error: `exit status ${code}` });
+    else if (isRecorded) recordSuccess(run, [path]);
+    return code;
   }
 
   const program: ShellCommand = async (words, run) => {
@@ -58,6 +64,7 @@ export function nodeCli(
       return run.signal?.aborted ? 130 : typeof code === 'number' ? code : 0;
     } catch (error) {
       if (run.signal?.aborted) return 130;
+      if (isRecorded) recordFailure(run, { from: 'tool', args: [findCall(tree, words).path], error });
       err(run, `${errorPrefix}${messageOf(error)}\n`);
       return errorCode;
     }

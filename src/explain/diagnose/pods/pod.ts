@@ -10,6 +10,7 @@ import { explainDeletion } from '../deletion.ts';
 import { recentDialFault } from '../network/dial.ts';
 import { isWarmingUp, startupMs } from '../network/listeners.ts';
 import { explainPodNetwork, lacksPodNetwork } from '../network/pod-network.ts';
+import { explainRemoval, staysOnNode } from '../node.ts';
 import { explainUnscheduled } from '../scheduling/pod-scheduling.ts';
 import { withOwner } from '../workloads/pod-replacement.ts';
 import { withChangedInputs } from './changed-inputs.ts';
@@ -40,10 +41,15 @@ async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanati
     return {
       state: 'waiting',
       sentence: node
-        ? `Its node ${spec.nodeName} is not Ready, so the pod's status may be out of date. By default it is evicted after five minutes, and replaced only if it has a controller.`
+        ? `Its node ${spec.nodeName} is not Ready, so the pod's status may be out of date. ${staysOnNode(pod) ? 'Static and DaemonSet pods are not evicted.' : 'By default it is evicted after five minutes, and replaced only if it has a controller.'}`
         : `Its nodeName is ${spec.nodeName}, and there is no such node; the pod will be deleted.`,
       ...(node ? { about: { kind: 'Node', name: spec.nodeName } } : {}),
     };
+  for (const process of pod.metadata.name === `etcd-${spec.nodeName}` ? reader.processes : []) {
+    const isHere = (await reader.hostOf?.(process.name))?.name === spec.nodeName;
+    const removal = isHere && explainRemoval(spec.nodeName, process, reader.processes);
+    if (removal) return { ...removal, state: 'stuck' };
+  }
   return (await explainContainers(reader, pod)) ?? explainReadiness(reader, pod);
 }
 

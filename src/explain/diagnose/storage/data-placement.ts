@@ -6,6 +6,7 @@ import { isWithin } from '../../../cri/node-files.ts';
 import { type ClusterReader, podsOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
 import { code, finding, formatList } from '../../explanation.ts';
+import { staysOnNode } from '../node.ts';
 import { explainPod } from '../pods/pod.ts';
 import { contention, describeUser } from './contention.ts';
 import { isServerFile } from './data-files.ts';
@@ -57,7 +58,7 @@ async function placement(reader: ClusterReader, pods: readonly Pod[], all: reado
   if (!pod) return [];
   const mounts = all.filter((each) => each.pod === pod && isPersistent(each));
   const notes = await outsideVolumes(reader, pod, mounts);
-  const isPerNode = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet');
+  const isPerNode = staysOnNode(pod);
   for (const mount of mounts) notes.push(...(await sharing(reader, mount)));
   for (const mount of all) if (mount.pod === pod && !isPerNode) notes.push(...(await splitAcrossNodes(reader, mount)));
   return [...new Set(notes)];

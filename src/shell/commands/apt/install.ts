@@ -15,7 +15,7 @@ import { availableReleases } from './repositories.ts';
 
 /** The node's packages, each with the versions that apt knows, newest first. */
 export async function loadPackages(context: NodeContext) {
-  const available = await availableReleases(context);
+  const available = await availableReleases(context.node.files, context.run.io.cluster!.config);
   const all = (await readPackages(context.node.files, context.run.io.cluster!.config)).map((each) => ({
     ...each,
     versions: [...new Set([...available, each.version])].sort().reverse(),

@@ -1,7 +1,9 @@
 // The per-minor package repositories that a node's sources list. Nothing is fetched: `releases` is their content.
 
+import type { ClusterConfig } from '../../../cluster/config/config.ts';
 import { initialVersion, minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
 import { repositoryOf } from '../../../cluster/systemd/packages.ts';
+import type { NodeFiles } from '../../../cri/node-files.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 
@@ -9,7 +11,7 @@ import type { NodeContext } from '../node-cli.ts';
 const indexOf = (minor: number) => `/var/lib/apt/lists/pkgs.k8s.io_core:_stable:_v1.${minor}_deb_Packages`;
 
 /** `minor` is undefined for a repository that Drydock does not have. */
-async function readSources({ node: { files } }: NodeContext) {
+export async function readSources(files: NodeFiles) {
   const lists = (await files.list('/etc/apt', 2)).filter(({ path }) => path.endsWith('.list'));
   const texts = await Promise.all(lists.map(async ({ path }) => new TextDecoder().decode(await files.read(path))));
   return [...texts.join('\n').matchAll(/^\s*deb\s+(?:\[.*?\]\s+)?(\S+?)\/?\s/gm)].map(([, url]) => ({
@@ -19,16 +21,16 @@ async function readSources({ node: { files } }: NodeContext) {
 }
 
 /** The releases that can be installed, newest first. */
-export async function availableReleases(context: NodeContext): Promise<string[]> {
-  const initial = minorOf(initialVersion(context.run.io.cluster!.config));
+export async function availableReleases(files: NodeFiles, config: ClusterConfig): Promise<string[]> {
+  const initial = minorOf(initialVersion(config));
   const minors: number[] = [];
-  for (const { minor } of await readSources(context))
-    if (minor && (minor === initial || (await context.node.files.stat(indexOf(minor))))) minors.push(minor);
+  for (const { minor } of await readSources(files))
+    if (minor && (minor === initial || (await files.stat(indexOf(minor))))) minors.push(minor);
   return releases.filter((release) => minors.includes(minorOf(release))).reverse();
 }
 
 export async function update(context: NodeContext): Promise<void> {
-  const sources = await readSources(context);
+  const sources = await readSources(context.node.files);
   for (const [i, { url, minor }] of sources.entries()) {
     out(context.run, `${minor ? 'Hit' : 'Err'}:${i + 1} ${url}  InRelease\n`);
     if (minor) await context.node.files.write(indexOf(minor), '');

@@ -7,7 +7,7 @@ import { parseKubeconfig } from '../../../cluster/kubeadm/flags/kubeconfig.ts';
 import { signDetached } from '../../../controllers/bootstrap/bootstrap-signer-controller.ts';
 import { sleep } from '../../../env/clock.ts';
 import { withCrypto } from '../../../env/crypto.ts';
-import { explainJoinToken } from '../../../explain/diagnose/join-token.ts';
+import { explainJoinToken, wrongCaHash } from '../../../explain/diagnose/join-token.ts';
 import { ExplainedError } from '../../../explain/request/explained-error.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { ApiClient } from '../../../kubectl/rest/client.ts';
@@ -49,8 +49,9 @@ export async function discover(io: KubectlIo, endpoint: string, tokenText: strin
     else if (signature !== (await signDetached(info.kubeconfig, token)))
       throw tokenError("failed to verify JWS signature of received cluster info object, can't trust this API Server");
     else if (pins.length > 0 && !pins.some((pin) => pin.toLowerCase() === info.hash))
-      throw new Error(
+      throw new ExplainedError(
         `cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "${info.hash}" are pinned`,
+        wrongCaHash,
       );
     else return info;
   }

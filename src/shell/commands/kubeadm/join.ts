@@ -45,7 +45,8 @@ async function load(context: CommandContext, phase?: string) {
     kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
     const failed = wrapError('unable to fetch the kubeadm-config ConfigMap');
     const configuration = await fetchConfiguration(context, found.client).catch(failed);
-    checkControlPlaneVersion((await versionOf(kube.io, 'kubeadm')).gitVersion, configuration.kubernetesVersion);
+    const { gitVersion } = await versionOf(kube.io, 'kubeadm');
+    checkControlPlaneVersion(gitVersion, configuration.kubernetesVersion, context);
     return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
   }
   let cluster: ReturnType<typeof connect> | undefined;

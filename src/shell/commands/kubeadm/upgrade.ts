@@ -38,7 +38,7 @@ async function load(context: CommandContext, kubeconfig?: string): Promise<Upgra
   kube.out('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
   const configuration = await fetchConfiguration(context, client).catch(wrapError('[upgrade] FATAL'));
   const { gitVersion: kubeadm } = await versionOf(kube.io, 'kubeadm');
-  checkControlPlaneVersion(kubeadm, configuration.kubernetesVersion);
+  checkControlPlaneVersion(kubeadm, configuration.kubernetesVersion, context);
   const kubernetesVersion = resolveVersion(args[0] ?? configuration.kubernetesVersion, kubeadm);
   return { context, node, client, kubeadm, configuration: { ...configuration, kubernetesVersion } };
 }

@@ -10,6 +10,7 @@ import { nodeTokenGroup, readerRole } from '../../../cluster/kubeadm/files/objec
 import { withCrypto } from '../../../env/crypto.ts';
 import { randomHex } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
+import { ExplainedError } from '../../../explain/request/explained-error.ts';
 import { isNotFound, isReason } from '../../../kubectl/cli/errors.ts';
 import type { Kube } from '../../../kubectl/kube.ts';
 import type { ApiClient } from '../../../kubectl/rest/client.ts';
@@ -63,18 +64,23 @@ export async function uploadCerts(kube: Kube, client: ApiClient, keyText: string
 export async function downloadCerts(kube: Kube, client: ApiClient, keyText: string): Promise<void> {
   const [key, { files }] = [parseCertificateKey(keyText), requireNode(kube.io, 'controlplane')];
   kube.out(`[download-certs] Downloading the certificates ${where}\n`);
+  const command = 'kubeadm init phase upload-certs --upload-certs';
+  const fix = { text: 'On a working control-plane node, upload the certificates. Join with the new key.', command };
   const { data } = await client.json<Secret>('/api/v1/namespaces/kube-system/secrets/kubeadm-certs').catch((error) => {
     // Until the first upload, the token may not read it either.
     if (!isNotFound(error) && !isReason(error, 'Forbidden')) throw error;
-    throw new Error(
+    throw new ExplainedError(
       'error downloading certs: error downloading the secret: Secret "kubeadm-certs" was not found in the "kube-system" Namespace. This Secret might have expired. Please, run `kubeadm init phase upload-certs --upload-certs` on a control plane to generate a new one',
+      () => ({ sentence: 'The certificates were never uploaded, or they and their key expired after two hours.', fix }),
     );
   });
   for (const file of sharedFiles) {
     const sealed = bytesOfBase64(data?.[file.replace('/', '-')] ?? '');
     if (sealed.length === 0) continue;
     const content = await aesGcm('decrypt', key, sealed.slice(0, nonceLength), sealed.slice(nonceLength)).catch(() => {
-      throw new Error('error decoding secret data with provided key: cipher: message authentication failed');
+      const message = 'error decoding secret data with provided key: cipher: message authentication failed';
+      const sentence = 'The key does not decrypt the certificates. It is mistyped, or a later upload replaced it.';
+      throw new ExplainedError(message, () => ({ sentence, fix }));
     });
     await files.write(`${pkiDir}/${file}`, content, file.endsWith('.crt') ? 0o644 : 0o600);
   }

@@ -1,10 +1,14 @@
 // The version skew rules that kubeadm enforces. Upstream: cmd/kubeadm/app/phases/upgrade/policy.go.
 
 import type { Node } from '../../../api/generated/types.ts';
-import { minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
-import { explainSkippedMinor, maxKubeletSkew } from '../../../explain/diagnose/version-skew.ts';
+import { installedPackage, minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
+import { sourcesFile } from '../../../cluster/systemd/packages.ts';
+import { describeVersionGap, maxKubeletSkew } from '../../../explain/diagnose/version-skew.ts';
+import { formatList } from '../../../explain/explanation.ts';
 import { ExplainedError } from '../../../explain/request/explained-error.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import { availableReleases, readSources } from '../apt/repositories.ts';
+import { requireNode, requirePreset } from './host.ts';
 
 export const isNewer = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) > 0;
 
@@ -23,11 +27,30 @@ export function checkReleased(version: string): void {
   if (!releases.includes(version)) throw new Error(`Drydock has no version ${version}, only ${releases.join(', ')}`);
 }
 
-/** kubeadm manages control planes of its own minor version and of the previous one. */
-export function checkControlPlaneVersion(kubeadm: string, version: string, isRunning = true): void {
+/** An error for which `why` lists the steps that remain on this node to get from `cluster` towards `wanted`. */
+const versionError = ({ kube: { io }, path }: CommandContext, message: string, cluster: string, wanted: string) =>
+  new ExplainedError(message, async () => {
+    const [{ files, name, unreachable }, { config }] = [requireNode(io, 'controlplane'), requirePreset(io)];
+    const sentence = describeVersionGap(cluster, wanted);
+    const minor = Math.min(minorOf(wanted), minorOf(cluster) + 1);
+    if (unreachable() || !latestOf(minor)) return { sentence };
+    const { version, held } = await installedPackage(files, config, 'kubeadm');
+    const target = [wanted, version, latestOf(minor)].find((it) => releases.includes(it!) && minorOf(it!) === minor)!;
+    const steps = [
+      !(await readSources(files)).some((it) => it.minor === minor) && `select v1.${minor} in ${sourcesFile}`,
+      !(await availableReleases(files, config)).includes(target) && 'run `apt-get update`',
+      held && 'run `apt-mark unhold kubeadm`',
+      `run \`apt-get install kubeadm='${target.slice(1)}-*'\``,
+    ].filter((step) => step !== false);
+    const last = path.includes('join') ? 'Join again.' : `Upgrade with \`kubeadm upgrade apply ${target}\`.`;
+    return { sentence, fix: { text: version === target ? last : `On ${name}, ${formatList(steps)}. ${last}` } };
+  });
+
+/** kubeadm manages control planes of its own minor version and of the previous one. `running`: unless it is `init`. */
+export function checkControlPlaneVersion(kubeadm: string, version: string, running?: CommandContext): void {
   if (!(minorOf(version) < minorOf(kubeadm) - 1)) return;
   const message = `this version of kubeadm only supports deploying clusters with the control plane version >= 1.${minorOf(kubeadm) - 1}.0. Current version: ${version}`;
-  throw isRunning ? new ExplainedError(message, () => explainSkippedMinor(version, kubeadm)) : new Error(message);
+  throw running ? versionError(running, message, version, kubeadm) : new Error(message);
 }
 
 export type Versions = { cluster: string; nodes: Node[] };
@@ -60,12 +83,12 @@ export function enforcePolicies(
       `There are kubelets in this cluster that are too old that have these versions [${tooOld.join(' ')}]`,
   ]);
   const invalid = 'the version argument is invalid due to these';
-  if (fatal) {
-    const message = `${invalid} fatal errors:\n\n${fatal}\nPlease fix the misalignments highlighted above and try upgrading again`;
-    throw to > from + 1 ? new ExplainedError(message, () => explainSkippedMinor(cluster, target)) : new Error(message);
-  }
+  const errorOf = (text: string) =>
+    to > from + 1 || isNewer(target, kubeadm) ? versionError(context, text, cluster, target) : new Error(text);
+  const advice = 'Please fix the misalignments highlighted above and try upgrading again';
+  if (fatal) throw errorOf(`${invalid} fatal errors:\n\n${fatal}\n${advice}`);
   if (!skippable) return;
   if (!context.flags.bool('force'))
-    throw new Error(`${invalid} errors:\n\n${skippable}\nCan be bypassed if you pass the --force flag`);
+    throw errorOf(`${invalid} errors:\n\n${skippable}\nCan be bypassed if you pass the --force flag`);
   context.kube.out(`[upgrade/version] Skipping these errors, since --force is set:\n\n${skippable}`);
 }

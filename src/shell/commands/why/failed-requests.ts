@@ -1,7 +1,6 @@
 // Records the shell's last failed request, which a bare `why` explains. It loads with the shell, so it must stay small.
 
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
-import type { ExplainedError } from '../../../explain/request/explained-error.ts';
 import type { KubectlIo, OutputSource } from '../../../kubectl/io.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
 import type { CommandContext } from '../../command.ts';
@@ -13,7 +12,7 @@ type Source =
   | { from: 'curl'; request: Request; last: Attempt; node: CommandContext['io']['node'] }
   | { from: 'pod'; args: string[]; speaker: OutputSource; output: string; started: number }
   | { from: 'api'; args: string[]; message: string }
-  | { from: 'tool'; args: string[]; error: ExplainedError }
+  | { from: 'tool'; args: string[]; error: unknown }
   // A failed kubectl command that reported no failed request. It supersedes older requests.
   | { from: 'command'; args: string[]; speaker: OutputSource | undefined };
 

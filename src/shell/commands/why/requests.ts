@@ -5,16 +5,18 @@ import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
 import { sleep } from '../../../env/clock.ts';
 import { find } from '../../../explain/cluster-reader.ts';
-import { explainControlPlane } from '../../../explain/diagnose/control-plane.ts';
+import { diagnoseControlPlane } from '../../../explain/diagnose/control-plane.ts';
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
 import { explainConnection } from '../../../explain/diagnose/network/connection.ts';
 import { formatDuration } from '../../../explain/explanation.ts';
 import { type ApiError, explainApiError } from '../../../explain/request/api-error.ts';
 import { type Context, interruption } from '../../../explain/request/cause.ts';
 import { explainRequest } from '../../../explain/request/explain-request.ts';
+import { findExplained } from '../../../explain/request/explained-error.ts';
 import { type Exchange, periodOf, type RequestExplanation } from '../../../explain/request/model.ts';
 import { proxiedRequests } from '../../../explain/request/proxies.ts';
 import { hasChangedSince, reasonNotToRepeat } from '../../../explain/request/repetition.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { ingressController } from '../../addons/registry.ts';
 import type { CommandContext } from '../../command.ts';
 import { methodOf, urlOf } from '../curl/curl.ts';
@@ -212,8 +214,13 @@ async function explainKubectl(failed: From<'api'>, run: CommandContext): Promise
 }
 
 async function explainTool({ args, error }: From<'tool'>, run: CommandContext): Promise<RequestReport> {
-  const cause = await error.explain(liveReader(run.io));
-  const steps = [{ layer: 'api', text: error.message, failed: true } as const];
+  const reader = liveReader(run.io);
+  const cause = (await findExplained(error)?.explain(reader)) ?? {
+    sentence: 'No check knows more than the message above.',
+    facts: [(await diagnoseControlPlane(reader))?.sentence ?? []].flat(),
+  };
+  const lines = messageOf(error).match(/\S.*/g) ?? [];
+  const steps = lines.map((text, i) => ({ layer: 'tool', text, failed: i === 0 }) as const);
   return toRequestReport({ command: args.join(' ') }, { ...cause, state: 'failed', steps });
 }
 
@@ -250,7 +257,7 @@ export async function explainLastFailure(run: CommandContext): Promise<RequestRe
     if (failing) return failing;
   }
   const none = 'no request has failed in this terminal, or it has succeeded since';
-  const outage = !last && explainControlPlane(run.io.cluster?.processes() ?? []);
+  const outage = !last && (await diagnoseControlPlane(liveReader(run.io)));
   if (outage) return toRequestReport({ command: 'The control plane' }, { ...outage, state: 'failed', steps: [] });
   if (!last) return none;
   const age = formatDuration(now - last.time);
