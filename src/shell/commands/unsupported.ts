@@ -19,6 +19,7 @@ const reasons: Record<string, string> = {
   az: cluster,
   ctr: 'Use crictl on a node: ssh NODE crictl ps',
   ipvsadm: "Drydock's kube-proxy has no ipvs mode, so there are no IPVS tables to list or clear.",
+  etcd: "etcd cannot be started by hand. Start a member in the Raft view, or as a control-plane node's static pod.",
   'ssh-add': 'ssh NODE needs no key here.',
   'ssh-agent': 'ssh NODE needs no key here.',
   'ssh-keyscan': 'ssh NODE needs no key here.',
