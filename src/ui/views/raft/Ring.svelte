@@ -134,7 +134,7 @@
   .quorum {
     position: absolute;
     inset: 4px auto auto 8px;
-    width: 92px;
+    white-space: pre;
     font-weight: 600;
   }
 

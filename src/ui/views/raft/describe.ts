@@ -88,7 +88,7 @@ export function quorumText(frame: Frame): string {
   const member = latestMember(frame);
   const unstarted = member.voters.filter((name) => member.unstarted.includes(name));
   return member.voters.length > 0
-    ? `Quorum: ${quorumOf(member)}${unstarted.map((name) => `, ${name} unstarted`).join('')}`
+    ? `Quorum: ${quorumOf(member)}${unstarted.map((name) => `\n${name} unstarted`).join('')}`
     : '';
 }
 
