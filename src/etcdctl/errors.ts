@@ -9,3 +9,5 @@ export const invalidInput = withCode(3);
 export const badFeature = withCode(4);
 export const interrupted = withCode(5);
 export const badArgs = withCode(128);
+
+export const isBadArgs = (error: unknown): boolean => error instanceof CliError && error.exitCode === 128;

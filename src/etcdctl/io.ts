@@ -26,6 +26,7 @@ export interface EtcdctlIo {
   stderr(text: string): void;
   /** Advice that the real program does not print. */
   hint?(sentence: string): void;
+  onError?(error: unknown): void;
   /** How to start a member that is about to be added. Throws if adding it would stop etcd for good. */
   howToStart?(peerUrl: string, isLearner: boolean): string;
   stdin: ReadableStream<Uint8Array>;

@@ -193,6 +193,7 @@ export async function runEtcdctl(program: Program, words: readonly string[], io:
   } catch (error) {
     if (io.signal.aborted) return 130;
     const message = messageOf(error);
+    if (message) io.onError?.(error);
     if (message) io.stderr(`${error instanceof PlainError ? '' : 'Error: '}${message}\n`);
     if (message.startsWith('open /etc/kubernetes/pki/'))
       io.hint?.(

@@ -20,7 +20,8 @@ test('a failed member is replaced through a learner', async () => {
   const { stdout, hints } = await c.sh('etcdctl member add etcd-1 --learner --peer-urls=http://etcd-1:2380');
   expect(stdout).toContain('added as learner to cluster');
   expect(hints[0]).toContain('select etcd-1 in the cluster view and choose Start');
-  expect((await c.sh(`etcdctl member promote ${idOf('true')}`)).stderr).toContain('in sync with leader');
+  const refusal = await c.sh(`etcdctl member promote ${idOf('true')}; why`);
+  for (const text of [refusal.stderr, refusal.stdout]) expect(text).toContain('in sync with leader');
   c.cluster.faults.start('etcd-1');
   await c.ok(`sleep 10; etcdctl member promote ${idOf('true')}; sleep 1; etcdctl endpoint health`);
   await isServed();
@@ -40,6 +41,7 @@ test('a voter added to a cluster of one blocks it until it starts', async () => 
   await c.ok('etcdctl member add etcd-2 --peer-urls=http://etcd-2:2380; sleep 5');
   await c.sh('kubectl get configmap kept');
   expect(await c.ok('why')).toContain('etcd-2 was added as a voter, but has never started');
+  expect(await c.ok('etcdctl put a b; why')).toMatch(/Cause: .*etcd-2 was added as a voter/);
   c.cluster.faults.start('etcd-2');
   await isServed();
 });

@@ -7,12 +7,14 @@ import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from '../../cl
 import { componentImages } from '../../cluster/kubeadm/files/layout.ts';
 import { connectNode } from '../../cluster/node-client.ts';
 import { CliError } from '../../command/errors.ts';
+import { isBadArgs } from '../../etcdctl/errors.ts';
 import type { EtcdctlIo } from '../../etcdctl/io.ts';
 import { commandTree, type Program, runEtcdctl } from '../../etcdctl/run.ts';
 import { manualUrl } from '../../lib/manual.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { Input } from '../interpreter/streams.ts';
+import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
 /**
  * The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP
@@ -101,6 +103,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
     stdout: (data) => run.outputs.get(1)?.(data),
     stderr: (text) => err(run, text),
     hint: (sentence) => io.hint?.(sentence),
+    onError: (error) => recordFailure(run, { from: 'tool', args: [program], error, blamesOutage: !isBadArgs(error) }),
     howToStart: (url, isLearner) => (io.cluster ? howToStart(io.cluster, url, isLearner) : ''),
     files: fileAccess(run),
     exec: (words, env) =>
@@ -110,6 +113,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
         input: Input.empty(),
       }),
   }).finally(stdin.end);
+  if (code === 0) recordSuccess(run, [program]);
   const isRestore =
     code === 0 && /\bsnapshot\b.* restore\b/.test(args.join(' ')) && !args.some((arg) => /^(-h|--help)$/.test(arg));
   if (isRestore && io.cluster && !memberAt(io.cluster.config, 'localhost', io.node?.name))

@@ -12,7 +12,8 @@ type Source =
   | { from: 'curl'; request: Request; last: Attempt; node: CommandContext['io']['node'] }
   | { from: 'pod'; args: string[]; speaker: OutputSource; output: string; started: number }
   | { from: 'api'; args: string[]; message: string }
-  | { from: 'tool'; args: string[]; error: unknown }
+  // `blamesOutage`: an outage of the control plane is the likely cause, not only a fact.
+  | { from: 'tool'; args: string[]; error: unknown; blamesOutage?: boolean }
   // A failed kubectl command that reported no failed request. It supersedes older requests.
   | { from: 'command'; args: string[]; speaker: OutputSource | undefined };
 

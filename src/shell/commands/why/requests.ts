@@ -213,12 +213,13 @@ async function explainKubectl(failed: From<'api'>, run: CommandContext): Promise
   return withDetail(report, 'The command was not repeated.');
 }
 
-async function explainTool({ args, error }: From<'tool'>, run: CommandContext): Promise<RequestReport> {
+async function explainTool({ args, error, blamesOutage }: From<'tool'>, run: CommandContext): Promise<RequestReport> {
   const reader = liveReader(run.io);
-  const cause = (await findExplained(error)?.explain(reader)) ?? {
-    sentence: 'No check knows more than the message above.',
-    facts: [(await diagnoseControlPlane(reader))?.sentence ?? []].flat(),
-  };
+  const cause = (await findExplained(error)?.explain(reader)) ??
+    (blamesOutage ? outage : undefined) ?? {
+      sentence: 'No check knows more than the message above.',
+      facts: [(await diagnoseControlPlane(reader))?.sentence ?? []].flat(),
+    };
   const lines = messageOf(error).match(/\S.*/g) ?? [];
   const steps = lines.map((text, i) => ({ layer: 'tool', text, failed: i === 0 }) as const);
   return toRequestReport({ command: args.join(' ') }, { ...cause, state: 'failed', steps });
