@@ -85,7 +85,7 @@ export class Sharing {
     if (cluster.config.kubeadm?.bare) {
       if (!page.connection.awaitsInit)
         throw new Error(
-          'a link has no node files, which a cluster that you built with kubeadm needs. Save a sandbox file instead',
+          'A link cannot hold a cluster that you built with kubeadm. Save it to a file in Sandboxes instead.',
         );
       return { note: '', config: cluster.config, files: {}, manifests: '', faults: { killed: [], cuts: [] } };
     }

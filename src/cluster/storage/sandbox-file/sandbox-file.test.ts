@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { collect, gunzip, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
-import { defaultClusterConfig, racksConfig } from '../../config/config.ts';
+import { defaultClusterConfig, kubeadmConfig, previousVersion, racksConfig } from '../../config/config.ts';
 import { packSandbox, unpackSandbox } from './sandbox-file.ts';
 import type { SandboxRecipe } from './sandbox-recipe.ts';
 
@@ -74,6 +74,29 @@ test('a recipe with racks keeps their faults and its files', async () => {
   const sandbox = { ...recipe, config: racksConfig(), faults, entries };
   expect(await unpackSandbox(await packSandbox(sandbox))).toMatchObject(sandbox);
 });
+
+test.each([
+  [kubeadmConfig(), {}, 7],
+  [kubeadmConfig(), { 'kubeadm-installed': '[]' }, 10],
+  [kubeadmConfig({ bare: true }), {}, 10],
+  [kubeadmConfig({ version: previousVersion }), {}, 10],
+])(
+  'a kubeadm-style cluster needs format 10 only if earlier releases would set it up anew (%#)',
+  async (config, blobs, format) => {
+    const sandbox = {
+      ...content,
+      kept: { 'drydock/config': JSON.stringify(config) },
+      staticPods: { controlplane: blobs },
+    };
+    const file = await packSandbox(sandbox);
+    expect(new TextDecoder().decode(await gunzip(new Uint8Array(await file.arrayBuffer())))).toContain(
+      `"format":${format}`,
+    );
+    const opened = (await unpackSandbox(file)) as typeof sandbox;
+    expect(JSON.parse(opened.kept['drydock/config'])).toEqual(config);
+    expect(opened.staticPods).toEqual(sandbox.staticPods);
+  },
+);
 
 const withFaults = (troubles: object) => ({ faults: { killed: [], cuts: [], troubles } });
 const config = (changes: object) => ({ ...defaultClusterConfig, ...changes });
