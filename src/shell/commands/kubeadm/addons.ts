@@ -1,10 +1,9 @@
 // The work of `kubeadm init phase addon`. The objects are created directly, so no controller manager is needed yet.
 
-import { coreDns } from '../../../addons/coredns/addon.ts';
-import { kubeProxy } from '../../../addons/kube-proxy/addon.ts';
 import { install } from '../../../addons/manager/install.ts';
 import { addonClient } from '../../../addons/manager/operations.ts';
 import { requestStates } from '../../../addons/manager/state.ts';
+import { addons } from '../../../addons/registry.ts';
 import { controlPlaneTaint } from '../../../cluster/kubeadm/files/objects.ts';
 import type { CommandContext } from '../../../kubectl/cli/command.ts';
 import { requirePreset } from './host.ts';
@@ -16,7 +15,7 @@ export async function installAddon(
 ): Promise<void> {
   const cluster = requirePreset(kube.io);
   const client = addonClient((path, init) => cluster.fetch(path, { ...init, signal: kube.signal ?? null }));
-  const addon = name === 'coredns' ? coreDns : kubeProxy;
+  const addon = addons.find((each) => each.name === name)!;
   // CoreDNS must run before any worker has joined.
   const values = { podSubnet: '', ...networking, tolerations: [controlPlaneTaint] };
   await install(client, addon, await addon.manifests(cluster.config.networking, values), [], true);
