@@ -45,6 +45,8 @@ export interface KubeProxyOptions {
   configured?: boolean;
   /** With `configured`: route no Service until that ConfigMap exists. */
   needsConfigMap?: boolean | undefined;
+  /** Of its informers. */
+  maxBackoffMs?: number | undefined;
   /** Default 1000. */
   minSyncPeriodMs?: number;
 }
@@ -61,7 +63,7 @@ const maxCauses = 32;
  * `<nodeName>:10256`.
  */
 export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promise<KubeProxy> {
-  const { nodeName, os } = options;
+  const { nodeName, os, maxBackoffMs } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
   const client = new RestClient({
@@ -72,7 +74,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     clock: env.clock,
   });
   const recorder = newEventRecorder(env, client, { component: 'kube-proxy', host: nodeName });
-  const informers = new InformerFactory(env, client);
+  const informers = new InformerFactory(env, client, { maxBackoffMs });
   const proxied = '!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name';
   const serviceInformer = informers.of(services, { labelSelector: proxied });
   const sliceInformer = informers.of(endpointSlices, { labelSelector: proxied });
@@ -201,7 +203,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   }
   if (options.configured) {
     const selection = { namespace: 'kube-system', fieldSelector: 'metadata.name=kube-proxy' };
-    const configuration = new InformerFactory(env, client).of(configMaps, selection);
+    const configuration = new InformerFactory(env, client, { maxBackoffMs }).of(configMaps, selection);
     configuration.addHandler({ onAddOrUpdate: configure });
     void configuration.run(signal);
   }

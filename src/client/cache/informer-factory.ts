@@ -10,6 +10,7 @@ import { type EventHandler, SharedInformer } from './shared-informer.ts';
 export interface InformerFactoryOptions {
   onError?: (resource: Resource, error: unknown) => void;
   detectMutation?: boolean;
+  maxBackoffMs?: number | undefined;
 }
 
 /** Filters an informer's objects. Each selection has its own informer. */
@@ -41,7 +42,7 @@ export class InformerFactory {
     this.#requested?.push(id);
     const known = this.#informers.get(id) as SharedInformer<T> | undefined;
     if (known) return known;
-    const { onError, detectMutation } = this.#options;
+    const { onError, detectMutation, maxBackoffMs } = this.#options;
     const informer = new SharedInformer<T>({
       client: this.#client,
       resource,
@@ -52,6 +53,7 @@ export class InformerFactory {
       random: this.#env.random,
       trace: this.#env.trace,
       detectMutation,
+      maxBackoffMs,
       onError: onError && ((error) => onError(resource, error)),
     });
     this.#informers.set(id, informer);

@@ -76,6 +76,20 @@ describe('a shared informer', () => {
     expect(lists).toBe(0);
   });
 
+  test('moves to another server at once, even after a long outage', async () => {
+    const { cluster, simulation, user, seen } = await setup();
+    const serve = (name: string) => simulation.env(name).network.serve('kube-apiserver:6443', cluster.api.handle);
+    simulation.kill('kube-apiserver');
+    await simulation.run(120_000);
+    serve('first');
+    await simulation.run(62_000);
+    serve('second');
+    simulation.kill('first');
+    await simulation.finish(user.client.create(pods, pod('b')));
+    await simulation.run(500);
+    expect(seen).toEqual(['add a', 'add b']);
+  });
+
   test('reports a delete and an add for an object recreated between watches', async () => {
     const { cluster, simulation, user, seen } = await setup();
     simulation.kill('kube-apiserver');

@@ -35,6 +35,8 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   sink: ReflectorSink<T>;
   /** Called for every failed list or watch, before the backoff. */
   onError?: (error: unknown) => void;
+  /** Default 30,000. Jitter can double it. */
+  maxBackoffMs?: number | undefined;
 }
 
 // Watches time out after 5 to 10 minutes, which spreads them over the API servers (client-go minWatchTimeout).
@@ -55,7 +57,7 @@ export class Reflector<T extends KubernetesObject> {
     this.#options = options;
     this.#backoff = new Backoff(options.clock, options.random, {
       initialMs: 800,
-      maxMs: 30_000,
+      maxMs: options.maxBackoffMs ?? 30_000,
       factor: 2,
       jitter: 1,
       resetAfterMs: 120_000,
@@ -117,6 +119,7 @@ export class Reflector<T extends KubernetesObject> {
     const startedAt = monotonic(clock);
     let lastEventAt = startedAt;
     let holding = false;
+    let isOpen = false;
     let events = 0;
     const stopGuard = every(clock, idleTimeoutMs / 2, () => {
       if (!holding && monotonic(clock) - lastEventAt >= idleTimeoutMs)
@@ -130,6 +133,7 @@ export class Reflector<T extends KubernetesObject> {
         timeoutSeconds: minWatchTimeoutSeconds + randomInt(random, minWatchTimeoutSeconds),
         signal: either,
         onHeaders: (headers) => {
+          isOpen = true;
           const previous = this.#storageGeneration;
           this.#storageGeneration = headers.get(storageGenerationHeader);
           if (previous === null || previous === this.#storageGeneration) return;
@@ -150,6 +154,10 @@ export class Reflector<T extends KubernetesObject> {
         this.#resourceVersion = event.object.metadata.resourceVersion ?? this.#resourceVersion;
         this.#listAsOf = this.#resourceVersion;
       }
+    } catch (error) {
+      // As in client-go, a lost connection is no reason to back off: another API server may be up.
+      const wasHealthy = isOpen && monotonic(clock) - startedAt >= veryShortWatchMs;
+      if (!wasHealthy || !(error instanceof TypeError)) throw error;
     } finally {
       stopGuard();
     }

@@ -75,18 +75,18 @@ export function nodeProcess(
     );
     const { runtime, os } = machine;
     if (controlPlane) await controlPlane.prepare(os);
+    // Upstream's network agents are pods that start after `kubeadm init`. These wait for it, so they must retry often.
+    const agent = { server: apiServerUrl, nodeName: node.name, os, maxBackoffMs: plan.config.kubeadm && 2000 };
     const proxy =
       machine.proxy === false
         ? undefined
         : await startKubeProxy(env, {
-            server: apiServerUrl,
+            ...agent,
             token: tokenOf(plan, 'system:kube-proxy'),
-            nodeName: node.name,
             nodeIp: node.ip,
             clusterCidr: plan.config.networking.podSubnet,
             configured: machine.kind !== 'hollow',
             needsConfigMap: plan.config.kubeadm?.bare,
-            os,
             ...machine.proxy,
           });
     const services = await startNodeServices(env, plan, {
@@ -106,9 +106,7 @@ export function nodeProcess(
     });
     // rules for packets need packets
     const policies =
-      machine.kind === 'linux'
-        ? startNetworkPolicies(env, { server: apiServerUrl, token: tokenOf(plan, policyUser), nodeName: node.name, os })
-        : undefined;
+      machine.kind === 'linux' ? startNetworkPolicies(env, { ...agent, token: tokenOf(plan, policyUser) }) : undefined;
     let isPaused = false;
     const setPaused = (paused: boolean) => {
       isPaused = paused;

@@ -23,16 +23,19 @@ export interface NetworkPolicyOptions {
   token: string;
   nodeName: string;
   os: NodeOs;
+  /** Of its informers. */
+  maxBackoffMs?: number | undefined;
 }
 
 const maxCauses = 32;
 
-export function startNetworkPolicies(env: Env, { server, token, nodeName, os }: NetworkPolicyOptions): Running {
+export function startNetworkPolicies(env: Env, options: NetworkPolicyOptions): Running {
+  const { server, token, nodeName, os, maxBackoffMs } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
   const fetch = (input: string, init?: RequestInit) => env.network.fetch(input, init);
   const client = new RestClient({ fetch, server, token, userAgent: 'network-policies', clock: env.clock });
-  const informers = new InformerFactory(env, client);
+  const informers = new InformerFactory(env, client, { maxBackoffMs });
   const policies = informers.of(networkPolicies);
   const podInformer = informers.of(pods);
   const namespaceInformer = informers.of(namespaces);
