@@ -144,6 +144,8 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       agentSeccomp,
       packages,
     );
+  // Otherwise, restored files would have the date of the node's image.
+  setGuestDate(machine.agent, env.clock);
   stopSyncing = env.clock.timeSync?.onStep(() => setGuestDate(machine.agent, env.clock));
   const os = new V86Os(env, machine, podSandboxes, options.memory, options.router?.uplink);
   // Rejects when the machine stops.
