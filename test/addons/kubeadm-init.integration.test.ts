@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
+import { readyPodPath } from '../../src/proxy/endpoint-sync.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 let c: AddonCluster;
@@ -93,4 +94,26 @@ apiServer:
   expect(await c.ok('ssh node01 cat /var/lib/kubelet/config.yaml')).toContain('- 10.20.0.10');
   await c.ok(script('kubeadm init --config k.yaml --ignore-preflight-errors all'));
   expect(await c.ok('kubeadm token list')).toMatch(/abcdef\.\w+ +<forever>/);
+});
+
+test('after a reset, static pods start without a restart, and a worker and its kube-proxy soon follow', async () => {
+  await c.ok(script('kubeadm reset -f'));
+  await c.sleep(90_000);
+  // etcd starts last, as it may on a Linux node.
+  const phases = ['certs all', 'kubeconfig all', 'control-plane all', 'kubelet-start'];
+  const output = await c.ok(script(phases.map((phase) => `kubeadm init phase ${phase} --config k.yaml`).join('\n')));
+  expect(output).toContain('Drydock reuses its CA');
+  await c.sleep(3000);
+  await c.ok(script('kubeadm init --config k.yaml --skip-phases preflight'));
+  await c.eventually(() => c.ok('kubectl get node node01'), 25_000);
+  const staticPods = () => c.ok('kubectl get pods -n kube-system -l tier=control-plane');
+  await c.eventually(async () => expect((await staticPods()).match(/ 1\/1 +Running +0 /g)).toHaveLength(4), 15_000);
+  await c.ok(`addons enable flannel
+    kubectl run web --image=nginx --port=80 --expose --overrides='{"spec":{"nodeName":"controlplane"}}'
+    kubectl wait --for=condition=Ready pod/web`);
+  const uid = await c.ok('kubectl get pod web -o jsonpath={.metadata.uid}');
+  await c.eventually(
+    async () => (await c.cluster.host.outside.fetch(`http://node01:10256${readyPodPath}${uid}`)).ok,
+    3000,
+  );
 });

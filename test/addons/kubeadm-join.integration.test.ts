@@ -147,6 +147,8 @@ describe('on the preset with three nodes', { timeout: 300_000 }, () => {
     await reset('controlplane03');
     await c.ok('ssh controlplane03 $JOIN');
     expect(await learners()).toEqual([false, false, false]);
+    // Two of the three members now have a new directory, but the data has not been replaced.
+    expect(await c.ok('kubectl get pod kube-apiserver-controlplane02 -n kube-system')).toMatch(/Running +0 /);
   });
 
   test('the certificates expire with their token', async () => {

@@ -65,6 +65,8 @@ export class Supervisor {
   /** The members whose data directory has changed in this generation. */
   readonly #replaced = new Set<string>();
   #generation = 0;
+  /** Whether no etcd member has started since the last one was reset. No component has cached anything then. */
+  #isReset = false;
 
   constructor(cluster: Supervised, control: ProcessControl) {
     this.#cluster = cluster;
@@ -127,6 +129,8 @@ export class Supervisor {
         for (const { name, role } of statuses())
           if (components.some((each) => each === role))
             this.#control.end(name, `kubeadm has not set it up on ${node}`, 'absent');
+        this.#isReset = this.#cluster.processes().every(({ role, state }) => role !== 'etcd' || state === 'absent');
+        if (this.#isReset) this.#generation++;
       },
     };
   }
@@ -170,10 +174,16 @@ export class Supervisor {
     const members = this.#cluster
       .processes()
       .filter(({ name, role, state }) => role === 'etcd' && (state !== 'absent' || name === member));
-    if ((this.#dataDirectories.get(member) ?? id) !== id) this.#replaced.add(member);
+    // A machine that joins after a reset has a new directory, but receives the same data.
+    const isJoining = members.some(isAlive) && members.some(({ state }) => state === 'absent');
+    if (!isJoining && (this.#dataDirectories.get(member) ?? id) !== id) this.#replaced.add(member);
     this.#dataDirectories.set(member, id);
+    const wasReset = this.#isReset;
+    this.#isReset = false;
     if (this.#replaced.size * 2 <= (members[0]?.membership?.voters ?? members).length) return;
     this.#replaced.clear();
+    this.#control.record(member, { type: 'dataReplaced' });
+    if (wasReset) return;
     this.#generation++;
     for (const { process, node, output } of [...this.#alive.values()]) {
       if (this.#dataDirectories.has(process)) continue;
@@ -181,6 +191,5 @@ export class Supervisor {
       output.exitCode = 1;
       this.#control.end(process, notRunning(node));
     }
-    this.#control.record(member, { type: 'dataReplaced' });
   }
 }

@@ -40,6 +40,7 @@ export class NodeStatusManager {
   private readonly options: NodeStatusOptions;
   private node: Node | undefined;
   private lease: Lease | undefined;
+  private hadLease = false;
   private reportDue = 0;
   private writing: Promise<void> | undefined;
   private again = false;
@@ -87,6 +88,7 @@ export class NodeStatusManager {
         kubelet.log?.('E', 'controller.go', 'Failed to ensure lease exists, will retry', { err: messageOf(error) });
         this.lease = undefined;
       });
+      this.hadLease ||= this.lease !== undefined;
       await this.update();
       await sleep(env.clock, interval * (1 + env.random.next() * 0.04), signal).catch(() => {});
     }
@@ -191,6 +193,8 @@ export class NodeStatusManager {
       this.lease = await client.update(leases, { ...current, spec: { ...current.spec, ...spec } }, { signal });
     } catch (error) {
       if (!isNotFound(error)) throw error;
+      // The Node may have gone with its Lease. A report finds out without waiting for the informer.
+      if (this.hadLease) this.reportDue = 0;
       const metadata = { ...key, ...(owners.length > 0 ? { ownerReferences: owners } : {}) };
       this.lease = await client.create(leases, { metadata, spec }, { signal });
     }

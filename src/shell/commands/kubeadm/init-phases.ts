@@ -49,6 +49,8 @@ export const writeCertificates: Step = async (context, layout, names) => {
       files = await issuedFiles(name, authority, layout);
     }
     kube.out(`[${tag}] ${verb} "${name}" ${what}\n`);
+    if (name === 'ca')
+      kube.out('[certs] Drydock reuses its CA, so nodes of an earlier cluster join this one unless you reset them\n');
     // The key comes first, so that an interrupted CA does not look like an external one.
     for (const path of paths.toReversed())
       await node.files.write(path, files[path]!, path.endsWith('.crt') ? 0o644 : 0o600);
