@@ -215,10 +215,11 @@ async function explainKubectl(failed: From<'api'>, run: CommandContext): Promise
 
 async function explainTool({ args, error, blamesOutage }: From<'tool'>, run: CommandContext): Promise<RequestReport> {
   const reader = liveReader(run.io);
+  const outage = await diagnoseControlPlane(reader);
   const cause = (await findExplained(error)?.explain(reader)) ??
     (blamesOutage ? outage : undefined) ?? {
       sentence: 'No check knows more than the message above.',
-      facts: [(await diagnoseControlPlane(reader))?.sentence ?? []].flat(),
+      facts: [outage?.sentence ?? []].flat(),
     };
   const lines = messageOf(error).match(/\S.*/g) ?? [];
   const steps = lines.map((text, i) => ({ layer: 'tool', text, failed: i === 0 }) as const);
