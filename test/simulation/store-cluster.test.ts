@@ -13,3 +13,7 @@ test(`${seeds} seeds with membership changes`, { timeout: 20_000 * seeds }, asyn
   for (let seed = 1; seed <= seeds; seed++) changes += (await runCluster(seed, true)).changes;
   expect(changes).toBeGreaterThan(2 * seeds);
 });
+
+test('an added voter that dies after claiming its ID can still join', { timeout: 60_000 }, async () => {
+  expect((await runCluster(119534, true)).changes).toBeGreaterThan(0);
+});

@@ -145,13 +145,14 @@ async function replace(member: EtcdMember, replica: Replica, joining: JoiningMem
   const known = member.backend.members();
   if (known.some(({ ID }) => ID === joining.id)) return null;
   const { attributes } = member.state;
-  const { name, clientURLs, begun } = joining;
-  const announced = known.find(
-    (each) => each.name === name && (!hasStarted(each) || attributes.get(each.ID ?? '')?.begun === begun),
-  );
+  const { name, begun } = joining;
+  const announced = known.find((each) => {
+    const claim = attributes.get(each.ID ?? '')?.begun;
+    return each.name === name && (claim ? claim === begun : !hasStarted(each));
+  });
   if (announced?.ID) {
-    // Publishing client URLs marks the ID as taken.
-    await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs, begun } });
+    // It counts as started only once it has stored the ID. If it dies before, a cluster without quorum needs that ID.
+    await member.backend.propose({ memberAttributes: { ID: announced.ID, name, clientURLs: [], begun } });
     return announced.ID;
   }
   if (member.wasRemoved(name) && !joining.rejoins) throw etcdError('memberNotFound');

@@ -81,9 +81,9 @@ export class State {
       const { ID, ...published } = command.memberAttributes;
       const known = this.attributes.get(ID);
       // Only one process may claim the ID of a member that was added.
-      if (published.begun && known?.clientURLs.length && known.begun !== published.begun)
-        throw etcdError('memberExists');
-      this.attributes.set(ID, { ...known, ...published });
+      if (!published.begun || !(known?.begun || known?.clientURLs.length))
+        this.attributes.set(ID, { ...known, ...published });
+      else if (known.begun !== published.begun) throw etcdError('memberExists');
     }
     if (command.memberUpdate) {
       const { ID, peerURLs, name } = command.memberUpdate;
