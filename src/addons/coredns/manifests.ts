@@ -3,9 +3,8 @@
 import type { Deployment, ObjectMeta, Service, Toleration } from '../../api/generated/types.ts';
 import { configMaps, type Draft, deployments, services } from '../../client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
-import { hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
+import { coreDnsImage, hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
 
-export const coreDnsImage = 'registry.k8s.io/coredns/coredns:v1.12.1';
 const namespace = 'kube-system';
 const labels = { 'k8s-app': 'kube-dns' };
 

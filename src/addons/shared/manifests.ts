@@ -108,3 +108,6 @@ export function componentManifests(component: Component): Manifest[] {
       : []),
   ];
 }
+
+/** kubeadm lists it too. */
+export const coreDnsImage = 'registry.k8s.io/coredns/coredns:v1.12.1';

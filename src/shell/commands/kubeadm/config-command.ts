@@ -1,6 +1,6 @@
 // `kubeadm config`: prints and validates configuration files, and lists and pulls the images.
 
-import { coreDnsImage } from '../../../addons/coredns/manifests.ts';
+import { coreDnsImage } from '../../../addons/shared/manifests.ts';
 import { components } from '../../../cluster/config/config.ts';
 import { baseConfiguration, imageOf, kubeadmApiVersion } from '../../../cluster/kubeadm/files/configuration.ts';
 import { nodeTokenGroup } from '../../../cluster/kubeadm/files/objects.ts';
