@@ -40,6 +40,7 @@ test('the JSON API adds a learner, promotes it and removes a voter', async () =>
   expect(promoted.status).toBe(200);
   expect((promoted.body['members'] as object[]).length).toBe(4);
   expect(c.member(c.leader()).inspect().voters.length).toBe(4);
+  await c.simulation.run(500);
   expect((await c.call('/v3/cluster/member/promote', { ID: member.ID })).body['message']).toBe(
     'etcdserver: can only promote a learner member',
   );
@@ -198,6 +199,7 @@ test('a learner can be promoted across a leader change', async () => {
   const { ID } = added.body['member'] as { ID: string };
   await c.simulation.finish(c.start('etcd-4', { members }));
   await c.until(() => c.member('etcd-4').inspect().revision === 2);
+  await c.simulation.run(1000);
   const old = c.leader();
   const rest = c.names.filter((name) => name !== old);
   c.kill(old);

@@ -94,9 +94,10 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
     await commit(replica, { changes: [{ type: 'remove', id: change.ID }], transition: 'simple' });
     return null;
   }
-  if (!members.some(({ ID }) => ID === change.ID)) throw etcdError('memberNotFound');
+  const learner = members.find(({ ID }) => ID === change.ID);
+  if (!learner) throw etcdError('memberNotFound');
   const match = change.ID === replica.raft.id ? Infinity : (replica.raft.progress.get(change.ID)?.match ?? 0);
-  if (match < replica.raft.log.committed * 0.9) throw etcdError('learnerNotReady');
+  if (match < replica.raft.log.committed * 0.9 || !hasStarted(learner)) throw etcdError('learnerNotReady');
   if (!conf.learners.includes(change.ID)) throw etcdError('memberNotLearner');
   await commit(replica, { changes: [{ type: 'addVoter', id: change.ID }], transition: 'simple' });
   return null;
