@@ -194,12 +194,14 @@ export class EtcdMember {
       const members = this.backend.members();
       const asker = members.find((each) => each.name === from);
       const standing = asker ? members.length : this.wasRemoved(from) ? 'removed' : 'unknown';
+      // A claimed ID may have voted. Reusing it is safe only if every commit needed this member too.
+      const isFree = voters.length === 2 || !this.state.attributes.get(asker?.ID ?? '')?.begun;
       return {
         name,
         identity: this.identity,
         voters,
         standing,
-        announced: asker && !hasStarted(asker) ? asker.ID : undefined,
+        announced: asker && !hasStarted(asker) && isFree ? asker.ID : undefined,
       };
     }
     if (!this.diskState) return undefined;
