@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../env/env.ts';
+import { toBytes } from '../lib/encoding/bytes.ts';
 import { NotMemberError } from './errors.ts';
 import { membersIn } from './server/backup.ts';
 import { offlineBackup, planRecovery } from './server/recovery.ts';
+import { activeBlob } from './server/storage.ts';
 import { b64, startCluster, type TestCluster, unb64 } from './testing/cluster.ts';
 
 const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
@@ -319,4 +321,7 @@ test.each(['forced', 'founded'])('the log of a %s cluster is not merged with tha
   }
   const keys = (await offlineBackup(disksOf(c))).match(/(old|new)-\d/g);
   expect(keys).toEqual(how === 'forced' ? ['new-1'] : ['old-1', 'old-2', 'old-3']);
+  // The other two have had no leader for an hour.
+  await c.disk('etcd-1').put(activeBlob, toBytes('3600000'));
+  expect(await offlineBackup(disksOf(c))).toMatch(/^(?!.*old-).*new-1/s);
 });

@@ -5,6 +5,8 @@ import type { Disk } from '../../env/disk.ts';
 import type { Env } from '../../env/env.ts';
 import type { EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
 import { membersIn, restoreBackup } from '../../etcd/server/backup.ts';
+import { activeBlob, activeInterval } from '../../etcd/server/storage.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type DataDirectory, openDataDirectory, rejoinPrefix } from './data-directory.ts';
 
 export async function startInDirectory(
@@ -29,12 +31,18 @@ export async function startInDirectory(
       ...(directory.id.startsWith(rejoinPrefix) && { initialCluster: { members, state: 'rejoin' } }),
     },
   );
+  const markActive = () => {
+    if (!member.server.halted && member.server.replica?.raft.leader)
+      data.disk.put(activeBlob, toBytes(String(env.clock.now()))).catch(() => {});
+  };
   const cancel = every(env.clock, 200, () => {
     if (!member.server.replica?.raft.leader) return;
     cancel();
+    markActive();
     const { id, initial = [] } = member.server.identity ?? {};
     // On a full disk, the member itself fails.
     data.markWorking(!initial.some((founder) => founder.id === id)).catch(() => {});
   });
+  every(env.clock, activeInterval, markActive);
   return member;
 }

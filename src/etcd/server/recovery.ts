@@ -16,7 +16,7 @@ import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
 import { readConfChange } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
-import { forcedBlob, recoveryBlob, Storage } from './storage.ts';
+import { activeBlob, activeInterval, forcedBlob, recoveryBlob, Storage } from './storage.ts';
 
 /** By member name. */
 export type MemberDisks = ReadonlyMap<string, Disk>;
@@ -75,19 +75,22 @@ async function loadInterrupted(disks: MemberDisks, state: State): Promise<boolea
   return false;
 }
 
-/** Only the logs of one cluster can be merged: that of most disks, without the members that it has forced out. */
+/** Only one cluster's logs can be merged: the largest of those last active, without the members it forced out. */
 async function disksOfCluster(disks: MemberDisks) {
   const all = [];
   for (const [name, disk] of disks) {
     const storage = new Storage(disk);
     const [identity, isForced] = [await storage.readIdentity(name).catch(() => undefined), await disk.get(forcedBlob)];
-    if (!(await storage.isRemoved())) all.push({ name, disk, identity, isForced });
+    const active = Number(new TextDecoder().decode(await disk.get(activeBlob))) || 0;
+    if (!(await storage.isRemoved())) all.push({ name, disk, identity, isForced, active });
   }
-  const ids = all.flatMap(({ identity }) => identity?.clusterId ?? []);
+  const latest = all.filter(({ identity }) => identity).sort((a, b) => b.active - a.active);
+  const recent = latest.filter(({ active }) => active >= latest[0]!.active - 2 * activeInterval);
+  const ids = recent.flatMap(({ identity }) => identity?.clusterId ?? []);
   const sizeOf = (id: string) => ids.filter((each) => each === id).length;
   const [largest] = ids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const found = all.filter(({ identity }) => !identity || identity.clusterId === largest);
-  const [forced, state] = [found.find(({ isForced }) => isForced), new State()];
+  const [forced, state] = [latest.find((each) => each.isForced && found.includes(each)), new State()];
   if (forced && found.length > 1) await loadSalvaged(new Map([[forced.name, forced.disk]]), state);
   return found.filter((each) => each === forced || !state.attributes.get(each.identity?.id ?? '')?.removed);
 }

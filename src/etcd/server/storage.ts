@@ -29,6 +29,9 @@ export const recoveryBlob = 'recovery';
 const removedBlob = 'removed';
 /** Exists once --force-new-cluster has made this log differ from those of the other members. */
 export const forcedBlob = 'forced';
+/** For a static pod's member: the date, in ms, at which it last had a leader. It is written every `activeInterval`. */
+export const activeBlob = 'active';
+export const activeInterval = 30_000;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
