@@ -10,6 +10,7 @@ const exempt =
 const commentsAndBase64 = /^\s*(\/\/|\/?\*|<!--|'H4sI).*/gm;
 
 const allowed = {
+  'addons/shared/installers.ts': 'recommends a pod network in place of those that cannot be installed',
   'addons/system-namespaces.ts': 'the first paint needs them without loading the registry',
   'api/support/ingress-annotations.ts': 'the API server warns about them, and cannot import add-ons',
   'api/support/kinds.ts': 'says which component acts on each built-in kind',
@@ -19,6 +20,7 @@ const allowed = {
   'kubectl/help/create-examples.ts': 'an example',
   'kubectl/kustomize/field-specs.ts': "upstream's kustomize knows these fields",
   'kubelet/node/cni.ts': 'the CNI plugin that nodes have',
+  'shell/commands/kubeadm/init.ts': 'recommends a pod network',
   'shell/registry.ts': 'an example',
   'ui/figure/examples.ts': "the examples for the add-ons' views",
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
