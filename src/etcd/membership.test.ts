@@ -322,6 +322,6 @@ test.each(['forced', 'founded'])('the log of a %s cluster is not merged with tha
   const keys = (await offlineBackup(disksOf(c))).match(/(old|new)-\d/g);
   expect(keys).toEqual(how === 'forced' ? ['new-1'] : ['old-1', 'old-2', 'old-3']);
   // The other two have had no leader for an hour.
-  await c.disk('etcd-1').put(activeBlob, toBytes('3600000'));
+  for (const name of c.names) await c.disk(name).put(activeBlob, toBytes(name === 'etcd-1' ? '3600000' : '1'));
   expect(await offlineBackup(disksOf(c))).toMatch(/^(?!.*old-).*new-1/s);
 });

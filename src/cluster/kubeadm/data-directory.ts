@@ -107,6 +107,7 @@ export async function openDataDirectory(
   return {
     disk: partitionOf(disk, table, directory.partition),
     forcesNewCluster,
+    isBlank: () => directory.blank,
     /** Call when the member has a leader. `joined`: it got its data from other members. */
     async markWorking(joined: boolean): Promise<void> {
       if (table.working === directory.partition || (directory.blank && !joined)) return;

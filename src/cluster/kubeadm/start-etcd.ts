@@ -31,18 +31,21 @@ export async function startInDirectory(
       ...(directory.id.startsWith(rejoinPrefix) && { initialCluster: { members, state: 'rejoin' } }),
     },
   );
-  const markActive = () => {
-    if (!member.server.halted && member.server.replica?.raft.leader)
-      data.disk.put(activeBlob, toBytes(String(env.clock.now()))).catch(() => {});
-  };
   const cancel = every(env.clock, 200, () => {
     if (!member.server.replica?.raft.leader) return;
     cancel();
-    markActive();
     const { id, initial = [] } = member.server.identity ?? {};
     // On a full disk, the member itself fails.
     data.markWorking(!initial.some((founder) => founder.id === id)).catch(() => {});
   });
-  every(env.clock, activeInterval, markActive);
+  let marked = 0;
+  // Polled, because the date can jump. A blank directory may be a mistyped path, and must not displace real data.
+  every(env.clock, 1000, () => {
+    const { halted, replica } = member.server;
+    if (halted || !replica?.raft.leader || data.isBlank() || Math.abs(env.clock.now() - marked) < activeInterval)
+      return;
+    marked = env.clock.now();
+    data.disk.put(activeBlob, toBytes(String(marked))).catch(() => {});
+  });
   return member;
 }

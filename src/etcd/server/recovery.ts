@@ -85,7 +85,7 @@ async function disksOfCluster(disks: MemberDisks) {
     if (!(await storage.isRemoved())) all.push({ name, disk, identity, isForced, active });
   }
   const latest = all.filter(({ identity }) => identity).sort((a, b) => b.active - a.active);
-  const recent = latest.filter(({ active }) => active >= latest[0]!.active - 2 * activeInterval);
+  const recent = all.filter(({ active }) => !active || active >= (latest[0]?.active ?? 0) - 2 * activeInterval);
   const ids = recent.flatMap(({ identity }) => identity?.clusterId ?? []);
   const sizeOf = (id: string) => ids.filter((each) => each === id).length;
   const [largest] = ids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
