@@ -86,11 +86,13 @@ for (const nodes of ['hollow', 'linux'] as const)
       expect(sizes).toMatch(/^("Event"\n *\d+\n){2}$/);
     });
 
-    skipIf(nodes === 'hollow' && 'a hollow node has no tail -f').test('tail -f follows the log', async () => {
-      const follow = `ssh controlplane timeout 8 tail -f -n 0 ${log} > followed & sleep 4; kubectl get pod followed; wait`;
-      await c.sh(follow);
-      expect(await c.ok('grep -c pods/followed followed')).toBe('2\n');
-    });
+    // A hollow node has no tail -f.
+    if (nodes === 'linux')
+      test('tail -f follows the log', async () => {
+        const follow = `ssh controlplane timeout 8 tail -f -n 0 ${log} > followed & sleep 4; kubectl get pod followed; wait`;
+        await c.sh(follow);
+        expect(await c.ok('grep -c pods/followed followed')).toBe('2\n');
+      });
 
     test('a watch and an exec are logged when they start and when they end', async () => {
       await c.eventually(() => c.ok('kubectl run shell --image=busybox -- sleep 3600'));
