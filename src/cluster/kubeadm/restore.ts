@@ -60,9 +60,9 @@ export async function restoreControlPlane(cluster: Restorable, clock: Clock): Pr
   const formerVoters = statuses()[0]?.membership?.voters ?? members;
 
   /** The members of the cluster that most voters belong to, the most up-to-date first. Waits until it is complete. */
-  async function inspectEtcd(patience: number): Promise<MemberInspection[]> {
+  async function inspectEtcd(maxWait: number): Promise<MemberInspection[]> {
     const unstarted = new Set(members);
-    for (let waited = 0, left = patience; ; await sleep(clock, pollInterval)) {
+    for (let waited = 0, left = maxWait; ; await sleep(clock, pollInterval)) {
       const inspections = await Promise.all(members.map((name) => cluster.inspect(name)));
       const joined = (inspections as unknown as (MemberInspection | undefined)[]).flatMap((each) =>
         each?.id ? each : [],

@@ -81,7 +81,7 @@ test.each([
   [kubeadmConfig({ bare: true }), {}, 10],
   [kubeadmConfig({ version: previousVersion }), {}, 10],
 ])(
-  'a kubeadm-style cluster needs format 10 only if earlier releases would set it up anew (%#)',
+  'a kubeadm-style cluster needs format 10 only if earlier releases would set it up again (%#)',
   async (config, blobs, format) => {
     const sandbox = {
       ...content,
