@@ -48,6 +48,15 @@ test('a lesson replaces a learner’s object only after confirmation', { timeout
   }),
 );
 
+test('a conflict with a learner’s namespace says what replacing it means', { timeout: 120_000 }, () =>
+  onSimulatedCluster(7, async (cluster, commands, rest) => {
+    const { lesson } = await loadFolder('checkpoint-administration');
+    const player: Player = { cluster, commands, files: lesson.start, rest, passed: async () => true, pass: rest };
+    await commands.kubectl(['create', 'namespace', 'bookshop'], []);
+    await expect(startLesson(lesson, player)).rejects.toThrow(/Namespace.bookshop.*deletes everything in it/);
+  }),
+);
+
 test('leaving a lesson keeps objects that predate it', { timeout: 120_000 }, () =>
   onSimulatedCluster(7, async (cluster, commands, rest) => {
     const { lesson } = await loadFolder('persistent-volumes');
@@ -80,6 +89,8 @@ test('another checkpoint neither replaces nor deletes kept objects unasked', { t
     await leaveLesson((await loadFolder('checkpoint-fundamentals')).lesson, player, { since, scripts: false });
     for (let i = 0; i < 20; i++) await rest();
     expect(await exists()).toBe(true);
+    await expect(resetLesson(other, player, since)).rejects.toThrow(/Deployment.storefront/);
+    await resetLesson(other, player, since, true);
   }),
 );
 

@@ -58,6 +58,10 @@ function isKeptFromOther({ metadata }: Found, { id }: Lesson): boolean {
   return !managers.includes(manager) && managers.some((each) => each.startsWith(keptFrom) && each !== keptFrom + id);
 }
 
+/** Whether the lesson that started at `since` must leave the object alone. */
+const isProtected = (object: Found, lesson: Lesson, since: number): boolean =>
+  isOwn(object, since) || isKeptFromOther(object, lesson);
+
 /** The objects of a manifest that exist. */
 async function inCluster({ commands }: Pick<Player, 'commands'>, file: LessonFile): Promise<Found[]> {
   const args = ['get', '-f', file.name, '--ignore-not-found', '--show-managed-fields', '-o', 'json'];
@@ -68,11 +72,15 @@ async function inCluster({ commands }: Pick<Player, 'commands'>, file: LessonFil
   return 'items' in found ? found.items : [found];
 }
 
-/** An object of the learner has a name that the lesson needs. Nothing has been changed. */
+/** An object of the learner has a name that the lesson needs. No object has been changed. */
 export class NameTaken extends Error {
-  constructor(names: readonly string[]) {
+  constructor(objects: readonly Found[]) {
+    const names = objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+    const warning = objects.some(({ kind }) => kind === 'Namespace')
+      ? ' If you replace a namespace, resetting or leaving the lesson deletes everything in it.'
+      : '';
     super(
-      `This lesson creates ${names.join(', ')}, but you already have ${names.length > 1 ? 'objects with those names' : 'an object with that name'}.`,
+      `This lesson creates ${names.join(', ')}, but you already have ${names.length > 1 ? 'objects with those names' : 'an object with that name'}.${warning}`,
     );
   }
 }
@@ -130,10 +138,8 @@ export async function waitForNodes({ cluster, rest }: Pick<Player, 'cluster' | '
 export async function startLesson(lesson: Lesson, player: Player, replace = false): Promise<void> {
   if (lesson.cluster) await waitForNodes(player);
   const files = lesson.start.filter(manifest);
-  const own: string[] = [];
-  for (const file of files)
-    for (const { kind, metadata } of await afterDeletions(player, file))
-      if (isOwn({ metadata })) own.push(`${kind}/${metadata.name}`);
+  const own: Found[] = [];
+  for (const file of files) own.push(...(await afterDeletions(player, file)).filter((object) => isOwn(object)));
   if (own.length > 0 && !replace) throw new NameTaken(own);
   await enableLessonAddons(lesson, player);
   for (const file of files) {
@@ -180,21 +186,27 @@ async function clearLesson(lesson: Lesson, player: Player, { since, scripts }: C
   // an action fails if there is nothing to undo
   for (const action of scripts ? script(lesson, 'reset.txt') : [])
     await play([action], { ...player, files: lesson.start }).catch(() => {});
-  const stays = (object: Found) => isOwn(object, since) || isKeptFromOther(object, lesson);
   // delete everything before waiting, because a PVC is deleted only after its pods
   for (const waiting of wait ? [false, true] : [false])
     for (const files of [lesson.solution, lesson.files, lesson.start])
       for (const file of files.filter(manifest)) {
         // the objects of one file depend on each other
-        if (since > 0 && (await inCluster(player, file)).some(stays)) continue;
+        if (since > 0 && (await inCluster(player, file)).some((object) => isProtected(object, lesson, since))) continue;
         const how = ['--ignore-not-found', '--cascade=foreground', `--wait=${waiting}`];
         await must(player.commands, ['delete', '-f', file.name, ...how], files, noKind);
       }
 }
 
-/** Removes faults and the lesson's objects, then starts the lesson again. */
-export async function resetLesson(lesson: Lesson, player: Player, since = 0): Promise<void> {
+/**
+ * Removes faults and the lesson's objects, then starts the lesson again. Throws NameTaken if that would overwrite an
+ * object of the learner, unless `replace` is set.
+ */
+export async function resetLesson(lesson: Lesson, player: Player, since = 0, replace = false): Promise<void> {
   await clearFaults(player);
+  const own: Found[] = [];
+  for (const file of since > 0 && !replace ? lesson.start.filter(manifest) : [])
+    own.push(...(await inCluster(player, file)).filter((object) => isProtected(object, lesson, since)));
+  if (own.length > 0) throw new NameTaken(own);
   // Deleting custom resources may need the add-ons' webhooks and controllers.
   await enableLessonAddons(lesson, player);
   await clearLesson(lesson, player, { since, scripts: true }, true);
