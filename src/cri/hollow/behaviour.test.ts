@@ -41,6 +41,7 @@ test.each([
   [['cat', '/etc/app/none'], "!cat: can't open '/etc/app/none': No such file or directory|  => 1"],
   [['nginx', '-g', 'daemon off;'], '=> runs'],
   [['sh'], '=> 0'],
+  [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
 ])('%j', (argv, wanted) => {
   expect(run(...argv)).toBe(wanted);
 });

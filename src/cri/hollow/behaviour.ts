@@ -36,8 +36,9 @@ export function* simulate(argv: readonly string[], context: BehaviourContext): B
   const name = argv[0] ?? '';
   if (shells.test(name)) {
     if (argv.length === 1) return 0; // a shell whose stdin is empty ends at once
-    if (!/^-[a-z]*c[a-z]*$/.test(argv[1] ?? '') || argv[2] === undefined) return undefined;
-    const statements = parseScript(argv[2]);
+    const script = argv.slice(2).find((word) => !/^(-[a-z]+|--)$/.test(word));
+    if (!/^-[a-z]*c[a-z]*$/.test(argv[1] ?? '') || script === undefined) return undefined;
+    const statements = parseScript(script);
     if (!statements) return undefined;
     return finish(yield* runList(statements, context));
   }
