@@ -22,7 +22,7 @@
   let typed = $state(untrack(() => name));
   /** Only the stem is selected at first, so typing a whole name repeats the extension. */
   const chosen = $derived.by(() => {
-    const [extension = ''] = (!isFolder && typed !== name && /\.[a-z]+$/i.exec(name)) || [];
+    const [extension = ''] = (!isFolder && typed !== name && /\.[a-z]\w*$/i.exec(name)) || [];
     const text = typed.trim();
     return extension && text.endsWith(extension.repeat(2)) ? text.slice(0, -extension.length) : text;
   });
