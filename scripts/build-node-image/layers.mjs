@@ -44,6 +44,7 @@ const format = 1;
  * @property {object} [wheels] the packages are added as wheels, with these options (wheels.ts)
  * @property {object} [npmPackage] a pinned npm package, unpacked (npm-packages.ts)
  * @property {boolean} [npmLock] it holds the tarballs of <name>/package-lock.json
+ * @property {number} [zstdLevel] overrides the level chosen by size; changing it changes the layer's digest
  * @property {boolean} [busybox] it has busybox, and links for its applets
  * @property {string} [appletsAlsoIn] a directory that gets those links too, where no program has the name: manifests say /usr/bin/tail
  * @property {Record<string, string>} [links]
@@ -257,7 +258,8 @@ export async function buildLayer(plan, below) {
     removePresent(tree, entries);
     const archive = await tar(tree);
     // level 19 is a tenth smaller, but would take minutes for the large layers
-    const packed = (await Zstd.load()).compress(archive, archive.length < 8 * 2 ** 20 ? 19 : 12);
+    const level = recipe.zstdLevel ?? (archive.length < 8 * 2 ** 20 ? 19 : 12);
+    const packed = (await Zstd.load()).compress(archive, level);
     writeFileSync(join(out, 'layer.tar.zst'), packed);
     const all = { ...entries, ...Object.fromEntries([...tree.entries].map(([path, entry]) => [path, keyOf(entry)])) };
     const facts = { diffId: sha256(archive), digest: sha256(packed), size: packed.length, unpacked: archive.length };

@@ -48,7 +48,15 @@ export async function buildCommand(outDir = join(root, 'cli')) {
       outDir,
       emptyOutDir: true,
       target: 'node20',
-      rolldownOptions: { output: { entryFileNames: 'drydock.mjs', chunkFileNames: '[name]-[hash].mjs' } },
+      rolldownOptions: {
+        output: {
+          entryFileNames: 'drydock.mjs',
+          chunkFileNames: '[name]-[hash].mjs',
+          // Line breaks stay, because Node.js prints the source line of an uncaught error.
+          minify: { compress: true, mangle: true, codegen: { removeWhitespace: false } },
+          comments: { legal: true, annotation: false, jsdoc: false },
+        },
+      },
     },
   });
   copyQuickJs(outDir);

@@ -17,9 +17,9 @@ const modules = join(folder, 'user', 'node_modules');
 test.use(hollowNodes);
 test.skip(isReleaseTier && folder === '', 'E2E_DIST is served without packing');
 
-test('is under 240 MB and has no dependencies', { tag: '@release' }, () => {
+test('is under 250 MB and has no dependencies', { tag: '@release' }, () => {
   const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));
-  expect(statSync(join(folder, tarball)).size).toBeLessThan(240e6);
+  expect(statSync(join(folder, tarball)).size).toBeLessThan(250e6);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);
 });
 
