@@ -50,10 +50,10 @@ test('a lesson replaces a learner’s object only after confirmation', { timeout
 
 test('a conflict with a learner’s namespace says what replacing it means', { timeout: 120_000 }, () =>
   onSimulatedCluster(7, async (cluster, commands, rest) => {
-    const { lesson } = await loadFolder('checkpoint-administration');
+    const { lesson } = await loadFolder('rbac');
     const player: Player = { cluster, commands, files: lesson.start, rest, passed: async () => true, pass: rest };
-    await commands.kubectl(['create', 'namespace', 'bookshop'], []);
-    await expect(startLesson(lesson, player)).rejects.toThrow(/Namespace.bookshop.*deletes everything in it/);
+    await commands.kubectl(['create', 'namespace', 'qa'], []);
+    await expect(startLesson(lesson, player)).rejects.toThrow(/Namespace.qa.*deletes everything in it/);
   }),
 );
 
@@ -91,6 +91,8 @@ test('another checkpoint neither replaces nor deletes kept objects unasked', { t
     expect(await exists()).toBe(true);
     await expect(resetLesson(other, player, since)).rejects.toThrow(/Deployment.storefront/);
     await resetLesson(other, player, since, true);
+    // the objects are now the other lesson's
+    await resetLesson(other, player, since);
   }),
 );
 

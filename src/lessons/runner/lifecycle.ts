@@ -141,6 +141,8 @@ export async function startLesson(lesson: Lesson, player: Player, replace = fals
   const own: Found[] = [];
   for (const file of files) own.push(...(await afterDeletions(player, file)).filter((object) => isOwn(object)));
   if (own.length > 0 && !replace) throw new NameTaken(own);
+  // applying an identical object would leave its managers unchanged
+  for (const object of own) await renameManagers(player, object, (name) => name.startsWith(keptFrom), manager);
   await enableLessonAddons(lesson, player);
   for (const file of files) {
     const force = /^kind: *PersistentVolumeClaim/m.test(file.text) ? [] : ['--force', '--timeout=60s'];
@@ -225,16 +227,21 @@ export async function leaveLesson(lesson: Lesson, player: Player, clear: Cleanup
 /** Makes the objects of start/ the learner's, so that no other lesson replaces or deletes them unasked. */
 export async function handOverObjects(lesson: Lesson, player: Player): Promise<void> {
   for (const file of lesson.start.filter(manifest))
-    for (const { apiVersion, kind, metadata } of await inCluster(player, file)) {
-      const { name, namespace, managedFields = [] } = metadata;
-      if (!managedFields.some((each) => each.manager === manager)) continue;
-      const renamed = managedFields.map((each) =>
-        each.manager === manager ? { ...each, manager: keptFrom + lesson.id } : each,
-      );
-      const patch = JSON.stringify({ metadata: { managedFields: renamed } });
-      const target = { name: 'kept.json', text: JSON.stringify({ apiVersion, kind, metadata: { name, namespace } }) };
-      await must(player.commands, ['patch', '-f', target.name, '--type=merge', '-p', patch], [target]);
-    }
+    for (const object of await inCluster(player, file))
+      await renameManagers(player, object, (name) => name === manager, keptFrom + lesson.id);
+}
+
+async function renameManagers(
+  { commands }: Player,
+  { apiVersion, kind, metadata: { name, namespace, managedFields = [] } }: Found,
+  matches: (manager: string) => boolean,
+  to: string,
+): Promise<void> {
+  if (!managedFields.some((each) => matches(each.manager ?? ''))) return;
+  const renamed = managedFields.map((each) => (matches(each.manager ?? '') ? { ...each, manager: to } : each));
+  const patch = JSON.stringify({ metadata: { managedFields: renamed } });
+  const target = { name: 'kept.json', text: JSON.stringify({ apiVersion, kind, metadata: { name, namespace } }) };
+  await must(commands, ['patch', '-f', target.name, '--type=merge', '-p', patch], [target]);
 }
 
 function script(lesson: Lesson, name: string): Action[] {

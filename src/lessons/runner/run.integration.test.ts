@@ -123,6 +123,20 @@ test('Show me never replaces an object that predates the lesson', () =>
     expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
   }));
 
+test('resetting a lesson that was cleaned up keeps what the learner has created since', () =>
+  inPage(async ({ open, sh, settle }) => {
+    const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: api }\nspec: { containers: [{ name: a, image: nginx }] }';
+    const withFile = { ...own, lesson: { ...lesson, files: [{ name: 'api.yaml', text: pod }] } };
+    const run = await open(withFile);
+    await run.show();
+    await run.leave();
+    await sh('kubectl delete pod api --ignore-not-found');
+    await sh('kubectl run api --image=redis');
+    await settle();
+    await (await open(withFile)).reset();
+    expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
+  }));
+
 test('a lesson left half finished in progress format 1 can be completed', () =>
   inPage(async ({ open, sh, storage }) => {
     const loaded = await loadLesson('04-a-place-to-run');

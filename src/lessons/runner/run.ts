@@ -82,8 +82,6 @@ export class LessonRun {
   /** Cluster time until which changes were the lesson's own. */
   #workedUntil = 0;
   #cancelAttempt: (() => void) | undefined;
-  /** What `replace` repeats after a name conflict. */
-  #isResetting = false;
 
   constructor(loaded: { lesson: Lesson; checks: Record<string, Check> }, host: RunHost, render: Renderer) {
     this.#lesson = loaded.lesson;
@@ -168,9 +166,8 @@ export class LessonRun {
     this.#scenario?.stop(task);
   }
 
-  /** Starts or resets despite a name conflict, replacing the learner's objects. */
+  /** Starts despite a name conflict, replacing the learner's objects. */
   async replace(): Promise<void> {
-    if (this.#isResetting) return this.reset(true);
     this.#set({ state: 'loading', error: '', hasConflict: false });
     await runExclusive(this.#host.cluster, () => this.#start(true));
   }
@@ -270,7 +267,6 @@ export class LessonRun {
 
   /** Back to the start: the cluster's objects of this lesson and the learner's progress. */
   async reset(replace = false): Promise<void> {
-    this.#isResetting = true;
     this.#set({ state: 'loading', error: '', hasConflict: false, shown: [], showError: '' });
     await runExclusive(this.#host.cluster, () => this.#guard(() => this.#restart(replace)));
     this.#dirty = true;
@@ -279,7 +275,7 @@ export class LessonRun {
   async #restart(replace: boolean): Promise<void> {
     const { state } = this.#record;
     const isFormer = needsUpgrade(this.#lesson.id, state);
-    const since = state.started && !isFormer ? state.since : this.#second();
+    const since = this.#record.isSetUp && !isFormer ? state.since : this.#second();
     if (isFormer) await leaveFormerLesson(this.#lesson.id, this.#player());
     await resetLesson(this.#lesson, this.#player(), since, replace);
     await setProxyWait(this.#lesson, this.#player(), false);

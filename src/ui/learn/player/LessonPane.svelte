@@ -167,7 +167,7 @@
         <p class="problem" role="alert">{view.error}</p>
         {#if view.hasConflict}<button type="button" class="btn again" onclick={replace}>Replace my objects</button>{/if}
         <button type="button" class="btn again" onclick={() => session.open(view.id, undefined, 'continue')}>
-          Try again
+          {session.isResetBlocked ? 'Cancel' : 'Try again'}
         </button>
       {/if}
       {#each view.scripts?.failures ?? [] as { problem, output }, i (i)}

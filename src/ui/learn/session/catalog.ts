@@ -16,8 +16,8 @@ export interface LessonRun {
   answer(question: string, choice: Answer): void;
   /** Submits the text of an answer field. */
   submit(task: string, answer: string): void;
-  /** Restores the lesson's start state and clears its progress. */
-  reset(): Promise<void>;
+  /** Restores the lesson's start state and clears its progress. `replace` overrides a name conflict. */
+  reset(replace?: boolean): Promise<void>;
   /** Starts despite a name conflict, replacing the learner's objects. */
   replace(): Promise<void>;
   /** Whether the lesson's objects stay in the cluster when another lesson begins. */

@@ -40,6 +40,8 @@ export class LessonSession {
   /** A step that the URL named and the lesson does not have. */
   unknownStep = $state('');
   busy = $state<'' | 'reset' | 'show' | 'create'>('');
+  /** A reset has stopped at a name conflict. */
+  isResetBlocked = $state(false);
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
   revealed = $state(false);
@@ -349,23 +351,26 @@ export class LessonSession {
   }
 
   replace(): void {
-    void this.#run?.replace();
+    void (this.isResetBlocked ? this.reset(true) : this.#run?.replace());
   }
 
   keepObjects(keeps: boolean): void {
     this.#run?.keepObjects(keeps);
   }
 
-  async reset(): Promise<void> {
+  async reset(replace = false): Promise<void> {
     if (this.plan) return this.createSandbox({ resetProgress: true });
     const run = this.#run;
     this.busy = 'reset';
-    await run?.reset();
+    await run?.reset(replace);
     this.#page.faults.read();
     // another lesson may have been opened in the meantime
     if (this.#run !== run) return;
-    this.panes.giveFiles(true);
-    if (this.view) this.panes.prepareStep(this.view);
+    this.isResetBlocked = this.view?.hasConflict === true;
+    if (!this.isResetBlocked) {
+      this.panes.giveFiles(true);
+      if (this.view) this.panes.prepareStep(this.view);
+    }
     this.busy = '';
   }
 
@@ -382,6 +387,7 @@ export class LessonSession {
     this.#run?.close();
     this.#dispose = undefined;
     this.#run = undefined;
+    this.isResetBlocked = false;
     this.#generation++;
     this.busy = '';
     this.#id = '';

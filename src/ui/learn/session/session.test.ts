@@ -263,6 +263,25 @@ test('a reset opens the file that the step refers to', async () => {
   session.close();
 });
 
+test('a reset that stops at a name conflict changes no file until the learner confirms', async () => {
+  const editor = new EditorFiles();
+  const { session, runs } = open(editor);
+  session.open('one');
+  await vi.advanceTimersByTimeAsync(100);
+  runs[0]?.ready();
+  await vi.advanceTimersByTimeAsync(0);
+  const giveFiles = vi.spyOn(session.panes, 'giveFiles');
+  for (const hasConflict of [true, false]) {
+    if (hasConflict) void session.reset();
+    else session.replace();
+    Object.assign(session.view ?? {}, { hasConflict });
+    runs[0]?.reset();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(giveFiles).toHaveBeenCalledTimes(hasConflict ? 0 : 1);
+  }
+  session.close();
+});
+
 test('a troubleshooting lesson disables automatic diagnoses until it is closed', async () => {
   const { session, page, runs } = open();
   session.open('exam');
