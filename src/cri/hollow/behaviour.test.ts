@@ -42,6 +42,7 @@ test.each([
   [['nginx', '-g', 'daemon off;'], '=> runs'],
   [['sh'], '=> 0'],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
+  [['sh', '-e', '-c', 'false && true; false || echo a; false; echo b'], 'a| => 1'],
 ])('%j', (argv, wanted) => {
   expect(run(...argv)).toBe(wanted);
 });

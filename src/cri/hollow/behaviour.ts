@@ -36,11 +36,11 @@ export function* simulate(argv: readonly string[], context: BehaviourContext): B
   const name = argv[0] ?? '';
   if (shells.test(name)) {
     if (argv.length === 1) return 0; // a shell whose stdin is empty ends at once
-    const script = argv.slice(2).find((word) => !/^(-[a-z]+|--)$/.test(word));
-    if (!/^-[a-z]*c[a-z]*$/.test(argv[1] ?? '') || script === undefined) return undefined;
-    const statements = parseScript(script);
+    const scriptAt = argv.findIndex((word, i) => i > 0 && !/^(-[a-z]+|--)$/.test(word));
+    const options = argv.slice(1, scriptAt).join('');
+    const statements = scriptAt > 0 && options.includes('c') && parseScript(argv[scriptAt] ?? '');
     if (!statements) return undefined;
-    return finish(yield* runList(statements, context));
+    return finish(yield* runList(statements, context, options.includes('e')));
   }
   const words = argv.map((value): Word => [{ text: value }]);
   return finish(yield* runCommand({ words, redirect: undefined }, context));
@@ -51,24 +51,25 @@ function finish(outcome: Outcome): number | undefined {
   return typeof outcome === 'number' ? outcome : outcome.exit;
 }
 
-function* runList(statements: Statement[], context: BehaviourContext): Generator<Effect, Outcome> {
+function* runList(statements: Statement[], context: BehaviourContext, errexit = false): Generator<Effect, Outcome> {
   let status = 0;
-  for (const statement of statements) {
+  for (const [i, statement] of statements.entries()) {
     if (statement.when === 'success' && status !== 0) continue;
     if (statement.when === 'failure' && status === 0) continue;
     const outcome = statement.loop
-      ? yield* runLoop(statement.loop, context)
+      ? yield* runLoop(statement.loop, context, errexit)
       : yield* runCommand(statement.command, context);
     if (typeof outcome !== 'number') return outcome;
     status = outcome;
+    if (errexit && status !== 0 && (statements[i + 1]?.when ?? 'always') === 'always') return { exit: status };
   }
   return status;
 }
 
-function* runLoop(body: Statement[], context: BehaviourContext): Generator<Effect, Outcome> {
+function* runLoop(body: Statement[], context: BehaviourContext, errexit: boolean): Generator<Effect, Outcome> {
   for (;;) {
     let slept = false;
-    const inner = runList(body, context);
+    const inner = runList(body, context, errexit);
     for (let step = inner.next(); ; step = inner.next()) {
       if (step.done) {
         if (typeof step.value !== 'number') return step.value;

@@ -98,7 +98,8 @@ function shellMistake(args: readonly string[]): Finding | undefined {
       'Put "-c" before it.',
     );
   if (flag < 0 || !first.startsWith('-')) return undefined;
-  const [script = '', ...ignored] = args.slice(flag + 1).filter((arg, i) => i > 0 || !arg.startsWith('-'));
+  const scriptAt = args.findIndex((arg, i) => i > flag && !arg.startsWith('-'));
+  const [script = '', ...ignored] = scriptAt < 0 ? [] : args.slice(scriptAt);
   if (/^(["'])[^"']*\s[^"']*\1$/.test(script.trim()))
     return finding(
       `The inner quotes make the shell treat ${code(script.trim())} as the name of one program.`,
