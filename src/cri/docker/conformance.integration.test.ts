@@ -49,5 +49,5 @@ for (const [name, reach] of Object.entries({ docker: (node: DockerNode) => node,
         };
       },
       // The engine has no network. Pulls are tested against a local registry in docker.integration.test.ts.
-      { registry: false },
+      { registry: false, nodeHosts: /^127\.0\.0\.1\tlocalhost\n.*\tnode-1\n$/s },
     );

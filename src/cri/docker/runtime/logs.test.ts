@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { logLines } from './logs.ts';
+import type { LogLine, LogOptions } from '../../runtime.ts';
+import { followToEnd, logLines } from './logs.ts';
 
 test("a terminal's log has a record for each part of a long line, and for an unfinished one", async () => {
   const [first, second] = ['2026-01-01T00:00:01.000000001Z', '2026-01-01T00:00:02.000000002Z'];
@@ -14,4 +15,20 @@ test("a terminal's log has a record for each part of a long line, and for an unf
     [first, 'ng line\r\n'],
     [second, '$ '],
   ]);
+});
+
+test.each([0, 1, 2, 3, 4])('a followed log that the engine ends after %i of 4 lines is complete', async (count) => {
+  const lines = ['1.000000001', '1.000000002', '1.000000002', '2.000000000'].map(
+    (seconds, i): LogLine => ({
+      timestamp: `2026-01-01T00:00:0${seconds}Z`,
+      stream: 'stdout',
+      content: Uint8Array.of(i),
+    }),
+  );
+  async function* read({ follow, sinceTime = 0 }: LogOptions) {
+    yield* follow ? lines.slice(0, count) : lines.filter(({ timestamp }) => Date.parse(timestamp) >= sinceTime);
+  }
+  const followed = [];
+  for await (const line of followToEnd(read, { follow: true })) followed.push(line);
+  expect(followed).toEqual(lines);
 });

@@ -20,6 +20,28 @@ export function logQuery({ follow, tailLines, sinceTime }: LogOptions) {
   };
 }
 
+/** Follows a log, then reads its end again: the engine can close the stream ahead of the last lines. */
+export async function* followToEnd(
+  read: (options: LogOptions) => AsyncIterable<LogLine>,
+  options: LogOptions,
+): AsyncGenerator<LogLine> {
+  let last: string | undefined;
+  /** How many lines had the last timestamp. The parts of a long line share one. */
+  let seen = 0;
+  for await (const line of read(options)) {
+    seen = line.timestamp === last ? seen + 1 : 1;
+    last = line.timestamp;
+    yield line;
+  }
+  try {
+    for await (const line of read(last ? { sinceTime: Date.parse(last) } : { ...options, follow: false }))
+      if (seen === 0) yield line;
+      else if (line.timestamp === last) seen--;
+  } catch {
+    // the container has been removed, or the engine has stopped
+  }
+}
+
 /** Streams "<time> <text>" lines. The engine splits long lines; only the last part ends in a newline. */
 export async function* logLines(response: IncomingMessage, tty: boolean): AsyncGenerator<LogLine> {
   if (!tty) {

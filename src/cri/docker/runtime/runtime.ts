@@ -16,7 +16,7 @@ import { containerName, containerRequest, resourceLimits, sandboxRequest } from 
 import { type DockerContainers, type Inspected, sandboxConfigOf, sandboxStatus } from './containers.ts';
 import { followEvents } from './events.ts';
 import { DockerImages } from './images.ts';
-import { logLines, logQuery } from './logs.ts';
+import { followToEnd, logLines, logQuery } from './logs.ts';
 import { DockerProcesses } from './processes.ts';
 import { SandboxSetup } from './sandbox-setup.ts';
 
@@ -232,9 +232,13 @@ export class DockerRuntime implements cri.ContainerRuntime {
     const { signal } = options;
     if (signal?.aborted) return;
     const { Config } = await (options.follow ? this.started(containerId, signal) : this.containers.get(containerId));
+    const { engine } = this;
+    async function* read(part: cri.LogOptions) {
+      const call = { query: logQuery(part), timeout: 0, ...(signal ? { signal } : {}) };
+      yield* logLines(await engine.open('GET', `/containers/${containerId}/logs`, call), Config.Tty);
+    }
     try {
-      const call = { query: logQuery(options), timeout: 0, ...(signal ? { signal } : {}) };
-      yield* logLines(await this.engine.open('GET', `/containers/${containerId}/logs`, call), Config.Tty);
+      yield* options.follow ? followToEnd(read, options) : read(options);
     } catch (error) {
       if (!signal?.aborted) throw error;
     }

@@ -23,6 +23,8 @@ export interface ConformanceCapabilities {
   memoryLimits?: boolean;
   /** Pulls of nonexistent images can be tested. Default true. */
   registry?: boolean;
+  /** Matches the node's /etc/hosts, if the node is a container and `os.run` reads its machine's. */
+  nodeHosts?: RegExp;
   /** Test timeout in ms. Default 60 s, because emulated machines are slow. */
   timeout?: number;
 }

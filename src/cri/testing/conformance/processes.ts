@@ -156,7 +156,10 @@ export function testProcesses({
       await exited(id);
       const [header, ...rest] = (await logText(id)).split('\n');
       expect(header).toBe('# Kubernetes-managed hosts file (host network).');
-      expect(rest.join('\n')).toBe(`${node}\n# Entries added by HostAliases.\n10.1.2.3\tdb\n`);
+      expect(rest.join('\n').split('\n# Entries added by HostAliases.\n')).toEqual([
+        capabilities.nodeHosts ? expect.stringMatching(capabilities.nodeHosts) : node,
+        '10.1.2.3\tdb\n',
+      ]);
     }, config);
   });
 
