@@ -21,8 +21,8 @@ export const undecided = (reason: string): string => `${undecidedPrefix}${reason
 export const isUndecided = (verdict: Verdict): boolean => verdict !== true && verdict.startsWith(undecidedPrefix);
 
 /** Names the first of the pods that is starting slowly, if any. */
-export function slowStartIn(pods: readonly Pod[], now: Instant): string | undefined {
-  const pod = pods.find((each) => awaitsSlowStart(each, now));
+export function slowStartIn(pods: readonly Pod[], now: Instant | number): string | undefined {
+  const pod = pods.find((each) => awaitsSlowStart(each, typeof now === 'number' ? { date: now } : now));
   return pod && `pod ${pod.metadata.name} is starting slowly because it is emulated`;
 }
 

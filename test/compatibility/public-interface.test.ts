@@ -20,7 +20,11 @@ test('npm scripts and the binary', () => {
   const released = `
     bench:apiserver bench:bridge bench:e2e bench:etcd bench:guest bench:loops bench:node bench:packing bench:soak
     bench:ui build check dev docker-agent etcd image interpreter kernel lessons:check lessons:walk lint prepare preview
-    serve simulate start test test:corpus test:database test:docker test:docs test:images test:nodes`;
+    serve simulate start test test:corpus test:database test:docker test:docs test:images test:nodes
+    assignments:check assignments:mutate bench:addons bench:assignments bench:backup bench:course bench:emulation
+    bench:figures bench:files bench:grade bench:helm bench:npm-resolver bench:overlay bench:packages bench:shell
+    docs:images docs:screenshots exams:check format mbedtls source test:differential test:editor test:full
+    test:killercoda test:prometheus test:release test:upgrade test:upstream test:why utilities`;
   expect(missing(released, Object.keys(manifest.scripts))).toEqual([]);
   expect(manifest.bin).toEqual({ drydock: 'cli/drydock.mjs' });
 });
@@ -38,14 +42,17 @@ const pageFlags = `--allow --directory --docker --etcd-cafile --etcd-certfile --
 
 test.each([
   ['--help', `class export serve etcd agent pair ${pageFlags} --kubeconfig --context --write`],
-  ['class --help', `${pageFlags} --new`],
+  ['--help', 'check grade init starter --course --prune --report-url --version'],
+  ['class --help', `${pageFlags} --erase --new`],
+  ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --timeout'],
+  ['grade --help', '--assignment --first-seed --jobs --output --stage --timeout'],
   ['agent --help', '--docker --docker-log --dry-run --host --port'],
   ['etcd --help', '--client-port --data-dir --members --recover --restore'],
   [
     'serve --help',
     `--admission-control-config-file --authorization-mode --bind-address --config --data-dir --docker --docker-log
     --dry-run --etcd-compaction-interval --etcd-members --etcd-servers --hollow-nodes --hollow-unknown-programs
-    --kubeconfig-out --no-controllers --recover --scheduler-config --secure-port --token-auth-file`,
+    --kubeconfig-out --no-controllers --recover --scheduler-config --secure-port --token-auth-file --addons`,
   ],
 ])('scripts/drydock.mjs %s', (args, released) => {
   const help = execFileSync(process.execPath, ['scripts/drydock.mjs', ...words(args)], { cwd: root, encoding: 'utf8' });
@@ -53,7 +60,10 @@ test.each([
 });
 
 test('src/lessons/check.ts, which lesson authors import', () => {
-  expect(missing('isKill isReady labelled lookAt newestEvent ownWrites', Object.keys(checks))).toEqual([]);
+  const released = `hasOnlyHollowNodes isKill isReady isUndecided labelled lookAt newestEvent ownWrites slowStartIn
+    undecided`;
+  expect(missing(released, Object.keys(checks))).toEqual([]);
+  expectTypeOf(checks.slowStartIn).toBeCallableWith([], 0);
   expectTypeOf<'get' | 'list' | 'trace' | 'began' | 'cluster'>().toExtend<keyof checks.Look>();
   expectTypeOf<(look: checks.Look) => Promise<checks.Verdict>>().toExtend<checks.Check>();
   expectTypeOf<{ checks: { done: checks.Check } }>().toExtend<checks.ChecksModule>();
@@ -74,7 +84,10 @@ test('browser storage keys', () => {
     applied arriving board breakpoints bridge class clock/ config docker docker/cluster election/ etcd every-step file/
     file-binary/ file-open files guide-away history kubeconfig layout lesson/ lesson-files lesson-files-away
     lesson-open lesson-path namespace picture-as-text pki/ predict replay-known replay-speed review/ rewind seed
-    shared-note student-name window zoom`;
+    shared-note student-name window zoom
+    earlier-sites exam-draw exam-foreign exam-results exam-results/ exam-sitting file-tabs file-tree lesson-last
+    lesson-shown lesson-state/ lessons-aside/ lessons-brought lessons-imported lessons-stored/ rendered-open student-id
+    unsaved/ vim-keys volumes`;
   expect(
     missing(
       released,

@@ -13,7 +13,7 @@ const released = {
   files: 'list read write remove',
   cluster: 'config fetch processes onProcesses inspect nodeShell stop destroy',
   'cluster.nodePool': 'add remove whyNot',
-  'cluster.faults': 'kill start cut heal cuts setTrouble troubles',
+  'cluster.faults': 'kill start cut heal cuts setTrouble troubles setRouter router',
   'cluster.conductor': 'pause step resume stopAt',
   'cluster.conductor.state': 'waiting',
   'cluster.clock': 'now rate paused behind slowdown setRate fastForward subscribe',

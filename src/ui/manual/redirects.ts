@@ -103,6 +103,7 @@ const redirects = new Map([
   ['nodes?id=curl-on-a-node', 'node-reference?id=curl-on-a-node'],
   ['nodes?id=differences-from-systemd-and-containerd', 'node-reference?id=differences-from-systemd-and-containerd'],
   ['nodes?id=public-cka-exercises', 'evaluation?id=public-cka-exercises'],
+  ['packages?id=pip-and-npm', 'packages'],
   ['packages?id=shortcuts-for-npm', 'build-reference?id=shortcuts-for-npm'],
   ...benchmarks.map((id) => [`performance?id=${id}`, 'performance?id=other-benchmarks'] as const),
   ['racks?id=configuration', 'node-reference?id=cluster-configuration'],
