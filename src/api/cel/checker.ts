@@ -284,7 +284,7 @@ class Checker {
     const type = substitute(this.type(value), this.bindings);
     if (!optional) return type;
     if (isOptional(type)) return type.params[0] as Type;
-    if (type.kind !== 'dyn')
+    if (type.kind !== 'dyn' || type === errorType)
       this.#issue(value.at, `expected type 'optional_type(${this.#show(type)})' but found '${this.#show(type)}'`);
     return type;
   }

@@ -274,6 +274,7 @@ test.each([
   ['not.default: Forbidden: must be undefined to be structural', { type: 'integer', not: { default: 0 } }],
   ["shouldn't contain duplicates", { type: 'array', items: string, uniqueItems: true, default: ['a', 'a'] }],
   ["applied to '(list(string), int)'", { ...string, ...rule('[?self] + 1 == []') }],
+  ["expected type 'optional_type(!error!)' but found '!error!'", { ...string, ...rule('[?missing] == []') }],
   ["1:9: expected type 'bool' but found 'string'", { ...string, ...rule('true && self') }],
   ["expected type 'dyn' but found 'string'", { ...string, ...rule("self in [dyn(1), 'a']") }],
   [
