@@ -89,10 +89,10 @@ test('another checkpoint neither replaces nor deletes kept objects unasked', { t
     await leaveLesson((await loadFolder('checkpoint-fundamentals')).lesson, player, { since, scripts: false });
     for (let i = 0; i < 20; i++) await rest();
     expect(await exists()).toBe(true);
-    await expect(resetLesson(other, player, since)).rejects.toThrow(/Deployment.storefront/);
-    await resetLesson(other, player, since, true);
+    await expect(resetLesson(other, player, { since })).rejects.toThrow(/Deployment.storefront/);
+    await resetLesson(other, player, { since, replace: true });
     // the objects are now the other lesson's
-    await resetLesson(other, player, since);
+    await resetLesson(other, player, { since });
   }),
 );
 

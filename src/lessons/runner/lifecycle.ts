@@ -203,7 +203,11 @@ async function clearLesson(lesson: Lesson, player: Player, { since, scripts }: C
  * Removes faults and the lesson's objects, then starts the lesson again. Throws NameTaken if that would overwrite an
  * object of the learner, unless `replace` is set.
  */
-export async function resetLesson(lesson: Lesson, player: Player, since = 0, replace = false): Promise<void> {
+export async function resetLesson(
+  lesson: Lesson,
+  player: Player,
+  { since = 0, scripts = true, replace = false } = {},
+): Promise<void> {
   await clearFaults(player);
   const own: Found[] = [];
   for (const file of since > 0 && !replace ? lesson.start.filter(manifest) : [])
@@ -211,7 +215,7 @@ export async function resetLesson(lesson: Lesson, player: Player, since = 0, rep
   if (own.length > 0) throw new NameTaken(own);
   // Deleting custom resources may need the add-ons' webhooks and controllers.
   await enableLessonAddons(lesson, player);
-  await clearLesson(lesson, player, { since, scripts: true }, true);
+  await clearLesson(lesson, player, { since, scripts }, true);
   await startLesson(lesson, player, true);
 }
 

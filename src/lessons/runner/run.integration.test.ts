@@ -126,7 +126,14 @@ test('Show me never replaces an object that predates the lesson', () =>
 test('resetting a lesson that was cleaned up keeps what the learner has created since', () =>
   inPage(async ({ open, sh, settle }) => {
     const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: api }\nspec: { containers: [{ name: a, image: nginx }] }';
-    const withFile = { ...own, lesson: { ...lesson, files: [{ name: 'api.yaml', text: pod }] } };
+    const withFile = {
+      ...own,
+      lesson: {
+        ...lesson,
+        files: [{ name: 'api.yaml', text: pod }],
+        start: [{ name: 'reset.txt', text: 'kubectl delete pod api' }],
+      },
+    };
     const run = await open(withFile);
     await run.show();
     await run.leave();

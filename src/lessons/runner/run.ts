@@ -277,7 +277,8 @@ export class LessonRun {
     const isFormer = needsUpgrade(this.#lesson.id, state);
     const since = this.#record.isSetUp && !isFormer ? state.since : this.#second();
     if (isFormer) await leaveFormerLesson(this.#lesson.id, this.#player());
-    await resetLesson(this.#lesson, this.#player(), since, replace);
+    // after a clean-up, reset.txt would find only the learner's objects
+    await resetLesson(this.#lesson, this.#player(), { since, scripts: !state.cleared, replace });
     await setProxyWait(this.#lesson, this.#player(), false);
     this.#began = newestEvent(this.#host.cluster.trace);
     this.#record.setState(startedState(since));
