@@ -42,6 +42,8 @@ test.each([
   [['nginx', '-g', 'daemon off;'], '=> runs'],
   [['sh'], '=> 0'],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
+  [['sh', '-n', '-c', 'exit 3'], '=> runs'],
+  [['sh', '-ec', 'false ||\n echo a\nfalse &&\n echo b\necho c'], 'a| c| => 0'],
   [['sh', '-e', '-c', 'false && true; false || echo a; false; echo b'], 'a| => 1'],
 ])('%j', (argv, wanted) => {
   expect(run(...argv)).toBe(wanted);

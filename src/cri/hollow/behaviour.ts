@@ -38,7 +38,8 @@ export function* simulate(argv: readonly string[], context: BehaviourContext): B
     if (argv.length === 1) return 0; // a shell whose stdin is empty ends at once
     const scriptAt = argv.findIndex((word, i) => i > 0 && !/^(-[a-z]+|--)$/.test(word));
     const options = argv.slice(1, scriptAt).join('');
-    const statements = scriptAt > 0 && options.includes('c') && parseScript(argv[scriptAt] ?? '');
+    const statements =
+      scriptAt > 0 && /^[^n]*c[^n]*$/.test(options.split('--')[0] ?? '') && parseScript(argv[scriptAt] ?? '');
     if (!statements) return undefined;
     return finish(yield* runList(statements, context, options.includes('e')));
   }

@@ -49,8 +49,9 @@ function parseList(parser: Parser, end: 'done' | undefined): Statement[] | undef
     if (!token) return end === undefined ? statements : undefined;
     if ('operator' in token) {
       parser.position++;
-      if (token.operator === ';') when = 'always';
-      else if (token.operator === '&&') when = 'success';
+      // a newline after && or || continues the list
+      if (token.operator === ';') continue;
+      if (token.operator === '&&') when = 'success';
       else if (token.operator === '||') when = 'failure';
       else return undefined;
       continue;
