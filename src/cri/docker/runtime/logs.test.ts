@@ -17,7 +17,14 @@ test("a terminal's log has a record for each part of a long line, and for an unf
   ]);
 });
 
-test.each([0, 1, 2, 3, 4])('a followed log that the engine ends after %i of 4 lines is complete', async (count) => {
+test.each([
+  [0, 0],
+  [0, 1],
+  [0, 2],
+  [0, 3],
+  [0, 4],
+  [2, 3],
+])('a log that is followed from line %i and ends before line %i is completed', async (from, to) => {
   const lines = ['1.000000001', '1.000000002', '1.000000002', '2.000000000'].map(
     (seconds, i): LogLine => ({
       timestamp: `2026-01-01T00:00:0${seconds}Z`,
@@ -26,9 +33,9 @@ test.each([0, 1, 2, 3, 4])('a followed log that the engine ends after %i of 4 li
     }),
   );
   async function* read({ follow, sinceTime = 0 }: LogOptions) {
-    yield* follow ? lines.slice(0, count) : lines.filter(({ timestamp }) => Date.parse(timestamp) >= sinceTime);
+    yield* follow ? lines.slice(from, to) : lines.filter(({ timestamp }) => Date.parse(timestamp) >= sinceTime);
   }
   const followed = [];
   for await (const line of followToEnd(read, { follow: true })) followed.push(line);
-  expect(followed).toEqual(lines);
+  expect(followed).toEqual(lines.slice(from));
 });

@@ -1,6 +1,7 @@
 // A container's log, read back through the engine.
 
 import type { IncomingMessage } from 'node:http';
+import { isDeepStrictEqual } from 'node:util';
 import type { LogLine, LogOptions } from '../../runtime.ts';
 import { outputFrames } from '../engine/streams.ts';
 
@@ -25,18 +26,18 @@ export async function* followToEnd(
   read: (options: LogOptions) => AsyncIterable<LogLine>,
   options: LogOptions,
 ): AsyncGenerator<LogLine> {
-  let last: string | undefined;
-  /** How many lines had the last timestamp. The parts of a long line share one. */
+  let last: LogLine | undefined;
+  /** How often the last record came in a row. The parts of a long line can be identical. */
   let seen = 0;
   for await (const line of read(options)) {
-    seen = line.timestamp === last ? seen + 1 : 1;
-    last = line.timestamp;
+    seen = isDeepStrictEqual(line, last) ? seen + 1 : 1;
+    last = line;
     yield line;
   }
   try {
-    for await (const line of read(last ? { sinceTime: Date.parse(last) } : { ...options, follow: false }))
+    for await (const line of read(last ? { sinceTime: Date.parse(last.timestamp) } : { ...options, follow: false }))
       if (seen === 0) yield line;
-      else if (line.timestamp === last) seen--;
+      else if (isDeepStrictEqual(line, last)) seen--;
   } catch {
     // the container has been removed, or the engine has stopped
   }
