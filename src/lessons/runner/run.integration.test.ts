@@ -123,8 +123,8 @@ test('Show me never replaces an object that predates the lesson', () =>
     expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
   }));
 
-test('resetting a lesson that was cleaned up keeps what the learner has created since', () =>
-  inPage(async ({ open, sh, settle }) => {
+test.each(['cleaned up', 'finished in another sandbox'])('resetting a lesson that was %s keeps newer objects', (how) =>
+  inPage(async ({ open, sh, settle, storage }) => {
     const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: api }\nspec: { containers: [{ name: a, image: nginx }] }';
     const withFile = {
       ...own,
@@ -136,13 +136,18 @@ test('resetting a lesson that was cleaned up keeps what the learner has created 
     };
     const run = await open(withFile);
     await run.show();
-    await run.leave();
+    if (how === 'cleaned up') await run.leave();
+    else {
+      run.close();
+      for (const key of storage.keys()) if (key.includes('lesson-state/')) storage.delete(key);
+    }
     await sh('kubectl delete pod api --ignore-not-found');
     await sh('kubectl run api --image=redis');
     await settle();
     await (await open(withFile)).reset();
     expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
-  }));
+  }),
+);
 
 test('a lesson left half finished in progress format 1 can be completed', () =>
   inPage(async ({ open, sh, storage }) => {

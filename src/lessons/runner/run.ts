@@ -277,8 +277,9 @@ export class LessonRun {
     const isFormer = needsUpgrade(this.#lesson.id, state);
     const since = this.#record.isSetUp && !isFormer ? state.since : this.#second();
     if (isFormer) await leaveFormerLesson(this.#lesson.id, this.#player());
-    // after a clean-up, reset.txt would find only the learner's objects
-    await resetLesson(this.#lesson, this.#player(), { since, scripts: !state.cleared, replace });
+    // if the lesson's objects are not in this sandbox, reset.txt would find only the learner's
+    const scripts = !state.cleared && !this.#view.cleared;
+    await resetLesson(this.#lesson, this.#player(), { since, scripts, replace });
     await setProxyWait(this.#lesson, this.#player(), false);
     this.#began = newestEvent(this.#host.cluster.trace);
     this.#record.setState(startedState(since));
