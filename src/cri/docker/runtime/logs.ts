@@ -26,14 +26,15 @@ export async function* followToEnd(
   read: (options: LogOptions) => AsyncIterable<LogLine>,
   options: LogOptions,
 ): AsyncGenerator<LogLine> {
-  let last: LogLine | undefined;
-  /** How often the last record came in a row. The parts of a long line can be identical. */
-  let seen = 0;
+  /** The records with the last timestamp. The parts of a long line share one, and can be identical. */
+  let newest: LogLine[] = [];
   for await (const line of read(options)) {
-    seen = isDeepStrictEqual(line, last) ? seen + 1 : 1;
-    last = line;
+    if (line.timestamp !== newest[0]?.timestamp) newest = [];
+    newest.push(line);
     yield line;
   }
+  const last = newest.at(-1);
+  let seen = newest.filter((line) => isDeepStrictEqual(line, last)).length;
   try {
     for await (const line of read(last ? { sinceTime: Date.parse(last.timestamp) } : { ...options, follow: false }))
       if (seen === 0) yield line;
