@@ -39,3 +39,20 @@ test.each([
   for await (const line of followToEnd(read, { follow: true })) followed.push(line);
   expect(followed).toEqual(lines.slice(from));
 });
+
+test.each([1, 2, 3, 4, 5])('identical parts of a long line come once each if the stream ends after %i', async (to) => {
+  const lines = [...'AB-A.'].map(
+    (part): LogLine => ({
+      timestamp: `2026-01-01T00:00:0${part === '-' ? 2 : 1}.000000000Z`,
+      stream: part === '-' ? 'stderr' : 'stdout',
+      content: Buffer.from(part),
+    }),
+  );
+  async function* read({ follow, sinceTime = 0 }: LogOptions) {
+    const first = lines.findIndex(({ timestamp }) => Date.parse(timestamp) >= sinceTime);
+    yield* follow ? lines.slice(0, to) : lines.slice(first);
+  }
+  const followed = [];
+  for await (const line of followToEnd(read, { follow: true })) followed.push(line);
+  expect(followed).toEqual(lines);
+});

@@ -1,5 +1,6 @@
 // A container's log, read back through the engine.
 
+import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import type { LogLine, LogOptions } from '../../runtime.ts';
@@ -26,15 +27,21 @@ export async function* followToEnd(
   read: (options: LogOptions) => AsyncIterable<LogLine>,
   options: LogOptions,
 ): AsyncGenerator<LogLine> {
-  /** The records with the last timestamp. The parts of a long line share one, and can be identical. */
-  let newest: LogLine[] = [];
+  let last: LogLine | undefined;
+  /** How often the last record has come. The parts of a long line share a timestamp, and can be identical. */
+  let seen = 0;
+  /** The newest line of each stream, with a count for the hash of each part. */
+  const newest: Record<string, { timestamp: string; parts: Map<string, number> }> = {};
   for await (const line of read(options)) {
-    if (line.timestamp !== newest[0]?.timestamp) newest = [];
-    newest.push(line);
+    const { stream, timestamp, content } = line;
+    if (newest[stream]?.timestamp !== timestamp) newest[stream] = { timestamp, parts: new Map() };
+    const { parts } = newest[stream];
+    const hash = createHash('sha256').update(content).digest('base64');
+    seen = (parts.get(hash) ?? 0) + 1;
+    parts.set(hash, seen);
+    last = line;
     yield line;
   }
-  const last = newest.at(-1);
-  let seen = newest.filter((line) => isDeepStrictEqual(line, last)).length;
   try {
     for await (const line of read(last ? { sinceTime: Date.parse(last.timestamp) } : { ...options, follow: false }))
       if (seen === 0) yield line;
