@@ -51,7 +51,7 @@ const moreUses: Record<string, string[]> = {
   debug: ['web --copy-to=b --image=busybox --share-processes --attach=false'],
   delete: ['pod web --ignore-not-found'],
   'rollout resume': ['deployment/paused'],
-  run: ['b --image=nginx --attach=false'],
+  run: ['b --image=nginx --attach=false', 'web --image=nginx --rm -i'],
   'set env': ['deployment/web --from=cm/app --list', 'deployment/web A=1 A=2'],
 };
 
