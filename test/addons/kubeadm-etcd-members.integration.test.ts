@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import type { ShellIo } from '../../src/shell/command.ts';
 import { connect } from '../../src/shell/commands/ssh/connection.ts';
+import { why } from './support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
@@ -102,6 +103,18 @@ test('restoring the control plane makes every node a voter, also without a quoru
   await c.run(c.cluster.restoreControlPlane!());
   await isServed();
   expect(await members()).toEqual(Array(3).fill(expect.stringMatching(/ started, .*false$/)));
+});
+
+test('the advice for a removed member lets its node join again', async () => {
+  await c.ok(`${etcdctl} member remove ${await idOf('controlplane03')}`);
+  await logs('controlplane03', 'permanently removed');
+  const { fix } = (await why(c, 'pod etcd-controlplane03 -n kube-system')) ?? {};
+  expect(fix?.command).toContain('kubeadm reset');
+  await c.ok(fix!.command!);
+  await c.ok(`KEY=$(ssh controlplane kubeadm init phase upload-certs --upload-certs | tail -1)
+    ssh controlplane03 $(kubeadm token create --print-join-command --certificate-key $KEY)`);
+  expect(await members()).toEqual(Array(3).fill(expect.stringMatching(/ started, .*false$/)));
+  await c.ok('kubectl wait --for=condition=Ready node/controlplane03 --timeout=120s');
 });
 
 test('ssh says that a node is booting', () => {

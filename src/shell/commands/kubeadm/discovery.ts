@@ -33,8 +33,8 @@ export async function readClusterInfo(client: ApiClient) {
   return { data, kubeconfig, server: String(cluster['server']), ca, hash };
 }
 
-/** Upstream waits five minutes for the signature of a new token. */
-const signatureWaitSeconds = 10;
+/** Longer than a failover of the controller manager, which signs new tokens. Upstream waits five minutes. */
+const signatureWaitSeconds = 30;
 
 /** With no `pins`, any CA is accepted. */
 export async function discover(io: KubectlIo, endpoint: string, tokenText: string, pins: string[]) {
