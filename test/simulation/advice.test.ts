@@ -21,11 +21,11 @@ const executed: { source: string | undefined; command: string }[] = [];
 let c: AddonCluster;
 
 /** Polls less often than `c.eventually`, since dozens of cases poll at once. */
-const eventually = <T>(check: () => Promise<T>) =>
-  poll(check, { clock: { now: c.now, run: c.sleep }, timeout: 120_000, interval: 6000 });
+const eventually = <T>(check: () => Promise<T>, timeout = 120_000) =>
+  poll(check, { clock: { now: c.now, run: c.sleep }, timeout, interval: 6000 });
 
 async function follow(each: AdviceCase): Promise<void> {
-  const { given, ask, says, source, steps = 1, works, listeners, pullError, restore, kill } = each;
+  const { given, ask, says, source, steps = 1, works, within, listeners, pullError, restore, kill } = each;
   const namespace = `case-${cases.indexOf(each)}`;
   const terminal = openTerminal(c.cluster, c.io.clock!);
   const sh = (script: string, stdin?: string) => c.run(terminal.run(script, stdin));
@@ -60,7 +60,7 @@ async function follow(each: AdviceCase): Promise<void> {
       return why;
     });
     if (source) expect((await sh(works)).code, 'the symptom shows before the fix').not.toBe(0);
-    else expect([first.state, first.fix]).toEqual(['waiting', undefined]);
+    else expect([first.state, first.fix?.text ?? 'Wait']).toEqual(['waiting', expect.stringMatching(/^Wait/)]);
     for (let step = 0; source && step < steps; step++) {
       if (step > 0) await c.sleep(6000);
       const { command = '', text } = step === 0 ? first : await diagnose();
@@ -69,7 +69,7 @@ async function follow(each: AdviceCase): Promise<void> {
       await c.ok(command);
       executed.push({ source, command });
     }
-    await eventually(() => ok(works));
+    await eventually(() => ok(works), within);
     await eventually(async () => {
       const { command, text } = await diagnose();
       expect(command, text).toBeUndefined();
@@ -97,7 +97,8 @@ test.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => {
 /** Commands that need an add-on or a request: by the test file that runs them, how many each source has. */
 const runElsewhere: Record<string, Record<string, number>> = {
   'test/addons/amd64-emulation/emulation': { 'diagnose/pods/emulation.ts': 1 },
-  'src/shell/commands/docker/docker': { 'diagnose/pods/local-registry.ts': 3 },
+  'src/shell/commands/docker/docker': { 'addons/image-registry/index.ts': 1, 'diagnose/pods/local-registry.ts': 3 },
+  'test/addons/kubeadm-etcd-members': { 'diagnose/node.ts': 1 },
   'test/addons/flannel/linux': { 'addons/flannel/overlay.ts': 1 },
   'test/addons/why-request': { 'request/forbidden.ts': 1, 'request/outside.ts': 2 },
   'test/addons/gateway-api/controller': {

@@ -17,6 +17,8 @@ export interface AdviceCase {
   steps?: number;
   /** A script that fails while the symptom lasts. */
   works: string;
+  /** How many ms the symptom may last after the advice. Default: two minutes. */
+  within?: number;
   /** What a Linux node would observe in the case's pods. */
   listeners?: SocketAddress[];
   /** What a Linux node would report about an image that it cannot pull. */

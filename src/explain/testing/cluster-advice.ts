@@ -73,6 +73,19 @@ export const clusterAdvice: readonly AdviceCase[] = [
     works: endpointPorts('1053 2053'),
   },
   {
+    name: 'a NetworkPolicy whose selector has a typo',
+    given: [
+      workload('Deployment'),
+      resource('networking.k8s.io/v1', 'NetworkPolicy', 'deny', {
+        spec: { podSelector: { matchLabels: { app: 'apq' } } },
+      }),
+    ],
+    ask: 'Deployment app',
+    says: /`deny` has no effect/,
+    source: 'network/missed-policy.ts',
+    works: has('networkpolicy deny', '.spec.podSelector.matchLabels.app', 'app'),
+  },
+  {
     ...rbac,
     name: 'a request that the role view allows',
     given: [denied('list', 'pods', '', inNamespace)],

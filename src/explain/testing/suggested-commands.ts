@@ -7,7 +7,8 @@ import ts from 'typescript';
 const inspections = [
   // The user makes the change.
   /^kubectl edit /,
-  /^kubectl (?:get|describe|logs|top|events|explain|api-resources|config view|auth (?:can-i|whoami)|rollout (?:status|history))\b/,
+  /^ssh \S+$/,
+  /^kubectl (?:get|describe|logs|top|events|explain|api-resources|config view|auth (?:can-i|whoami)|rollout (?:status|history))\b(?!.*\| kubectl )/,
   /^kubectl (?:exec|debug) .* -- (?:cat|ls|netstat|nslookup) /,
   /^kubectl set env .* --list$/,
   /^ssh \S+ (?:ls|cat|journalctl|crictl (?:logs|ps)) /,

@@ -251,10 +251,33 @@ const selfHealing: AdviceCase[] = [
   },
 ];
 
+/** The obstacle lasts until the next retry is more than half a minute away. */
+const skippedBackoff: AdviceCase[] = [
+  {
+    name: 'a pod that is replaced to skip its back-off',
+    given: [settings, pod('app', needsNewMode), `sleep 90; ${newSettings}`],
+    ask: 'Pod app',
+    says: /replace the pod to retry at once/,
+    source: replacement,
+    works: isReady('app'),
+    within: 12_000,
+  },
+  {
+    name: 'a ReplicaSet that is annotated to skip its back-off',
+    given: [workload('Deployment', {}, {}, { serviceAccountName: 'robot' }), 'sleep 90; kubectl create sa robot'],
+    ask: 'Deployment app',
+    says: /make it retry at once/,
+    source: 'workloads/pod-refusal.ts',
+    works: ready('deploy'),
+    within: 12_000,
+  },
+];
+
 export const workloadAdvice: readonly AdviceCase[] = [
   ...outdatedPods,
   ...changedConfiguration,
   ...selfHealing,
+  ...skippedBackoff,
   {
     name: 'a typo in an image name',
     given: [workload('Deployment', { image: 'busybox.invalid/busybxo' })],

@@ -240,6 +240,12 @@ CMD ["./start.sh"]`,
       expect(await run('pinned', first, 'Always')).toBe(first);
       const warnings = await ok('kubectl get events --field-selector reason=FailsOnRealCluster -o name');
       expect(warnings).not.toMatch(/\/(local|early|first|stale|fresh|pinned)\./);
+
+      const diagnosis = async () => (await cluster.sh('why pod/fresh')).stdout;
+      await build(4);
+      expect(await diagnosis()).toMatch(new RegExp(`rebuilt but not pushed.*docker push ${image}`, 's'));
+      await ok(`docker push ${image}`);
+      expect(await diagnosis()).toContain('has moved');
     });
 
     test('with htpasswd authentication, docker needs a login and pods need a Secret', async () => {
