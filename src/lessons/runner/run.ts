@@ -2,13 +2,9 @@
 //
 // A task is checked once its step has been opened, and stays passed until a reset. Checks never overlap.
 
-import type { Pod } from '../../api/generated/types.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
 import { readLessonState } from '../../cluster/storage/learner/progress-record.ts';
-import { instantOf } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { type Check, hasOnlyHollowNodes, isKill, isUndecided, lookAt, newestEvent, slowStartIn } from '../check.ts';
+import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
@@ -27,14 +23,14 @@ import {
   type TaskView,
   viewLesson,
 } from '../render/view.ts';
+import { type AttemptHost, Attempts, isLearnerAction, isTooEarly } from './attempts.ts';
 import { runChecks } from './evaluate.ts';
 import { runExclusive } from './exclusive.ts';
 import { handOverObjects, leaveLesson, NameTaken, resetLesson, setProxyWait, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player } from './play.ts';
 import { solveStep } from './show-me.ts';
 
-export interface RunHost extends RecordHost {
-  cluster: Cluster;
+export interface RunHost extends RecordHost, AttemptHost {
   commands: Commands;
   /** Present only in the cluster that the reader agreed to run this scenario's scripts in. */
   scripts?: ScriptHost | undefined;
@@ -42,8 +38,6 @@ export interface RunHost extends RecordHost {
   put(file: LessonFile): void;
   /** Real time, in ms since the epoch. */
   now(): number;
-  /** Calls back once, in dilated time. Returns a function that cancels it. */
-  later(milliseconds: number, callback: () => void): () => void;
 }
 
 const maxAnswerLength = 1000;
@@ -52,13 +46,6 @@ const maxPollInterval = 3000;
 /** How long "Show me" rests between its polls for one task, in total. Slow starts come on top. */
 const showTimeout = 240_000;
 const restTime = 300;
-/** How long after the learner's last action a task must pass, or it counts as a failed attempt. */
-const attemptDelay = 6000;
-
-/** Whether the learner did this: wrote an object or killed a process. */
-const isLearnerAction = (event: TraceEvent): boolean =>
-  isKill(event) ||
-  (event.gate === 'committed' && (event.detail as { user?: string } | undefined)?.user === 'kubernetes-admin');
 
 const startedState = (since: number) => readLessonState({ started: true, format: 2, since });
 
@@ -81,7 +68,7 @@ export class LessonRun {
   #showingStep = 0;
   /** Cluster time until which changes were the lesson's own. */
   #workedUntil = 0;
-  #cancelAttempt: (() => void) | undefined;
+  readonly #attempts: Attempts;
 
   constructor(loaded: { lesson: Lesson; checks: Record<string, Check> }, host: RunHost, render: Renderer) {
     this.#lesson = loaded.lesson;
@@ -90,6 +77,11 @@ export class LessonRun {
     this.#render = render;
     this.#record = new LessonRecord(loaded.lesson.id, host);
     this.#view = { ...viewLesson(loaded.lesson, this.#progress, render), keeps: this.#record.state.keeps };
+    this.#attempts = new Attempts(
+      host,
+      () => this.#openTasks(),
+      (failed) => this.#addTries(failed),
+    );
   }
 
   get #progress(): Progress {
@@ -131,7 +123,7 @@ export class LessonRun {
       this.#host.cluster.trace.subscribe((events) => {
         this.#dirty = true;
         if (this.#showing || this.#view.state === 'loading') return;
-        if (events.some((event) => event.time > this.#workedUntil && isLearnerAction(event))) this.#countAttempt();
+        if (events.some((event) => event.time > this.#workedUntil && isLearnerAction(event))) this.#attempts.begin();
       }),
     );
     await this.#start(false);
@@ -311,7 +303,7 @@ export class LessonRun {
   close(): void {
     this.#closed = true;
     this.#scenario?.close();
-    this.#cancelAttempt?.();
+    this.#attempts.close();
     for (const end of this.#disposers) end();
   }
 
@@ -328,7 +320,7 @@ export class LessonRun {
         if (!this.#progress.passed.includes(task)) {
           if (waited.task !== task) waited = { task, time: 0 };
           if (waited.time <= showTimeout) return false;
-          if (!(await this.#isTooEarly())) throw new Error(this.#hintOf(task));
+          if (!(await isTooEarly(this.#host.cluster, this.#openTasks()))) throw new Error(this.#hintOf(task));
           waited.time = 0;
           return false;
         }
@@ -370,32 +362,6 @@ export class LessonRun {
 
   #openTasks(): TaskView[] {
     return this.#view.steps[this.#view.step]?.tasks.filter(({ state }) => state === 'open') ?? [];
-  }
-
-  /** Whether the open tasks may be failing only because of emulation or a busy computer. */
-  async #isTooEarly(): Promise<boolean> {
-    const { cluster } = this.#host;
-    const open = this.#openTasks();
-    if (open.some(({ hint }) => isUndecided(hint))) return true;
-    if (open.length === 0 || cluster.clock.paused || hasOnlyHollowNodes(cluster)) return false;
-    return lookAt(cluster)
-      .list<Pod>('/api/v1/pods')
-      .then(
-        (pods) => !!slowStartIn(pods, instantOf(cluster.clock)),
-        () => false,
-      );
-  }
-
-  /** Counts a failed attempt unless the task passes soon. A slow start restarts that time. */
-  #countAttempt(wasTooEarly = false): void {
-    this.#cancelAttempt?.();
-    const cancel = this.#host.later(attemptDelay, async () => {
-      const isTooEarly = await this.#isTooEarly();
-      if (this.#closed || this.#cancelAttempt !== cancel) return;
-      if (isTooEarly || wasTooEarly) return this.#countAttempt(isTooEarly);
-      this.#addTries(this.#openTasks().filter(({ field }) => !field));
-    });
-    this.#cancelAttempt = cancel;
   }
 
   #addTries(failed: readonly TaskView[]): void {
