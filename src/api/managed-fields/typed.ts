@@ -160,8 +160,9 @@ export function fieldsOf(view: View, value: unknown): FieldSet {
 /** `fields` under a custom resource's current schema: the owner of a part of what has become atomic owns all of it. */
 export function withAtomicFields(view: View, fields: FieldSet): FieldSet {
   const { properties, additionalProperties, items } = view.schema ?? {};
-  // Upstream leaves out objects whose members have no schema.
-  if (!(properties || items || isObject(additionalProperties)) || fields.children.size === 0) return fields;
+  // Upstream leaves out objects whose members have no schema. In an embedded resource, `metadata` has one.
+  const isTyped = properties || items || isObject(additionalProperties) || view.root;
+  if (!isTyped || fields.children.size === 0) return fields;
   if (view.field?.listType === 'atomic') return FieldSet.leaf;
   const children = [...fields.children].map(([key, child]): [string, FieldSet] => [
     key,

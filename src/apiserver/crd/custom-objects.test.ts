@@ -220,6 +220,13 @@ describe('after a change of the schema', () => {
     await thing.redefine(withSpec(object({ a: string }, { 'x-kubernetes-map-type': 'atomic' })));
     expect((await thing.patch({})).body.metadata.managedFields[0].fieldsV1).toEqual({ 'f:spec': {} });
   });
+  test('the manager of a field in an embedded resource that becomes atomic owns the whole resource', async () => {
+    const embedded = { type: 'object', ...preserve, 'x-kubernetes-embedded-resource': true };
+    const thing = await define(withSpec(embedded));
+    await thing.create({ spec: { apiVersion: 'v1', kind: 'Pod' } });
+    await thing.redefine(withSpec({ ...embedded, 'x-kubernetes-map-type': 'atomic' }));
+    expect((await thing.patch({})).body.metadata.managedFields[0].fieldsV1).toEqual({ 'f:spec': {} });
+  });
   test('ownership stays if the map that becomes atomic has no schema for its values', async () => {
     const thing = await define(withSpec({ type: 'object', ...preserve }));
     const { managedFields } = (await thing.create({ spec: { a: '' } })).body.metadata;
