@@ -44,6 +44,10 @@ function failure(text: string): string {
   return 'compiled';
 }
 
+test('a map whose key is a list has no JSON representation', () => {
+  expect(() => run('{[1]: 1}')).toThrow('unsupported key type: list');
+});
+
 describe('evaluation', () => {
   test.each([
     ['1 + 2 * 3 - -4', 11],
@@ -58,6 +62,17 @@ describe('evaluation', () => {
     ['1 < 1.5 && dyn(1) == 1.0', true],
     ['dyn(1) == "1"', false],
     ['[1, 2] + [3]', [1, 2, 3]],
+    ['{"a": 1, "a": 2}', { a: 2 }],
+    ['{1.5: 1}[1.5]', 1],
+    ['size({[1]: 1, [1]: 2})', 2],
+    ['{self.items: 1}.all(key, size(key) == 3)', true],
+    ['dyn(self.items) in {"a": 1} || dyn(1.5) in {1: 1}', false],
+    ['duration("1s") in {duration("1000ms"): 1}', true],
+    ['int in {int: 1}', true],
+    ['"%s".format([dyn({[1]: 1})])', 'error: error during formatting: no formatting function for map key of type list'],
+    ['{"a": 1}[dyn(self.items)]', 'error: no such key: <list>'],
+    ['{1: 1}[dyn(1.5)]', 'error: no such key: 1.5'],
+    ['[1, 2].transformMapEntry(i, v, {"a": v})', 'error: insert failed: key a already exists'],
     ['{"a": 1}["a"] == 1 && "a" in {"a": 1} && 2 in [1, 2]', true],
     ['size("héé") + size([1]) + {"a": 1}.size()', 5],
     ['!true ? 1 : 2', 2],

@@ -357,7 +357,7 @@ class Compiler {
           return true;
         });
         charge(frame, 1);
-        return new EntryMap(out);
+        return EntryMap.ofDistinct(out);
       };
     return (frame) => {
       const out: Value[] = [];

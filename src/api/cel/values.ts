@@ -79,7 +79,7 @@ export abstract class OpaqueValue {
   abstract equals(other: Value): boolean;
 }
 
-/** A map or an object: keys are strings, ints, uints or bools. */
+/** A map or an object. */
 export abstract class MapValue {
   readonly typeName: string = 'map';
   abstract get(key: Value): Value | undefined;
@@ -90,27 +90,43 @@ export abstract class MapValue {
   }
 }
 
-const keyText = (key: Value): string => {
-  if (typeof key === 'string') return `s${key}`;
-  if (typeof key === 'bigint') return `n${key}`;
-  if (key instanceof Uint) return `n${key.value}`;
-  if (typeof key === 'number' && Number.isInteger(key)) return `n${BigInt(key)}`;
-  if (typeof key === 'boolean') return `b${key}`;
-  throw new CelError(`unsupported key type: ${typeName(key)}`);
+/** Scalars are compared by value. As in cel-go, a list, a map or any other object is a key by identity. */
+const identityOf = (key: Value): unknown => {
+  if (typeof key === 'number' && Number.isInteger(key)) return BigInt(key);
+  if (key instanceof Uint) return key.value;
+  if (key instanceof TypeValue) return `type ${key.name}`;
+  if (key instanceof Timestamp || key instanceof Duration) return `${typeName(key)} ${key.nanos}`;
+  if (key instanceof Uint8Array)
+    throw new CelError('internal error: runtime error: hash of unhashable type types.Bytes');
+  return typeof key === 'string' ? `string ${key}` : key;
 };
 
+/** The text of a number, string, boolean or null. Undefined for any other key. */
+const scalarText = (key: Value): string | undefined =>
+  key instanceof Uint ? String(key.value) : key && typeof key === 'object' ? undefined : String(key);
+
+/** A key as error messages print it. */
+export const describeKey = (key: Value): string => scalarText(key) ?? `<${typeName(key)}>`;
+
 export class EntryMap extends MapValue {
-  readonly #entries = new Map<string, [Value, Value]>();
+  readonly #entries = new Map<unknown, readonly [Value, Value]>();
+  /** A repeated key keeps its last value. */
   constructor(entries: Iterable<readonly [Value, Value]>) {
     super();
-    for (const [key, value] of entries) {
-      const text = keyText(key);
-      if (this.#entries.has(text)) throw new CelError(`Failed with repeated key`);
-      this.#entries.set(text, [key, value]);
+    for (const entry of entries) this.#entries.set(identityOf(entry[0]), entry);
+  }
+  /** Like the constructor, but rejects a repeated key. */
+  static ofDistinct(entries: Iterable<readonly [Value, Value]>): EntryMap {
+    const map = new EntryMap([]);
+    for (const entry of entries) {
+      const [key] = entry;
+      if (map.has(key)) throw new CelError(`insert failed: key ${describeKey(key)} already exists`);
+      map.#entries.set(identityOf(key), entry);
     }
+    return map;
   }
   get(key: Value): Value | undefined {
-    return this.#entries.get(keyText(key))?.[1];
+    return this.#entries.get(identityOf(key))?.[1];
   }
   keys(): Value[] {
     return [...this.#entries.values()].map(([key]) => key);
@@ -209,13 +225,17 @@ export function toJson(value: Value): unknown {
   if (value instanceof Optional) return value.value === undefined ? null : toJson(value.value);
   if (value instanceof MapValue) {
     const out: Record<string, unknown> = {};
-    for (const key of value.keys())
-      Object.defineProperty(out, key instanceof Uint ? String(key.value) : String(key), {
+    for (const key of value.keys()) {
+      const name = scalarText(key);
+      if (name === undefined || key === null || typeof key === 'number')
+        throw new CelError(`unsupported key type: ${typeName(key)}`);
+      Object.defineProperty(out, name, {
         value: toJson(value.get(key) as Value),
         enumerable: true,
         configurable: true,
         writable: true,
       });
+    }
     return out;
   }
   throw new CelError(`type conversion error from '${typeName(value)}' to 'google.protobuf.Value'`);

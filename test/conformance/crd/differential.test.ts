@@ -4,6 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
 import { startHarness } from '../../../src/apiserver/testing/harness.ts';
@@ -29,7 +30,15 @@ skipIf(found.missing).describe('custom resources behave as on kube-apiserver', (
   beforeAll(async () => {
     const folder = mkdtempSync(join(tmpdir(), 'crd-differential-'));
     const [server, api] = await Promise.all([startRealServer(found.path ?? '', folder), startHarness()]);
-    real = server.send;
+    // The real server responds with 503 while it replaces the storage of a definition, before it handles the request.
+    real = async (call) => {
+      for (let tries = 0; ; tries++) {
+        const response = await server.send(call);
+        if (response.status !== 503 || tries === 10) return response;
+        await response.body?.cancel();
+        await delay(500);
+      }
+    };
     ours = ({ method, path, body, headers }) =>
       api.raw(method, path, {
         body: JSON.stringify(body),

@@ -18,7 +18,13 @@ export interface Outcome {
 export interface Difference {
   call: Call;
   /** Reported with the difference. `versions` has the schemas of v1 and v2, `old` the object before a write. */
-  context: { versions?: readonly Schema[]; old?: unknown; rule?: string; [more: string]: unknown };
+  context: {
+    versions?: readonly Schema[];
+    old?: unknown;
+    rule?: string;
+    rules?: readonly { rule: string }[];
+    [more: string]: unknown;
+  };
   ours: Outcome;
   real: Outcome;
 }
@@ -55,6 +61,25 @@ const knownDifferences: Record<string, (difference: Difference) => boolean> = {
       extra.length > 0 &&
       extra.every((error) => error.endsWith('of type string: "array"') && schemaOfField(error, difference)?.format)
     );
+  },
+
+  // An upstream fault: the schema that validates defaults has no type for such a field.
+  'the default of an int-or-string may have any type': ({ ours, real }) =>
+    real.status === 201 &&
+    ours.errors.length > 0 &&
+    ours.errors.every((error) =>
+      /\.default\b.* must be of type integer,string: "(array|object|boolean|number)"/.test(error),
+    ),
+
+  // The order is random upstream. Only a map made from the list `weights` has more than one key.
+  'a comprehension visits the keys of a map in another order'({ context, ours, real }) {
+    const unordered = (error: string) => {
+      const rule = context.rules?.[Number(/^spec: (\d+): </.exec(error)?.[1])]?.rule;
+      const iterates = /self\.weights\.transformMap.*\.map\(k, k\)/.test(rule ?? '');
+      return iterates ? error.replace(/(?<=<\[).*(?=\]>$)/, (items) => items.split(', ').sort().join(', ')) : error;
+    };
+    const comparable = (outcome: Outcome) => ({ ...outcome, errors: outcome.errors.map(unordered).sort() });
+    return isDeepStrictEqual(comparable(ours), comparable(real));
   },
 
   // An upstream fault: the format allows the letter, but a rule that reads the value fails.

@@ -67,6 +67,12 @@ function asString(value: Value): string {
   if (Array.isArray(value)) return `[${value.map(asLiteral).join(', ')}]`;
   if (!(value instanceof MapValue))
     throw new CelError(`error during formatting: no formatting function for ${typeName(value)}`);
+  const unsupported = value
+    .keys()
+    .map(typeName)
+    .find((type) => !['string', 'bool', 'int', 'uint'].includes(type));
+  if (unsupported)
+    throw new CelError(`error during formatting: no formatting function for map key of type ${unsupported}`);
   const entries = value.keys().map((key) => `${asLiteral(key)}:${asLiteral(value.get(key) ?? null)}`);
   return `{${entries.sort().join(', ')}}`;
 }

@@ -7,6 +7,7 @@ import {
   CelError,
   compareValues,
   Duration,
+  describeKey,
   equalValues,
   formatDuration,
   formatTimestamp,
@@ -73,7 +74,7 @@ function at(list: Value[], index: bigint): Value {
 
 function member(map: MapValue, key: Value): Value {
   const found = map.get(key);
-  if (found === undefined) throw new CelError(`no such key: ${String(key instanceof Uint ? key.value : key)}`);
+  if (found === undefined) throw new CelError(`no such key: ${describeKey(key)}`);
   return found;
 }
 
