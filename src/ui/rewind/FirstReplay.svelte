@@ -9,7 +9,7 @@
 
   let { replay }: { replay: Replay } = $props();
   const features = useFeatures();
-  const { clock, connection, layout, lists, stepping } = features;
+  const { clock, connection, editorState, layout, lists, stepping } = features;
   const rewind = rewindOf(features);
 
   const first = $derived(rewind.marks.find(({ wrote, time }) => wrote?.verb === 'create' && time >= rewind.traceStart));
@@ -25,15 +25,19 @@
       !connection.past,
   );
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
-  /** Cluster ms of the user's last key or click, if that was in the editor, as Apply is. */
-  let touched = 0;
-  /** Cluster ms from a click to its write; real ms for which the result is seen first. */
-  const [applying, glance] = [10_000, 2500];
+  /** Cluster ms of the last Apply, unless the user has pressed a key or clicked since. */
+  let appliedAt: number | undefined;
+  /** Real ms for which the result is seen first. */
+  const glance = 2500;
+
+  $effect(() => {
+    if (editorState.working === 'apply') appliedAt = connection.cluster?.clock.now();
+  });
 
   $effect(() => {
     if (!settled) return;
     return later(glance, () => {
-      const watches = first && touched < first.time && first.time - touched < applying;
+      const watches = first && appliedAt !== undefined && appliedAt <= first.time;
       const isFree =
         !layout.lessonOpen && !stepping.conductor.paused && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       const isSeen = !layout.narrow || layout.pane === 'picture';
@@ -47,9 +51,8 @@
     else replay.start();
   }
 
-  function touch({ target }: Event) {
-    const isInEditor = target instanceof Element && target.closest('[aria-label="Editor"]');
-    touched = isInEditor ? (connection.cluster?.clock.now() ?? 0) : 0;
+  function touch() {
+    appliedAt = undefined;
   }
 </script>
 
