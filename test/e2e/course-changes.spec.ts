@@ -55,6 +55,9 @@ test("a student's work stays reachable when a lesson's cluster and images change
   await expect(page.getByText("The lesson's files were copied here")).toBeVisible();
   await expect(button(page, 'My sandbox')).toBeVisible();
   await expect.poll(() => file(page, 'campus-web.yaml')).toContain('# mine');
+  // The lesson belongs to the new sandbox only once it has started there.
+  await lessonOpens(page);
+  await expect(page.getByText('The cluster is being prepared')).toBeHidden();
   await ok(page, 'create configmap notes');
 
   edit('campus-web/lesson.md', 'acme/shop: nginx', 'acme/shop: nginx, acme/cart: nginx');
