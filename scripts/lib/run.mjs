@@ -35,8 +35,47 @@ export function bin(name) {
   return join(folder, typeof scripts === 'string' ? scripts : scripts[name]);
 }
 
-/** npm, as the program and its first arguments: on Windows its own name is that of a script for a shell. */
-export const npm = process.env.npm_execpath ? [process.execPath, process.env.npm_execpath] : ['npm'];
+/** On Windows, npm's own name is that of a script for a shell. */
+const npmProgram = process.env.npm_execpath ? [process.execPath, process.env.npm_execpath] : ['npm'];
+
+/**
+ * npm, as the program and its first arguments. It reads the user's settings and those of an enclosing npm, such as
+ * `npm pack --dry-run`. These flags make it act on the project in its directory.
+ */
+export const npm = [...npmProgram, '--no-global', '--location=project', '--no-workspaces', '--no-dry-run'];
+
+/**
+ * Overrides the settings that change what is installed or where. The user's registry, proxy, cache and restrictions on
+ * packages, such as `min-release-age`, still apply.
+ */
+const installFlags = [
+  '--package-lock',
+  '--no-package-lock-only',
+  '--include=dev',
+  '--include=optional',
+  '--include=peer',
+  '--no-legacy-peer-deps',
+  '--install-strategy=hoisted',
+  '--bin-links',
+  // Puppeteer declares Node.js 22, and works with 20.
+  '--no-engine-strict',
+  // No package needs its install script, so the user need not approve any.
+  '--ignore-scripts',
+  '--no-save',
+  '--no-audit',
+  '--no-fund',
+  '--loglevel=error',
+];
+
+/** `npm run` exports the user's `allow-scripts`, which `npm install` accepts only from a file. */
+const isRefusedByInstall = (variable) => /^npm_config_allow[-_]scripts$/i.test(variable);
+
+/** Runs `npm install` in a folder, with the same result whatever the user's settings. A failure ends the script. */
+export async function npmInstall(cwd, ...args) {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isRefusedByInstall(name)));
+  const [program, ...flags] = npm;
+  await must(program, [...flags, 'install', ...installFlags, ...args], { cwd, env });
+}
 
 const hasCommand = (name) => spawnSync('sh', ['-c', `command -v ${name}`], { stdio: 'ignore' }).status === 0;
 
@@ -49,10 +88,7 @@ export async function ensureDependencies() {
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
   console.log('installing npm packages ...');
   // not `npm ci`: it refuses a lock file that leaves out optional packages of other platforms
-  const install = [...npm, 'install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'];
-  // what an npm around this one was told (NODE_ENV=production, npm pack --dry-run) is not meant for these
-  const { npm_package_resolved: _, ...env } = process.env;
-  await must(install[0], [...install.slice(1), '--include=dev', '--no-dry-run'], { env });
+  await npmInstall(root);
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, wanted);
 }

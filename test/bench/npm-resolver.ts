@@ -13,7 +13,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { npm } from '../../scripts/lib/run.mjs';
+import { npmInstall } from '../../scripts/lib/run.mjs';
 import { type Bytes, readEntries } from '../../src/cri/v86/build/file-tree.ts';
 import { PackageControl } from '../../src/cri/v86/packages/control.ts';
 import { PackageMirror } from '../../src/cri/v86/packages/mirror.ts';
@@ -29,7 +29,7 @@ if (!folder) throw new Error('usage: npm run bench:npm-resolver -- FOLDER [ARGUM
 const args = ['install', '--package-lock-only', '--ignore-scripts', '--no-audit', ...extra];
 const run = promisify(execFile);
 const work = mkdtempSync(join(tmpdir(), 'drydock-resolver-'));
-await run(npm[0], [...npm.slice(1), 'install', `--prefix=${join(work, 'tool')}`, `npm@${runtime.npm}`]);
+await npmInstall(work, `--prefix=${join(work, 'tool')}`, `npm@${runtime.npm}`);
 const asGuest = join(work, 'guest.cjs');
 const guest = { version: { value: `v${runtime.node}` }, arch: { value: 'ia32' }, platform: { value: 'linux' } };
 writeFileSync(asGuest, `Object.defineProperties(process, ${JSON.stringify(guest)})`);

@@ -3,9 +3,10 @@
 //
 //   node test/e2e/serve-package.mjs FOLDER PORT
 
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { npmInstall } from '../../scripts/lib/run.mjs';
 import { packBuilt } from '../support/pack.mjs';
 
 const [name = '', port = ''] = process.argv.slice(2);
@@ -16,8 +17,7 @@ rmSync(folder, { recursive: true, force: true });
 for (const each of [user, bin]) mkdirSync(each, { recursive: true });
 
 const tarball = await packBuilt(folder);
-const install = ['install', '--offline', '--no-audit', '--no-fund', '--loglevel=error', '--prefix', user, tarball];
-execFileSync('npm', install, { stdio: ['ignore', 'ignore', 'inherit'] });
+await npmInstall(user, '--offline', '--prefix', user, tarball);
 
 symlinkSync(process.execPath, join(bin, 'node'));
 const command = join(user, 'node_modules', '.bin', 'drydock');

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildCommand } from '../../scripts/lib/command.mjs';
 import { copyTree } from '../../scripts/lib/copy.mjs';
-import { root } from '../../scripts/lib/run.mjs';
+import { npm, root } from '../../scripts/lib/run.mjs';
 
 export async function packBuilt(folder) {
   const source = join(folder, 'source');
@@ -13,7 +13,7 @@ export async function packBuilt(folder) {
   for (const each of ['package.json', 'README.md', 'LICENSE', 'NOTICE', 'dist', 'types'])
     copyTree(join(root, each), join(source, each));
   const pack = ['pack', source, '--ignore-scripts', '--loglevel=error', '--pack-destination', folder];
-  execFileSync('npm', pack, { stdio: ['ignore', 'ignore', 'inherit'] });
+  execFileSync(npm[0], [...npm.slice(1), ...pack], { stdio: ['ignore', 'ignore', 'inherit'] });
   return join(
     folder,
     readdirSync(folder).find((file) => file.endsWith('.tgz')),

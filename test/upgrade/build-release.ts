@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:
 import { join, resolve } from 'node:path';
 import { cacheDirectory } from '../../scripts/lib/browsers.ts';
 import { copyTree } from '../../scripts/lib/copy.mjs';
-import { must } from '../../scripts/lib/run.mjs';
+import { must, npm, npmInstall } from '../../scripts/lib/run.mjs';
 
 const lockedPackages = (checkout: string): Record<string, { version?: string }> =>
   JSON.parse(readFileSync(join(checkout, 'package-lock.json'), 'utf8')).packages;
@@ -29,11 +29,12 @@ export async function buildRelease(release: string, currentBuild: string, withCo
   await must('git', ['clone', '--quiet', '--shared', '--no-checkout', '.', cwd]);
   await must('git', ['checkout', '--quiet', release], { cwd });
   if (hasPackagesOf(cwd)) symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'), 'junction');
-  else await must('npm', ['ci', '--ignore-scripts'], { cwd });
+  else await npmInstall(cwd);
   // The release rebuilds these only if they differ from its own.
   for (const images of ['node', 'images']) copyTree(join(currentBuild, images), join(cwd, 'public', images));
-  await must('npm', ['run', 'image', '--', '--ready'], { cwd });
-  await must('npm', ['run', 'build', '--', '--logLevel=warn'], { cwd });
+  const [program, ...flags] = npm;
+  await must(program, [...flags, 'run', 'image', '--', '--ready'], { cwd });
+  await must(program, [...flags, 'run', 'build', '--', '--logLevel=warn'], { cwd });
   if (withCommand) {
     const script = "await (await import('./scripts/lib/command.mjs')).buildCommand(process.argv[1])";
     await must(process.execPath, ['--input-type=module', '--eval', script, join(built, 'cli')], { cwd });
