@@ -3,7 +3,7 @@
 import type { Runner, StageInfo } from '../../assignments/protocol.ts';
 import { type Random, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { formatCsv } from '../progress/progress-file.ts';
+import { formatCsv, withVersion } from '../progress/csv.ts';
 import type { Entry, StageGrade } from './entries.ts';
 import { failureTitle, lineOf, maxSeed, printable, roundScore, type Score } from './outcome.ts';
 
@@ -73,5 +73,5 @@ export function gradesCsv(entries: readonly Entry[], firstSeed: number): string 
     return cells;
   });
   const head = [...new Set(rows.flatMap((cells) => [...cells.keys()]))];
-  return formatCsv([head, ...rows.map((cells) => head.map((column) => cells.get(column) ?? ''))]);
+  return formatCsv(withVersion([head, ...rows.map((cells) => head.map((column) => cells.get(column) ?? ''))]));
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { lessonCatalog } from '../index.ts';
 import { choiceOrder, isCorrect, tally } from './answers.ts';
-import { readStudent, toCsv, writeProgress } from './progress-file.ts';
+import { progressCsv } from './gradebook/gradebook.ts';
+import { readStudent, writeProgress } from './progress-file.ts';
 import { LessonRecord } from './record.ts';
 
 const choices = [true, false, true, false].map((right) => ({ right }));
@@ -32,8 +33,13 @@ test('the teacher sees the first attempt, and ignores choices that do not exist'
       lessons,
     );
   };
-  const rows = toCsv([student(1, 2, 0), student(0), student(7), student(0.5)], lessons)
-    .trim()
-    .split('\r\n');
-  expect(rows.map((row) => row.split(',').at(-2))).toEqual(['T: Why?', 'Wrong: b', 'Correct', '', '']);
+  const students = [student(1, 2, 0), student(0), student(7), student(0.5)];
+  const rows = progressCsv(students, { lessons, isBundledCourse: true }, 'fixed').trim().split('\r\n');
+  expect(rows.map((row) => row.split(',').slice(-2))).toEqual([
+    ['~own: right answers', '~own: answers'],
+    ['0', 'Why? Wrong: b'],
+    ['1', 'Why? Correct'],
+    ['0', ''],
+    ['0', ''],
+  ]);
 });

@@ -1,7 +1,15 @@
 import { expect, test } from 'vitest';
 import { version } from '../../lib/version.ts';
 import { type LessonSummary, readProgress } from '../render/view.ts';
-import { newestOf, readStudent, readStudentFile, toCsv, withDistinctNames, writeProgress } from './progress-file.ts';
+import { type Layout, progressCsv } from './gradebook/gradebook.ts';
+import {
+  newestOf,
+  readStudent,
+  readStudentFile,
+  type Student,
+  withDistinctNames,
+  writeProgress,
+} from './progress-file.ts';
 
 const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => ({
   id,
@@ -16,6 +24,8 @@ const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => 
   terms: [],
 });
 const lessons = [lesson('01-a', 'A, or "a"', [['x'], ['y', 'z']]), lesson('02-b', 'B', [['x']])];
+const toCsv = (students: Student[], listed: LessonSummary[], layout: Layout = '0.6') =>
+  progressCsv(students, { lessons: listed, isBundledCourse: false }, layout);
 
 test("a student's file round-trips to the teacher", () => {
   const progress = { ...readProgress(undefined), started: true, passed: ['x', 'y'], helped: ['y'], began: 60_000 };
@@ -28,11 +38,11 @@ test("a student's file round-trips to the teacher", () => {
     studentId: '',
     startTimes: [60_000],
     saved: '1970-01-01T00:00:00.000Z',
-    results: { '01-a': { passed: 2, tasks: 3, helped: 1, minutes: 5 } },
+    results: { '01-a': { passed: 2, tasks: 3, helped: 1, states: { x: 'passed', y: 'shown', z: 'open' }, minutes: 5 } },
   });
   expect(toCsv([ada, { ...ada, name: '=1+1', saved: '', results: {} }], lessons)).toBe(
-    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",B (of 1),B: shown,B: minutes,Drydock version\r\n' +
-      `Ada,1970-01-01T00:00:00.000Z,2,1,5,,,,${version}\r\n'=1+1,,,,,,,,${version}\r\n`,
+    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",Drydock version\r\n' +
+      `Ada,1970-01-01T00:00:00.000Z,2,1,5,${version}\r\n'=1+1,,,,,${version}\r\n`,
   );
 });
 
@@ -58,7 +68,7 @@ test('rejects other files and ignores invalid entries', () => {
     studentId: '',
     startTimes: [],
     saved: '',
-    results: { '01-a': { passed: 1, tasks: 3, helped: 0, minutes: 0 } },
+    results: { '01-a': { passed: 1, tasks: 3, helped: 0, states: { x: 'passed', y: 'open', z: 'open' }, minutes: 0 } },
   });
 });
 
@@ -111,4 +121,5 @@ test('a lesson that was completed before a task was added is complete in the tab
   );
   expect(student.results['a']).toMatchObject({ passed: 1, tasks: 1 });
   expect(toCsv([student], revised)).toMatch(/,Begun before tasks were added,Drydock version\r\n.*,1,0,0,A: 1 of 1,/);
+  expect(toCsv([student], revised, 'fixed')).toMatch(/,a: passed,a: tasks,.*\r\n.*,,1,1,0,0,0,\r\n/);
 });

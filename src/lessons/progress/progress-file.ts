@@ -3,10 +3,8 @@
 import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { version } from '../../lib/version.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
 import { type Answer, type LessonSummary, type Progress, readProgress } from '../render/view.ts';
-import { isCorrect } from './answers.ts';
 import { storageId } from './former-ids.ts';
 import { answerKeys, requiredTasks } from './revisions.ts';
 
@@ -32,11 +30,16 @@ interface FileContent {
   lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended' | 'revision' | 'answers'>>;
 }
 
+/** A task that "Show me" solved is `shown`. */
+type TaskState = 'open' | 'passed' | 'shown';
+
 interface Result {
   passed: number;
   tasks: number;
   /** How many of the passed ones "Show me" solved. */
   helped: number;
+  /** The tasks that complete the lesson for this student, by ID. */
+  states: Record<string, TaskState>;
   /** Whole minutes from the first to the last task; 0 if not known. */
   minutes: number;
   /** First attempts by question ID, if there are any. */
@@ -164,11 +167,16 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
     const helped = new Set(texts(own['helped']));
     const tasks = requiredTasks(lesson, { passed: [...passed], revision: number(own['revision']) || 1 });
     const done = tasks.filter((task) => passed.has(task));
+    const stateOf = (task: string): TaskState => {
+      if (!passed.has(task)) return 'open';
+      return helped.has(task) ? 'shown' : 'passed';
+    };
     const [began, ended] = [number(own['began']), number(own['ended'])];
     results[id] = {
       passed: done.length,
       tasks: tasks.length,
       helped: done.filter((task) => helped.has(task)).length,
+      states: Object.fromEntries(tasks.map((task) => [task, stateOf(task)])),
       minutes: began && Math.max(0, Math.round((ended - began) / 60_000)),
       ...answersIn(own, lesson),
     };
@@ -218,74 +226,4 @@ export function withDistinctNames<T extends Student>(students: readonly T[]): T[
       name: `${student.name} (${(isUnique && student.studentId) || sameName.indexOf(student) + 1})`,
     };
   });
-}
-
-/**
- * Puts an apostrophe wherever a formula could start. That includes the middle of a cell, because a spreadsheet that
- * splits at semicolons or tabs does not recognize the quotes after a comma.
- */
-function cell(value: string | number): string {
-  const text = String(value).replace(/(^|[,;\t\r\n])(?=[\s\0"]*[=+\-@＝＋－＠])/g, "$1'");
-  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
-/**
- * Formats a grade file. The version is the last column, so that readers can address the others by position. Without the
- * byte order mark, Excel assumes another encoding.
- */
-export function formatCsv(rows: readonly (readonly (string | number)[])[]): string {
-  const versioned = rows.map((row, index) => [...row, index === 0 ? 'Drydock version' : version]);
-  return `\ufeff${versioned.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
-}
-
-/**
- * The table for a spreadsheet: per lesson how many tasks passed, how many of them with help, and the minutes, followed
- * by a column per answered question.
- */
-export function toCsv(students: readonly Student[], lessons: readonly LessonSummary[]): string {
-  const questionRows = lessons.flatMap(({ id, title, questions = [] }) =>
-    questions
-      .filter((question) => students.some(({ results }) => results[id]?.answers?.[question.id] !== undefined))
-      .map((question) => ({ lesson: id, title, ...question })),
-  );
-  const hasExams = students.some(({ exams }) => exams);
-  /** The totals in the header include tasks that were added after a student began. */
-  const ownTotals = students.map(({ results }) =>
-    lessons
-      .flatMap(({ id, title, tasks }) => {
-        const result = results[id];
-        return result && result.tasks < tasks.flat().length ? `${title}: ${result.passed} of ${result.tasks}` : [];
-      })
-      .join('; '),
-  );
-  const hasOwnTotals = ownTotals.some(Boolean);
-  const head = [
-    'Name',
-    'Saved',
-    ...lessons.flatMap(({ title, tasks }) => [
-      `${title} (of ${tasks.flat().length})`,
-      `${title}: shown`,
-      `${title}: minutes`,
-    ]),
-    ...(hasExams ? ['Practice exams'] : []),
-    ...questionRows.map(({ title, ask }) => `${title}: ${ask}`),
-    ...(hasOwnTotals ? ['Begun before tasks were added'] : []),
-  ];
-  const rows = students.map(({ name, saved, results, exams = [] }, at) => [
-    name,
-    saved,
-    ...lessons.flatMap(({ id }): (string | number)[] => {
-      const result = results[id];
-      return result ? [result.passed, result.helped, result.minutes] : ['', '', ''];
-    }),
-    ...(hasExams ? [exams.join('; ')] : []),
-    ...questionRows.map(({ lesson, id, choices }) => {
-      const answer = results[lesson]?.answers?.[id];
-      if (answer === undefined) return '';
-      const taken = choices.filter((_, index) => [answer].flat().includes(index));
-      return isCorrect(choices, answer) ? 'Correct' : `Wrong: ${taken.map(({ text }) => text).join(' / ')}`;
-    }),
-    ...(hasOwnTotals ? [ownTotals[at] ?? ''] : []),
-  ]);
-  return formatCsv([head, ...rows]);
 }

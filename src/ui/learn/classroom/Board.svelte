@@ -1,11 +1,10 @@
 <!-- The teacher's board: live progress of each student. A separate page without a cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { toCsv } from '../../../lessons/progress/progress-file.ts';
-  import { download } from '../../common/download.ts';
   import Icon from '../../common/Icon.svelte';
   import ClassTable from './ClassTable.svelte';
   import type { ClassBoard } from './class-board.svelte.ts';
+  import DownloadCsv from './DownloadCsv.svelte';
 
   let { board }: { board: ClassBoard } = $props();
   onMount(() => board.connect());
@@ -19,13 +18,7 @@
     <h1>Class progress</h1>
     {#if students.length > 0}
       <p>{students.length} student{students.length === 1 ? '' : 's'}</p>
-      <button
-        type="button"
-        class="btn"
-        onclick={() => download('progress.csv', toCsv(students, started), 'text/csv;charset=utf-8')}
-      >
-        Download CSV
-      </button>
+      <DownloadCsv {students} lessons={board.lessons} />
     {/if}
   </header>
   {#if board.errorMessage}

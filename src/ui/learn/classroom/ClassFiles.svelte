@@ -4,15 +4,14 @@
     newestOf,
     readStudentFile,
     type Student,
-    toCsv,
     withDistinctNames,
   } from '../../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../../lib/errors.ts';
-  import { download } from '../../common/download.ts';
   import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../../common/local-files.ts';
   import Panel from '../content/Panel.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
   import ClassTable from './ClassTable.svelte';
+  import DownloadCsv from './DownloadCsv.svelte';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   let files = $state.raw<readonly Student[]>([]);
@@ -45,13 +44,7 @@
       Open progress files
     </button>
     {#if students.length > 0}
-      <button
-        type="button"
-        class="btn"
-        onclick={() => download('progress.csv', toCsv(students, started), 'text/csv;charset=utf-8')}
-      >
-        Download CSV
-      </button>
+      <DownloadCsv {students} {lessons} />
       <button type="button" class="btn" onclick={() => (files = [])}>Clear</button>
     {/if}
   </div>

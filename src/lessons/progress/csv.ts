@@ -1,0 +1,25 @@
+// Formats the tables that teachers open in a spreadsheet.
+
+import { version } from '../../lib/version.ts';
+
+export type Cell = string | number;
+export type Rows = readonly (readonly Cell[])[];
+
+export const versionHeader = 'Drydock version';
+
+/**
+ * Puts an apostrophe wherever a formula could start. That includes the middle of a cell, because a spreadsheet that
+ * splits at semicolons or tabs does not recognize the quotes after a comma.
+ */
+function formatCell(value: Cell): string {
+  const text = String(value).replace(/(^|[,;\t\r\n])(?=[\s\0"]*[=+\-@＝＋－＠])/g, "$1'");
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/** Without the byte order mark, Excel assumes another encoding. */
+export const formatCsv = (rows: Rows): string =>
+  `\ufeff${rows.map((row) => `${row.map(formatCell).join(',')}\r\n`).join('')}`;
+
+/** Appends a column with the release that wrote the table. The first row is the header. */
+export const withVersion = (rows: Rows): Rows =>
+  rows.map((row, index) => [...row, index === 0 ? versionHeader : version]);
