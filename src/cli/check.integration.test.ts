@@ -49,6 +49,34 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     });
   });
 
+  skipIf(fullOnly).test('--strict fails on newer warnings only if the teacher opts in', () => {
+    const files = (setting = '') => ({
+      'course.yaml': course('./a', setting),
+      'a/lesson.md': lesson('Pod/a', 'gaols: [Learn]'),
+      'a/start/reset.txt': 'kubectl delete pod a',
+      'a/start/leave.txt': 'kubectl delete pod a',
+    });
+    expectReport(
+      check('. --static --strict', files()),
+      0,
+      /a\/lesson.md:5: warning: "gaols" is ignored.* \(new in 0.6\)/,
+      /a\/start\/reset.txt:1: warning: this file is no longer run.*you can delete it \(new in 0.7\)/,
+      'a/start/leave.txt:1: warning: this file is no longer run',
+      '--strict ignores 3 warnings newer than 0.5',
+    );
+    expectReport(check('a --static --strict', files('strictAsOf: 0.6')), 3, 'ignores 2 warnings newer than 0.6');
+    expectReport(check('. --static', files('strictAsOf: latest')), 0, /delete it\nOnly the files/);
+    expectReport(check('. --static --strict-as-of=0.5', files('strictAsOf: latest')), 0, 'ignores 3 warnings');
+    expectReport(check('. --static --strict-as-of=latest', files()), 3, /delete it\nOnly the files/);
+    expectReport(check('. --static --strict', { ...files(), 'a/checks.ts': '' }), 3, '0 errors, 4 warnings');
+    expectReport(
+      check('. --static', files('strictAsOf: new')),
+      2,
+      'course.yaml:5: error: strictAsOf must be a release',
+    );
+    expectReport(check('. --strict-as-of=', files()), 1, '--strict-as-of must be a release');
+  });
+
   skipIf(fullOnly).test('warns about a tell that only the whole course shows, without failing --strict', () => {
     const text = `${lesson('Pod/a')}${'\n### Quiz: Why?\n- ( ) a\n- (x) bb\n- ( ) ccc\n'.repeat(2)}`;
     const files = { 'course.yaml': course('./a, ./b'), 'a/lesson.md': text, 'b/lesson.md': text };
@@ -140,7 +168,7 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
       'Show me cannot read',
       'checks.ts:1: warning',
       'a: passed (hollow',
-      '2 warnings',
+      '3 warnings',
     );
   });
 

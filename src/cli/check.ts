@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { firstRelease, parseRelease, releaseProblem } from '../lessons/format/lesson-warning.ts';
 import { messageOf } from '../lib/errors.ts';
 import { builtSite } from './built-site.ts';
 import type { Job, Nodes } from './check/job.ts';
@@ -14,6 +15,7 @@ import { findTells } from './check/tells.ts';
 import { runInThread } from './check/thread.ts';
 import { courseCharts } from './course/charts.ts';
 import { readImageSources } from './course/images/sources.ts';
+import type { Warning } from './course/problems.ts';
 import { courseSite } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
@@ -27,6 +29,7 @@ function readFlags(args: string[]) {
       timeout: { type: 'string', default: '600' },
       static: { type: 'boolean', default: false },
       strict: { type: 'boolean', default: false },
+      'strict-as-of': { type: 'string' },
       ...outboundFlags,
     },
   });
@@ -38,7 +41,10 @@ function readFlags(args: string[]) {
   const timeout = Number(values.timeout);
   if (!/^[1-9]\d*$/.test(values.timeout) || timeout > 86_400)
     throw new Error(`--timeout must be a whole number from 1 to 86400, not ${JSON.stringify(values.timeout)}`);
-  return { ...values, directory, timeout, outside: readOutboundFlags(values) };
+  const release = values['strict-as-of'];
+  const strictAsOf = release && parseRelease(release);
+  if (release !== undefined && !strictAsOf) throw new Error(releaseProblem('--strict-as-of', release));
+  return { ...values, directory, timeout, strictAsOf, outside: readOutboundFlags(values) };
 }
 
 type Flags = ReturnType<typeof readFlags>;
@@ -48,9 +54,9 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   let building: Promise<SiteFiles | undefined> | undefined;
   const buildSite = async () => {
     if (!source) return charts;
-    const warn = (warning: string) => report.add('warning', warning);
+    const warn = (warning: Warning) => report.warn(warning);
     building ??= courseSite(source, { ...flags, site, print: (line) => report.print(line) }, warn).catch(
-      (error) => void report.add('error', messageOf(error)),
+      (error) => void report.error(messageOf(error)),
     );
     return building;
   };
@@ -102,15 +108,16 @@ export async function checkCourse(args: string[], workerEntry: URL): Promise<voi
   await checkFiles(target);
   const charts = await (source &&
     courseCharts(source, source.course.charts).catch((error) => void problems.errors.push(messageOf(error))));
-  const report = new Report();
+  const courseRelease = source?.course.strictAsOf ?? firstRelease;
+  const report = new Report(flags.strictAsOf ?? (flags.strict ? courseRelease : undefined));
   const print = (line: string) => report.print(line);
   if (source) await readImageSources({ ...source.course, site, folder: source.folder, problems, print });
-  for (const message of problems.errors) report.add('error', message);
-  for (const message of problems.warnings) report.add('warning', message);
+  for (const message of problems.errors) report.error(message);
+  for (const warning of problems.warnings) report.warn(warning);
   for (const message of findTells(target)) report.advise(message);
 
   if (flags.static) report.print('Only the files were checked.');
   else if (problems.errors.length > 0) report.print('Nothing was run: fix the errors first.');
   else await runFolders(target, charts ?? new Map(), flags, report, workerEntry);
-  process.exitCode = report.finish(flags.strict);
+  process.exitCode = report.finish();
 }

@@ -44,7 +44,7 @@ test.each([
   ['--help', `class export serve etcd agent pair ${pageFlags} --kubeconfig --context --write`],
   ['--help', 'check grade init starter --course --prune --report-url --version'],
   ['class --help', `${pageFlags} --erase --new`],
-  ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --timeout'],
+  ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --strict-as-of --timeout'],
   ['grade --help', '--assignment --first-seed --jobs --output --stage --timeout'],
   ['agent --help', '--docker --docker-log --dry-run --host --port'],
   ['etcd --help', '--client-port --data-dir --members --recover --restore'],

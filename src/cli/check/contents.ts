@@ -16,7 +16,7 @@ export const contentsOf = (own: Own): Contents[] => ('lesson' in own ? [own] : v
 
 export const scriptsIn = ({ files }: Contents): LessonFile[] =>
   [...files]
-    .filter(([name]) => /^(start\/(steps|reset|leave)|solution\/steps|(ways|wrong)\/.+)\.txt$/.test(name))
+    .filter(([name]) => /^((start|solution)\/steps|(ways|wrong)\/.+)\.txt$/.test(name))
     .map(([name, text]) => ({ name, text }));
 
 /** Leaves out the scripts that cannot be parsed. */

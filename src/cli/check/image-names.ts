@@ -3,7 +3,7 @@
 import { mappedImage } from '../../cri/image-map.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import type { Course } from '../../lessons/courses/format.ts';
-import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { loadAvailable } from '../../lessons/killercoda/available.ts';
 import { imagePattern } from '../../lessons/killercoda/requirements.ts';
 import { siteFetch } from '../course/site-files.ts';
@@ -28,7 +28,7 @@ const builtName =
   /(?:\s(?:-t|--tag)[ =]|^FROM .* AS |\b(?:docker|podman) (?:image )?(?:tag|commit) \S+ )["']?([\w./:-]+)/gim;
 const otherUse = /(?:\bset image \S+ \S+=|[{,]\s*"?image"?: *)["']?([a-z\d][\w./:@-]*)(?=["'\s,}]|$)/gm;
 
-export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigin): Generator<LessonError> {
+export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigin): Generator<LessonWarning> {
   const built = [...files.values()].flatMap((text) => [...text.matchAll(builtName)].map(([, name = '']) => name));
   const known = new Set(['scratch', ...built].map(fullName));
   for (const [file, text] of files) {
@@ -37,7 +37,8 @@ export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigi
       const image = mappedImage(lesson.cluster?.imageMap, name) ?? name;
       const isMeantToFail = /^[^/]*\.invalid\/|:does-not-exist$/.test(image);
       if (isMeantToFail || known.has(fullName(image)) || originOf(image)) continue;
-      yield new LessonError(
+      yield new LessonWarning(
+        'unknown-container-image',
         file,
         text.slice(0, index + match.length).split('\n').length,
         `no node has the image ${image}: correct its name, or add it to "images" in course.yaml`,

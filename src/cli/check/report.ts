@@ -1,7 +1,8 @@
 // Prints the findings and verdicts of `drydock check` as they come, and counts them.
 
 import { join } from 'node:path';
-import { printable } from '../course/problems.ts';
+import { isRuleOf, newestRelease, releaseOf } from '../../lessons/format/lesson-warning.ts';
+import { printable, type Warning } from '../course/problems.ts';
 import { type Finding, type Nodes, type Own, type Result, solutionFile } from './job.ts';
 
 const maxOutput = 2000;
@@ -14,9 +15,14 @@ function formatFinding({ file, line, problem, isAboutScript, notes }: Finding, {
 }
 
 export class Report {
-  readonly #counts = { passed: 0, failed: 0, unverified: 0, error: 0, warning: 0 };
-  readonly #added = new Set<string>();
-  #advisories = 0;
+  readonly #counts = { passed: 0, failed: 0, unverified: 0, error: 0, warning: 0, newerWarning: 0, advisory: 0 };
+  readonly #printed = new Set<string>();
+  readonly #strictAsOf: string | undefined;
+
+  /** With `strictAsOf`, unverified lessons and the warnings of that release fail the check. */
+  constructor(strictAsOf: string | undefined) {
+    this.#strictAsOf = strictAsOf;
+  }
 
   /** On a terminal, shows a line that the next one replaces. */
   progress(text: string): void {
@@ -30,17 +36,26 @@ export class Report {
   }
 
   /** `message` is "file:line: problem". A repeated one is ignored. */
-  add(severity: Finding['severity'], message: string): void {
-    if (this.#added.has(severity + message)) return;
-    this.#added.add(severity + message);
-    this.#counts[severity]++;
-    this.print(message.replace(/^(.*?:\d+: )?/, `$1${severity}: `));
+  #add(kind: 'error' | 'warning' | 'newerWarning' | 'advisory', message: string, label: string = kind): void {
+    const text = message.replace(/^(.*?:\d+: )?/, `$1${label}: `);
+    if (this.#printed.has(text)) return;
+    this.#printed.add(text);
+    this.#counts[kind]++;
+    this.print(text);
+  }
+
+  error(message: string): void {
+    this.#add('error', message);
+  }
+
+  warn({ rule, message }: Warning): void {
+    if (this.#strictAsOf === undefined || isRuleOf(this.#strictAsOf, rule)) this.#add('warning', message);
+    else this.#add('newerWarning', `${message} (new in ${releaseOf(rule)})`, 'warning');
   }
 
   /** A warning about the teaching, which `--strict` ignores because the lesson works. */
   advise(message: string): void {
-    this.#advisories++;
-    this.print(message.replace(/^(.*?:\d+: )?/, '$1warning: '));
+    this.#add('advisory', message, 'warning');
   }
 
   verdict(name: string, verdict: 'passed' | 'failed' | 'unverified', detail: string): void {
@@ -52,8 +67,11 @@ export class Report {
     const seen = new Set<string>();
     for (const finding of findings) {
       const place = `${join(name, finding.file)}:${finding.line}`;
-      if (!seen.has(place + finding.severity)) this.add(finding.severity, `${place}: ${formatFinding(finding, own)}`);
+      if (seen.has(place + finding.severity)) continue;
       seen.add(place + finding.severity);
+      const message = `${place}: ${formatFinding(finding, own)}`;
+      if (finding.severity === 'error') this.error(message);
+      else this.warn({ rule: 'optional-trial-failed', message });
     }
     const used = nodes === 'linux' ? 'Linux nodes' : 'hollow nodes';
     const detail = linuxNeed ? `${used}, but it needs Linux nodes because ${linuxNeed}` : used;
@@ -65,13 +83,18 @@ export class Report {
   }
 
   /** Prints the summary, and returns the exit code. */
-  finish(isStrict: boolean): number {
-    const { passed, failed, unverified, error, warning } = this.#counts;
+  finish(): number {
+    const { passed, failed, unverified, error, warning, newerWarning, advisory } = this.#counts;
     const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? '' : 's'}`;
     const ran =
       passed + failed + unverified > 0 ? `${passed} passed, ${failed} failed, ${unverified} unverified; ` : '';
-    this.print(`${ran}${count(error, 'error')}, ${count(warning + this.#advisories, 'warning')}`);
+    if (newerWarning > 0)
+      this.print(
+        `--strict ignores ${count(newerWarning, 'warning')} newer than ${this.#strictAsOf}. To opt in, write "strictAsOf: ${newestRelease}" in course.yaml, or add --strict-as-of=${newestRelease}.`,
+      );
+    this.print(`${ran}${count(error, 'error')}, ${count(warning + newerWarning + advisory, 'warning')}`);
     if (error > 0) return 2;
+    const isStrict = this.#strictAsOf !== undefined;
     return isStrict && warning + unverified > 0 ? 3 : 0;
   }
 }

@@ -9,6 +9,7 @@ import { resolveLessonName } from '../../lessons/courses/own-id.ts';
 import { unknownName } from '../../lessons/courses/yaml-reader.ts';
 import { parseActions, taskOf } from '../../lessons/format/actions.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { LessonWarning, textWarning } from '../../lessons/format/lesson-warning.ts';
 import { referencesOf } from '../../lessons/format/references.ts';
 import { editorLink, yamlErrors } from '../../lessons/format/warnings.ts';
 import { stepLinks } from '../../lessons/render/step-links.ts';
@@ -42,7 +43,7 @@ async function checkManifests({ files }: Contents, problems: Problems): Promise<
     .map(([name, text]) => parseManifests(name, text));
   for (const file of project) {
     const { name, text, manifests } = file;
-    problems.add('warnings', ...yamlErrors(name, text));
+    problems.addWarnings(...yamlErrors(name, text));
     const found = [...missingTypeFields(text), ...(await schemaDiagnostics(file, project, catalog))];
     for (const { object, locate } of manifests)
       for (const key of ['apiVersion', 'kind'] as const) {
@@ -51,7 +52,8 @@ async function checkManifests({ files }: Contents, problems: Problems): Promise<
       }
     for (const { line, severity, message } of found) {
       const isFatal = severity === 'error' && name.startsWith('start/');
-      problems.add(isFatal ? 'errors' : 'warnings', new LessonError(name, line, message));
+      if (isFatal) problems.addErrors(new LessonError(name, line, message));
+      else problems.addWarnings(new LessonWarning('invalid-manifest', name, line, message));
     }
   }
 }
@@ -62,19 +64,31 @@ function checkScripts(contents: Contents, problems: Problems): void {
     for (const action of problems.attempt(script.name, 1, () => parseActions(script)) ?? []) {
       const task = 'answer' in action.operation ? action.operation.answer : taskOf(action);
       if (task !== undefined && !ids.includes(task))
-        problems.add('errors', new LessonError(action.file, action.line, `there is no task ${task} in lesson.md`));
+        problems.addErrors(new LessonError(action.file, action.line, `there is no task ${task} in lesson.md`));
     }
 }
 
 /** Students have the starter files in their terminal, but the page runs scripts with only the lesson's files. */
-function* starterFilesInSolution(contents: Contents, { source }: Target): Generator<LessonError> {
+function* starterFilesInSolution(contents: Contents, { source }: Target): Generator<LessonWarning> {
   const own = filesOf(contents.lesson).map(({ name }) => name);
   const starter = [...(source?.starterFiles.keys() ?? [])].filter((name) => !own.includes(name));
   const isStarter = (path: string) => starter.some((name) => `${name}/`.startsWith(path.replace(/\/?$/, '/')));
   for (const action of actionsIn(contents)) {
     const { file, line } = action;
     const path = file === solutionFile && pathsReadBy(action).find((each) => isStarter(each.replace(/^\.?\//, '')));
-    if (path) yield new LessonError(file, line, `Show me cannot read the starter file ${path}: copy it to solution/`);
+    const problem = `Show me cannot read the starter file ${path}: copy it to solution/`;
+    if (path) yield new LessonWarning('starter-file-in-solution', file, line, problem);
+  }
+}
+
+function* unusedCleanupScripts({ files }: Contents): Generator<LessonWarning> {
+  const reasons = {
+    'start/reset.txt': 'Reset starts a new sandbox',
+    'start/leave.txt': 'every lesson has a sandbox of its own',
+  };
+  for (const [file, reason] of Object.entries(reasons)) {
+    const problem = `this file is no longer run, because ${reason}: you can delete it`;
+    if (files.has(file)) yield new LessonWarning('unused-cleanup-script', file, 1, problem);
   }
 }
 
@@ -92,7 +106,7 @@ function lessonFinder({ site, source }: Target): FindLesson {
   };
 }
 
-function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: FindLesson): Generator<LessonError> {
+function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: FindLesson): Generator<LessonWarning> {
   // Without a course, a name may mean another lesson of the import. Reading a whole course has checked `after`.
   if (!source || (isWholeCourse && 'lesson' in own)) return;
   const [key, names] = 'lesson' in own ? ['after', own.lesson.after] : ['revisit', [own.template.revisit]];
@@ -100,7 +114,7 @@ function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: Find
   const line = lines.findIndex((each) => each.startsWith(`${key}:`)) + 1 || 1;
   for (const name of names) {
     const unknown = name && find(name, own.id).unknown;
-    if (unknown) yield new LessonError('lesson.md', line, `"${key}" names an ${unknown}`);
+    if (unknown) yield textWarning('unknown-lesson-in-front-matter', line, `"${key}" names an ${unknown}`);
   }
 }
 
@@ -131,18 +145,18 @@ export async function checkFiles(target: Target): Promise<void> {
   const checkLink = linkChecker(target, findLesson);
   for (const own of target.folders) {
     const problems = target.problems.under(own.path);
-    problems.add('warnings', ...unknownLessons(own, target, findLesson));
+    problems.addWarnings(...unknownLessons(own, target, findLesson));
     if ('lesson' in own) {
-      problems.add('errors', ...planScenarios(own.lesson, checksOf(own.lesson), false).errors);
-      problems.add('warnings', ...starterFilesInSolution(own, target));
+      problems.addErrors(...planScenarios(own.lesson, checksOf(own.lesson), false).errors);
+      problems.addWarnings(...starterFilesInSolution(own, target), ...unusedCleanupScripts(own));
     }
     for (const contents of contentsOf(own)) {
       checkScripts(contents, problems);
       await checkManifests(contents, problems);
-      problems.add('warnings', ...missingImages(contents, originOf));
+      problems.addWarnings(...missingImages(contents, originOf));
       for (const { type, href, line } of referencesOf(contents.files.get('lesson.md') ?? '')) {
         const problem = type === 'link' && checkLink(href, contents);
-        if (problem) problems.add('warnings', new LessonError('lesson.md', line, problem));
+        if (problem) problems.addWarnings(textWarning('broken-link', line, problem));
       }
     }
   }

@@ -49,7 +49,7 @@ export async function courseImages(options: CourseImagesOptions): Promise<SiteFi
     for (const source of sources) site.add(source.name, await imageOf(source, site, options));
   } catch (error) {
     if (!(error instanceof LessonError)) throw error;
-    problems.add('errors', error);
+    problems.addErrors(error);
     throw failure();
   }
   return site.files;

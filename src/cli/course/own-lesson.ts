@@ -38,7 +38,7 @@ function readFiles(folder: string, path: string, problems: Problems): Map<string
   }
   if (!found.has('lesson.md')) throw new Error(`${path} has no lesson.md`);
   if (found.delete('checks.ts'))
-    problems.warn('checks.ts', 'ignored: a course runs no code. Use "- check:" in lesson.md');
+    problems.warn('ignored-checks-file', 'checks.ts', 'ignored: a course runs no code. Use "- check:" in lesson.md');
 
   const files = new Map<string, string>();
   const add = (name: string, file: string) => {
@@ -46,7 +46,12 @@ function readFiles(folder: string, path: string, problems: Problems): Map<string
     const text = problems.readText(name, file);
     if (text !== undefined) files.set(name, text);
     else if (name === 'lesson.md') throw new Error(`${path}/lesson.md is not a text file`);
-    else problems.warn(name, "not published, because it is binary: put it among the course's starter files");
+    else
+      problems.warn(
+        'binary-file',
+        name,
+        "not published, because it is binary: put it among the course's starter files",
+      );
   };
   for (const name of selectFiles([...found.keys()])) add(name, found.get(name)!);
   for (const name of diagramFiles({ 'lesson.md': files.get('lesson.md')! })) {
@@ -70,12 +75,12 @@ export function readOwnFolder(
   return problems.attempt('lesson.md', 1, () => {
     if (isExamTask(files)) {
       const template = readTemplate(id, files);
-      problems.add('warnings', ...warningsOf(variationsOf(template)[0]!.files));
+      problems.addWarnings(...warningsOf(variationsOf(template)[0]!.files));
       return { id, path, files, template };
     }
     const lesson = readFolder(id, files);
-    problems.add('errors', ...errorsOf(lesson, false));
-    problems.add('warnings', ...warningsOf(files));
+    problems.addErrors(...errorsOf(lesson, false));
+    problems.addWarnings(...warningsOf(files));
     return { id, path, files, lesson };
   });
 }

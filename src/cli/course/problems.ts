@@ -2,15 +2,25 @@
 
 import { join } from 'node:path';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
+import { LessonWarning, type Rule } from '../../lessons/format/lesson-warning.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isClutter, isUnpublished, readText } from './folder.ts';
 
 /** Files and their names must not send escape sequences to the terminal. */
 export const printable = (text: string): string => text.replace(/(?!\n)\p{Cc}/gu, '\ufffd');
 
+/** `directory` is that of the file's name, as the user wrote it. */
+export const formatProblem = (directory: string, { file, line, problem }: LessonError): string =>
+  printable(`${join(directory, file)}:${line}: ${problem}`);
+
+export interface Warning {
+  rule: Rule;
+  message: string;
+}
+
 export class Problems {
   readonly errors: string[];
-  readonly warnings: string[];
+  readonly warnings: Warning[];
   readonly #directory: string;
 
   /** `directory` is the prefix of file names, as the user wrote it. */
@@ -25,13 +35,18 @@ export class Problems {
     return new Problems(join(this.#directory, path), this);
   }
 
-  add(kind: 'errors' | 'warnings', ...found: LessonError[]): void {
-    for (const { file, line, problem } of found)
-      this[kind].push(printable(`${join(this.#directory, file)}:${line}: ${problem}`));
+  addErrors(...found: LessonError[]): void {
+    for (const error of found) this.errors.push(formatProblem(this.#directory, error));
   }
 
-  warn(file: string, problem: string): void {
-    this.add('warnings', new LessonError(file, 1, problem));
+  addWarnings(...found: LessonWarning[]): void {
+    for (const warning of found)
+      this.warnings.push({ rule: warning.rule, message: formatProblem(this.#directory, warning) });
+  }
+
+  /** Warns about a whole file. */
+  warn(rule: Rule, file: string, problem: string): void {
+    this.addWarnings(new LessonWarning(rule, file, 1, problem));
   }
 
   /** Records what `read` throws. `file` and `line` are for an error that has no position of its own. */
@@ -39,7 +54,7 @@ export class Problems {
     try {
       return read();
     } catch (error) {
-      this.add('errors', error instanceof LessonError ? error : new LessonError(file, line, messageOf(error)));
+      this.addErrors(error instanceof LessonError ? error : new LessonError(file, line, messageOf(error)));
       return undefined;
     }
   }
@@ -47,7 +62,7 @@ export class Problems {
   /** Whether a file is left out. Warns if the author may have meant to publish it. */
   skips(name: string): boolean {
     if (!isUnpublished(name)) return false;
-    if (!isClutter(name)) this.warn(name, 'not published, because its name starts with a dot');
+    if (!isClutter(name)) this.warn('hidden-file', name, 'not published, because its name starts with a dot');
     return true;
   }
 
@@ -55,7 +70,8 @@ export class Problems {
   readText(name: string, file: string): string | undefined {
     const { text, encoding, binary } = readText(file);
     if (binary) return undefined;
-    if (encoding === 'windows-1252') this.warn(name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
+    if (encoding === 'windows-1252')
+      this.warn('not-unicode', name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
     return text;
   }
 }

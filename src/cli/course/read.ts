@@ -9,7 +9,7 @@ import { builtSite } from '../built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
 import { readLessonIndex } from './lesson-index.ts';
 import { type OwnLesson, type OwnTask, readOwnFolder } from './own-lesson.ts';
-import { Problems } from './problems.ts';
+import { Problems, type Warning } from './problems.ts';
 import { checkSize } from './site-files.ts';
 
 export interface CourseFolder {
@@ -25,7 +25,7 @@ export interface CourseFolder {
   starterFiles: Map<string, Uint8Array>;
   /** As "DIRECTORY/file:line: problem". A course with errors is neither served nor exported. */
   errors: string[];
-  warnings: string[];
+  warnings: Warning[];
 }
 
 const courseFile = 'course.yaml';
@@ -83,8 +83,8 @@ export function readCourse(directory: string, site = builtSite()): CourseFolder 
     const text = problems.readText(courseFile, source);
     if (text === undefined) throw new Error('not a text file: save it as plain text');
     const parsed = parseCourse(text);
-    problems.add('errors', ...parsed.errors);
-    problems.add('warnings', ...(parsed.warnings ?? []));
+    problems.addErrors(...parsed.errors);
+    problems.addWarnings(...(parsed.warnings ?? []));
     return parsed.course;
   });
   const result: CourseFolder = {
@@ -105,7 +105,7 @@ export function readCourse(directory: string, site = builtSite()): CourseFolder 
     lessons: [...bundled.lessons, ...result.lessons.map(({ lesson }) => lesson)],
     examTasks: [...bundled.examTasks, ...result.examTasks.map(({ template }) => template)],
   });
-  problems.add('errors', ...errors);
-  problems.add('warnings', ...warnings);
+  problems.addErrors(...errors);
+  problems.addWarnings(...warnings);
   return result;
 }

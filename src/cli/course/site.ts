@@ -8,7 +8,7 @@ import { courseCharts } from './charts.ts';
 import { courseImages } from './images.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { pageFiles } from './page-files.ts';
-import { Problems } from './problems.ts';
+import { Problems, type Warning } from './problems.ts';
 import { type CourseFolder, readCourse } from './read.ts';
 import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
 
@@ -28,7 +28,7 @@ export type ValidCourse = CourseFolder & { course: Course };
 export function readValidCourse(directory: string, { site, print }: CourseSiteOptions): ValidCourse {
   const read = readCourse(directory, site);
   const { course, errors, warnings } = read;
-  for (const warning of warnings) print(`Warning: ${warning}`);
+  for (const { message } of warnings) print(`Warning: ${message}`);
   if (course && errors.length === 0) return { ...read, course };
   throw new Error(
     `the course has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}:\n${errors.join('\n')}`,
@@ -47,7 +47,7 @@ const publishedTexts = (folders: readonly (OwnLesson | OwnTask)[]) =>
 export async function courseSite(
   read: ValidCourse,
   options: CourseSiteOptions,
-  warn = (warning: string) => options.print(`Warning: ${warning}`),
+  warn = ({ message }: Warning) => options.print(`Warning: ${message}`),
 ): Promise<SiteFiles> {
   const { course } = read;
   const published = publishCourse(course, {

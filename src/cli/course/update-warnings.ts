@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
 import { isOwnId, ownId } from '../../lessons/courses/own-id.ts';
 import type { PublishedCourse } from '../../lessons/courses/published.ts';
+import { courseError } from '../../lessons/courses/yaml-reader.ts';
 import { type LessonText, parseLesson, type Question, type Step } from '../../lessons/format/format.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { questionsOf } from '../../lessons/format/step-text.ts';
@@ -12,7 +13,7 @@ import { addedTasks, questionKeys, storedAnswer, storedIndexes } from '../../les
 import { attempt } from '../../lib/errors.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { courseOfPage } from './page-files.ts';
-import { Problems } from './problems.ts';
+import { formatProblem } from './problems.ts';
 import type { ValidCourse } from './site.ts';
 
 const marker = '<!-- added in revision N -->';
@@ -104,7 +105,9 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
   const published: PublishedCourse | undefined = attempt(() => JSON.parse(readOld(previous.path)));
   if (!published) return [];
   const { ownLessons = {}, ownTasks = {}, sections = [] } = published;
-  const problems = new Problems(dirname(read.file));
+  const directory = dirname(read.file);
+  const messages: string[] = [];
+  const warnInCourse = (problem: string) => messages.push(formatProblem(directory, courseError(1, problem)));
   const [newLessons, newTasks] = [read.lessons, read.examTasks].map((folders) =>
     folders.filter(({ id }) => !(id in ownLessons || id in ownTasks)),
   );
@@ -114,24 +117,24 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
     if (!own) {
       const loss =
         'its links stop working and its progress is no longer shown. Students are told where its files and sandboxes are';
-      problems.warn('course.yaml', goneWarning('lesson', id, text, newLessons!, loss));
+      warnInCourse(goneWarning('lesson', id, text, newLessons!, loss));
     } else if (before) {
       const { steps } = own.lesson;
       const warnings = [...taskWarnings(before.steps, steps), ...positionWarnings(before.steps, steps)];
-      problems.under(own.path).add('warnings', ...clusterWarnings(before, own.lesson), ...warnings);
+      for (const each of [...clusterWarnings(before, own.lesson), ...warnings])
+        messages.push(formatProblem(join(directory, own.path), each));
     }
   }
   for (const [id, { 'lesson.md': text = '' }] of Object.entries(ownTasks))
     if (!read.examTasks.some((task) => task.id === id)) {
       const loss = 'its links stop working. Started papers keep it, unless they were last opened in Drydock 0.5';
-      problems.warn('course.yaml', goneWarning('exam task', id, text, newTasks!, loss));
+      warnInCourse(goneWarning('exam task', id, text, newTasks!, loss));
     }
   // Bundled lessons get sandboxes of their own while the course's cluster is not the default.
   const [was, is] = [published, read.course].map(({ cluster = 'default' }) => cluster === 'default');
   if (was !== is && sections.some(({ lessons }) => lessons.some((id) => !isOwnId(id))))
-    problems.warn(
-      'course.yaml',
+    warnInCourse(
       `cluster changed, so students who have started a bundled lesson continue it in another sandbox. ${movedWork}. To avoid this, undo the change, and set cluster in the lessons that need it`,
     );
-  return problems.warnings;
+  return messages;
 }

@@ -7,6 +7,7 @@ import { parseImageReference } from '../../cri/image-reference.ts';
 import { parseReportUrl, reportUrlProblem } from '../../lib/report-url.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
+import { type LessonWarning, parseRelease, releaseProblem } from '../format/lesson-warning.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
 import { isOwnId, type KeptIds, ownId } from './own-id.ts';
@@ -38,6 +39,8 @@ export interface Course {
   title: string;
   description: string;
   reportUrl: string | undefined;
+  /** The release whose warnings fail `drydock check --strict`. */
+  strictAsOf: string | undefined;
   /** Includes the section that `assignments` stands for. */
   sections: { title: string; line: number; lessons: CourseEntry[] }[];
   exams: NameEntry<ExamName>[];
@@ -58,6 +61,7 @@ const keys = [
   'title',
   'description',
   'reportUrl',
+  'strictAsOf',
   'sections',
   'assignments',
   'exams',
@@ -167,6 +171,12 @@ function readReportUrl(yaml: YamlReader, field: Field): string | undefined {
   return parseReportUrl(text)?.href ?? yaml.fail(field, reportUrlProblem(field.name, text));
 }
 
+function readRelease(yaml: YamlReader, field: Field): string | undefined {
+  const text = yaml.string(field);
+  if (text === undefined) return undefined;
+  return parseRelease(text) ?? yaml.fail(field, releaseProblem(field.name, text));
+}
+
 function readNames<Name extends string>(
   yaml: YamlReader,
   field: Field,
@@ -208,6 +218,7 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     title: yaml.required(fields.title) ?? '',
     description: yaml.string(fields.description) ?? '',
     reportUrl: readReportUrl(yaml, fields.reportUrl),
+    strictAsOf: readRelease(yaml, fields.strictAsOf),
     sections,
     exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
     examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task', renamed)) : undefined,
@@ -228,7 +239,7 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
  * Errors are in the order of their lines. Despite them, `course` has the valid entries, so that those can be checked
  * too. It is missing if the text is not a YAML map, or has a newer format.
  */
-export function parseCourse(text: string): { course?: Course; errors: LessonError[]; warnings?: LessonError[] } {
+export function parseCourse(text: string): { course?: Course; errors: LessonError[]; warnings?: LessonWarning[] } {
   const yaml = new YamlReader(text);
   const { errors, warnings, root } = yaml;
   if (errors.length > 0) return { errors };

@@ -3,6 +3,7 @@
 import type { TaskTemplate } from '../exams/template.ts';
 import type { Lesson } from '../format/format.ts';
 import type { LessonError } from '../format/lesson-error.ts';
+import { LessonWarning } from '../format/lesson-warning.ts';
 import { type Course, type CourseEntry, lessonsOf } from './format.ts';
 import { isOwnId, resolveLessonName } from './own-id.ts';
 import { courseError, unknownName } from './yaml-reader.ts';
@@ -31,7 +32,7 @@ function unknownEntries(kind: string, entries: readonly CourseEntry[], available
     });
 }
 
-function* prerequisiteWarnings(course: Course, { lessons }: Available): Generator<LessonError> {
+function* prerequisiteWarnings(course: Course, { lessons }: Available): Generator<LessonWarning> {
   const entries = lessonsOf(course);
   const prerequisites = new Map(lessons.map(({ id, after }) => [id, after]));
   const positions = new Map(entries.map(({ id }, position) => [id, position]));
@@ -40,7 +41,8 @@ function* prerequisiteWarnings(course: Course, { lessons }: Available): Generato
       const id = resolveLessonName(name, entry.id, positions, course.keptIds);
       const at = positions.get(id) ?? -1;
       const listed = entries[at];
-      const warning = (problem: string) => courseError(entry.line, `${nameOf(entry)} builds on ${problem}`);
+      const warning = (problem: string) =>
+        new LessonWarning('prerequisite', 'course.yaml', entry.line, `${nameOf(entry)} builds on ${problem}`);
       if (listed) {
         if (at > position) yield warning(`${nameOf(listed)}, which comes later (line ${listed.line})`);
       } else if (prerequisites.has(id)) yield warning(`${id}, which is not in the course`);
@@ -66,7 +68,10 @@ function* examErrors({ exams, examTasks }: Course, available: Available): Genera
       yield courseError(line, `"examTasks" has no task for ${name}`);
 }
 
-export function checkReferences(course: Course, available: Available): Record<'errors' | 'warnings', LessonError[]> {
+export function checkReferences(
+  course: Course,
+  available: Available,
+): { errors: LessonError[]; warnings: LessonWarning[] } {
   const unknown = unknownEntries('lesson', lessonsOf(course), available.lessons);
   // A misspelt lesson would be reported again by each one that builds on it.
   const warnings = unknown.length > 0 ? [] : [...prerequisiteWarnings(course, available)];

@@ -5,6 +5,7 @@ import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { closestMatch } from '../../explain/explanation.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
 import { LessonError } from '../format/lesson-error.ts';
+import type { LessonWarning } from '../format/lesson-warning.ts';
 import { cutValues } from '../format/near-misses/yaml.ts';
 
 /** `node` is undefined if the value is missing or null. `name` refers to it in messages. */
@@ -37,7 +38,7 @@ const quoteProse = (source: string) =>
 
 export class YamlReader {
   readonly errors: LessonError[] = [];
-  readonly warnings: LessonError[];
+  readonly warnings: LessonWarning[];
   readonly root: Field;
   readonly #document: Document;
   readonly #lines = new LineCounter();

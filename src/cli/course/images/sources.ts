@@ -8,6 +8,7 @@ import { checkArchiveSize } from '../../../cri/v86/images/image-archive.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import { LessonError } from '../../../lessons/format/lesson-error.ts';
+import { LessonWarning } from '../../../lessons/format/lesson-warning.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { resolveInside } from '../folder.ts';
 import type { Problems } from '../problems.ts';
@@ -42,13 +43,15 @@ export const imageProblem = ({ name, line }: ImageEntry, problem: string): Lesso
 export function warnIfEmulated(entry: ImageEntry, { architecture }: CourseImage, problems: Problems): void {
   const problem =
     'it is an amd64 image, which needs the add-on amd64-emulation and can take minutes to start. An image built FROM a bundled one is much faster';
-  if (architecture === 'amd64') problems.add('warnings', imageProblem(entry, problem));
+  if (architecture !== 'amd64') return;
+  const found = imageProblem(entry, problem);
+  problems.addWarnings(new LessonWarning('amd64-image', found.file, found.line, found.problem));
 }
 
 function readFolder(path: string, { folder, problems }: SourceOptions): Pick<ImageSource, 'bases' | 'content'> {
   const content = readContext(folder, path);
   const report = ({ line, message }: DockerfileError) =>
-    problems.under(path).add('errors', new LessonError(content.filename, line, message));
+    problems.under(path).addErrors(new LessonError(content.filename, line, message));
   try {
     const { images, copied } = inputsOf(content.dockerfile);
     for (const error of copyErrors(copied, content.entries, content.ignoreFile)) report(error);
@@ -104,9 +107,9 @@ export async function readImageSources(options: SourceOptions): Promise<ImageSou
     try {
       if (file) sources.push(await readSource(entry, file, options));
     } catch (error) {
-      problems.add('errors', imageProblem(entry, messageOf(error)));
+      problems.addErrors(imageProblem(entry, messageOf(error)));
     }
   }
-  problems.add('errors', ...packageErrors(packages));
+  problems.addErrors(...packageErrors(packages));
   return problems.attempt('course.yaml', 1, () => inBuildOrder(sources)) ?? [];
 }

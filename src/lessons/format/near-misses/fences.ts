@@ -1,6 +1,6 @@
 // Finds code blocks with a mistyped fence or language, which lose their formatting or their run buttons.
 
-import { LessonError } from '../lesson-error.ts';
+import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { intendedName } from './typo.ts';
 
@@ -8,11 +8,11 @@ import { intendedName } from './typo.ts';
 const runnableLanguage = (written: string) =>
   ['sh', 'node'].find((each) => each === written.toLowerCase()) ?? intendedName(written, ['bash', 'shell', 'console']);
 
-export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<LessonError> {
+export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<LessonWarning> {
   let opening = '';
   let inMistyped = false;
   for (const { text, literal, number } of lines) {
-    const warning = (problem: string) => new LessonError('lesson.md', number, problem);
+    const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
     const [, fence, language = ''] = (literal === 'code' && /^\s*(`{3,}|~{3,})\s*(\S*)/.exec(text)) || [];
     if (!literal && text.trim()) opening = '';
     if (fence && opening) {
@@ -20,10 +20,12 @@ export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<Lesson
     } else if (fence) {
       opening = fence;
       const meant = runnableLanguage(language);
-      if (meant && meant !== language) yield warning(`"${language}" gets no run buttons: write ${fence}${meant}`);
+      if (meant && meant !== language)
+        yield warning('mistyped-language', `"${language}" gets no run buttons: write ${fence}${meant}`);
     } else if (!literal && /^ {0,3}(?:``|~~|['´‘’｀]{3})\w*\s*$/.test(text)) {
       inMistyped = !inMistyped;
-      if (inMistyped) yield warning('this is not a code fence: start and end the block with three backticks (```)');
+      if (inMistyped)
+        yield warning('mistyped-fence', 'this is not a code fence: start and end the block with three backticks (```)');
     }
   }
 }

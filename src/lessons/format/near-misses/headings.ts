@@ -1,7 +1,7 @@
 // Finds lines that were meant to start a step, the teacher's notes or an exam task's solution, but are plain text.
 
 import { solutionHeading } from '../../exams/task.ts';
-import { LessonError } from '../lesson-error.ts';
+import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { additionOf, notesHeading } from '../step-text.ts';
 import { intendedName } from './typo.ts';
@@ -22,25 +22,33 @@ export function* headingNearMisses(
   lines: readonly SourceLine[],
   title: SourceLine | undefined,
   isExamTask: boolean,
-): Generator<LessonError> {
+): Generator<LessonWarning> {
   let inNotes = false;
   const awaitsSolution = isExamTask && !lines.some(({ text }) => solutionHeading.test(text));
   for (const line of title ? [title, ...lines] : lines) {
     const { text, heading, number } = line;
     if (line.literal) continue;
-    const warning = (problem: string) => new LessonError('lesson.md', number, problem);
+    const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
     if (heading?.depth === 3) inNotes = title !== undefined && notesHeading.test(heading.text);
     const label = labelOf(line);
     const [, hashes, rest] = /^ {0,3}(#{2,6}(?=[^\s#])|＃{2,6})\s*(.+)/.exec(text) ?? [];
     if (!inNotes && notes.test(label))
-      yield warning('students see these notes: write "### For the teacher", inside a step');
+      yield warning('visible-notes', 'students see these notes: write "### For the teacher", inside a step');
     else if (awaitsSolution && /^(?:(?:the|model) )?(?:solution|answer)$/.test(label))
-      yield warning('candidates see this solution in the task: write "### Solution"');
-    else if (hashes) yield warning(`this line is not a heading: write "${'#'.repeat(hashes.length)} ${rest?.trim()}"`);
-    else if (heading?.depth === 1) yield warning(`this heading is not a step: write "## ${heading.text}"`);
+      yield warning('visible-solution', 'candidates see this solution in the task: write "### Solution"');
+    else if (hashes)
+      yield warning(
+        'mistyped-heading',
+        `this line is not a heading: write "${'#'.repeat(hashes.length)} ${rest?.trim()}"`,
+      );
+    else if (heading?.depth === 1)
+      yield warning('level-one-heading', `this heading is not a step: write "## ${heading.text}"`);
     else if (heading && label === 'key terms' && !/^key terms\b/i.test(heading.text))
-      yield warning('the search does not find these terms: write "### Key terms"');
+      yield warning('key-terms-heading', 'the search does not find these terms: write "### Key terms"');
     if (/<!--\s*added\s+(?:in\s+)?(?:rev|ver|rel)\D*(?:[2-9]|1\d)/i.test(text) && !additionOf(line).revision)
-      yield warning('this marker is ignored: end the line with "<!-- added in revision NUMBER -->"');
+      yield warning(
+        'ignored-revision-marker',
+        'this marker is ignored: end the line with "<!-- added in revision NUMBER -->"',
+      );
   }
 }

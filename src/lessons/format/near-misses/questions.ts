@@ -1,11 +1,11 @@
 // Finds questions that are shown as plain text, whole or in part, which gives away their answers.
 
-import { LessonError } from '../lesson-error.ts';
+import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { choiceItem, isTask, notesHeading, questionHeading, readChoices } from '../step-text.ts';
 import { intendedName } from './typo.ts';
 
-const warning = ({ number }: SourceLine, problem: string) => new LessonError('lesson.md', number, problem);
+const warning = (rule: Rule, { number }: SourceLine, problem: string) => textWarning(rule, number, problem);
 
 const invalidChoice = 'invalid choice: write "- ( ) wrong" or "- (x) right"';
 
@@ -38,7 +38,7 @@ function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean, isWhol
 }
 
 /** `title` is the heading of the step, if the lines are in one. */
-export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLine): Generator<LessonError> {
+export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLine): Generator<LessonWarning> {
   const lines = all.filter(({ text }) => text.trim());
   /** The latest heading. Only the first mistake below each is reported, because it causes the others. */
   let heading = title;
@@ -61,9 +61,10 @@ export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLi
         !lines.slice(next).find((each) => each.heading || looksLikeChoice(each))?.item;
       const problem = after && cutShort(last, after, answer !== '', isWholeQuiz);
       [isQuestion, isReported] = [true, Boolean(!title || merged || problem)];
-      if (!title) yield warning(line, 'a question must be in a step: add a "## " heading above it');
-      else if (merged) yield warning(merged, invalidChoice);
-      else if (problem) yield warning(after, problem);
+      if (!title)
+        yield warning('question-outside-step', line, 'a question must be in a step: add a "## " heading above it');
+      else if (merged) yield warning('invalid-choice', merged, invalidChoice);
+      else if (problem) yield warning('question-cut-short', after, problem);
     } else if (!isReported && looksLikeChoice(line) && !notesHeading.test(heading?.heading?.text ?? '')) {
       const above = [lines[index - 1], heading].find((each) => each && !each.item && kindOf(each.text));
       const choices = lines.slice(index, index + 10).filter(looksLikeChoice);
@@ -73,9 +74,14 @@ export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLi
       if (isPoll || !(unmarked > 0 ? line.item || choices.length > 1 : above && choices.length > 1)) continue;
       isReported = true;
       if (isQuestion && above === heading)
-        yield warning(line, 'this choice is shown as text: put the choices together, directly below their heading');
+        yield warning(
+          'choice-apart-from-question',
+          line,
+          'this choice is shown as text: put the choices together, directly below their heading',
+        );
       else
         yield warning(
+          'question-read-as-text',
           above ?? line,
           `this question is shown as text, with its answer: write "### ${(above && kindOf(above.text)) ?? 'Quiz'}: QUESTION" directly above the choices`,
         );

@@ -1,6 +1,6 @@
 // Finds an exam task's variables that are written in another language's syntax, and so are not replaced.
 
-import { LessonError } from '../lesson-error.ts';
+import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 
 const name = String.raw`[\w-]+(?:\.[\w-]+)*`;
@@ -22,12 +22,19 @@ function candidates({ text, literal, item }: SourceLine): string[] {
 }
 
 /** `names` are the task's variables. */
-export function* variableNearMisses(lines: readonly SourceLine[], names: ReadonlySet<string>): Generator<LessonError> {
+export function* variableNearMisses(
+  lines: readonly SourceLine[],
+  names: ReadonlySet<string>,
+): Generator<LessonWarning> {
   const shellVariables = new Set(lines.flatMap(({ text }) => [...text.matchAll(declaration)].map(([, each]) => each)));
   for (const line of lines)
     for (const written of new Set(candidates(line))) {
       const meant = written.replace(/[$@{} ]/g, '');
       if (names.has(meant) && !(written.startsWith('$') && shellVariables.has(meant)))
-        yield new LessonError('lesson.md', line.number, `${written} is not replaced by its value: write @{${meant}}`);
+        yield textWarning(
+          'unreplaced-variable',
+          line.number,
+          `${written} is not replaced by its value: write @{${meant}}`,
+        );
     }
 }

@@ -3,7 +3,7 @@
 import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
 import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
 import { repair } from '../front-matter.ts';
-import { LessonError } from '../lesson-error.ts';
+import { LessonWarning, textWarning } from '../lesson-warning.ts';
 import { intendedName } from './typo.ts';
 
 /** A comment after an ID, a path or a number is always meant as one. */
@@ -21,9 +21,9 @@ function continuesText(value: string, comment: string, isTitle: boolean): boolea
 }
 
 /** `document` was parsed from `parsed`, which is `written` with quotes added to some values. */
-export function cutValues(file: string, written: string, parsed: string, document: Document): LessonError[] {
+export function cutValues(file: string, written: string, parsed: string, document: Document): LessonWarning[] {
   const lines = written.split('\n');
-  const found: LessonError[] = [];
+  const found: LessonWarning[] = [];
   visit(document, {
     Scalar(role, node, path) {
       if (role === 'key' || node.type?.startsWith('BLOCK')) return;
@@ -36,21 +36,22 @@ export function cutValues(file: string, written: string, parsed: string, documen
       const isCut = value ? before.endsWith(value) || value.endsWith(before.trim()) : /[:-]$/.test(before);
       if (!comment || !isCut || !continuesText(value, comment, key === 'title' || key === 'part')) return;
       const fix = JSON.stringify(`${value} ${comment}`.trim());
-      found.push(new LessonError(file, line, `"#" starts a comment, so the value is "${value}": write ${fix}`));
+      const problem = `"#" starts a comment, so the value is "${value}": write ${fix}`;
+      found.push(new LessonWarning('value-cut-by-comment', file, line, problem));
     },
   });
   return found;
 }
 
 /** `yaml` is valid front matter. Other unknown keys, such as `author`, are harmless. */
-export function frontMatterNearMisses(yaml: string): LessonError[] {
+export function frontMatterNearMisses(yaml: string): LessonWarning[] {
   const parsed = parseAllDocuments(yaml)[0]?.errors.length ? repair(yaml) : yaml;
   const [document] = parseAllDocuments(parsed);
   if (!document || !isMap(document.contents)) return [];
   const misspelt = document.contents.items.flatMap(({ key }) => {
     const name = intendedName(String(key).replace(/[-_ ]/g, ''), frontMatterKeys);
     if (!name || document.has(name) || !isScalar(key)) return [];
-    return new LessonError('lesson.md', lineAt(parsed, key.range?.[0]), `"${key}" is ignored: did you mean "${name}"?`);
+    return textWarning('misspelt-key', lineAt(parsed, key.range?.[0]), `"${key}" is ignored: did you mean "${name}"?`);
   });
   return [...cutValues('lesson.md', yaml, parsed, document), ...misspelt];
 }
