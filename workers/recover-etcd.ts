@@ -1,26 +1,26 @@
-// The worker that recovers or backs up a stopped etcd.
+// The worker that recovers a stopped etcd.
 
 import * as Comlink from 'comlink';
 import { currentData } from '../src/cluster/kubeadm/data-directory.ts';
 import type { DiskNames, RecoveryWorker } from '../src/cluster/storage/etcd/recover-etcd.ts';
 import type { Disk } from '../src/env/disk.ts';
-import { lockDisk, openIndexedDbDisk, readIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
-import { offlineBackup, planRecovery } from '../src/etcd/server/recovery.ts';
+import { pausableDisk } from '../src/env/worker/disk-pause.ts';
+import { lockDisk, openIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
+import { planRecovery } from '../src/etcd/server/recovery.ts';
 
-async function open(disks: DiskNames, openDisk: (name: string) => Disk | Promise<Disk>) {
+async function open(disks: DiskNames) {
   const data = new Map<string, Disk>();
   for (const [name, disk] of disks) {
     await waitForDiskLocks(disk);
     lockDisk(disk);
-    data.set(name, await currentData(await openDisk(disk)));
+    data.set(name, await currentData(pausableDisk(openIndexedDbDisk(disk), disk)));
   }
   return data;
 }
 
 const worker: RecoveryWorker = {
-  backup: async (disks) => offlineBackup(await open(disks, readIndexedDbDisk)),
   async recover(disks, step) {
-    const { plan, apply } = await planRecovery(await open(disks, openIndexedDbDisk));
+    const { plan, apply } = await planRecovery(await open(disks));
     if (step === 'apply') await apply();
     return plan;
   },

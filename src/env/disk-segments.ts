@@ -36,6 +36,8 @@ export interface SegmentFolder {
   /** For messages. */
   locate?(name: string): string;
   openWatermark?(name: string): WatermarkFile;
+  /** Reads a file that another thread may have open. */
+  peek?(name: string): Promise<Uint8Array>;
   list(): Promise<string[]>;
   open(name: string): Promise<SegmentFile>;
   remove(name: string): Promise<void>;

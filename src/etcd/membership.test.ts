@@ -3,8 +3,9 @@ import type { Json } from '../env/env.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { NotMemberError } from './errors.ts';
 import { membersIn } from './server/backup.ts';
-import { offlineBackup, planRecovery } from './server/recovery.ts';
+import { planRecovery, readMemberState } from './server/recovery.ts';
 import { activeBlob } from './server/storage.ts';
+import { backupOfState } from './testing/backup.ts';
 import { b64, startCluster, type TestCluster, unb64 } from './testing/cluster.ts';
 
 const newMember = { name: 'etcd-4', client: 'etcd-4:2379' };
@@ -263,15 +264,13 @@ test('a new member catches up by snapshot at its updated URL, and the membership
   expect(refused.body['message']).toBe('etcdserver: rpc not supported for learner');
 });
 
-test('a backup of stopped members names those that are members', async () => {
+test('a backup names those that are members', async () => {
   const c = await startCluster();
   await c.simulation.run(1000);
   await c.call('/v3/cluster/member/remove', { ID: c.member('etcd-3').inspect().id });
   await c.simulation.run(5000);
-  for (const name of c.names) c.kill(name);
-  const backup = await offlineBackup(disksOf(c));
   const processes = c.names.map((name) => ({ name }));
-  expect(membersIn(backup, processes)).toEqual(processes.slice(0, 2));
+  expect(membersIn(backupOfState(c.member('etcd-1').server.backend.state), processes)).toEqual(processes.slice(0, 2));
 });
 
 const disksOf = (c: TestCluster) => new Map(c.names.map((name) => [name, c.disk(name)]));
@@ -297,31 +296,41 @@ test('members that were removed neither found a cluster nor return after a recov
   expect(c.member(c.leader()).inspect().voters).toEqual(['etcd-1']);
 });
 
-test.each(['forced', 'founded'])('the log of a %s cluster is not merged with that of another', async (how) => {
-  const c = await startCluster();
-  const put = (key: string) => c.call('/v3/kv/put', { key: b64(key) });
-  c.kill('etcd-1');
-  for (const key of ['old-1', 'old-2', 'old-3']) {
-    for (const name of ['etcd-2', 'etcd-3']) c.kill(name);
-    await c.simulation.finish(Promise.all([c.start('etcd-2'), c.start('etcd-3')]));
-    await c.simulation.run(5000);
-    await put(key);
-  }
-  for (const name of c.names) c.kill(name);
-  if (how === 'founded') c.wipe('etcd-1');
-  const initialCluster = { members: [{ name: 'etcd-1', client: 'etcd-1:2379' }], state: 'new' as const };
-  for (const key of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5']) {
-    await c.simulation.finish(
-      c.start('etcd-1', { initialCluster, forceNewCluster: how === 'forced' && key === 'new-1' }),
-    );
-    await c.simulation.run(3000);
-    await put(key);
+test.each([
+  ['forced', false, 'new-1'],
+  ['forced', true, 'new-1'],
+  ['founded', false, 'old-1 old-2 old-3'],
+  ['founded', true, 'new-1 new-2 new-3 new-4 new-5'],
+])(
+  'a recovery does not merge the log of a %s cluster with that of another (%#)',
+  async (how, isOnlyActive, recovered) => {
+    const c = await startCluster();
+    const put = (key: string) => c.call('/v3/kv/put', { key: b64(key) });
     c.kill('etcd-1');
-    if (how === 'forced') break;
-  }
-  const keys = (await offlineBackup(disksOf(c))).match(/(old|new)-\d/g);
-  expect(keys).toEqual(how === 'forced' ? ['new-1'] : ['old-1', 'old-2', 'old-3']);
-  // The other two have had no leader for an hour.
-  for (const name of c.names) await c.disk(name).put(activeBlob, toBytes(name === 'etcd-1' ? '3600000' : '1'));
-  expect(await offlineBackup(disksOf(c))).toMatch(/^(?!.*old-).*new-1/s);
-});
+    for (const key of ['old-1', 'old-2', 'old-3']) {
+      for (const name of ['etcd-2', 'etcd-3']) c.kill(name);
+      await c.simulation.finish(Promise.all([c.start('etcd-2'), c.start('etcd-3')]));
+      await c.simulation.run(5000);
+      await put(key);
+    }
+    for (const name of c.names) c.kill(name);
+    if (how === 'founded') c.wipe('etcd-1');
+    const initialCluster = { members: [{ name: 'etcd-1', client: 'etcd-1:2379' }], state: 'new' as const };
+    for (const key of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5']) {
+      await c.simulation.finish(
+        c.start('etcd-1', { initialCluster, forceNewCluster: how === 'forced' && key === 'new-1' }),
+      );
+      await c.simulation.run(3000);
+      await put(key);
+      c.kill('etcd-1');
+      if (how === 'forced') break;
+    }
+    // The other two have had no leader for an hour.
+    if (isOnlyActive)
+      for (const name of c.names) await c.disk(name).put(activeBlob, toBytes(name === 'etcd-1' ? '3600000' : '1'));
+    await (await planRecovery(disksOf(c))).apply();
+    const member = how === 'forced' || isOnlyActive ? 'etcd-1' : 'etcd-2';
+    const backup = backupOfState(await readMemberState(c.disk(member)));
+    expect(backup.match(/(old|new)-\d/g)?.join(' ')).toBe(recovered);
+  },
+);

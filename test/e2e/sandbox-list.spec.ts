@@ -1,9 +1,10 @@
 // The list of sandboxes, and how links, files and presets add to it.
 
-import { openAsBlob } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { packSandbox, unpackSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file.ts';
+import { packSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file.ts';
 import type { SandboxRecipe } from '../../src/cluster/storage/sandbox-file/sandbox-recipe.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { choose, patiently as expect, openSandbox, seriousProblems, shareLink, waitFor } from './drydock.ts';
@@ -173,7 +174,7 @@ test('an idle sandbox that lost its entry is listed again, and is saved on full 
   const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save to a file: Week 3').click()]);
   const file = info.outputPath('saved.sandbox');
   await download.saveAs(file);
-  expect(JSON.stringify(await unpackSandbox(await openAsBlob(file)))).toContain('configmaps/default/homework');
+  expect(gunzipSync(readFileSync(file)).toString()).toContain('configmaps/default/homework');
 });
 
 test('a slow copy shows progress, and Escape cancels it', async ({ page }) => {

@@ -3,6 +3,7 @@
 import * as Comlink from 'comlink';
 import type { Json } from '../../env/env.ts';
 import type { ToPage, WorkerInit } from '../../env/worker/control.ts';
+import { pausableDisk } from '../../env/worker/disk-pause.ts';
 import { lockDisk, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { createWorkerEnv } from '../../env/worker/worker-env.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
@@ -36,7 +37,7 @@ export function runProcess(startProcess: StartProcess): void {
   const api: WorkerProcess = {
     async start(workerInit, plan, control, progress, openEmulator, supervisor, log) {
       lockDisk(workerInit.disk);
-      const env = createWorkerEnv(workerInit, control, openIndexedDbDisk);
+      const env = createWorkerEnv(workerInit, control, (name) => pausableDisk(openIndexedDbDisk(name), name));
       running = await startProcess(env, plan, progress, { openEmulator, supervisor, log });
       // as any uncaught error of a worker this reaches the page, which ends the process
       void running.failed?.then(reportError);

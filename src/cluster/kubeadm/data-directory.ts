@@ -77,6 +77,13 @@ export async function currentData(disk: Disk): Promise<Disk> {
   return current ? partitionOf(disk, table, current.partition) : disk;
 }
 
+/** The data of every directory that a member can still be started on, including deleted and mistyped ones. */
+export async function allData(disk: Disk): Promise<Disk[]> {
+  const table = await readTable(disk);
+  const partitions = new Set([table.working, ...table.directories.map(({ partition }) => partition)]);
+  return [...partitions].map((partition) => partitionOf(disk, table, partition));
+}
+
 /** Finds or creates the partition of a directory. `restore` fills an empty one from a snapshot. */
 export async function openDataDirectory(
   disk: Disk,
@@ -86,7 +93,7 @@ export async function openDataDirectory(
   const table = await readTable(disk);
 
   async function create() {
-    // Without a table, the cluster is new or comes from a sandbox file.
+    // Without a table, the cluster is new or was restored from the etcd backup in a sandbox file.
     if (table.directories.length === 0 || id.startsWith(adoptPrefix))
       return { id, partition: table.working, blank: false };
     const partition = table.next++;

@@ -32,7 +32,7 @@ export class PageStorage implements ClusterStorage {
   }
 
   async saveAt(moment: { revision: number; time: number }): Promise<Blob> {
-    return (await import('./sandbox-file/export.ts')).exportAt(this.#cluster, moment);
+    return (await import('./sandbox-file/fork.ts')).exportAt(this.#cluster, moment);
   }
 
   async open(file: Blob, options: OpenOptions = {}): Promise<void> {
@@ -53,7 +53,7 @@ export class PageStorage implements ClusterStorage {
     const content = await unpackSandbox(file);
     const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
     const sandbox = await importSandbox(file, { ...options, title, isForeign: !progress });
-    if (progress && 'store' in content) await mergeProgress(content.kept, sandbox.id);
+    if (progress && 'kept' in content) await mergeProgress(content.kept, sandbox.id);
     return sandbox;
   }
 

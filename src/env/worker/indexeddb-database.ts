@@ -85,6 +85,11 @@ export class Reconnecting {
     this.#lost = false;
   }
 
+  close(): void {
+    this.#connection?.close();
+    this.#connection = undefined;
+  }
+
   #connect(): Connection<Schema> {
     return new Connection<Schema>(this.#name, (database) => {
       this.#lost = this.#known;

@@ -2,15 +2,15 @@
 // One database per process. In a worker, the newest records of a log wait in a file (journal.ts).
 
 import { deleteDB } from 'idb';
-import type { Disk, Log, LogRecord } from '../disk.ts';
+import type { Disk, Log } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
 import { hasDatabase } from '../indexeddb-connection.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
-import { journalsOf, readWithJournal, removeJournals, withJournal } from './journal.ts';
+import { journalsOf, removeJournals, withJournal } from './journal.ts';
 import { OpfsFolder } from './opfs-folder.ts';
 
-const journalFolder: SegmentFolder = new OpfsFolder('journals');
+export const journalFolder: SegmentFolder = new OpfsFolder('journals');
 const stores = ['records', 'next', 'blobs'] as const;
 
 /** Prepended to the name of a disk that is set aside, so that replacing a sandbox does not delete it. */
@@ -21,24 +21,15 @@ export function openIndexedDbDisk(name: string, journals = journalFolder): Disk 
   return new IndexedDbDisk(name, journals);
 }
 
-/** A read-only view, which works when storage is full: it creates no database and checkpoints no journal. */
-export async function readIndexedDbDisk(name: string, journals = journalFolder): Promise<Disk> {
-  const disk = (await hasDatabase(name)) ? new IndexedDbDisk(name, journals) : undefined;
+/** A read-only view of a disk's blobs, which works when storage is full: it creates no database. */
+export async function readIndexedDbDisk(name: string): Promise<Pick<Disk, 'get' | 'list' | 'put' | 'delete'>> {
+  const disk = (await hasDatabase(name)) ? openIndexedDbDisk(name) : undefined;
   const refuse = () => Promise.reject(new Error(`${name} is open read-only`));
   return {
-    openLog: async (log) => ({
-      read: async () => disk?.readLog(log) ?? [],
-      append: refuse,
-      dropBefore: refuse,
-      dropFrom: refuse,
-      close() {},
-    }),
     get: async (blob) => disk?.get(blob),
     list: async () => disk?.list() ?? [],
     put: refuse,
     delete: refuse,
-    wipe: refuse,
-    setAside: refuse,
   };
 }
 
@@ -80,15 +71,8 @@ class IndexedDbDisk implements Disk {
   }
 
   openLog(name: string): Promise<Log> {
-    return withJournal(this.backingLog(name), this.journals, this.name);
-  }
-
-  readLog(name: string): Promise<LogRecord[]> {
-    return readWithJournal(this.backingLog(name), this.journals, this.name);
-  }
-
-  private backingLog(name: string): IndexedDbLog {
-    return new IndexedDbLog(this.connection, name, this.locate('log', name));
+    const backing = new IndexedDbLog(this.connection, name, this.locate('log', name));
+    return withJournal(backing, this.journals, this.name);
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {

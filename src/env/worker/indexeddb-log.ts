@@ -9,7 +9,7 @@ const readBatch = 256;
 /** The size limit of a shared row. Chromium stores values of 64 KiB or more in separate files. */
 const rowBytes = 56 << 10;
 
-function packRows(records: readonly Uint8Array[]): Uint8Array[][] {
+export function packRows(records: readonly Uint8Array[]): Uint8Array[][] {
   const rows: Uint8Array[][] = [];
   let freeBytes = 0;
   for (const record of records) {

@@ -62,7 +62,7 @@ export async function readWithJournal(backing: BackingLog, folder: SegmentFolder
   if (number === undefined) return backing.read();
   const { name, location, fileExists } = journalFile(folder, disk, backing.name, number);
   if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
-  const bytes = await readWholeFile(folder, name);
+  const bytes = await (folder.peek?.(name) ?? readWholeFile(folder, name));
   await backing.findEnd();
   const pending = await pendingRecords(backing, bytes, location);
   try {

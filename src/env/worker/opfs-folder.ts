@@ -1,4 +1,4 @@
-// A folder of the origin private file system. Its files can be opened in workers only; listed and removed, anywhere.
+// A folder of the origin private file system. Only workers can open its files. Any thread can list, read and remove them.
 
 import { FullDiskError } from '../disk.ts';
 import type { SegmentFile, SegmentFolder } from '../disk-segments.ts';
@@ -39,6 +39,11 @@ export class OpfsFolder implements SegmentFolder {
     const names: string[] = [];
     for await (const name of (await this.handle()).keys()) names.push(name);
     return names;
+  }
+
+  async peek(name: string): Promise<Uint8Array> {
+    const file = await (await this.handle()).getFileHandle(name);
+    return new Uint8Array(await (await file.getFile()).arrayBuffer());
   }
 
   async open(name: string): Promise<SegmentFile> {

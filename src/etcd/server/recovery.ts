@@ -13,6 +13,7 @@ import { salvageLog } from '../wal/salvage.ts';
 import { markRemoved, membersIn, readBackup, writeBackup, writeMember } from './backup.ts';
 import type { Command } from './commands.ts';
 import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
+import type { Identity } from './identity.ts';
 import { readConfChange } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
@@ -31,7 +32,8 @@ export interface RecoveryPlan {
 /** Finds the latest consistent state. `apply` rebuilds the members, and returns the locations of their old data. */
 export async function planRecovery(disks: MemberDisks): Promise<{ plan: RecoveryPlan; apply(): Promise<string[]> }> {
   const state = new State();
-  const lost = (await loadInterrupted(disks, state)) ? [] : await loadSalvaged(disks, state);
+  const wasInterrupted = await loadInterrupted(disks.values(), state);
+  const lost = wasInterrupted ? [] : await loadSalvaged(await disksOfCluster(disks), state);
   const { currentRevision, keyCount } = state.store;
   const restored =
     currentRevision > 1
@@ -45,23 +47,19 @@ export async function planRecovery(disks: MemberDisks): Promise<{ plan: Recovery
   return { plan: { summary: `${restored} ${loss}`, lostKeys }, apply: () => rebuild(disks, state) };
 }
 
-/** A backup of the newest state on the disks. Rejects if so many are damaged that a committed write may be missing. */
-export async function offlineBackup(disks: MemberDisks): Promise<string> {
+/** The newest state that is readable on one disk, which is not modified. It may include uncommitted writes. */
+export async function readMemberState(disk: Disk): Promise<State> {
   const state = new State();
-  const damaged = new Set<Disk>();
-  if (!(await loadInterrupted(disks, state))) await loadSalvaged(disks, state, damaged);
-  const backup = [...writeBackup(takeSnapshot(state))].join('');
-  if (damaged.size > membersIn(backup, processesOf(disks)).length / 2)
-    throw new Error('etcd has damaged data: start the cluster and recover it first');
-  return backup;
+  if (!(await loadInterrupted([disk], state))) await loadSalvaged([{ disk }], state);
+  return state;
 }
 
 const processesOf = (disks: MemberDisks) => [...disks.keys()].map((name) => ({ name, client: `${name}:2379` }));
 
 const count = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
-async function loadInterrupted(disks: MemberDisks, state: State): Promise<boolean> {
-  for (const disk of disks.values()) {
+async function loadInterrupted(disks: Iterable<Disk>, state: State): Promise<boolean> {
+  for (const disk of disks) {
     const bytes = await disk.get(recoveryBlob);
     if (!bytes) continue;
     try {
@@ -82,7 +80,7 @@ async function disksOfCluster(disks: MemberDisks) {
     const storage = new Storage(disk);
     const [identity, isForced] = [await storage.readIdentity(name).catch(() => undefined), await disk.get(forcedBlob)];
     const active = Number(new TextDecoder().decode(await disk.get(activeBlob))) || 0;
-    if (!(await storage.isRemoved())) all.push({ name, disk, identity, isForced, active });
+    if (!(await storage.isRemoved())) all.push({ disk, identity, isForced, active });
   }
   const latest = all.filter(({ identity }) => identity).sort((a, b) => b.active - a.active);
   const recent = all.filter(({ active }) => !active || active >= (latest[0]?.active ?? 0) - 2 * activeInterval);
@@ -91,22 +89,24 @@ async function disksOfCluster(disks: MemberDisks) {
   const [largest] = ids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const found = all.filter(({ identity }) => !identity || identity.clusterId === largest);
   const [forced, state] = [latest.find((each) => each.isForced && found.includes(each)), new State()];
-  if (forced && found.length > 1) await loadSalvaged(new Map([[forced.name, forced.disk]]), state);
+  if (forced && found.length > 1) await loadSalvaged([forced], state);
   return found.filter((each) => each === forced || !state.attributes.get(each.identity?.id ?? '')?.removed);
 }
 
-/** Resolves with the commands that are readable but cannot be applied. Adds corrupt disks to `damaged`. */
-async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<Disk>()): Promise<Command[]> {
+/** Resolves with the commands that are readable but cannot be applied. */
+async function loadSalvaged(
+  members: { disk: Disk; identity?: Identity | undefined }[],
+  state: State,
+): Promise<Command[]> {
   let newest: LoadedSnapshot | undefined;
   const logs = [];
-  for (const { disk, identity } of await disksOfCluster(disks)) {
+  for (const { disk, identity } of members) {
     for (const { id, ...attributes } of identity?.initial ?? []) state.attributes.set(id, attributes);
     const snapshot = await new DiskSnapshot(disk).load().catch((error: unknown) => {
       if (!(error instanceof CorruptLogError)) throw error;
-      damaged.add(disk);
     });
     if (snapshot && snapshot.index > (newest?.index ?? 0)) newest = snapshot;
-    logs.push(await readableRecords(disk, damaged));
+    logs.push(await readableRecords(disk));
   }
   if (newest) loadSnapshot(state, newest.head, newest.chunks);
   const { entries, unreachable } = salvageLog(logs, newest ?? { index: 0, term: 0 });
@@ -117,14 +117,13 @@ async function loadSalvaged(disks: MemberDisks, state: State, damaged = new Set<
   return commandsOf(unreachable);
 }
 
-async function readableRecords(disk: Disk, damaged: Set<Disk>): Promise<readonly LogRecord[]> {
+async function readableRecords(disk: Disk): Promise<readonly LogRecord[]> {
   let log: Log | undefined;
   try {
     log = await disk.openLog('wal');
     return await log.read();
   } catch (error) {
     if (!(error instanceof CorruptLogError)) throw error;
-    damaged.add(disk);
     return error.readable;
   } finally {
     log?.close();

@@ -21,7 +21,7 @@ async function readLink(file: Blob): Promise<SandboxRecipe> {
   const content = await unpackSandbox(file).catch((error) => {
     throw new Error(error instanceof DamagedSandboxError ? 'The link is truncated or corrupted.' : sentenceOf(error));
   });
-  if ('store' in content) throw new Error('The link holds a saved sandbox. Create one with “Share this cluster”.');
+  if ('kept' in content) throw new Error('The link holds a saved sandbox. Create one with “Share this cluster”.');
   return content;
 }
 

@@ -130,8 +130,8 @@
     nothing is uploaded.
   </p>
   <p class="small">
-    <strong>This is not a backup.</strong> It has no volume contents, files on nodes, or built and imported images. To
-    keep those, open
+    <strong>This is not a backup.</strong> It has no volume contents, files on nodes, etcd data directories, or built
+    and imported images. To keep those, open
     <button type="button" class="link-btn" onclick={openSandboxes}>Sandboxes</button> and choose “Save to a file”.
   </p>
   <label class="note">

@@ -3,6 +3,7 @@
 import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { resultsInFile, resultsSetting } from '../../cluster/storage/learner/exam-results.ts';
 import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
+import { sizeOfDisks } from '../../cluster/storage/sandbox-file/process-disks.ts';
 import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
 import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
 import type { FaultState, SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
@@ -11,7 +12,7 @@ import { formatDuration, formatList } from '../../explain/explanation.ts';
 import type { FileEntry } from '../../files/archive.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
 import { isPractice, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { formatMegabytes, formatSize } from '../../lib/encoding/bytes.ts';
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { describeRouterFaults } from '../../trace/router-faults.ts';
@@ -21,33 +22,35 @@ type Loose = Readonly<Record<string, unknown>>;
 const listed = (items: readonly string[]): string => formatList(items, 12, 12);
 
 export function contentsOf(sandbox: SandboxContent | SandboxRecipe): string[] {
-  return 'store' in sandbox ? contentsOfWhole(sandbox) : contentsOfRecipe(sandbox);
+  return 'kept' in sandbox ? contentsOfWhole(sandbox) : contentsOfRecipe(sandbox);
 }
 
 export type Origin = 'link' | 'file' | 'fork';
 
 /** What the original cluster may have had and the opened one will not. */
 export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
-  const data = 'store' in sandbox ? sandbox.data : undefined;
+  const data = 'kept' in sandbox ? sandbox.data : undefined;
   const hasDisks = data?.disks !== undefined;
   return [
     !hasDisks && 'The contents of PersistentVolumes and volume snapshots. Volumes start empty.',
     hasDisks
       ? 'Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.'
       : 'Files on nodes, including hostPath volumes, static pod manifests and kubeadm upgrades.',
+    !('processDisks' in sandbox) &&
+      'Data that kubectl did not show, such as an earlier etcd data directory or a second etcd cluster.',
     origin !== 'fork' && !data && 'Images imported from files or built here. Import or build them again.',
     'Container file systems, emptyDir volumes and logs. All containers restart.',
     origin !== 'fork' &&
-      'store' in sandbox &&
+      'kept' in sandbox &&
       'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
-    'store' in sandbox &&
+    'kept' in sandbox &&
       'Injected faults, breakpoints, the trash, and connections to Docker hosts or an external etcd.',
     ...(origin === 'fork' ? [] : omittedWork(sandbox)),
   ].filter((sentence) => sentence !== false);
 }
 
 function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
-  if (!('store' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
+  if (!('kept' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
   const sitting = sittingIn(sandbox);
   return [
     !(resultsSetting in sandbox.kept) && 'Exam results.',
@@ -74,7 +77,7 @@ function contentsOfExams(content: SandboxContent): string[] {
 
 /** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
 function writtenNames(sandbox: SandboxContent | SandboxRecipe): string[] {
-  const settings = 'store' in sandbox ? sandbox.kept : {};
+  const settings = 'kept' in sandbox ? sandbox.kept : {};
   return [
     ...entriesOf(sandbox).flatMap(({ path, target = '' }) => [path, target]),
     ...Object.keys(settings),
@@ -88,7 +91,7 @@ export function warningsOf(sandbox: SandboxContent | SandboxRecipe, origin: Orig
   return [
     writtenNames(sandbox).some((name) => name.split('/').includes('.bashrc')) &&
       'It has a .bashrc, a script that runs before your first terminal command. Open it only if you trust its author.',
-    'store' in sandbox &&
+    'kept' in sandbox &&
       Boolean(sandbox.data?.disks?.length) &&
       'Its node files may include a .bashrc, which runs when you log in with ssh.',
   ].filter((sentence) => sentence !== false);
@@ -109,9 +112,11 @@ function contentsOfFiles(sandbox: SandboxContent | SandboxRecipe): string[] {
 }
 
 function contentsOfWhole(content: SandboxContent): string[] {
-  const { now, store, data } = content;
+  const { now, store = '', processDisks, data } = content;
+  const size = formatSize(store.length + sizeOfDisks(processDisks));
+  const state = processDisks ? 'etcd data and node files' : 'objects';
   return [
-    `It is a snapshot of a cluster taken on ${new Date(now).toISOString().slice(0, 16).replace('T', ' at ')} UTC, with ${Math.max(1, Math.round(store.length / 1000))} kB of objects. The cluster resumes from that state.`,
+    `It is a snapshot of a cluster taken on ${new Date(now).toISOString().slice(0, 16).replace('T', ' at ')} UTC, with ${size} of ${state}. The cluster resumes from that state.`,
     ...(data ? contentsOfData(data) : []),
     ...contentsOfFiles(content),
     ...contentsOfExams(content),

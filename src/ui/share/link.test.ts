@@ -67,9 +67,11 @@ test('links, older files and forks list the data that they lack', () => {
   const lacks = (...args: Parameters<typeof omissionsOf>) =>
     omissionsOf(...args)
       .join()
-      .match(/PersistentVolumes|Files on nodes|Images/g);
-  expect(lacks(recipe, 'link')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
-  expect(lacks(old, 'file')).toEqual(['PersistentVolumes', 'Files on nodes', 'Images']);
-  expect(lacks(old, 'fork')).toEqual(['PersistentVolumes', 'Files on nodes']);
-  expect(lacks({ ...old, data: { disks: [], blobs: [], images: [] } }, 'file')).toBeNull();
+      .match(/PersistentVolumes|Files on nodes|Images|etcd data directory/g);
+  expect(lacks(recipe, 'link')).toEqual(['PersistentVolumes', 'Files on nodes', 'etcd data directory', 'Images']);
+  expect(lacks(old, 'file')).toEqual(['PersistentVolumes', 'Files on nodes', 'etcd data directory', 'Images']);
+  expect(lacks(old, 'fork')).toEqual(['PersistentVolumes', 'Files on nodes', 'etcd data directory']);
+  expect(
+    lacks({ now: 0, kept: {}, processDisks: new Map(), data: { disks: [], blobs: [], images: [] } }, 'file'),
+  ).toBeNull();
 });

@@ -28,7 +28,7 @@ export interface Offer {
 }
 
 function titleOf(content: SandboxContent | SandboxRecipe, file: Blob, origin: Origin): string {
-  if (origin === 'fork' && 'store' in content) {
+  if (origin === 'fork' && 'kept' in content) {
     const original = currentSandbox.title.replace(/^Fork of (.*) at \d\d:\d\d.*$/, '$1');
     return `Fork of ${original} at ${new Date(content.now).toISOString().slice(11, 16)}`;
   }
@@ -51,12 +51,12 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
     origin,
     title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
     source: digest ? hexOf(new Uint8Array(digest, 0, 16)) : undefined,
-    settings: 'store' in content && origin !== 'fork' ? content.kept : {},
+    settings: 'kept' in content && origin !== 'fork' ? content.kept : {},
     hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',
     sentences: contentsOf(content),
     warnings: warningsOf(content, origin),
     omissions: omissionsOf(content, origin),
-    manifests: 'store' in content ? '' : manifestsOf(content),
+    manifests: 'kept' in content ? '' : manifestsOf(content),
   };
 }

@@ -5,7 +5,9 @@ import type { Addon } from '../../../src/addons/addon.ts';
 import type { Node } from '../../../src/api/generated/types.ts';
 import { isReady } from '../../../src/api/helpers/readiness.ts';
 import { allNodes, type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
+import type { ClusterPki } from '../../../src/cluster/config/pki.ts';
 import { makeCredentials } from '../../../src/cluster/config/plan.ts';
+import type { OpenDisk } from '../../../src/cluster/in-process/host.ts';
 import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
 import { createSimulatedHost } from '../../../src/cluster/in-process/simulated-host.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
@@ -91,10 +93,19 @@ async function startLinux(config: ClusterConfig, { assets }: Options) {
   return harness(await startLinuxCluster(config, assets ?? fetchPublic), config, 'linux', realTime);
 }
 
-async function startHollow(config: ClusterConfig, { seed = 1, programs }: Options) {
-  const disks = createMemoryDisks();
-  const cluster = new SimulatedCluster({ config, credentials: makeCredentials(config, seededRandom(seed)) }, (events) =>
-    createSimulatedHost(events, (name) => disks.open(name), { seed }),
+interface HollowOptions extends Pick<Options, 'seed' | 'programs'> {
+  /** Default: empty disks. */
+  openDisk?: OpenDisk;
+  /** The certificates and the cluster time with which to continue on disks that are not empty. */
+  resume?: { pki: ClusterPki | undefined; now: number };
+}
+
+/** Boots hollow nodes in virtual time, and waits for nothing. */
+export async function startHollow(config: ClusterConfig, options: HollowOptions) {
+  const { seed = 1, programs, openDisk = createMemoryDisks().open, resume } = options;
+  const credentials = makeCredentials(config, seededRandom(seed));
+  const cluster = new SimulatedCluster({ config, credentials, ...(resume?.pki && { pki: resume.pki }) }, (events) =>
+    createSimulatedHost(events, openDisk, { seed, ...(resume && { start: resume.now }) }),
   );
   cluster.starters.node = nodeProcess(async (env, plan, node) => hollowMachine(env, plan, node, programs));
   cluster.startAll();

@@ -5,7 +5,8 @@ import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';
 import { CorruptLogError, FullDiskError, type Log } from '../../../src/env/disk.ts';
 import type { SegmentFile, SegmentFolder } from '../../../src/env/disk-segments.ts';
-import { openIndexedDbDisk, readIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
+import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
+import { readDiskImage } from '../../../src/env/worker/indexeddb-image.ts';
 import { concat } from '../../../src/lib/encoding/bytes.ts';
 import { deletedSuite, diskSuite } from './disk-suite.ts';
 
@@ -98,19 +99,22 @@ test.each(['append', 'truncate'] as const)('a file that cannot %s loses and repe
   }
 });
 
-test('a read-only view includes the journal, reports its loss and writes nothing', async () => {
-  const { name, folder, open } = setUp();
-  const read = async () => (await (await readIndexedDbDisk(name, folder)).openLog('wal')).read();
-  expect(await read()).toEqual([]);
-  await write(await open(), upTo(140));
-  const { bytes } = folder.only;
-  const put = vi.spyOn(IDBObjectStore.prototype, 'put');
-  expect((await read()).map(({ index, data }) => [index, data[0]])).toEqual(upTo(140).map((n) => [n, n]));
-  expect(put).not.toHaveBeenCalled();
-  expect(folder.only.bytes).toBe(bytes);
-  folder.files.clear();
-  await expect(read()).rejects.toBeInstanceOf(CorruptLogError);
-});
+test.each([5, 140])(
+  'an image of %i records includes the journal, reports its loss and writes nothing',
+  async (count) => {
+    const { name, folder, open } = setUp();
+    const read = async () => (await readDiskImage(name, folder)).logs.get('wal');
+    await write(await open(), upTo(count));
+    const { bytes } = folder.only;
+    const put = vi.spyOn(IDBObjectStore.prototype, 'put');
+    const records = upTo(count).map((index) => ({ index, data: Uint8Array.of(index) }));
+    expect(await read()).toMatchObject({ records, isDamaged: false });
+    expect(put).not.toHaveBeenCalled();
+    expect(folder.only.bytes).toBe(bytes);
+    folder.files.clear();
+    expect(await read()).toEqual({ records: records.slice(0, count === 5 ? 0 : 129), isDamaged: true });
+  },
+);
 
 test('a full database rejects the newest record alone', async () => {
   const { open, readAfterRestart } = setUp();

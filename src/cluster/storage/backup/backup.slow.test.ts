@@ -1,13 +1,14 @@
+import { readFileSync } from 'node:fs';
 import { openDB } from 'idb';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import { type Fault, stubBrowser } from '../testing/browser.ts';
 
-vi.mock('../etcd/recover-etcd.ts', () => import('../testing/recover-etcd.ts'));
 vi.resetModules();
 afterAll(() => void vi.resetModules());
 const { openIndexedDbBlocks } = await import('../../../env/worker/indexeddb-blocks.ts');
-const { backupOf } = await import('../../../etcd/server/backup.ts');
+const { openIndexedDbDisk } = await import('../../../env/worker/indexeddb-disk.ts');
+const { backupOf, restoreBackup: restoreMember } = await import('../../../etcd/server/backup.ts');
 const { collectLeftovers } = await import('../sandboxes/delete.ts');
 const { withSandboxFiles } = await import('../files/files.ts');
 const { createSandbox, importSandbox } = await import('../sandbox-file/import.ts');
@@ -18,7 +19,7 @@ const { qualifiedId } = await import('../learner/imported-id.ts');
 const { programsData } = await import('../learner/programs.ts');
 const { adoptSandboxes, keysUnder, listSandboxes, requireSandbox, writeEntry } = await import('../sandboxes/list.ts');
 const { settingsOf } = await import('../sandboxes/settings.ts');
-const { markerOf, writeOldSandbox } = await import('../testing/profile.ts');
+const { backupWith, markerOf, writeOldSandbox } = await import('../testing/profile.ts');
 const { createBackup } = await import('./create.ts');
 const { digestOfObjects } = await import('./digest.ts');
 const { openBackup, packBackup } = await import('./file.ts');
@@ -94,6 +95,42 @@ test.each<[string, () => unknown]>([
   expect(await markerOf(added[0]!)).toBe('main');
   expect(await restore(file)).toEqual(nothing);
 });
+
+test('a backup that 6e5f1c1c wrote is restored, and its sandboxes then count as unchanged', async () => {
+  const released = new Blob([readFileSync(new URL('../testing/6e5f1c1c.backup', import.meta.url))]);
+  stubBrowser();
+  await restore(released, { onWarning: expect.unreachable });
+  expect(await markers()).toEqual(['exam', 'main']);
+  expect(await restore(released)).toEqual(nothing);
+});
+
+test('a sandbox has changed if the objects of any one etcd member have', async () => {
+  const members = [{ name: 'etcd-2', client: 'etcd-2:2379' }];
+  const disk = openIndexedDbDisk('drydock/drydock/etcd-2');
+  await restoreMember(disk, backupWith('another cluster'), { name: 'etcd-2', members });
+  const withBoth = (await createBackup()).file;
+  expect(await restore(withBoth)).toEqual(nothing);
+  await disk.wipe();
+  expect((await restore(withBoth)).added).toHaveLength(1);
+});
+
+test('a log that cannot be replayed is backed up, and never counts as unchanged', async () => {
+  await (await openIndexedDbDisk('drydock/drydock/etcd-1').openLog('wal')).append(Uint8Array.of(1));
+  const backup = await createBackup({ onWarning: expect.unreachable });
+  expect((await restore(backup.file)).added.map(({ title }) => title)).toEqual(['My sandbox (restored)']);
+});
+
+test('a hundred sandboxes are restored at once', async () => {
+  const backup = await openBackup(file);
+  const saved = backup.sandboxes[0]!;
+  const sandboxes = Array.from({ length: 100 }, (_, at) => ({
+    ...saved,
+    entry: { ...saved.entry, id: `sandbox-${at}` },
+  }));
+  stubBrowser();
+  await restore(await packBackup({ ...backup, sandboxes }));
+  expect(await markers()).toEqual(Array(100).fill('main'));
+}, 60_000);
 
 test('programs follow their lesson if another source has its ID here', async () => {
   const importFrom = (name: string) =>
@@ -173,7 +210,7 @@ test('objects differ by their desired state', async () => {
     const pair = { createRevision: 2, modRevision: time, version: 1, lease: '0' };
     const lease = { ...pair, key: '/registry/leases/kube-system/a', value: String(time) };
     const pod = { ...pair, key: '/registry/pods/a/b', value: JSON.stringify({ metadata: {}, spec, status: time }) };
-    return digestOfObjects(backupOf(time, [lease, pod, { ...lease, key: 'history_notes' }], []));
+    return digestOfObjects({ store: backupOf(time, [lease, pod, { ...lease, key: 'history_notes' }], []) });
   };
   expect(await digest(1, 2)).toBe(await digest(1, 3));
   expect(await digest(1, 2)).not.toBe(await digest(2, 2));
@@ -249,12 +286,9 @@ test('unreadable sandboxes are named, keep their files and do not block the rest
   stubBrowser();
   const onWarning = vi.fn();
   const { added } = await restoreBackup(backup, { onWarning });
-  expect(added.map(({ title }) => title)).toEqual([
-    'My sandbox (without objects)',
-    'Never started',
-    'lesson (without objects)',
-  ]);
+  expect(added.map(({ title }) => title)).toEqual(['My sandbox', 'Never started', 'lesson (without objects)']);
   expect(onWarning.mock.calls).toEqual([[expect.stringContaining('“Invalid” was not restored')]]);
+  expect(await markerOf(added[0]!), 'the objects from before the move').toBe('main');
   expect(await withSandboxFiles(added[2]!, (tree) => tree.readFile('/home/you/a.txt'))).toHaveLength('exam'.length);
   expect((await restoreBackup(backup)).added).toEqual([]);
 }, 20_000);

@@ -6,6 +6,7 @@ import { wallNow } from '../../../env/scaled-clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { warnIfArriving } from '../sandbox-file/export.ts';
+import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { streamSandbox } from '../sandbox-file/sandbox-file.ts';
 import { currentSandbox, listSandboxes, type Sandbox } from '../sandboxes/list.ts';
 import { migrateSetAside } from '../sandboxes/migrate.ts';
@@ -26,7 +27,8 @@ async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Pro
   const all = Object.entries(await settingsOf(entry.id));
   const settings = Object.fromEntries(all.filter(([key]) => storeOfSetting(key).backup === 'private'));
   const size = (content.entries ?? []).reduce((sum, each) => sum + (each.content?.length ?? 0), bytes.size);
-  const file = await spool(() => streamSandbox(content, bytes, options), size + content.store.length);
+  const clusterSize = sizeOfDisks(content.processDisks) + (content.store?.length ?? 0);
+  const file = await spool(() => streamSandbox(content, bytes, options), size + clusterSize);
   return { entry, settings, version, file, digest: await digestOfBlob(file, options.signal) };
 }
 

@@ -4,9 +4,13 @@ import { canonicalJson } from '../../../client/equality.ts';
 import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import type { Version } from '../../../etcd/mvcc/store.ts';
 import { readBackup } from '../../../etcd/server/backup.ts';
-import { readPiece } from '../../../etcd/server/snapshot.ts';
+import { loadSnapshot } from '../../../etcd/server/snapshot.ts';
+import { State } from '../../../etcd/server/state.ts';
 import { standardDirectories } from '../../../files/path.ts';
 import { attempt } from '../../../lib/errors.ts';
+import { getOrInsert } from '../../../lib/maps.ts';
+import { storedStates } from '../etcd/stored-states.ts';
+import { nodeBlobsOf } from '../sandbox-file/process-disks.ts';
 import { type SandboxContent, sizeOfData } from '../sandbox-file/sandbox-file.ts';
 import { storeOfSetting } from '../stores.ts';
 
@@ -27,7 +31,7 @@ export async function digestOfBlob(blob: Blob, signal?: AbortSignal): Promise<st
 
 /** Covers files, settings, node files, volumes and images. `bytes`: what `content.data` lists. */
 export async function digestOfData(content: SandboxContent, bytes: Blob, signal?: AbortSignal): Promise<string> {
-  const { kept, staticPods = {}, entries = [] } = content;
+  const { kept, processDisks = new Map(), entries = [] } = content;
   const { disks = [], images = [] } = content.data ?? {};
   const files = [];
   for (const { path, mode, target, content: file } of entries)
@@ -37,7 +41,7 @@ export async function digestOfData(content: SandboxContent, bytes: Blob, signal?
     ...Object.entries(kept).filter(([key]) => !storeOfSetting(key).volatile),
     ...images.map(({ name, descriptor }) => [name, descriptor.digest]),
     // Rewriting a node file with the same content is no change.
-    ...Object.entries(staticPods).flatMap(([node, blobs]) =>
+    ...Object.entries(nodeBlobsOf(processDisks)).flatMap(([node, blobs]) =>
       Object.entries(blobs).map(([name, json]) => [node, name, json.replace(/"mtime":[\d.]+/, '')]),
     ),
     disks,
@@ -57,16 +61,33 @@ function desiredStateOf(value: string): unknown {
   return [own, rest];
 }
 
+/** Covers the current objects, apart from what an idle cluster rewrites, such as status and Leases. */
+function digestOfState({ store }: State, desiredStates: Map<string, string>): Promise<string> {
+  const latest = new Map<string, Version>();
+  store.versions('', store.currentRevision, store.compactRevision, (each) => void latest.set(each.key, each));
+  const objects = [...latest.values()].filter(({ key, version }) => version > 0 && !transientKey.test(key));
+  const lineOf = ({ key, value }: Version) =>
+    getOrInsert(desiredStates, `${key} ${value}`, () => canonicalJson([key, desiredStateOf(value)]));
+  return digestOfLines(objects.map(lineOf).sort());
+}
+
+function stateOfBackup(backup: string): State {
+  const state = new State();
+  const { head, chunks } = readBackup(backup);
+  loadSnapshot(state, head, chunks);
+  return state;
+}
+
 /**
- * Covers the current objects of an etcd backup, apart from what an idle cluster rewrites, such as status and Leases.
+ * Covers the objects in every data directory of every etcd member. If those agree, the digest is that of any one of
+ * them, as in the backups that hold a single etcd.
  */
-export function digestOfObjects(store: string): Promise<string> {
-  const versions: Version[] = [];
-  for (const chunk of readBackup(store).chunks) readPiece(chunk, versions);
-  const latest = [...new Map(versions.map((each) => [each.key, each])).values()];
-  return digestOfSet(
-    latest
-      .filter(({ key, version }) => version > 0 && !transientKey.test(key))
-      .map(({ key, value }) => [key, desiredStateOf(value)]),
-  );
+export async function digestOfObjects({ store, processDisks }: Pick<SandboxContent, 'store' | 'processDisks'>) {
+  const states = store === undefined ? storedStates(processDisks) : [stateOfBackup(store)];
+  const digests = new Set<string>();
+  // Members mostly have the same objects, and parsing them is the main cost.
+  const desiredStates = new Map<string, string>();
+  for await (const state of states) digests.add(await digestOfState(state, desiredStates));
+  const sorted = [...digests].sort();
+  return sorted.length === 1 ? sorted[0]! : digestOfLines(sorted);
 }

@@ -9,6 +9,7 @@ import { readRecords } from '../learner/imported-record.ts';
 import { type LessonIds, localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
 import { withForeignSitting } from '../learner/sitting.ts';
 import { addSandbox, writeContent } from '../sandbox-file/import.ts';
+import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { importData } from '../sandbox-file/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file/sandbox-file.ts';
 import { damagedSandboxError } from '../sandbox-file/sandbox-recipe.ts';
@@ -41,7 +42,7 @@ type Ids = Map<string, string>;
 
 async function contentOf({ file }: SavedSandbox): Promise<SandboxContent> {
   const content = await unpackSandbox(file);
-  if (!('store' in content)) throw damagedSandboxError();
+  if (!('kept' in content)) throw damagedSandboxError();
   return content;
 }
 
@@ -151,7 +152,8 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
       continue;
     }
     try {
-      needed += Math.max(saved.file.size, sizeOfData((await contentOf(saved)).data ?? {}));
+      const { processDisks, data = {} } = await contentOf(saved);
+      needed += Math.max(saved.file.size, sizeOfDisks(processDisks) + sizeOfData(data));
       missing.push(saved);
     } catch (error) {
       options.onWarning?.(`“${saved.entry.title}” was not restored: ${messageOf(error)}.`);

@@ -1,47 +1,75 @@
 // Reads as much of a sandbox as possible: without etcd, there are still its files, settings, volumes and images.
 
 import { sleep } from '../../../env/clock.ts';
+import { randomUuid } from '../../../env/random.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { backupOf } from '../../../etcd/server/backup.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { hasPausableDisks } from '../../../env/worker/disk-pause.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { type LessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { readEtcd, readLocked } from '../sandbox-file/export.ts';
+import { diskOf } from '../names.ts';
+import { type ClusterState, readClusterState, readLocked } from '../sandbox-file/export.ts';
+import { readNodeDisks, readProcessDisks } from '../sandbox-file/process-disks.ts';
 import { withSandboxLock } from '../sandboxes/access.ts';
 import type { Sandbox } from '../sandboxes/list.ts';
-import { portableSettings } from '../sandboxes/settings.ts';
-import { digestOfData, digestOfObjects } from './digest.ts';
+import { portableSettings, type Settings } from '../sandboxes/settings.ts';
+import { externalEtcdKey } from '../sandboxes/stored-config.ts';
+import { digestOfBlob, digestOfData, digestOfObjects } from './digest.ts';
 
-/** Real ms. A member that never responds must not hold up the other sandboxes. */
+/** Real ms. An external etcd that never responds must not hold up the other sandboxes. */
 const etcdTimeout = 120_000;
 
-function withTimeout(reading: Promise<string>, { signal }: TransferOptions): Promise<string> {
+function withTimeout<T>(reading: Promise<T>, { signal }: TransferOptions): Promise<T> {
   const clock = new ScaledClock();
   const timeout = sleep(clock, etcdTimeout, signal).then(() => Promise.reject(new Error('etcd is not responding')));
   return Promise.race([reading, timeout]).finally(() => clock.close());
 }
 
+/** If an external etcd is unavailable, the built-in members still have the objects that Disconnect would restore. */
+async function readAvailableState(sandbox: Sandbox, settings: Settings, options: TransferOptions) {
+  try {
+    return await withTimeout(readClusterState(sandbox, settings), options);
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    if (!settings[externalEtcdKey]) throw error;
+    const processDisks = await readProcessDisks(sandbox.id);
+    options.onWarning?.(
+      `The backup has its Kubernetes objects only as they were before the move, because ${messageOf(error)}.`,
+    );
+    return { processDisks };
+  }
+}
+
+/** Data that cannot be replayed is still copied. Its digest is unique, so that the sandbox never counts as unchanged. */
+const digestOfUnreadable = () => digestOfBlob(new Blob([randomUuid(systemRandom)]));
+
 export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, lessonIds: LessonIds = new Map()) {
   let hasObjects = true;
   let isLocked = false;
-  const withoutObjects = async (error: unknown) => {
+  const withoutObjects = async (error: unknown): Promise<ClusterState> => {
     options.signal?.throwIfAborted();
     hasObjects = false;
     options.onWarning?.(`The backup has its files but not its Kubernetes objects, because ${messageOf(error)}.`);
-    return backupOf(1, [], []);
+    return { processDisks: await readNodeDisks(sandbox.id) };
   };
+  const readState = (_: Sandbox, settings: Settings) =>
+    readAvailableState(sandbox, settings, options).catch(withoutObjects);
   const read = await withSandboxLock(sandbox, () => {
     isLocked = true;
-    return readLocked(sandbox, options, (...parameters) =>
-      withTimeout(readEtcd(...parameters), options).catch(withoutObjects),
-    );
-  }).catch((error) => {
+    return readLocked(sandbox, options, readState);
+  }).catch(async (error) => {
     if (isLocked) throw error;
-    return readLocked(sandbox, options, () => withoutObjects(error));
+    if (!(await hasPausableDisks(diskOf(sandbox.id)))) return readLocked(sandbox, options, () => withoutObjects(error));
+    options.onWarning?.(
+      'It is open in another tab, so the backup may lack the last two seconds of writes to its files.',
+    );
+    return readLocked(sandbox, options, readState);
   });
   // The learner's data is in the manifest.
   const content = { ...read.content, kept: portableSettings(read.content.kept) };
   const { bytes } = read.data;
   const data = await digestOfData(renameLessons(content, lessonIds), bytes, options.signal);
-  return { content, bytes, version: { data, objects: hasObjects ? await digestOfObjects(content.store) : '' } };
+  const objects = hasObjects ? await digestOfObjects(content).catch(digestOfUnreadable) : '';
+  return { content, bytes, version: { data, objects } };
 }

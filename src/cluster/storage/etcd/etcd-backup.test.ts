@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { NotMemberError } from '../../../etcd/errors.ts';
-import { offlineBackup } from '../../../etcd/server/recovery.ts';
+import { backupOf } from '../../../etcd/server/backup.ts';
+import { backupOfState } from '../../../etcd/testing/backup.ts';
 import { startCluster } from '../../../etcd/testing/cluster.ts';
+import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
 import { filesBlob } from '../../kubeadm/installed.ts';
-import { restoreMembers } from './etcd-backup.ts';
+import { backupAtRevision, restoreMembers } from './etcd-backup.ts';
 
-test('a sandbox file keeps removed members out until they are added, and a fork has all members', async () => {
+test('a sandbox file of format 10 keeps removed members out until they are added, and a fork has all members', async () => {
   const config = kubeadmConfig({ controlPlanes: 3 });
   const single = await startCluster({ count: 1 });
-  single.kill('etcd-1');
-  const backup = await offlineBackup(new Map([['etcd-1', single.disk('etcd-1')]]));
+  const backup = backupOfState(single.member('etcd-1').server.backend.state);
 
   const fork = createMemoryDisks();
   await restoreMembers(backup, config, fork.open);
@@ -40,4 +41,29 @@ test('a sandbox file keeps removed members out until they are added, and a fork 
       () => c.member('etcd-2').inspect().leader !== '' && c.member('etcd-2').inspect().learners.length === 1,
     );
   }
+});
+
+test('a fork comes from a member that has its revision, and is refused if that is ambiguous', async () => {
+  const backupFrom = (value: string) =>
+    backupOf(9, [{ key: 'from', value, createRevision: 2, modRevision: 2, version: 1, lease: '0' }], []);
+  const clusterOf = (members: Record<string, object>, end?: number) =>
+    ({
+      config: {},
+      processes: () => Object.keys(members).map((name) => ({ name, role: 'etcd', state: 'running' })),
+      inspect: async (name: string) => members[name],
+      ask: async (url: string) => {
+        const blob = btoa(backupFrom(new URL(url).hostname).slice(0, end));
+        return new Response(`${JSON.stringify({ result: { blob } })}\n`);
+      },
+    }) as unknown as WorkerCluster;
+  const a = { clusterId: '1', voters: ['a', 'b'], revision: 5 };
+  const b = { ...a, revision: 9 };
+  expect(await backupAtRevision(clusterOf({ a, b }), 9)).toBe(backupFrom('b'));
+  await expect(backupAtRevision(clusterOf({ a }), 9)).rejects.toThrow('no running etcd member has revision 9');
+  await expect(backupAtRevision(clusterOf({ b }, -9), 9)).rejects.toThrow('damaged or incomplete');
+  for (const c of [
+    { ...b, clusterId: '2' },
+    { ...b, voters: ['c'] },
+  ])
+    await expect(backupAtRevision(clusterOf({ b, c }), 9)).rejects.toThrow('several etcd clusters');
 });

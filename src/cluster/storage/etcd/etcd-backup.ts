@@ -1,4 +1,5 @@
-// Takes a backup of a running cluster's etcd, and restores one to the disks of its members.
+// Takes a backup of a running cluster's etcd, and restores one to the disks of its members. Backups serve forks, an
+// external etcd and earlier file formats. A copy of a sandbox has the disks instead (sandbox-file/process-disks.ts).
 
 import type { Disk } from '../../../env/disk.ts';
 import type { MemberInspection } from '../../../etcd/server/inspect.ts';
@@ -12,7 +13,7 @@ import type { EtcdAccess } from './migrate-etcd.ts';
 type NodeBlobs = Record<string, Record<string, string>>;
 
 /** The built-in members, whether or not an external etcd is in use, except those that kubeadm has not set up. */
-export const memberNames = (config: ClusterConfig, nodes: NodeBlobs = {}): string[] =>
+const memberNames = (config: ClusterConfig, nodes: NodeBlobs = {}): string[] =>
   processes(withoutExternalHosts(config)).flatMap(({ name, role }) => {
     const installed = parseInstalled(config, nodes[nodeOfProcess(config, name)?.name ?? '']?.[installedBlob]);
     return role === 'etcd' && installed?.includes(role) !== false ? [name] : [];
@@ -27,35 +28,38 @@ export function etcdAccessOf(cluster: WorkerCluster): EtcdAccess {
   return { endpoints, fetch: (url, init) => cluster.ask(url, init) };
 }
 
-/** The leader of the latest term or, without one, the member with the highest revision. */
-async function mostRecentMember(cluster: WorkerCluster): Promise<string> {
-  const members = await Promise.all(
-    runningMembers(cluster).map(async (name) => {
-      const { role, term = 0, revision = 0 } = ((await cluster.inspect(name)) ?? {}) as Partial<MemberInspection>;
-      return { name, role, term, revision };
-    }),
-  );
-  const latestTerm = Math.max(...members.map(({ term }) => term));
-  const member =
-    members.find(({ role, term }) => role === 'leader' && term === latestTerm) ??
-    members.sort((a, b) => b.revision - a.revision)[0];
-  if (!member) throw new Error('no etcd member is running: start one, then save');
-  return member.name;
+/**
+ * A member that has applied `revision`. Within a cluster, all of those have the same history up to it. The voters tell
+ * apart clusters that share an ID, as after --force-new-cluster.
+ */
+async function memberWithRevision(cluster: WorkerCluster, revision: number): Promise<string> {
+  const inspect = async (name: string) => ({ ...((await cluster.inspect(name)) as Partial<MemberInspection>), name });
+  const members = await Promise.all(runningMembers(cluster).map(inspect));
+  const candidates = members.filter((member) => (member.revision ?? 0) >= revision);
+  const clusters = new Set(candidates.map(({ clusterId, voters = [] }) => `${clusterId} ${voters.toSorted()}`));
+  if (clusters.size > 1)
+    throw new Error(`several etcd clusters have a revision ${revision}. Duplicate the sandbox instead`);
+  if (!candidates[0]) throw new Error(`no running etcd member has revision ${revision}`);
+  return candidates[0].name;
 }
 
-/** The current state, or that at `revision`. An external etcd's has no history. Rejects if it is incomplete. */
-export async function backupOfCluster(cluster: WorkerCluster, revision?: number): Promise<string> {
-  if (cluster.config.etcd) return (await import('./migrate-etcd.ts')).backupFrom(etcdAccessOf(cluster), revision);
-  const { backupAt, readBackup } = await import('../../../etcd/server/backup.ts');
-  const member = await mostRecentMember(cluster);
+/** The state at `revision`, with its history unless etcd is external. Rejects if the snapshot is incomplete. */
+export async function backupAtRevision(cluster: WorkerCluster, revision: number): Promise<string> {
+  if (cluster.config.etcd) return backupOfExternal(cluster, revision);
+  const { backupAt } = await import('../../../etcd/server/backup.ts');
+  const member = await memberWithRevision(cluster, revision);
   const response = await cluster.ask(`http://${member}:2379/v3/maintenance/snapshot`, { method: 'POST' });
   if (!response.ok || !response.body) throw new Error(`${member} did not return a snapshot: ${response.status}`);
   let backup = '';
   for await (const line of linesOf(response.body))
     backup += atob((JSON.parse(line) as { result?: { blob: string } }).result?.blob ?? '');
-  if (revision !== undefined) return backupAt(backup, revision);
-  readBackup(backup);
-  return backup;
+  return backupAt(backup, revision);
+}
+
+/** The objects in a running cluster's external etcd: the current ones, or those at `revision`. */
+export async function backupOfExternal(cluster: WorkerCluster, revision?: number): Promise<string> {
+  const { backupFrom } = await import('./migrate-etcd.ts');
+  return backupFrom(etcdAccessOf(cluster), revision);
 }
 
 /** Fills the empty disks of the built-in members. */

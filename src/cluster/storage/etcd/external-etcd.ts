@@ -11,7 +11,7 @@ import { asideDisk, dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
 import { scopedKey } from '../sandboxes/list.ts';
 import { externalEtcdKey } from '../sandboxes/stored-config.ts';
 import { siteStorage } from '../site/site-storage.ts';
-import { backupOfCluster, etcdAccessOf, restoreMembers } from './etcd-backup.ts';
+import { backupOfExternal, etcdAccessOf, restoreMembers } from './etcd-backup.ts';
 import { foreignDataMessage, openTarget, sandboxOf } from './migrate-etcd.ts';
 
 /** The blob that holds the external etcd's objects until the built-in members are rebuilt. */
@@ -61,7 +61,7 @@ export async function moveEtcd(
   try {
     if (target) await target.fill(etcdAccessOf(cluster));
     else if (config.etcd) {
-      const store = await backupOfCluster(cluster);
+      const store = await backupOfExternal(cluster);
       for (const name of stores) faults.kill(name);
       await rebuildMembers(cluster, store);
     }

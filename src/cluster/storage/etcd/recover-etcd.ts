@@ -1,4 +1,4 @@
-// Recovery and backup of a stopped etcd. The disks are read in a worker, because only workers can open the journals.
+// Recovery of a stopped etcd. It runs in a worker, because only workers can open the journals.
 
 import * as Comlink from 'comlink';
 import type { RecoveryPlan } from '../../../etcd/server/recovery.ts';
@@ -10,7 +10,6 @@ export type DiskNames = [string, string][];
 
 export interface RecoveryWorker {
   recover(disks: DiskNames, step: 'plan' | 'apply'): Promise<RecoveryPlan>;
-  backup(disks: DiskNames): Promise<string>;
 }
 
 function inWorker<T>(call: (worker: Comlink.Remote<RecoveryWorker>) => Promise<T>): Promise<T> {
@@ -20,9 +19,6 @@ function inWorker<T>(call: (worker: Comlink.Remote<RecoveryWorker>) => Promise<T
     call(Comlink.wrap<RecoveryWorker>(worker)).then(resolve, reject);
   }).finally(() => worker.terminate());
 }
-
-/** A backup of an etcd that is not running. */
-export const backupOfDisks = (disks: DiskNames): Promise<string> => inWorker((worker) => worker.backup(disks));
 
 export async function planPageRecovery(cluster: Cluster, diskOf: (member: string) => string): Promise<EtcdRecovery> {
   const members = cluster.processes().flatMap(({ name, role }) => (role === 'etcd' ? [name] : []));

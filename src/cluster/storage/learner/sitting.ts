@@ -13,7 +13,7 @@ const sittingSetting = 'drydock/exam-sitting';
  * because that would stand for the learner's consent to run a lesson's or paper's set-up scripts.
  */
 export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: string; isMarked: boolean } | undefined {
-  if (!('store' in content)) return undefined;
+  if (!('kept' in content)) return undefined;
   const { began, tasks, flagged, isMarked } = attempt(() => JSON.parse(content.kept[sittingSetting] ?? '')) ?? {};
   if (!Number.isFinite(began) || began <= 0 || ![tasks, flagged].every(Array.isArray)) return undefined;
   return { paper: content.owner?.startsWith('exam/') ? content.owner : '', isMarked: Boolean(isMarked) };
@@ -23,7 +23,7 @@ export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: str
 export const foreignSetting = 'drydock/exam-foreign';
 
 export const withForeignSitting = <T extends SandboxContent | SandboxRecipe>(content: T): T =>
-  'store' in content && sittingSetting in content.kept
+  'kept' in content && sittingSetting in content.kept
     ? { ...content, kept: { ...content.kept, [foreignSetting]: 'true' } }
     : content;
 

@@ -1,30 +1,25 @@
-// Reads a whole sandbox: from its cluster if this tab runs it, and otherwise from its disks.
+// Reads a whole sandbox from its disks, whether it is running or stopped. See process-disks.ts for the law of copies.
 
-import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
-import { readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { exportEntries, type FileEntry } from '../../../files/archive.ts';
-import { historyUntil } from '../../../trace/history.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { allNodes, type ClusterConfig, controlPlaneNodes } from '../../config/config.ts';
-import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
-import { backupOfCluster, memberNames } from '../etcd/etcd-backup.ts';
-import { backupOfDisks } from '../etcd/recover-etcd.ts';
+import { backupOfExternal } from '../etcd/etcd-backup.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { fileSettings } from '../files/local-storage-files.ts';
 import { examResultsData, resultsSetting } from '../learner/exam-results.ts';
 import { lessonsIn } from '../learner/imported-lessons.ts';
 import { progressSettings } from '../learner/progress.ts';
 import { withTaskOrigins } from '../learner/sitting.ts';
-import { diskOf, filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
+import { filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
 import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
 import { rethrowNoSpace } from '../sandboxes/space.ts';
-import { externalEtcdKey, storedConfig } from '../sandboxes/stored-config.ts';
+import { externalEtcdKey } from '../sandboxes/stored-config.ts';
+import { type ProcessDisks, readNodeDisks, readProcessDisks } from './process-disks.ts';
 import { exportData } from './sandbox-data.ts';
 import { packSandbox, type SandboxContent } from './sandbox-file.ts';
 import { entriesOf, withEntries } from './sandbox-files.ts';
@@ -51,24 +46,7 @@ export async function flushRunning(): Promise<void> {
   for (const { cluster } of running.values()) if (!cluster.clock.paused) await flushNodes(cluster, {});
 }
 
-async function readNodeDisks(
-  id: string,
-  config: ClusterConfig,
-  { onWarning }: TransferOptions,
-): Promise<Pick<SandboxContent, 'staticPods'>> {
-  const staticPods: SandboxContent['staticPods'] = {};
-  for (const { name } of allNodes(config)) {
-    const disk = await readIndexedDbDisk(diskOf(id, name));
-    for (const directory of await disk.list()) {
-      const files = await disk.get(directory);
-      if (files) staticPods[name] = { ...staticPods[name], [directory]: new TextDecoder().decode(files) };
-      else onWarning?.(`${directory} on ${name} is not in the file: the browser has lost it.`);
-    }
-  }
-  return Object.keys(staticPods).length > 0 ? { staticPods } : {};
-}
-
-async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
+export async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   // First, because it upgrades old progress records, which adds settings.
   const progress = await progressSettings(onWarning);
   const all = await settingsOf(id, (key) => {
@@ -77,7 +55,7 @@ async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   return { all, kept: { ...withTaskOrigins(portableSettings(all), lessonsIn(progress)), ...progress } };
 }
 
-async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {
+export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {
   // Files that are not migrated are still in localStorage.
   const add = (entries: FileEntry[]) =>
     withEntries(content, entriesOf({ ...content, kept: fileSettings(id), entries }));
@@ -90,33 +68,40 @@ async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }
   });
 }
 
-export async function readEtcd({ id, title }: Sandbox, config: ClusterConfig, settings: Settings): Promise<string> {
+export type ClusterState = Pick<SandboxContent, 'store'> & { processDisks: ProcessDisks };
+
+/** The disks of all processes. An external etcd has none here, so a backup of it replaces the built-in members'. */
+export async function readClusterState({ id, title }: Sandbox, settings: Settings): Promise<ClusterState> {
   const cluster = running.get(id)?.cluster;
-  const members = memberNames(config, config.kubeadm && (await readNodeDisks(id, config, {})).staticPods);
-  if (members.length === 0) return (await import('../../../etcd/server/backup.ts')).backupOf(1, [], []);
-  if (cluster) return backupOfCluster(cluster);
-  if (settings[externalEtcdKey])
+  if (cluster?.config.etcd) return { store: await backupOfExternal(cluster), processDisks: await readNodeDisks(id) };
+  if (!cluster && settings[externalEtcdKey])
     throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
-  return backupOfDisks(members.map((name) => [name, diskOf(id, name)]));
+  return { processDisks: await readProcessDisks(id) };
 }
 
-/** `readSandbox` for a caller that holds the lock. Only etcd cannot be read without it. */
-export async function readLocked(sandbox: Sandbox, options: TransferOptions, readStore = readEtcd) {
+function warnOfLostBlobs(disks: ProcessDisks, { onWarning }: TransferOptions): void {
+  for (const [process, { blobs }] of disks)
+    for (const [name, bytes] of blobs)
+      if (!bytes) onWarning?.(`${name} on ${process} is not in the file: the browser has lost it.`);
+}
+
+/** `readSandbox` without the lock. */
+export async function readLocked(sandbox: Sandbox, options: TransferOptions, readState = readClusterState) {
   const { id } = sandbox;
   const cluster = running.get(id)?.cluster;
   const { all, kept } = await readSettings(id, options);
-  const config = cluster?.config ?? storedConfig((key) => all[key] ?? null);
-  // etcd first: every volume and snapshot that its objects refer to exists by then.
-  const store = await readStore(sandbox, config, all);
   if (cluster) await flushNodes(cluster, options);
+  options.signal?.throwIfAborted();
+  // Before the volumes, so that every volume and snapshot that the objects refer to exists.
+  const state = await readState(sandbox, all);
+  warnOfLostBlobs(state.processDisks, options);
   options.signal?.throwIfAborted();
   const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
   const now = cluster?.clock.now() ?? wallNow() + (Number(all[`drydock/clock/${id}`]) || 0);
-  const content = { now, kept, store, data: data.index, ...(await readNodeDisks(id, config, options)) };
-  return { content: await withFiles(sandbox, content, options), data };
+  return { content: await withFiles(sandbox, { now, kept, data: data.index, ...state }, options), data };
 }
 
-/** Rejects if another tab runs the sandbox, or if its etcd cannot be read. Works when storage is full. */
+/** Rejects if another tab runs the sandbox, or if its external etcd cannot be read. Works when storage is full. */
 export const readSandbox = (sandbox: Sandbox, options: TransferOptions) =>
   withSandboxLock(sandbox, () => readLocked(sandbox, options)).catch(rethrowNoSpace);
 
@@ -134,30 +119,4 @@ export async function exportSandbox(id: string, options: TransferOptions = {}): 
   warnIfArriving(content, options);
   options.signal?.throwIfAborted();
   return packSandbox(content, data.bytes, options);
-}
-
-/** A sandbox file with the objects of an earlier revision, without volumes or images. */
-export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
-  const { config } = cluster;
-  const nodes = config.kubeadm && (await readNodeDisks(config.name, config, {})).staticPods;
-  if (
-    config.kubeadm &&
-    controlPlaneNodes(config).every(({ name }) => parseInstalled(config, nodes?.[name]?.[installedBlob]))
-  )
-    throw new Error(
-      'a fork has no node files, which a cluster that you built with kubeadm needs. Duplicate the sandbox instead',
-    );
-  const sandbox = requireSandbox(config.name);
-  const { kept } = await readSettings(sandbox.id);
-  const history = kept['drydock/rewind'];
-  if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));
-  const store = await backupOfCluster(cluster, moment.revision);
-  // A fork starts with the original manifests, so it needs the keys to decrypt its objects.
-  const staticPods: SandboxContent['staticPods'] = {};
-  for (const [node, blobs] of Object.entries(nodes ?? {})) {
-    const { keys = [] } = JSON.parse(blobs[keyRingBlob] ?? '{}');
-    if (keys.length > 0) staticPods[node] = { [keyRingBlob]: JSON.stringify({ keys, recover: true }) };
-  }
-  const content = { now: moment.time, kept, store, ...(Object.keys(staticPods).length > 0 && { staticPods }) };
-  return packSandbox(await withFiles(sandbox, content));
 }

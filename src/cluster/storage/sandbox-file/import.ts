@@ -33,6 +33,7 @@ import { portableSettings, type Settings, settingsOf, storeSettings } from '../s
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
 import { readSandbox } from './export.ts';
+import { sizeOfDisks, writeProcessDisks } from './process-disks.ts';
 import { copyData, importData, inheritImages, sizeOfInherited } from './sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from './sandbox-file.ts';
 import { entriesOf, isLegacyFileKey } from './sandbox-files.ts';
@@ -110,17 +111,18 @@ const recipeSettings = ({ config, seed, note, manifests, faults, actions, files 
 export async function writeContent(sandbox: Sandbox, content: SandboxContent | SandboxRecipe): Promise<void> {
   const { id } = sandbox;
   await withSandboxFiles(sandbox, async (tree) => importEntries(tree, entriesOf(content)));
-  const settings = Object.entries('store' in content ? portableSettings(content.kept) : recipeSettings(content));
+  const settings = Object.entries('kept' in content ? portableSettings(content.kept) : recipeSettings(content));
   await storeSettings(id, {
     // Without this key, the editor adds its samples.
-    ...asSettings({ files: 'store' in content ? [] : Object.keys(content.files) }),
+    ...asSettings({ files: 'kept' in content ? [] : Object.keys(content.files) }),
     ...Object.fromEntries(settings.filter(([key]) => !isLegacyFileKey(key))),
   });
-  if (!('store' in content)) return;
+  if (!('kept' in content)) return;
   await storeSettings(id, asSettings({ [`clock/${id}`]: Math.max(0, Math.round(content.now - wallNow())) }));
   const config = storedConfig((key) => content.kept[key] ?? null);
   const openDisk = (process: string) => openIndexedDbDisk(diskOf(id, process));
-  await restoreMembers(content.store, config, openDisk, content.staticPods);
+  if (content.processDisks) await writeProcessDisks(id, content.processDisks);
+  if (content.store !== undefined) await restoreMembers(content.store, config, openDisk, content.staticPods);
   for (const { name } of allNodes(config))
     for (const [directory, files] of Object.entries(content.staticPods?.[name] ?? {}))
       await openDisk(name).put(directory, toBytes(files));
@@ -149,11 +151,12 @@ export async function importSandbox(
   { title, source, forkOf, isForeign, ...options }: ImportOptions,
 ): Promise<Sandbox> {
   const saved = await unpackSandbox(file);
-  const content = 'store' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
-  const data = 'store' in content ? content.data : undefined;
+  const content = 'kept' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
+  const data = 'kept' in content ? content.data : undefined;
   if (forkOf) keepSandbox(forkOf.id);
   const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);
-  await checkSpace(sizeOfData(data ?? {}) + (parent ? await sizeOfInherited(parent.id, data) : 0));
+  const ownSize = 'kept' in content ? sizeOfDisks(content.processDisks) + sizeOfData(data ?? {}) : 0;
+  await checkSpace(ownSize + (parent ? await sizeOfInherited(parent.id, data) : 0));
   const paper = sittingIn(content)?.paper;
   const details = {
     title,
@@ -180,7 +183,7 @@ export async function duplicateSandbox(
   const original = requireSandbox(id);
   keepSandbox(id);
   const { content, data } = await readSandbox(original, options);
-  await checkSpace(data.bytes.size);
+  await checkSpace(sizeOfDisks(content.processDisks) + data.bytes.size);
   return addSandbox(
     { title: options.title ?? `${original.title} (copy)`, ...isolationOf(original) },
     async (copy) => {

@@ -29,7 +29,7 @@ test.each([
   ['nothing', new Blob([]), /not a Drydock sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /not a Drydock sandbox/],
   ['JSON that is no object', () => pack(null), /not a Drydock sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 11 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 12 }), /newer version/],
   [
     'a negative extent',
     () => packSandbox({ ...content, data: { disks: [{ name: 'a', extents: [[-1, 1]] }], blobs: [], images: [] } }),

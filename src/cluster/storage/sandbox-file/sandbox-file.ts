@@ -1,6 +1,6 @@
-// A sandbox as bytes: gzipped JSON, in a file or a link. It holds either an etcd backup with the page's settings, or a
-// recipe that recreates the cluster (sandbox-recipe.ts). A zero byte and the bytes of files, disks and images may
-// follow the JSON.
+// A sandbox as bytes: gzipped JSON, in a file or a link. It holds either the cluster's state with the page's settings, or
+// a recipe that recreates the cluster (sandbox-recipe.ts). A zero byte and the bytes of files, process disks, volumes
+// and images may follow the JSON.
 //
 // Invariant: what one version writes every later one reads. A change that older ones could not read raises `format`;
 // each content is written in the oldest format that can hold it.
@@ -16,7 +16,9 @@ import type { TransferOptions } from '../../cluster.ts';
 import { installedBlob } from '../../kubeadm/installed.ts';
 import { namedFilesOf } from '../files/legacy-files.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
+import { diskIndexOf, readDisks } from './disk-index.ts';
 import { checkFiles, fileIndexOf, readFiles } from './file-index.ts';
+import type { ProcessDisks } from './process-disks.ts';
 import {
   DamagedSandboxError,
   damagedSandboxError,
@@ -33,9 +35,11 @@ export interface SandboxContent {
   now: number;
   /** The page's settings, by key. */
   kept: Record<string, string>;
-  /** An etcd backup, for restoreBackup. */
-  store: string;
-  /** Static pod manifests as each node stores them, by node name and directory. */
+  /** From format 11. */
+  processDisks?: ProcessDisks;
+  /** An etcd backup, from which the members are created. It is there only if their disks are not. */
+  store?: string;
+  /** Without `processDisks`: the blobs of the nodes' disks, by node and blob name. */
   staticPods?: Record<string, Record<string, string>>;
   /** The lesson or exam paper that the sandbox was created for. */
   owner?: string;
@@ -44,7 +48,7 @@ export interface SandboxContent {
   entries?: FileEntry[];
 }
 
-/** Lists the bytes that follow those of the files: the extents of each disk, then the blobs. */
+/** Lists the bytes that follow those of the files and process disks: the extents of each disk, then the blobs. */
 export interface DataIndex {
   /** Omitted if the disks stayed in the browser. */
   disks?: { name: string; extents: Extent[] }[];
@@ -59,25 +63,26 @@ export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): numb
   );
 
 const kind = 'DrydockSandbox';
-const format = 10;
+const format = 11;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
 const sliceSize = 512 << 10;
 
 function formatOf(content: SandboxContent | SandboxRecipe): number {
-  const config = 'store' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
-  const nodeBlobs = Object.values(('store' in content && content.staticPods) || {}).flatMap(Object.keys);
+  if ('kept' in content && content.processDisks) return 11;
+  const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  const nodeBlobs = Object.values(('kept' in content && content.staticPods) || {}).flatMap(Object.keys);
   // A stored configuration has not been validated.
   if (config.kubeadm?.bare || config.kubeadm?.version || nodeBlobs.includes(installedBlob)) return 10;
-  if (config.kubeadm && 'store' in content && content.store.includes('k8s:enc:')) return 10;
+  if (config.kubeadm && 'kept' in content && content.store?.includes('k8s:enc:')) return 10;
   if (config.racks || config.networking?.disableDefaultCNI) return 9;
   if (content.entries?.length) return 8;
   // Before format 7, nodes stored only directories of manifests, by path.
   if (config.kubeadm || config.imageMap || nodeBlobs.some((name) => !name.startsWith('/'))) return 7;
   if (config.addonValues) return 6;
   if (config.addons || config.disabledAddons) return 5;
-  if ('store' in content) return content.data || content.staticPods ? 4 : 1;
+  if ('kept' in content) return content.data || content.staticPods ? 4 : 1;
   return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
 }
 
@@ -116,10 +121,12 @@ export function streamSandbox(
   options?: TransferOptions,
 ): ReadableStream<Uint8Array<ArrayBuffer>> {
   const { entries = [], ...fields } = content;
-  const tree = entries.length > 0 ? fileIndexOf(entries, 'store' in content) : undefined;
-  const json = JSON.stringify({ kind, format: formatOf(content), ...fields, tree });
-  const head = toBytes(tree || bytes.size > 0 ? `${json}\0` : json);
-  const stream = streamParts([head, ...entries.flatMap((entry) => entry.content ?? []), bytes], options);
+  const disks = 'kept' in content && content.processDisks ? diskIndexOf(content.processDisks) : undefined;
+  const tree = entries.length > 0 ? fileIndexOf(entries, 'kept' in content) : undefined;
+  const json = JSON.stringify({ kind, format: formatOf(content), ...fields, tree, processDisks: disks?.index });
+  const head = toBytes(tree || disks || bytes.size > 0 ? `${json}\0` : json);
+  const files = entries.flatMap((entry) => entry.content ?? []);
+  const stream = streamParts([head, ...files, disks?.bytes ?? new Uint8Array(), bytes], options);
   return stream.pipeThrough(new CompressionStream('gzip'));
 }
 
@@ -130,14 +137,15 @@ type Take = (size: number) => Promise<Uint8Array<ArrayBuffer>>;
 
 interface OpenedFile {
   fields: Fields;
-  isBackup: boolean;
+  hasState: boolean;
   entries: FileEntry[];
+  processDisks: ProcessDisks | undefined;
   take: Take;
   /** Verifies the checksum, and that no bytes are left. */
   end(): Promise<void>;
 }
 
-/** Reads the JSON and the file system, and leaves the rest to `read`. */
+/** Reads the JSON, the file system and the process disks, and leaves the rest to `read`. */
 async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>): Promise<T> {
   const reader = new StreamReader(streamParts([file]).pipeThrough(new DecompressionStream('gzip')));
   const fail = (): never => {
@@ -152,10 +160,12 @@ async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>)
     if (!isObject(fields) || fields['kind'] !== kind) throw new Error('this is not a Drydock sandbox file');
     if (typeof fields['format'] !== 'number' || fields['format'] > format)
       throw new Error('a newer version of Drydock saved this sandbox: open it there');
-    const isBackup = fields['format'] >= 5 ? 'store' in fields : [1, 4].includes(fields['format']);
+    const hasDisks = fields['format'] >= 11 && 'processDisks' in fields;
+    const hasState = fields['format'] >= 5 ? hasDisks || 'store' in fields : [1, 4].includes(fields['format']);
     const hasTree = fields['format'] === 8 || (fields['format'] > 8 && 'tree' in fields);
     const entries = hasTree ? await readFiles(fields['tree'], take) : [];
-    return await read({ fields, isBackup, entries, take, end });
+    const processDisks = hasDisks ? await readDisks(fields['processDisks'], take) : undefined;
+    return await read({ fields, hasState, entries, processDisks, take, end });
   } finally {
     reader.cancel();
   }
@@ -169,15 +179,15 @@ async function readJson(reader: StreamReader): Promise<unknown> {
   }
 }
 
-/** Passes the bytes of disks and images to `read`. The file's checksum is verified only when this resolves. */
+/** Passes the bytes of volumes and images to `read`. The file's checksum is verified only when this resolves. */
 export function readSandboxData(file: Blob, read: (take: Take) => Promise<void>): Promise<void> {
   return openFile(file, ({ take, end }) => read(take).then(end));
 }
 
-/** Reads all but the bytes of disks and images. Rejects with a message for the user. */
+/** Reads all but the bytes of volumes and images. Rejects with a message for the user. */
 export function unpackSandbox(file: Blob): Promise<SandboxContent | SandboxRecipe> {
-  return openFile(file, async ({ fields, isBackup, entries, end }) => {
-    const content = await (isBackup ? readContent(fields) : readRecipe(fields));
+  return openFile(file, async ({ fields, hasState, entries, processDisks, end }) => {
+    const content = await (hasState ? readContent(fields, processDisks) : readRecipe(fields));
     if (!('data' in content) || sizeOfData(content.data ?? {}) === 0) await end();
     checkFiles(entries, namedFilesOf(content));
     return entries.length > 0 ? { ...content, entries } : content;
@@ -201,13 +211,16 @@ function readIndex(index: unknown): DataIndex {
   return index as unknown as DataIndex;
 }
 
-async function readContent({ now, kept, store, staticPods, data, owner }: Fields): Promise<SandboxContent> {
-  if (typeof now !== 'number' || typeof store !== 'string' || !isStringMap(kept)) throw damagedSandboxError();
+async function readContent(fields: Fields, processDisks: ProcessDisks | undefined): Promise<SandboxContent> {
+  const { now, kept, store, staticPods, data, owner } = fields;
+  const hasObjects = store === undefined ? processDisks !== undefined : typeof store === 'string';
+  if (typeof now !== 'number' || !hasObjects || !isStringMap(kept)) throw damagedSandboxError();
   // Pending steps belong in a recipe, which shows them before it is opened.
   const { 'drydock/arriving': _, ...settings } = kept;
   const config = settings['drydock/config'];
   if (config !== undefined) await readConfig(config);
-  const content: SandboxContent = { now, kept: settings, store };
+  const content: SandboxContent = { now, kept: settings, ...(processDisks && { processDisks }) };
+  if (typeof store === 'string') content.store = store;
   if (typeof owner === 'string') content.owner = owner;
   if (data !== undefined) content.data = readIndex(data);
   if (staticPods === undefined) return content;

@@ -24,7 +24,7 @@ export function entriesOf(content: SandboxContent | SandboxRecipe): FileEntry[] 
 
 /** Replaces the file system of a sandbox. */
 export function withEntries<T extends SandboxContent | SandboxRecipe>(content: T, entries: readonly FileEntry[]): T {
-  if (!('store' in content)) return { ...content, ...recipeFiles(entries) };
+  if (!('kept' in content)) return { ...content, ...recipeFiles(entries) };
   const retained = Object.fromEntries(Object.entries(content.kept).filter(([key]) => !isLegacyFileKey(key)));
   return { ...content, kept: retained, entries };
 }

@@ -67,7 +67,7 @@ async function migrate(): Promise<void> {
 }
 
 async function matches(sandbox: Sandbox, original: SandboxContent, volumes: ExportedData): Promise<boolean> {
-  const { readBackup } = await import('../../../etcd/server/backup.ts');
+  const { digestOfObjects } = await import('../backup/digest.ts');
   const { content, data } = await readLocked(sandbox, {});
   for (let at = 0; at < volumes.bytes.size; at += comparedAtOnce) {
     const end = Math.min(at + comparedAtOnce, volumes.bytes.size);
@@ -78,7 +78,7 @@ async function matches(sandbox: Sandbox, original: SandboxContent, volumes: Expo
   const images = new Set(data.index.images.map(({ descriptor }) => descriptor.digest));
   // Reading has verified etcd's checksums and the images' digests.
   return (
-    readBackup(content.store).head.currentRevision === readBackup(original.store).head.currentRevision &&
+    (await digestOfObjects(content)) === (await digestOfObjects(original)) &&
     (original.data?.images ?? []).every(({ descriptor }) => images.has(descriptor.digest)) &&
     entriesOf(original).every(({ path, content: expected }) => {
       const actual = files.get(path);

@@ -4,11 +4,9 @@ import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { SandboxContent } from '../sandbox-file/sandbox-file.ts';
 import { type Fault, stubBrowser } from '../testing/browser.ts';
 
-vi.mock('../etcd/recover-etcd.ts', () => import('../testing/recover-etcd.ts'));
 vi.resetModules();
 afterAll(() => void vi.resetModules());
 const { openIndexedDbDisk } = await import('../../../env/worker/indexeddb-disk.ts');
-const { backupOfCluster } = await import('../etcd/etcd-backup.ts');
 const { PageStorage } = await import('../page-storage.ts');
 const { sizeOfData, unpackSandbox } = await import('../sandbox-file/sandbox-file.ts');
 const { collectLeftovers, erase } = await import('./delete.ts');
@@ -36,9 +34,7 @@ const {
 } = await import('./list.ts');
 const { maintainSandboxes } = await import('./maintenance.ts');
 const { settingsOf } = await import('./settings.ts');
-const { backupWith, fileWith, linkWith, markerOf, writeOldSandbox, writeSetAside } = await import(
-  '../testing/profile.ts'
-);
+const { fileWith, linkWith, markerOf, writeOldSandbox, writeSetAside } = await import('../testing/profile.ts');
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -408,24 +404,4 @@ describe('sandboxes', () => {
     await deleteSandbox(id);
     expect((await storedNames()).join()).not.toContain(id);
   });
-});
-
-test('without a current leader, a backup comes from the most recent member; a truncated one is refused', async () => {
-  const members = {
-    a: { role: 'leader', term: 1, revision: 5 },
-    b: { term: 2, revision: 9 },
-    c: { term: 2, revision: 7 },
-  };
-  const clusterWith = (end?: number) =>
-    ({
-      config: {},
-      processes: () => Object.keys(members).map((name) => ({ name, role: 'etcd', state: 'running' })),
-      inspect: async (name: keyof typeof members) => members[name],
-      ask: async (url: string) =>
-        new Response(
-          `${JSON.stringify({ result: { blob: btoa(backupWith(new URL(url).hostname).slice(0, end)) } })}\n`,
-        ),
-    }) as unknown as WorkerCluster;
-  expect(await backupOfCluster(clusterWith())).toBe(backupWith('b'));
-  await expect(backupOfCluster(clusterWith(-9))).rejects.toThrow('damaged or incomplete');
 });

@@ -15,7 +15,7 @@ export async function readSetAside() {
   const bytes = (await disk.get('sandbox')) as Uint8Array<ArrayBuffer> | undefined;
   if (!bytes) return undefined;
   const content = await unpackSandbox(new Blob([bytes]));
-  if (!('store' in content)) return undefined;
+  if (!('kept' in content)) return undefined;
   const volumes = volumesOf(firstId, content.kept[volumeSetKey]);
   return { bytes, content, volumes, remove: () => disk.delete('sandbox') };
 }

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { stubBrowser } from '../testing/browser.ts';
 
-vi.mock('../etcd/recover-etcd.ts', () => import('../testing/recover-etcd.ts'));
 beforeEach(() => {
   stubBrowser();
   vi.stubGlobal('addEventListener', () => {});

@@ -5,11 +5,13 @@ import { BlobCache } from '../../../cri/v86/images/blob-cache.ts';
 import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import { openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { backupOf, readBackup } from '../../../etcd/server/backup.ts';
+import { backupOf } from '../../../etcd/server/backup.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { defaultClusterConfig } from '../../config/config.ts';
+import { digestOfObjects } from '../backup/digest.ts';
 import { restoreMembers } from '../etcd/etcd-backup.ts';
 import { readSandbox } from '../sandbox-file/export.ts';
+import { nodeBlobsOf } from '../sandbox-file/process-disks.ts';
 import { packSandbox } from '../sandbox-file/sandbox-file.ts';
 import { entriesOf } from '../sandbox-file/sandbox-files.ts';
 import type { Sandbox } from '../sandboxes/list.ts';
@@ -95,8 +97,8 @@ export async function markerOf(sandbox: Sandbox): Promise<string> {
     files: entriesOf(content)
       .flatMap((entry) => (entry.content ? new TextDecoder().decode(entry.content) : []))
       .join(),
-    etcd: readBackup(content.store).chunks.join() === readBackup(backupWith(marker)).chunks.join() && marker,
-    node: content.staticPods?.['node-1']?.['/manifests'],
+    etcd: (await digestOfObjects(content)) === (await digestOfObjects({ store: backupWith(marker) })) && marker,
+    node: nodeBlobsOf(content.processDisks!)['node-1']?.['/manifests'],
     volume: /volume of (\w+)/.exec(bytes)?.[1],
     image: /image of (\w+)/.exec(bytes)?.[1],
   };

@@ -1,0 +1,38 @@
+// A sandbox file with the objects of an earlier revision. Unlike a copy, it has no disks: no volumes, images, node files
+// or other data directories of etcd.
+
+import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
+import { historyUntil } from '../../../trace/history.ts';
+import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import { controlPlaneNodes } from '../../config/config.ts';
+import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
+import { backupAtRevision } from '../etcd/etcd-backup.ts';
+import { requireSandbox } from '../sandboxes/list.ts';
+import { readSettings, withFiles } from './export.ts';
+import { nodeBlobsOf, readNodeDisks } from './process-disks.ts';
+import { packSandbox, type SandboxContent } from './sandbox-file.ts';
+
+export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
+  const { config } = cluster;
+  const nodes = config.kubeadm && nodeBlobsOf(await readNodeDisks(config.name));
+  if (
+    config.kubeadm &&
+    controlPlaneNodes(config).every(({ name }) => parseInstalled(config, nodes?.[name]?.[installedBlob]))
+  )
+    throw new Error(
+      'a fork has no node files, which a cluster that you built with kubeadm needs. Duplicate the sandbox instead',
+    );
+  const sandbox = requireSandbox(config.name);
+  const { kept } = await readSettings(sandbox.id);
+  const history = kept['drydock/rewind'];
+  if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));
+  const store = await backupAtRevision(cluster, moment.revision);
+  // A fork starts with the original manifests, so it needs the keys to decrypt its objects.
+  const staticPods: SandboxContent['staticPods'] = {};
+  for (const [node, blobs] of Object.entries(nodes ?? {})) {
+    const { keys = [] } = JSON.parse(blobs[keyRingBlob] ?? '{}');
+    if (keys.length > 0) staticPods[node] = { [keyRingBlob]: JSON.stringify({ keys, recover: true }) };
+  }
+  const content = { now: moment.time, kept, store, ...(Object.keys(staticPods).length > 0 && { staticPods }) };
+  return packSandbox(await withFiles(sandbox, content));
+}
