@@ -1,6 +1,6 @@
 <!-- Asks where to continue a half-finished lesson whose results are not in this sandbox. -->
 <script lang="ts">
-  import type { Resumption } from '../session/placement.ts';
+  import type { Resumption } from '../../../lessons/sandboxes/placement.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import FormerWork from './FormerWork.svelte';
 

@@ -6,10 +6,10 @@ import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { lessonStash } from '../../../files/path.ts';
 import type { Lesson } from '../../../lessons/format/format.ts';
 import { planCluster } from '../../../lessons/runner/cluster-plan.ts';
+import { adoptSandbox, copyLessonFiles, differsOnlyInImages } from '../../../lessons/sandboxes/former-work.ts';
+import { formerSandboxOf, placeLesson } from '../../../lessons/sandboxes/placement.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { giveLessonFiles, stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';
-import { adoptSandbox, copyLessonFiles, differsOnlyInImages } from './former-work.ts';
-import { formerSandboxOf, placeLesson } from './placement.ts';
 
 let files: EditorFiles;
 beforeEach(() => {

@@ -6,6 +6,8 @@ import { ownIdPrefix, siteCourse } from '../../../cluster/storage/site/course.ts
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import { type Answer, progressKey, readProgress } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
+import type { FormerWork } from '../../../lessons/sandboxes/former-work.ts';
+import type { Resumption } from '../../../lessons/sandboxes/placement.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
@@ -13,11 +15,9 @@ import type { Features } from '../../state/features.ts';
 import { onOtherTab, readStored, removeStored, writeStored } from '../../state/local-storage.ts';
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
-import type { FormerWork } from './former-work.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
 import { findStep, isFromOtherSandbox, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
-import type { Resumption } from './placement.ts';
 
 type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
 
@@ -195,7 +195,7 @@ export class LessonSession {
       const [plan, lessons, { placeLesson, formerSandboxOf }, { createRunHost }] = await Promise.all([
         this.catalog.plan?.(id, imported),
         record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
-        import('./placement.ts'),
+        import('../../../lessons/sandboxes/placement.ts'),
         import('./run-host.ts'),
       ]);
       if (generation !== this.#generation) return;
@@ -213,7 +213,7 @@ export class LessonSession {
       const former = formerSandboxOf(id, plan, host);
       if (former) {
         const { sandbox, isNewHere } = former;
-        const { copyLessonFiles, differsOnlyInImages } = await import('./former-work.ts');
+        const { copyLessonFiles, differsOnlyInImages } = await import('../../../lessons/sandboxes/former-work.ts');
         // if either fails, the learner is still told where the work is
         const canContinue =
           place.kind === 'create' && plan && (await differsOnlyInImages(sandbox, id, plan).catch(() => false));
@@ -286,13 +286,16 @@ export class LessonSession {
 
   /** Creates a sandbox for the lesson and switches to it. Earlier ones are kept. */
   createSandbox({ resetProgress = false } = {}): Promise<void> {
-    return this.#enter(async (plan) => (await import('./placement.ts')).createLessonSandbox(plan), resetProgress);
+    return this.#enter(
+      async (plan) => (await import('../../../lessons/sandboxes/placement.ts')).createLessonSandbox(plan),
+      resetProgress,
+    );
   }
 
   /** Continues in the lesson's former sandbox, with the images that it has now. */
   adoptSandbox(sandbox: Sandbox): Promise<void> {
     return this.#enter(async (plan) => {
-      await (await import('./former-work.ts')).adoptSandbox(sandbox, plan);
+      await (await import('../../../lessons/sandboxes/former-work.ts')).adoptSandbox(sandbox, plan);
       return sandbox.id;
     });
   }

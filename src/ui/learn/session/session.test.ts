@@ -4,7 +4,7 @@ import { EditorFiles } from '../../state/files/files.svelte.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
 // preloaded, because fake timers do not wait for a dynamic import
 import '../../../cluster/storage/learner/imported-lessons.ts';
-import './placement.ts';
+import '../../../lessons/sandboxes/placement.ts';
 import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';
 

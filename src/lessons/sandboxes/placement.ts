@@ -1,8 +1,8 @@
 // Decides in which sandbox a lesson opens.
 
-import { baseId } from '../../../cluster/storage/learner/imported-id.ts';
-import { upgradeProgress } from '../../../cluster/storage/learner/progress.ts';
-import { lessonStateKey } from '../../../cluster/storage/learner/progress-record.ts';
+import { baseId } from '../../cluster/storage/learner/imported-id.ts';
+import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
+import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
 import {
   currentSandbox,
   keysUnder,
@@ -10,12 +10,12 @@ import {
   listSandboxes,
   type Sandbox,
   scopedKey,
-} from '../../../cluster/storage/sandboxes/list.ts';
-import { currentId } from '../../../lessons/progress/former-ids.ts';
-import { LessonRecord, type RecordHost } from '../../../lessons/progress/record.ts';
-import { requiredTasks } from '../../../lessons/progress/revisions.ts';
-import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
-import type { LessonSummary } from './catalog.ts';
+} from '../../cluster/storage/sandboxes/list.ts';
+import { currentId } from '../progress/former-ids.ts';
+import { LessonRecord, type RecordHost } from '../progress/record.ts';
+import { requiredTasks } from '../progress/revisions.ts';
+import type { LessonSummary } from '../render/view.ts';
+import type { ClusterPlan } from '../runner/cluster-plan.ts';
 
 /** A half-finished lesson whose results are not in this sandbox. */
 export interface Resumption {
@@ -96,6 +96,6 @@ export async function createLessonSandbox({
   owner,
   scenario,
 }: Omit<ClusterPlan, 'summary' | 'nodes'>): Promise<string> {
-  const { createSandbox } = await import('../../../cluster/storage/index.ts');
+  const { createSandbox } = await import('../../cluster/storage/index.ts');
   return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode: scenario?.loginNode })).id;
 }

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
-import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { writeEntry } from '../../cluster/storage/sandboxes/list.ts';
+import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { placeLesson } from './placement.ts';
 
 afterEach(() => void vi.unstubAllGlobals());

@@ -1,15 +1,15 @@
 // A learner's work in a lesson whose cluster has changed since: it is in a sandbox that the lesson no longer opens in.
 
-import type { ClusterConfig } from '../../../cluster/config/config.ts';
-import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
-import { requireSandbox, type Sandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
-import { settingsOf, storeSettings } from '../../../cluster/storage/sandboxes/settings.ts';
-import { configKey, storedConfig } from '../../../cluster/storage/sandboxes/stored-config.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import { lessonStash, pathOf } from '../../../files/path.ts';
-import { storageId } from '../../../lessons/progress/former-ids.ts';
-import { type ClusterPlan, ownerFor } from '../../../lessons/runner/cluster-plan.ts';
-import { attempt } from '../../../lib/errors.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
+import { requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
+import { settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
+import { configKey, storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
+import type { FileTree } from '../../files/file-tree.ts';
+import { lessonStash, pathOf } from '../../files/path.ts';
+import { attempt } from '../../lib/errors.ts';
+import { storageId } from '../progress/former-ids.ts';
+import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';
 
 export interface FormerWork {
   sandbox: Sandbox;
