@@ -21,16 +21,6 @@ test('editor file names are unique across lessons, so that no edits are overwrit
   expect(all.filter((name, at) => all.indexOf(name) !== at)).toEqual([]);
 });
 
-test('lessons in one cluster share no namespace, since leaving one would delete what the learner kept from another', async () => {
-  const lessons = await Promise.all(lessonFolders().map(async (id) => (await loadFolder(id)).lesson));
-  const all = lessons.flatMap(({ cluster, start, files, solution }) => {
-    const text = cluster ? '' : [...start, ...files, ...solution].map((file) => file.text).join('\n');
-    return [...new Set(text.match(/(?<=^kind: Namespace\nmetadata:\n +name: )\S+/gm))];
-  });
-  expect(all).toContain('bookshop');
-  expect(all.filter((name, at) => all.indexOf(name) !== at)).toEqual([]);
-});
-
 test.each(lessonFolders())('%s has no errors or warnings', async (id) => {
   const { lesson, checks, warnings } = await loadFolder(id);
   expect([...warnings, ...planScenarios(lesson, checks).errors].map(({ message }) => message)).toEqual([]);

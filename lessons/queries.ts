@@ -20,7 +20,7 @@ export async function podNamed(look: Look, name: string, namespace = 'default'):
   return pod?.metadata.deletionTimestamp ? undefined : pod;
 }
 
-/** An object's Events. Matching by UID excludes an object of the same name from before a reset. */
+/** An object's Events. Matching by UID excludes an earlier object of the same name. */
 export async function eventsOf(look: Look, object: { metadata: ObjectMeta } | undefined): Promise<CoreV1Event[]> {
   const { uid, namespace } = object?.metadata ?? {};
   if (uid === undefined) return [];

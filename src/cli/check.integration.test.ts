@@ -144,7 +144,6 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
       'free/lesson.md:8: error: done passes before anything was done',
       /command\/solution\/steps.txt:2: error: kubectl scale .*\n {4}.*(not found|no objects)/,
       'lax/wrong/empty.txt:2: error: fails done\n    done passes, and must not',
-      'lax/start/reset.txt:1: warning: after a reset',
       /task\/solution\/steps.txt:1: error: no full marks.*\n.*name=b/,
       '0 passed, 4 failed',
     );
@@ -159,7 +158,6 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
       'broken/lesson.md': 'no front matter',
       'a/lesson.md': lesson('Deployment/campus-web status.readyReplicas = 1'),
       'a/checks.ts': 'process.exit(9)',
-      'a/start/reset.txt': 'sh helm uninstall shop',
       'a/solution/steps.txt': `sh ! ls course.yaml && ! ls '${root}' && kubectl get nodes | grep $(jq -r .name node.json) && helm upgrade -i shop course/shop\nwait done`,
     };
     expectReport(
@@ -191,7 +189,6 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
       'course.yaml': course('./build, ./crash', 'images: {acme/site: ./site}'),
       'site/Dockerfile': 'FROM nginx\nRUN echo campus > /name',
       'build/lesson.md': lesson('http://web/ ~ campus'),
-      'build/start/reset.txt': 'kubectl delete pod,service web',
       'build/files/Dockerfile': 'FROM acme/site\nRUN cp /name /usr/share/nginx/html/index.html',
       'build/solution/steps.txt':
         'sh grep FROM Dockerfile && docker build -t web:1 .\nkubectl run web --image=web:1 --port=80 --expose\nwait done',

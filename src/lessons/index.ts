@@ -100,8 +100,6 @@ function summariesOf(course: PublishedCourse): LessonSummary[] {
 let summaries: LessonSummary[] | undefined;
 
 const renderer = { block: renderMarkdown, inline: renderInline };
-/** Storage key of the lesson that last used the cluster. */
-const lastKey = 'lesson-last';
 
 export const lessonCatalog = {
   /** The course's lessons in teaching order. The `part` of each is the title of its section. */
@@ -121,28 +119,13 @@ export const lessonCatalog = {
     };
   },
 
-  plan: async (id: string, imports: Imports): Promise<ClusterPlan | undefined> =>
+  plan: async (id: string, imports: Imports): Promise<ClusterPlan> =>
     planCluster((await loadAnyLesson(id, imports)).lesson),
 
   /** Loads a lesson and starts it in the background. Imported lessons, whose IDs start with "~", are in `imports`. */
   async open(id: string, host: RunHost, imports: Imports = {}): Promise<LessonRun> {
-    const load = async (wanted: string) =>
-      new LessonRun(await loadAnyLesson(wanted, imports), { ...host, source: sourceOf(wanted, imports) }, renderer);
-    const run = await load(id);
-    const begin = async () => {
-      if (run.closed) return;
-      const last = host.recall(lastKey);
-      if (typeof last === 'string' && currentId(last) !== currentId(id))
-        // fails if that lesson was removed, or this tab is read-only
-        await load(last)
-          .then((left) => run.comeAfter(left))
-          .catch(() => {});
-      // if closed meanwhile, the next lesson finishes the cleanup
-      if (run.closed) return;
-      host.keep(lastKey, id);
-      await run.begin();
-    };
-    void runExclusive(host.cluster, begin);
+    const run = new LessonRun(await loadAnyLesson(id, imports), { ...host, source: sourceOf(id, imports) }, renderer);
+    void runExclusive(host.cluster, () => run.begin());
     return run;
   },
 };

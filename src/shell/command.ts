@@ -28,6 +28,12 @@ export interface ShellIo extends KubectlIo {
   watchedList?(path: string): readonly unknown[] | undefined;
   /** Set by an interactive terminal, in which each new session reads ~/.bashrc. */
   readsBashrc?: boolean;
+  /** Where an interactive terminal keeps the aliases that are typed at its prompt, for later sessions. */
+  typedAliases?: {
+    load(): Iterable<[name: string, value: string]>;
+    /** Without a value, removes the alias. */
+    store(name: string, value: string | undefined): void;
+  };
   /** Turns off `why`. */
   inExam?: boolean;
   /** `isConfirmed` while the nodes restart after a reload. */

@@ -182,6 +182,7 @@ export class SessionStack {
     if (!session.node) await createStandardDirectories(io.files);
     if (!session.hasStarted) {
       session.hasStarted = true;
+      if (!session.node) state.aliases.inherit(io.typedAliases?.load() ?? []);
       await readBashrc(run);
     }
     const traps = io.hangup && new Map(state.traps);

@@ -5,7 +5,6 @@ import type { Node } from '../../src/api/generated/types.ts';
 import { isReady } from '../../src/api/helpers/readiness.ts';
 import { type ClusterConfig, kubeadmConfig, racksConfig } from '../../src/cluster/config/config.ts';
 import { parseActions } from '../../src/lessons/format/actions.ts';
-import { clearFaults } from '../../src/lessons/runner/lifecycle.ts';
 import { type Player, play } from '../../src/lessons/runner/play.ts';
 import { skipIf } from '../../src/lib/testing/skip.ts';
 import { noImage } from '../../src/machine/testing/image.ts';
@@ -82,7 +81,6 @@ describe('on hollow nodes', { timeout: 120_000 }, () => {
     const ready = async () => (await c.get<{ items: Node[] }>('nodes')).items.filter(isReady);
     return {
       c,
-      player,
       script: (text: string) => play(parseActions({ name: 'steps.txt', text }), player),
       onlyReady: (...names: string[]) =>
         c.eventually(async () => expect((await ready()).map(({ metadata }) => metadata.name)).toEqual(names)),
@@ -90,7 +88,7 @@ describe('on hollow nodes', { timeout: 120_000 }, () => {
   }
 
   test('lesson scripts inject and clear the faults', async () => {
-    const { c, player, script, onlyReady } = await start(racksConfig());
+    const { c, script, onlyReady } = await start(racksConfig());
     expect(await c.ok('kubectl get nodes -l topology.kubernetes.io/zone=zone-b -o name')).toBe('node/node-3\n');
     await script('cut rack-a\nrouter block 8472\nrouter mtu 1400');
     expect(c.cluster.faults.router).toEqual({ blockedUdpPorts: [8472], mtu: 1400 });
@@ -98,7 +96,7 @@ describe('on hollow nodes', { timeout: 120_000 }, () => {
     await script('heal rack-a\nrouter unblock\nkill rack-b');
     expect(c.cluster.faults.router).toEqual({ mtu: 1400 });
     await onlyReady('node-1', 'node-2');
-    await c.run(clearFaults(player));
+    await script('heal router\nstart rack-b');
     expect(c.cluster.faults.router).toEqual({});
     await onlyReady('node-1', 'node-2', 'node-3');
     await c.stop();

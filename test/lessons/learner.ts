@@ -37,8 +37,6 @@ export class Learner {
   /** The active terminal is a node shell. */
   #shell = false;
   #shellOf = '';
-  /** Files that the walk added to the editor. */
-  readonly #createdFiles = new Set<string>();
 
   constructor(page: Page) {
     this.page = page;
@@ -177,7 +175,6 @@ export class Learner {
     const now = await this.page.evaluate((file) => window.drydock.files.read(file), name);
     if (now === text) return;
     if (now === undefined) {
-      this.#createdFiles.add(name);
       await this.page.evaluate(
         ([file, content]) => window.drydock.files.write(file as string, content as string),
         [name, text],
@@ -197,11 +194,6 @@ export class Learner {
       5,
     );
     if (!taken) this.note(`${name} does not contain the pasted text`);
-  }
-
-  /** Leaves the editor as the next lesson expects it. */
-  async removeCreatedFiles(): Promise<void> {
-    for (const name of this.#createdFiles) await this.page.evaluate((file) => window.drydock.files.remove(file), name);
   }
 
   /** Opens a file and presses Apply. */

@@ -29,18 +29,9 @@ export async function walkLesson(page: Page, lesson: Lesson, options: WalkOption
   const folder = join(out, byMouse ? 'mouse' : 'kubectl');
   mkdirSync(folder, { recursive: true });
   const screenshot = (name: string) => page.screenshot({ path: join(folder, `${id}-${name}.png`), timeout: 180_000 });
-  if (new URL(page.url()).searchParams.has('cluster')) {
-    await page.getByRole('button', { name: 'Back to my sandbox' }).click();
-    await page.waitForURL((url) => !url.searchParams.has('cluster'));
-    await page.getByText('2 nodes ready', { exact: true }).waitFor({ timeout: 300_000 });
-  }
   await page.evaluate((hash) => {
     location.hash = hash;
   }, `#lesson/${id}/1`);
-  if (lesson.cluster) {
-    await page.getByRole('button', { name: 'Start in a new cluster' }).click();
-    await page.waitForURL(/cluster=/);
-  }
   await page.getByRole('heading', { name: lesson.title, exact: true }).waitFor();
   for (const [at, step] of lesson.steps.entries()) {
     const title = page.getByRole('heading', { name: `${at + 1}. `, exact: false }).first();
@@ -68,7 +59,6 @@ export async function walkLesson(page: Page, lesson: Lesson, options: WalkOption
     if (at < lesson.steps.length - 1)
       await page.locator('[data-pane="lesson"]').getByRole('button', { name: 'Next', exact: true }).click();
   }
-  await learner.removeCreatedFiles();
   if (failure) throw failure;
   if (unsolved.length === 0 && !(await eventually(page, () => page.getByText(/^Lesson completed/).isVisible(), 10)))
     throw new Error('the completion message is missing');

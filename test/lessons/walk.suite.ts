@@ -1,4 +1,4 @@
-// Takes the lessons in Chromium on Linux nodes, one after another in one cluster, and saves a screenshot of each step.
+// Takes the lessons in Chromium on Linux nodes, one after another in one tab, and saves a screenshot of each step.
 // A lesson also fails if too little of what its steps refer to is in view (in-view/shares.ts).
 //
 //   npm run build && npm run image         prerequisites
@@ -39,7 +39,7 @@ const measurements: Measurement[] = [];
 test.beforeEach(async ({ browser }) => {
   if (page?.isClosed() === false) return;
   page = await browser.newPage();
-  // Without the node image, all nodes are hollow, including those of a lesson's own cluster.
+  // Without the node image, all nodes are hollow.
   if (quick) await page.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
   page.on('pageerror', (error) => console.log(`page error: ${error.message}`));
   page.on('dialog', (dialog) => void dialog.accept());
@@ -60,7 +60,5 @@ for (const id of new Set(ids))
     measurements.push(...inView.measurements);
     console.log(`in view, ${id}: ${describeShares(inView.measurements)}`);
     expect(shortfalls(id, inView.measurements), 'too little is in view').toEqual([]);
-    // An unfinished lesson leaves its objects behind.
-    if (unsolved.length > 0) await page.close();
     test.skip(unsolved.length > 0, `measured with unsolved steps: ${unsolved.join(', ')}`);
   });

@@ -41,7 +41,7 @@ async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session)
   };
   const onSolved = () => {
     isOptional = true;
-    onAction({ file: 'start/reset.txt', line: 1 });
+    onAction({ file: 'solution/steps.txt', line: 1 });
   };
   onAction(position);
   try {

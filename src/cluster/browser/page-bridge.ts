@@ -14,6 +14,7 @@ import { SocketLink } from '../../lib/http/socket-link.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
+import { mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { connectToServer, redeemInvitation, serverAddress, storedKey, unknownKey } from './local-server.ts';
 
@@ -47,7 +48,7 @@ async function acceptInvitation(): Promise<void> {
 /** How processes connect to the local server. Undefined until this browser is authorized. */
 export function localServer(): LocalServer | undefined {
   const key = ownKey.read();
-  if (key === null || currentSandbox.isolated) return undefined;
+  if (key === null || !mayUseLocalServer(currentSandbox)) return undefined;
   const cluster = ownCluster.read() ?? randomHex(systemRandom, 16);
   ownCluster.write(cluster);
   return { url: serverAddress(), key, cluster };

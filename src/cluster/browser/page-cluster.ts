@@ -13,6 +13,7 @@ import { type ClusterPki, makePki } from '../config/pki.ts';
 import { volumeSetKey, volumesOf } from '../storage/names.ts';
 import { PageStorage } from '../storage/page-storage.ts';
 import { running } from '../storage/sandboxes/access.ts';
+import { mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
 import { currentSandbox, unlistedIds } from '../storage/sandboxes/list.ts';
 import { maintainSandboxes } from '../storage/sandboxes/maintenance.ts';
 import { loadSettings, readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
@@ -118,7 +119,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const cluster = startWorkerCluster(config, {
     ...(image ? { assets: options.base } : {}),
     restrictEgress: Boolean(currentSandbox.loginNode),
-    isolated: currentSandbox.isolated,
+    isolated: !mayUseLocalServer(currentSandbox),
     volumes: volumesOf(config.name, readSetting(volumeSetKey)),
     // A lagging clock catches up on reload, like that of a machine that was powered off.
     clockOffset,
@@ -150,7 +151,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
   };
-  const bridge = currentSandbox.isolated
+  const bridge = !mayUseLocalServer(currentSandbox)
     ? undefined
     : new PageBridge(cluster, new ScaledClock(), {
         frontKey: cluster.frontKey,

@@ -54,6 +54,8 @@ const stores: Store[] = [
   { owner: 'learner', backup: 'examResults', ...settings('exam-results') },
   { owner: 'learner', backup: 'preferences', ...settings('layout zoom vim-keys picture-as-text') },
   { owner: 'learner', backup: 'preferences', ...settings('replay-speed replay-known') },
+  { owner: 'learner', backup: 'preferences', ...settings('stepping-predict stepping-every-step') },
+  { owner: 'learner', backup: 'preferences', ...settings('shell-history shell-aliases dotfile') },
   { owner: 'learner', backup: 'class', ...settings('class student-name student-id') },
 
   // Credentials for the local server.
@@ -71,17 +73,17 @@ const stores: Store[] = [
   { owner: 'sandbox', backup: 'file', ...settings('config kubeconfig unsaved') },
   { owner: 'sandbox', backup: 'file', work: true, inline: true, ...settings('exam-sitting', 3) },
   { owner: 'sandbox', backup: 'file', ...settings('exam-draw') },
-  { owner: 'sandbox', backup: 'file', work: true, ...settings('lesson-state', 3) },
+  { owner: 'sandbox', backup: 'file', work: true, inline: true, ...settings('lesson-state', 4) },
   // Files that are not yet in the file system.
   { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },
   { owner: 'sandbox', backup: 'file', ...named('localStorage', ['drydock-journal/1']) },
   ...[
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
     'files file-open file-tabs file-tree applied rendered-open',
-    'lesson-open lesson-shown lesson-last lesson-files',
+    'lesson-open lesson-shown lesson-last lesson-files program-chosen',
     'exam-foreign',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
-  { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
+  { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints dotfile-base') },
   { owner: 'sandbox', ...settings('election clock volumes docker etcd') },
   // The disks of processes and volumes. The newest records of their logs are in the journals.
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 2) },

@@ -72,9 +72,9 @@ test("a name means another of the course's folders, or else a bundled lesson", (
 });
 
 test("own lessons run in the course's cluster or their own, and bundled ones in the default cluster", async () => {
-  expect(await lessonCatalog.plan('course.web', [])).toBeUndefined();
-  expect((await lessonCatalog.plan('course.probes', []))?.config.racks).toHaveLength(2);
-  expect((await lessonCatalog.plan('node-failure', []))?.config).toEqual(defaultClusterConfig);
+  expect((await lessonCatalog.plan('course.web', [])).config).toBeUndefined();
+  expect((await lessonCatalog.plan('course.probes', [])).config?.racks).toHaveLength(2);
+  expect((await lessonCatalog.plan('node-failure', [])).config).toEqual(defaultClusterConfig);
   await expect(lessonCatalog.plan('course.removed', [])).rejects.toThrow('no lesson course.removed');
 });
 

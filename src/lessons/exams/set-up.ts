@@ -9,7 +9,7 @@ import { memoryFiles } from '../../files/memory-files.ts';
 import type { ShellFiles } from '../../files/shell-files.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { lookAt } from '../check.ts';
-import { enableLessonAddons, startLesson, waitForNodes } from '../runner/lifecycle.ts';
+import { applyStartState, enableLessonAddons, waitForNodes } from '../runner/lifecycle.ts';
 import type { Commands, Player } from '../runner/play.ts';
 import { isClusterFault, isNodeFault } from './faults.ts';
 import type { ExamTask } from './task.ts';
@@ -42,9 +42,8 @@ async function setUpTask({ lesson, namespace }: ExamTask, host: ExamHost): Promi
     while (!(await lookAt(host.cluster).get(apiPath`/api/v1/namespaces/${namespace}/serviceaccounts/default`)))
       await host.rest();
   }
-  const { addons: _, ...withoutAddons } = lesson;
   const player = { ...host, commands: host.commandsIn(scratch), files: [], passed: async () => true };
-  await startLesson(withoutAddons, player, true);
+  await applyStartState(lesson, player);
   await host.home.mkdir(namespace, { recursive: true });
   for (const { name, mode } of await scratch.readdir(namespace, { recursive: true })) {
     const content = await scratch.read(`${namespace}/${name}`);

@@ -31,7 +31,7 @@ export interface FrontMatter {
   waitForProxies?: boolean;
   /** The ID of a programming assignment. Its tasks are that assignment's stages, and have no checks. */
   assignment?: string;
-  /** The lesson runs in a new cluster with this configuration, not in the sandbox. */
+  /** The configuration of its cluster. Without one, it gets the course's. */
   cluster?: ClusterConfig;
 }
 

@@ -69,9 +69,7 @@ export function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
     }
   };
   const scripts = (files: readonly LessonFile[], folder: string) =>
-    files
-      .filter(({ name }) => /^(steps|reset|leave)\.txt$/.test(name))
-      .map((file) => ({ ...file, name: `${folder}/${file.name}` }));
+    files.filter(({ name }) => name === 'steps.txt').map((file) => ({ ...file, name: `${folder}/${file.name}` }));
   for (const file of scripts(lesson.solution, 'solution'))
     collectError(() => actionsByStep(lesson, parseActions(file)));
   for (const file of scripts(lesson.start, 'start')) collectError(() => parseActions(file));

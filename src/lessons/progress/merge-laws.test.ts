@@ -72,11 +72,11 @@ const records = fc.array(fc.tuple(computer, event), { maxLength: 30, size: 'max'
     const own = all[at]!;
     if ('from' in each) all[at] = merge(own, all[each.from]!);
     else if ('format' in each) all[at] = inFormat(each.format, own);
+    else if ('reset' in each) all[at] = readProgress({ started: true, began: each.reset });
     else
       all[at] = act(own, (record) => {
         if ('question' in each) return record.answer(each.question, each.answer);
         if ('enter' in each) return record.enter(each.enter);
-        if ('reset' in each) return record.reset(each.reset);
         const tasks = each.tasks.filter((task) => (added[task] ?? 1) <= each.revision);
         const byTask = <T>(value: T) => Object.fromEntries(tasks.map((task) => [task, value]));
         record.update(({ helped, submitted, tries }) => ({

@@ -11,7 +11,7 @@ function browser() {
       recall: (key) => stored.get(scoped(key)),
       keep: (key, value) => stored.set(scoped(key), value),
     });
-    record.setState({ started: true });
+    record.setState({ started: true, format: 2 });
     record.enter(1);
     return record;
   };
@@ -25,13 +25,4 @@ test('two tabs add to each other’s progress', () => {
   a.update(() => ({ step: 1 }));
   expect(open('a').progress).toMatchObject({ passed: ['x', 'y'], step: 1, ended: 3 });
   expect([open('a').missing, open('b').missing]).toEqual([['y'], ['x']]);
-});
-
-test('a stale tab does not undo a reset', () => {
-  const open = browser();
-  const stale = open('a');
-  stale.pass(['x'], 2);
-  open('b').reset(3);
-  stale.pass(['y'], 4);
-  expect(open('b').progress.passed).toEqual(['y']);
 });

@@ -5,13 +5,13 @@
 import { combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
 import {
   type Answer,
+  type Attempt,
   isLegacyProgress,
   type LessonState,
   lessonStateKey,
   type Progress,
   readLessonState,
   readProgress,
-  reviewKey,
 } from '../../cluster/storage/learner/progress-record.ts';
 import { firstId } from '../../cluster/storage/names.ts';
 import { progressKey } from '../render/view.ts';
@@ -30,18 +30,18 @@ export class LessonRecord {
   /** As of opening the lesson, plus this tab's changes. */
   progress: Progress;
   state: LessonState;
+  readonly #id: string;
   readonly #host: RecordHost;
   readonly #sandbox: string;
   readonly #key: string;
   readonly #stateKey: string;
-  readonly #reviewKey: string;
 
   constructor(id: string, host: RecordHost) {
+    this.#id = id;
     this.#host = host;
     this.#sandbox = host.sandbox ?? firstId;
     this.#key = progressKey(id, host.source);
     this.#stateKey = lessonStateKey(storageId(id), host.source);
-    this.#reviewKey = reviewKey(id, host.source);
     const stored = host.recall(this.#key);
     this.progress = readProgress(stored);
     // an old record remains if storage was too full to upgrade it
@@ -49,9 +49,17 @@ export class LessonRecord {
     this.state = readLessonState(holdsState ? stored : host.recall(this.#stateKey));
   }
 
-  /** The lesson's objects are in this sandbox. */
+  /** The lesson's objects are in this sandbox, under their current names. */
   get isSetUp(): boolean {
-    return this.state.started && !this.state.cleared;
+    const { started, cleared, format } = this.state;
+    const hasFormerNames = format === 1 && storageId(this.#id) !== this.#id;
+    return started && !cleared && !hasFormerNames;
+  }
+
+  /** The attempt in this sandbox, if the lesson has since gone on in another one. */
+  get earlierAttempt(): Attempt | undefined {
+    const isCurrent = readProgress(this.#host.recall(this.#key)).sandbox === this.#sandbox;
+    return isCurrent ? undefined : readLessonState(this.#host.recall(this.#stateKey)).attempt;
   }
 
   /** The passed tasks whose results this sandbox lacks. */
@@ -66,8 +74,10 @@ export class LessonRecord {
     // A later start time means that another tab reset the lesson. Otherwise this also repeats any failed write.
     const latest = stored.began > this.progress.began ? stored : combineProgress(stored, this.progress);
     this.progress = apply(this.progress);
-    this.#host.keep(this.#stateKey, this.state);
-    this.#host.keep(this.#key, apply(latest));
+    // If another tab has replaced this attempt, what passes here belongs to it and not to the new one.
+    const attempt = this.earlierAttempt;
+    this.#host.keep(this.#stateKey, { ...this.state, attempt: attempt && { ...attempt, progress: this.progress } });
+    if (!attempt) this.#host.keep(this.#key, apply(latest));
   }
 
   setState(change: Partial<LessonState>): void {
@@ -100,11 +110,5 @@ export class LessonRecord {
         firstAnswers: first === undefined ? firstAnswers : { ...firstAnswers, [question]: first },
       };
     });
-  }
-
-  /** Clears the progress and the review results, at the learner's request. */
-  reset(now: number): void {
-    if (this.#host.recall(this.#reviewKey)) this.#host.keep(this.#reviewKey, { format: 1, items: {} });
-    this.update(() => readProgress({ started: true, began: now, sandbox: this.#sandbox }));
   }
 }

@@ -92,8 +92,6 @@ export interface LessonView {
   title: string;
   state: 'loading' | 'running' | 'done' | 'broken';
   error: string;
-  /** The error is a name conflict with an object of the learner, which may be replaced. */
-  hasConflict: boolean;
   step: number;
   steps: readonly StepView[];
   /** One for each step. */
@@ -101,10 +99,8 @@ export interface LessonView {
   goals: readonly string[];
   /** How long it took, in ms, once it is done. */
   took: number;
-  /** Its objects stay in the cluster when another lesson begins. */
-  keeps: boolean;
-  /** It is finished, and its objects were deleted or are in another sandbox. */
-  cleared: boolean;
+  /** Set if tasks passed in another cluster. For 'some', their solution is replayed in this one. */
+  passedElsewhere?: 'some' | 'all';
   /** There is a solution to show. */
   solvable: boolean;
   /** A troubleshooting exercise: diagnoses are shown only on request. */
@@ -143,13 +139,10 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
     title: lesson.title,
     state: 'loading',
     error: '',
-    hasConflict: false,
     step: isUntouched ? 0 : storedIndexes(lesson.steps).indexOf(Math.min(progress.step, lesson.steps.length - 1)),
     links: stepLinks(lesson),
     goals: lesson.goals.map(render.inline),
     took: 0,
-    keeps: false,
-    cleared: false,
     isPractice: currentPart(lesson.part) === 'Troubleshooting',
     editorAssistance: lesson.editorAssistance ?? currentPart(lesson.part) !== 'Troubleshooting',
     solvable: lesson.solution.some(({ name }) => name === 'steps.txt'),

@@ -1,7 +1,8 @@
-// What the reader agrees to before a lesson gets its own cluster.
+// The sandbox that a lesson needs, and what the reader must agree to before it is created.
 
-import { allNodes, type ClusterConfig } from '../../cluster/config/config.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { baseId } from '../../cluster/storage/learner/imported-id.ts';
+import { courseClusterMark } from '../../cluster/storage/sandboxes/kinds.ts';
 import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';
@@ -10,8 +11,8 @@ import { loginNode, scriptsOf } from '../killercoda/scenario.ts';
 export interface ClusterPlan {
   title: string;
   summary: string;
-  config: ClusterConfig;
-  nodes: string[];
+  /** Undefined for the course's cluster, which any new sandbox gets. */
+  config?: ClusterConfig;
   /** Changes with the configuration, the scripts and the assets, so that consent covers only what was shown. */
   owner: string;
   scenario?: Requirements & { loginNode: string; files: LessonFile[]; notes: string[] };
@@ -23,17 +24,10 @@ export async function ownerFor(id: string, config: ClusterConfig, scenario?: Les
   return `${baseId(id)}@${await digestOf(new TextEncoder().encode(JSON.stringify([agreed, scenario])))}`;
 }
 
-/** Undefined for a lesson that runs in the sandbox. */
-export async function planCluster(lesson: Lesson): Promise<ClusterPlan | undefined> {
+export async function planCluster(lesson: Lesson): Promise<ClusterPlan> {
   const { id, title, summary, cluster: config, killercoda } = lesson;
-  if (!config) return undefined;
-  const plan = {
-    title,
-    summary,
-    config,
-    nodes: allNodes(config).map(({ name }) => name),
-    owner: await ownerFor(id, config, killercoda),
-  };
+  if (!config) return { title, summary, owner: baseId(id) + courseClusterMark };
+  const plan = { title, summary, config, owner: await ownerFor(id, config, killercoda) };
   if (!killercoda) return plan;
   const [{ requirementsOf }, { loadAvailable }] = await Promise.all([
     import('../killercoda/requirements.ts'),

@@ -1,4 +1,4 @@
-// Serializes the start, reset and cleanup of lessons on a cluster.
+// Serializes the starts of lessons on a cluster: a lesson can be reopened while its last start is still ending.
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Serial } from '../../lib/async/serial.ts';

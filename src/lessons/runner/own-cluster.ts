@@ -1,4 +1,4 @@
-// The cluster of a lesson that does not run in the user's sandbox.
+// The clusters that a lesson or course can choose.
 
 import {
   type ClusterConfig,

@@ -1,4 +1,4 @@
-// A lesson as the page runs it, on a simulated cluster: answer fields, "Show me" and progress format 1.
+// A lesson as the page runs it, on a simulated cluster: answer fields, "Show me", replays and interrupted starts.
 
 import { expect, test } from 'vitest';
 import { readFolder } from '../format/folder.ts';
@@ -78,7 +78,7 @@ const inPage = (work: (page: Page) => Promise<void>) =>
 
 const tasksOf = (run: LessonRun) => run.view.steps.flatMap(({ tasks }) => tasks);
 
-test('answers are checked against the cluster, stored, and cleared by a reset', () =>
+test('answers are checked against the cluster and stored', () =>
   inPage(async ({ open, sh, settle }) => {
     const run = await open(own);
     await sh('kubectl run api --image=nginx');
@@ -99,9 +99,6 @@ test('answers are checked against the cluster, stored, and cleared by a reset', 
 
     const reopened = await open(own);
     expect(tasksOf(reopened)[1]?.field?.value).toBe(ip);
-    await reopened.reset();
-    await settle();
-    expect(tasksOf(reopened)[1]).toMatchObject({ state: 'open', field: { value: '' } });
   }));
 
 test("Show me replaces the learner's wrong attempt, says so, and fills in the answers", () =>
@@ -123,47 +120,44 @@ test('Show me never replaces an object that predates the lesson', () =>
     expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
   }));
 
-test.each(['cleaned up', 'finished in another sandbox'])('resetting a lesson that was %s keeps newer objects', (how) =>
-  inPage(async ({ open, sh, settle, storage }) => {
-    const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: api }\nspec: { containers: [{ name: a, image: nginx }] }';
-    const withFile = {
+test.each([0, 1, 2])('a start that was interrupted in part %i continues there', (interrupted) =>
+  inPage(async ({ open, sh, storage }) => {
+    const commands = ['first', 'second', 'third'].map((name) => `kubectl create configmap ${name}`);
+    for (const command of commands.slice(0, interrupted + 1)) await sh(command);
+    // the learner has already changed what an earlier part created
+    await sh('kubectl delete configmap first');
+    storage.set('lesson-state/~ips/', { startPart: interrupted });
+    const run = await open({
       ...own,
-      lesson: {
-        ...lesson,
-        files: [{ name: 'api.yaml', text: pod }],
-        start: [{ name: 'reset.txt', text: 'kubectl delete pod api' }],
-      },
-    };
-    const run = await open(withFile);
-    await run.show();
-    if (how === 'cleaned up') await run.leave();
-    else {
-      run.close();
-      for (const key of storage.keys()) if (key.includes('lesson-state/')) storage.delete(key);
-    }
-    await sh('kubectl delete pod api --ignore-not-found');
-    await sh('kubectl run api --image=redis');
-    await settle();
-    await (await open(withFile)).reset();
-    expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
+      lesson: { ...lesson, start: [{ name: 'steps.txt', text: commands.join('\n') }] },
+    });
+    expect(run.view).toMatchObject({ state: 'running', error: '' });
+    const names = (await sh('kubectl get configmaps -o name')).match(/first|second|third/g);
+    expect(names).toEqual([...(interrupted === 0 ? ['first'] : []), 'second', 'third']);
   }),
 );
 
-test('a lesson left half finished in progress format 1 can be completed', () =>
+test('a completed lesson gets its start state in a new cluster, and its solution is not replayed', () =>
   inPage(async ({ open, sh, storage }) => {
+    storage.set('lesson/~ips/', { format: 4, started: true, passed: ['pod', 'ip', 'node', 'phase'], sandbox: 'gone' });
+    const start = [{ name: 'steps.txt', text: 'kubectl create configmap given' }];
+    const run = await open({ ...own, lesson: { ...lesson, start } });
+    expect(run.view).toMatchObject({ state: 'done', passedElsewhere: 'all' });
+    expect(await sh('kubectl get pods,configmap -o name')).toMatch(/^configmap\/given\n/);
+  }));
+
+test('a lesson left half finished in progress format 1 can be completed', () =>
+  inPage(async ({ open, storage }) => {
     const loaded = await loadLesson('04-a-place-to-run');
     const passed = loaded.lesson.steps.slice(0, 2).flatMap(({ tasks }) => tasks.map(({ id }) => id));
     storage.set('lesson/04-a-place-to-run', { started: true, step: 2, passed, began: 5 });
-    await sh('kubectl taint nodes node-2 for=archive:NoSchedule; kubectl create configmap mine');
 
     const run = await open(loaded);
     expect(run.view).toMatchObject({ state: 'running', step: 2 });
     expect(storage.get('lesson/04-a-place-to-run')).toMatchObject({ format: 4, passed, helped: [], began: 5 });
-    expect(await sh('kubectl get node node-2 -o jsonpath={.spec.taints}')).not.toContain('"for"');
     run.goTo(loaded.lesson.steps.length - 1);
     await run.show();
     expect(run.view).toMatchObject({ state: 'done', showError: '' });
-    expect(await sh('kubectl get configmap mine -o name')).toBe('configmap/mine');
   }));
 
 test('a lesson that was half finished in another sandbox can be completed', () =>
@@ -198,7 +192,7 @@ test('Show me stops when the lesson is closed', () =>
     expect(await sh('kubectl get configmaps -o name')).not.toContain('after-failover');
   }));
 
-test('waitForProxies: false holds while the lesson is open, also after returning to it', () =>
+test('waitForProxies: false also holds after returning to a lesson for which an earlier release undid it', () =>
   inPage(async ({ open, sh, settle }) => {
     const files = new Map([['lesson.md', text.replace('minutes: 1', 'minutes: 1\nwaitForProxies: false')]]);
     const racing = readFolder('~racing', files);
@@ -208,8 +202,8 @@ test('waitForProxies: false holds while the lesson is open, also after returning
     await sh('kubectl run api --image=nginx');
     await settle();
     expect(await isOff()).toBe(true);
-    await first.leave();
     first.close();
+    await sh('kubectl annotate nodes --all drydock.dev/wait-for-proxies-');
     expect(await isOff()).toBe(false);
     const second = await open(loaded);
     expect(await isOff()).toBe(true);

@@ -24,7 +24,7 @@ minutes: 1
 `;
 
 function createRun(check: Check, cluster: object = {}): LessonRun {
-  const stored = new Map<string, unknown>();
+  const stored = new Map<string, unknown>([['lesson-state/90-lamps', { started: true, format: 2 }]]);
   const host: RunHost = {
     cluster: {
       trace: { subscribe: () => () => {}, events: () => [] },

@@ -1,6 +1,6 @@
 // A lesson in progress: applies the start state, reruns checks when the cluster changes, and stores progress.
 //
-// A task is checked once its step has been opened, and stays passed until a reset. Checks never overlap.
+// A task is checked once its step has been opened, and stays passed. Checks never overlap.
 
 import { readLessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -12,7 +12,6 @@ import { ScenarioRun, type ScriptHost } from '../killercoda/run.ts';
 import { verifyTask } from '../killercoda/scenario.ts';
 import { LessonRecord, type RecordHost } from '../progress/record.ts';
 import { addedTasks, optionalTasks, storedIndexes } from '../progress/revisions.ts';
-import { leaveFormerLesson, needsUpgrade, replayPassed } from '../progress/upgrade.ts';
 import {
   type Answer,
   describeAction,
@@ -25,9 +24,9 @@ import {
 } from '../render/view.ts';
 import { type AttemptHost, Attempts, isLearnerAction, isTooEarly } from './attempts.ts';
 import { runChecks } from './evaluate.ts';
-import { runExclusive } from './exclusive.ts';
-import { handOverObjects, leaveLesson, NameTaken, resetLesson, setProxyWait, startLesson } from './lifecycle.ts';
+import { configureProxyWait, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player } from './play.ts';
+import { replayPassed } from './replay.ts';
 import { solveStep } from './show-me.ts';
 
 export interface RunHost extends RecordHost, AttemptHost {
@@ -53,7 +52,6 @@ export class LessonRun {
   readonly #lesson: Lesson;
   readonly #checks: Record<string, Check>;
   readonly #host: RunHost;
-  readonly #render: Renderer;
   readonly #subscribers = new Set<(view: LessonView) => void>();
   readonly #disposers: (() => void)[] = [];
   #view: LessonView;
@@ -74,9 +72,8 @@ export class LessonRun {
     this.#lesson = loaded.lesson;
     this.#checks = loaded.checks;
     this.#host = host;
-    this.#render = render;
     this.#record = new LessonRecord(loaded.lesson.id, host);
-    this.#view = { ...viewLesson(loaded.lesson, this.#progress, render), keeps: this.#record.state.keeps };
+    this.#view = viewLesson(loaded.lesson, this.#progress, render);
     this.#attempts = new Attempts(
       host,
       () => this.#openTasks(),
@@ -106,16 +103,6 @@ export class LessonRun {
     return () => this.#subscribers.delete(callback);
   }
 
-  get closed(): boolean {
-    return this.#closed;
-  }
-
-  /** Leaves the previous lesson. Closing this one aborts that, since the cluster may be gone. */
-  async comeAfter(left: LessonRun): Promise<void> {
-    this.#disposers.push(() => left.close());
-    await left.leave();
-  }
-
   /** Applies the start state (the first time) and begins to check. */
   async begin(): Promise<void> {
     if (this.#closed) return;
@@ -126,7 +113,13 @@ export class LessonRun {
         if (events.some((event) => event.time > this.#workedUntil && isLearnerAction(event))) this.#attempts.begin();
       }),
     );
-    await this.#start(false);
+    try {
+      await this.#start();
+      this.#workedUntil = this.#host.cluster.clock.now();
+      this.#set({ state: 'running', ...this.#end() });
+    } catch (error) {
+      this.#set({ state: 'broken', error: messageOf(error) });
+    }
     this.#startScripts();
     this.#poll(0);
   }
@@ -158,68 +151,42 @@ export class LessonRun {
     this.#scenario?.stop(task);
   }
 
-  /** Starts despite a name conflict, replacing the learner's objects. */
-  async replace(): Promise<void> {
-    this.#set({ state: 'loading', error: '', hasConflict: false });
-    await runExclusive(this.#host.cluster, () => this.#start(true));
+  async #start(): Promise<void> {
+    const record = this.#record;
+    const { passed } = this.#progress;
+    const player = this.#player();
+    record.enter(this.#host.now());
+    if (record.missing.length > 0) this.#set({ passedElsewhere: this.#isFinished() ? 'all' : 'some' });
+    if (!record.isSetUp) {
+      const since = this.#second();
+      const onPart = (startPart: number) => {
+        this.#assertOpen();
+        record.setState({ startPart });
+      };
+      await startLesson(this.#lesson, player, { resumeAt: record.state.startPart, onPart });
+      record.setState(startedState(since));
+    }
+    // also on returning, for nodes that were added and for the shared sandboxes of earlier releases
+    await configureProxyWait(this.#lesson, player);
+    this.#began = newestEvent(this.#host.cluster.trace);
+    if (record.missing.length === 0 || this.#isFinished()) return;
+    const loaded = { lesson: this.#lesson, checks: this.#checks };
+    await replayPassed(loaded, passed, player, record.state.passed, this.#optional);
+    record.setState({ passed: [...record.state.passed, ...record.missing] });
   }
 
-  #start(replace: boolean): Promise<void> {
-    return this.#guard(async () => {
-      const record = this.#record;
-      const { passed } = this.#progress;
-      const isComplete = passed.length > 0 && this.#isFinished();
-      if (isComplete && !this.#lesson.cluster) return this.#set({ cleared: !record.isSetUp });
-      const upgrades = needsUpgrade(this.#lesson.id, record.state);
-      if (upgrades) await leaveFormerLesson(this.#lesson.id, this.#player());
-      if (upgrades || !record.isSetUp) {
-        const since = this.#second();
-        await startLesson(this.#lesson, this.#player(), replace);
-        record.setState(startedState(since));
-      }
-      // also on returning to a half-finished lesson, since leaving undid it
-      await setProxyWait(this.#lesson, this.#player(), false);
-      this.#began = newestEvent(this.#host.cluster.trace);
-      if (!isComplete && record.missing.length > 0) {
-        const loaded = { lesson: this.#lesson, checks: this.#checks };
-        await replayPassed(loaded, passed, this.#player(), record.state.passed, this.#optional);
-        record.setState({ passed: [...record.state.passed, ...record.missing] });
-      }
-      record.enter(this.#host.now());
-    });
+  #assertOpen(): void {
+    if (this.#closed) throw new Error('the lesson was left');
   }
 
-  #isFinished(passed = this.#progress.passed): boolean {
-    const settled = [...passed, ...this.#optional];
+  #isFinished(): boolean {
+    const settled = [...this.#progress.passed, ...this.#optional];
     return this.#lesson.steps.every(({ tasks }) => tasks.every(({ id }) => settled.includes(id)));
   }
 
   /** Cluster time in whole seconds, like a creationTimestamp. */
   #second(): number {
     return Math.floor(this.#host.cluster.clock.now() / 1000) * 1000;
-  }
-
-  /**
-   * Called when another lesson starts. Removes faults, and deletes this lesson's objects unless it is half finished or
-   * the learner keeps them.
-   */
-  async leave(): Promise<void> {
-    const { started, passed, keeps, cleared, since } = this.#record.state;
-    if (!started) return;
-    const clear = !cleared && (passed.length === 0 || (this.#isFinished(passed) && !keeps));
-    if (needsUpgrade(this.#lesson.id, this.#record.state)) await leaveFormerLesson(this.#lesson.id, this.#player());
-    else await leaveLesson(this.#lesson, this.#player(), clear && { since, scripts: passed.length > 0 });
-    // a policy of the learner may refuse this, which must not keep them in the lesson
-    if (keeps && !clear) await handOverObjects(this.#lesson, this.#player()).catch(() => {});
-    this.#record.setState(passed.length === 0 ? { started: false } : { cleared: cleared || clear });
-    // a lesson that was only looked at does not count as begun
-    this.#record.update((progress) => ({ started: progress.passed.length > 0 }));
-  }
-
-  /** Whether the lesson's objects stay in the cluster afterwards. */
-  keepObjects(keeps: boolean): void {
-    this.#record.setState({ keeps });
-    this.#set({ keeps });
   }
 
   goTo(step: number): void {
@@ -255,28 +222,6 @@ export class LessonRun {
     this.#set({ steps: this.#tasks(change) });
     this.#dirty = true;
     void this.#check();
-  }
-
-  /** Back to the start: the cluster's objects of this lesson and the learner's progress. */
-  async reset(replace = false): Promise<void> {
-    this.#set({ state: 'loading', error: '', hasConflict: false, shown: [], showError: '' });
-    await runExclusive(this.#host.cluster, () => this.#guard(() => this.#restart(replace)));
-    this.#dirty = true;
-  }
-
-  async #restart(replace: boolean): Promise<void> {
-    const { state } = this.#record;
-    const isFormer = needsUpgrade(this.#lesson.id, state);
-    const since = this.#record.isSetUp && !isFormer ? state.since : this.#second();
-    if (isFormer) await leaveFormerLesson(this.#lesson.id, this.#player());
-    // if the lesson's objects are not in this sandbox, reset.txt would find only the learner's
-    const scripts = !state.cleared && !this.#view.cleared;
-    await resetLesson(this.#lesson, this.#player(), { since, scripts, replace });
-    await setProxyWait(this.#lesson, this.#player(), false);
-    this.#began = newestEvent(this.#host.cluster.trace);
-    this.#record.setState(startedState(since));
-    this.#record.reset(this.#host.now());
-    this.#set(viewLesson(this.#lesson, this.#progress, this.#render));
   }
 
   /** "Show me": solves the current step, after any unsolved steps before it. */
@@ -329,7 +274,7 @@ export class LessonRun {
         return true;
       },
       rest: async () => {
-        if (this.#closed) throw new Error('the lesson was left');
+        this.#assertOpen();
         this.#dirty = true;
         waited.time += restTime;
         await new Promise<void>((resolve) => this.#host.later(restTime, resolve));
@@ -345,7 +290,7 @@ export class LessonRun {
   /** Lists an action of "Show me", and puts the manifest it uses into the editor. */
   #report(action: Action): void {
     if (!this.#showing) return;
-    if (this.#closed) throw new Error('the lesson was left');
+    this.#assertOpen();
     const description = describeAction(action);
     if (description) this.#set({ shown: [...this.#view.shown, description] });
     const words = 'run' in action.operation ? action.operation.run : [];
@@ -372,16 +317,6 @@ export class LessonRun {
     this.#set({ steps: this.#tasks(({ id }) => ({ tries: tries[id] ?? 0 })) });
   }
 
-  async #guard(work: () => Promise<void>): Promise<void> {
-    try {
-      await work();
-      this.#workedUntil = this.#host.cluster.clock.now();
-      this.#set({ state: 'running', error: '', hasConflict: false, ...this.#end() });
-    } catch (error) {
-      this.#set({ state: 'broken', error: messageOf(error), hasConflict: error instanceof NameTaken });
-    }
-  }
-
   /** Marks the view as done if all tasks have passed. */
   #end(): Partial<LessonView> {
     return this.#isFinished() ? { state: 'done', took: this.#progress.ended - this.#progress.began } : {};
@@ -400,7 +335,7 @@ export class LessonRun {
   }
 
   async #check(): Promise<void> {
-    if (this.#checking || this.#closed || this.#view.state === 'loading' || this.#view.hasConflict) return;
+    if (this.#checking || this.#closed || this.#view.state === 'loading') return;
     this.#checking = true;
     try {
       // a later step's condition may hold by chance before that step is reached
@@ -412,7 +347,7 @@ export class LessonRun {
       if (open.length === 0) return;
       const { submitted } = this.#progress;
       const verdicts = await runChecks(Object.fromEntries(open), lookAt(this.#host.cluster, this.#began), submitted);
-      // the verdicts are stale after a new answer or a reset
+      // the verdicts are stale after a new answer
       if (this.#closed || submitted !== this.#progress.submitted) return;
       const passed = Object.keys(verdicts).filter((id) => verdicts[id] === true);
       if (passed.length > 0) this.#pass(passed);

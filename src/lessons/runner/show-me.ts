@@ -64,7 +64,7 @@ const isLostInElection = (stderr: string, cluster: Player['cluster']) =>
  * Commands that tolerate work already done. An object that a command cannot create or update, because the learner
  * created it during the lesson, is replaced: it may differ from the solution's, or have been created too early.
  */
-function idempotent({ cluster, commands, onAction }: Player, action: Action, since: number): Commands {
+export function idempotent({ cluster, commands, onAction }: Player, action: Action, since: number): Commands {
   const attempt = async (run: () => Promise<Output>): Promise<Output> => {
     const [, namespace] = /\s(?:-n|--namespace)[ =]([\w-]+)/.exec(action.text) ?? [];
     const scope = namespace ? ['-n', namespace] : [];

@@ -1,8 +1,9 @@
-// A learner's work in a lesson whose cluster has changed since: it is in a sandbox that the lesson no longer opens in.
+// A learner's work in a sandbox that its lesson no longer opens in: the lesson's cluster has changed, or an earlier
+// release removed the lesson from a shared sandbox.
 
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
-import { requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
 import { settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
 import { configKey, storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
 import type { FileTree } from '../../files/file-tree.ts';
@@ -10,11 +11,15 @@ import { lessonStash, pathOf } from '../../files/path.ts';
 import { attempt } from '../../lib/errors.ts';
 import { storageId } from '../progress/former-ids.ts';
 import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';
+import { formerSandboxOf } from './placement.ts';
+import { type LessonName, recordIn } from './stored.ts';
 
 export interface FormerWork {
   sandbox: Sandbox;
+  /** The lesson has not been set up in the current sandbox. */
+  isNewHere: boolean;
   /** Only the image substitutions differ, so the lesson can continue there. */
-  canContinue?: boolean;
+  canContinue: boolean;
   /** The lesson's files were copied from there into this sandbox. */
   isCopied?: boolean;
 }
@@ -24,14 +29,23 @@ async function configOf({ id }: Sandbox): Promise<ClusterConfig> {
   return storedConfig((key) => settings[key] ?? null);
 }
 
-export async function differsOnlyInImages(sandbox: Sandbox, id: string, plan: ClusterPlan): Promise<boolean> {
+async function differsOnlyInImages(sandbox: Sandbox, id: string, plan: ClusterPlan): Promise<boolean> {
+  if (plan.scenario || !plan.config) return false;
   const { imageMap } = await configOf(sandbox);
-  return !plan.scenario && sandbox.owner === (await ownerFor(id, { ...plan.config, imageMap }));
+  return sandbox.owner === (await ownerFor(id, { ...plan.config, imageMap }));
+}
+
+export async function findFormerWork(lesson: LessonName, plan: ClusterPlan): Promise<FormerWork | undefined> {
+  const sandbox = formerSandboxOf(lesson, plan);
+  if (!sandbox) return undefined;
+  // if the comparison fails, the learner is still told where the work is
+  const canContinue = await differsOnlyInImages(sandbox, lesson.id, plan).catch(() => false);
+  return { sandbox, canContinue, isNewHere: !recordIn(currentSandbox.id, lesson).state.started };
 }
 
 /** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */
 export async function adoptSandbox(sandbox: Sandbox, { config, owner }: ClusterPlan): Promise<void> {
-  const changed = { ...(await configOf(sandbox)), imageMap: config.imageMap };
+  const changed = { ...(await configOf(sandbox)), imageMap: config?.imageMap };
   await storeSettings(sandbox.id, { [configKey]: JSON.stringify(changed) });
   writeEntry({ ...requireSandbox(sandbox.id), owner });
 }

@@ -1,23 +1,22 @@
-// Decides in which sandbox a lesson opens.
+// Decides in which sandbox a lesson opens, and creates one if it has none.
+//
+// Invariant: a lesson is set up only in a sandbox that was created for it. It opens in any other only if it was begun
+// there: earlier releases shared the learner's sandbox between lessons, and a sandbox file opens as an ordinary sandbox.
 
-import { baseId } from '../../cluster/storage/learner/imported-id.ts';
 import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
-import {
-  currentSandbox,
-  keysUnder,
-  lessonSlot,
-  listSandboxes,
-  type Sandbox,
-  scopedKey,
-} from '../../cluster/storage/sandboxes/list.ts';
-import { currentId } from '../progress/former-ids.ts';
-import { LessonRecord, type RecordHost } from '../progress/record.ts';
+import { isLessonSandbox, lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
+import { currentSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { sitePrefix } from '../../cluster/storage/site/course.ts';
+import { currentId, storageId } from '../progress/former-ids.ts';
 import { requiredTasks } from '../progress/revisions.ts';
 import type { LessonSummary } from '../render/view.ts';
 import type { ClusterPlan } from '../runner/cluster-plan.ts';
+import { hostIn, type LessonName, ownerOf, recordIn, wasCreatedFor } from './stored.ts';
 
-/** A half-finished lesson whose results are not in this sandbox. */
+export type PlacedLesson = LessonName & Pick<LessonSummary, 'title' | 'tasks' | 'added'>;
+
+/** A half-finished lesson whose results are not all in this sandbox. */
 export interface Resumption {
   title: string;
   passed: number;
@@ -26,76 +25,73 @@ export interface Resumption {
   sandbox: Sandbox | undefined;
 }
 
-type Placement =
-  /** `isCurrent`: it was the last lesson here, so opening it changes nothing in the cluster. */
-  | { kind: 'here'; isCurrent: boolean; hasPassedHere: boolean }
-  /** Without an ID, to the home sandbox. */
-  | { kind: 'switch'; id: string | undefined }
+export type Placement =
+  | { kind: 'here'; hasPassedHere: boolean }
+  | { kind: 'switch'; id: string }
   | { kind: 'create' }
   | { kind: 'ask'; resumption: Resumption };
 
-/** An owner does not name a source, but the lesson's state in the sandbox does. */
-function belongsToOtherSource(sandbox: Sandbox, id: string, source: string | undefined): boolean {
-  if (!source) return false;
-  const prefix = scopedKey(`drydock/${lessonStateKey(id)}`, sandbox.id);
-  const keys = keysUnder(prefix).filter((key) => key !== prefix);
-  return keys.length > 0 && !keys.includes(prefix + source);
+type Plan = Pick<ClusterPlan, 'owner' | 'config'>;
+
+const progressOf = (lesson: LessonName) => recordIn(currentSandbox.id, lesson).progress;
+
+/** Whether the lesson can go on in a sandbox. */
+function canContinueIn(sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean {
+  if (sandbox.isolated && ownerOf(sandbox) !== plan.owner) return false;
+  const record = recordIn(sandbox.id, lesson);
+  if (record.earlierAttempt) return false;
+  if (!sandbox.isolated) return !plan.config && record.isSetUp;
+  return sandbox.id === record.progress.sandbox || wasCreatedFor(sandbox, lesson);
 }
 
-type Plan = Pick<ClusterPlan, 'owner'> | undefined;
-
-/** A bundled lesson's sandbox may name it by a former ID. */
-const ownerOf = ({ owner = '' }: Sandbox) => owner.replace(/^[^@]+/, currentId);
-
-const hasClusterOf = (plan: Plan, sandbox: Sandbox) => (plan ? ownerOf(sandbox) === plan.owner : !sandbox.isolated);
-
-/** Where the lesson was last taken, if it has needed another cluster since. `isNewHere`: it has not started here. */
-export function formerSandboxOf(id: string, plan: Plan, host: RecordHost) {
-  const { progress, state } = new LessonRecord(id, host);
-  const sandbox = listSandboxes().find((each) => each.id === progress.sandbox);
-  if (!sandbox || hasClusterOf(plan, sandbox)) return undefined;
-  const wasForLesson = !sandbox.isolated || ownerOf(sandbox).startsWith(`${baseId(id)}@`);
-  return wasForLesson ? { sandbox, isNewHere: !state.started } : undefined;
+/** Where the lesson was last taken, if it cannot go on there. */
+export function formerSandboxOf(lesson: LessonName, plan: Plan): Sandbox | undefined {
+  const { sandbox: id } = progressOf(lesson);
+  const sandbox = listSandboxes().find((each) => each.id === id);
+  if (!sandbox || canContinueIn(sandbox, lesson, plan)) return undefined;
+  return !sandbox.isolated || wasCreatedFor(sandbox, lesson) ? sandbox : undefined;
 }
 
-export function placeLesson(
-  lesson: Pick<LessonSummary, 'id' | 'title' | 'tasks' | 'added'>,
-  plan: Plan,
-  host: RecordHost,
-): Placement {
-  const { id, title } = lesson;
+export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   upgradeProgress();
-  const record = new LessonRecord(id, host);
-  const isOwn = (each: Sandbox) => each.id === record.progress.sandbox || !belongsToOtherSource(each, id, host.source);
-  const fits = (each: Sandbox) => hasClusterOf(plan, each) && (!plan || isOwn(each));
-  const others = listSandboxes().filter((each) => each.id !== currentSandbox.id && fits(each));
-  const sandbox = others.find((each) => each.id === record.progress.sandbox);
-  const all = requiredTasks(lesson, record.progress);
-  const passed = all.filter((task) => record.progress.passed.includes(task)).length;
-  const isHalfFinished = passed > 0 && passed < all.length;
-  if (!fits(currentSandbox)) {
-    if (!plan) return { kind: 'switch', id: isHalfFinished ? sandbox?.id : undefined };
-    const own = sandbox ?? others[0];
+  const record = recordIn(currentSandbox.id, lesson);
+  const fits = (sandbox: Sandbox) => canContinueIn(sandbox, lesson, plan);
+  const others = listSandboxes().filter(({ id }) => id !== currentSandbox.id);
+  const lastUsed = others.find((each) => each.id === record.progress.sandbox && fits(each));
+  // such as a fork, or a sandbox that the learner has opened by name
+  const isOpenHere = currentId(String(hostIn(currentSandbox.id).recall('lesson-open'))) === lesson.id;
+  if (!fits(currentSandbox) || (lastUsed && !isOpenHere)) {
+    const own = lastUsed ?? others.find((each) => isLessonSandbox(each) && fits(each));
     return own ? { kind: 'switch', id: own.id } : { kind: 'create' };
   }
-  // the learner has just agreed to continue in a new sandbox
-  const isNew = plan !== undefined && !record.state.started;
-  if (isHalfFinished && record.missing.length > 0 && !isNew)
-    return { kind: 'ask', resumption: { title, passed, tasks: all.length, sandbox } };
-  return {
-    kind: 'here',
-    isCurrent: record.isSetUp && currentId(String(host.recall('lesson-last'))) === id,
-    hasPassedHere: record.state.passed.length > 0,
-  };
+  const tasks = requiredTasks(lesson, record.progress);
+  const passed = tasks.filter((task) => record.progress.passed.includes(task)).length;
+  const isHalfFinished = passed > 0 && passed < tasks.length;
+  // a replay must not change the learner's work unasked
+  if (isHalfFinished && record.isSetUp && record.missing.length > 0)
+    return { kind: 'ask', resumption: { title: lesson.title, passed, tasks: tasks.length, sandbox: lastUsed } };
+  return { kind: 'here', hasPassedHere: record.state.passed.length > 0 };
 }
 
-/** Creates a sandbox for a lesson with its own cluster, and returns its ID. */
-export async function createLessonSandbox({
-  title,
-  config,
-  owner,
-  scenario,
-}: Omit<ClusterPlan, 'summary' | 'nodes'>): Promise<string> {
+/** Whether the learner must first see what the lesson would run. */
+export const needsConsent = ({ scenario, config }: ClusterPlan): boolean => Boolean(scenario || config?.imageMap);
+
+/** Creates a sandbox for a lesson, and returns its ID. */
+export async function createLessonSandbox(
+  { id, source }: LessonName,
+  { title, config, owner, scenario }: ClusterPlan,
+): Promise<string> {
   const { createSandbox } = await import('../../cluster/storage/index.ts');
-  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode: scenario?.loginNode })).id;
+  const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: {} };
+  const loginNode = scenario?.loginNode;
+  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode, settings })).id;
+}
+
+/** Returns the ID of the lesson's sandbox, which it creates unless another tab has just done so. */
+export async function ensureLessonSandbox(lesson: PlacedLesson, plan: ClusterPlan): Promise<string> {
+  return navigator.locks.request(`${sitePrefix}drydock-lesson/${plan.owner}`, async () => {
+    const place = placeLesson(lesson, plan);
+    if (place.kind === 'create') return createLessonSandbox(lesson, plan);
+    return place.kind === 'switch' ? place.id : currentSandbox.id;
+  });
 }

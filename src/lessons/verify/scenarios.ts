@@ -17,7 +17,7 @@ interface Attempt {
 }
 
 export interface Scenario {
-  /** `solution` is repeated after a reset. In `show me`, that button finishes each step. `start` solves nothing. */
+  /** In `show me`, that button finishes each step. `start` solves nothing. */
   kind: 'start' | 'solution' | 'variation' | 'show me';
   steps: Attempt[];
 }

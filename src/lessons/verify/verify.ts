@@ -1,7 +1,6 @@
 // Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint,
-// and a solution must pass all tasks. A reset must restore the start, and leaving must remove the lesson's objects.
+// and a solution must pass all tasks.
 
-import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';
 import { portabilityReason } from '../../api/portability.ts';
 import { awaitsInit } from '../../cluster/availability.ts';
@@ -12,7 +11,7 @@ import type { Action } from '../format/actions.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError, ScriptError } from '../format/lesson-error.ts';
 import { runChecks } from '../runner/evaluate.ts';
-import { enableLessonAddons, leaveLesson, resetLesson, setProxyWait, startLesson } from '../runner/lifecycle.ts';
+import { configureProxyWait, enableLessonAddons, startLesson } from '../runner/lifecycle.ts';
 import { type Commands, filesOf, type Player, play } from '../runner/play.ts';
 import { solveStep } from '../runner/show-me.ts';
 import type { Scenario } from './scenarios.ts';
@@ -24,7 +23,7 @@ export interface VerifyOptions {
   /** Set on Linux nodes. `settle` waits for starting pods, which could still make a task pass. */
   realTime?: { settle(): Promise<void> };
   onAction?(action: Action): void;
-  /** Called when all tasks have passed. What follows tests portability, the reset and the cleanup. */
+  /** Called when all tasks have passed. What follows tests portability. */
   onSolved?(): void;
 }
 
@@ -34,20 +33,6 @@ const startWaits = 6;
 const wrongWaits = 16;
 /** As long as "Show me" waits. */
 const realTimeTaskWaits = 480;
-
-/** The cluster may create these after a lesson has started. */
-const isSystemObject = (name = '') => name === addonStateKey.name || name.endsWith('.snapshot.storage.k8s.io');
-
-async function unownedObjects(commands: Commands): Promise<string[]> {
-  const kinds =
-    'all,configmaps,secrets,pvc,ingresses,networkpolicies,quota,namespaces,storageclasses,crds,limitranges,priorityclasses,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings';
-  // An add-on stays enabled, even if the learner enabled it during the lesson.
-  const { stdout } = await commands.kubectl(['get', kinds, '-A', '-l', `!${addonLabel}`, '-o', 'json'], []);
-  const { items } = JSON.parse(stdout) as { items: { kind: string; metadata: ObjectMeta }[] };
-  return items.flatMap(({ kind, metadata: { name, ownerReferences, deletionTimestamp } }) =>
-    ownerReferences?.length || deletionTimestamp || isSystemObject(name) ? [] : [`${kind} ${name}`],
-  );
-}
 
 /** A solution must not teach what fails on a real cluster. Events about objects that it has replaced do not count. */
 async function assertPortable(commands: Commands): Promise<void> {
@@ -70,7 +55,7 @@ export async function runScenario(
   { commands, wait, realTime, onAction, onSolved }: VerifyOptions,
 ): Promise<void> {
   let context = lookAt(cluster);
-  let answers: Record<string, string> = {};
+  const answers: Record<string, string> = {};
   const since = Math.floor(cluster.clock.now() / 1000) * 1000;
   const verdictOf = async (task: string) => {
     const check = checks[task];
@@ -150,56 +135,29 @@ export async function runScenario(
     }
   };
 
-  const go = async () => {
-    context = lookAt(cluster, newestEvent(cluster.trace));
-    done.clear();
-    for (const [at, { wrong, early = [], right }] of scenario.steps.entries()) {
-      const step = lesson.steps[at];
-      if (!step) continue;
-      await startFails(step);
-      if (wrong) await mistakeFails(wrong);
-      for (const action of early) await playOwn([action]).catch(() => {});
-      await playOwn(right);
-      if (scenario.kind === 'show me') await showMe(at, [...early, ...right]);
-      for (const { id, line } of step.tasks)
-        try {
-          while (!(await passed(id))) await wait();
-        } catch (error) {
-          throw new LessonError('lesson.md', line, (error as Error).message);
-        }
-    }
-  };
   await enableLessonAddons(lesson, player);
   await realTime?.settle();
-  const before = scenario.kind === 'solution' && !lesson.cluster ? await unownedObjects(commands) : [];
   await startLesson(lesson, player);
-  if (realTime) await setProxyWait(lesson, player, false);
+  if (realTime) await configureProxyWait(lesson, player);
   const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
   if (scenario.kind === 'start') return first && startFails(first);
-  await go();
+
+  context = lookAt(cluster, newestEvent(cluster.trace));
+  for (const [at, { wrong, early = [], right }] of scenario.steps.entries()) {
+    const step = lesson.steps[at];
+    if (!step) continue;
+    await startFails(step);
+    if (wrong) await mistakeFails(wrong);
+    for (const action of early) await playOwn([action]).catch(() => {});
+    await playOwn(right);
+    if (scenario.kind === 'show me') await showMe(at, [...early, ...right]);
+    for (const { id, line } of step.tasks)
+      try {
+        while (!(await passed(id))) await wait();
+      } catch (error) {
+        throw new LessonError('lesson.md', line, (error as Error).message);
+      }
+  }
   onSolved?.();
   if (scenario.kind !== 'variation' && !awaitsInit(cluster.processes())) await assertPortable(commands);
-
-  // a lesson's own cluster is replaced, not cleaned up
-  if (scenario.kind === 'show me' || lesson.cluster) return;
-
-  await resetLesson(lesson, player);
-  answers = {};
-  context = lookAt(cluster, newestEvent(cluster.trace));
-  try {
-    if (scenario.kind === 'solution') await go();
-    else if (first) await startFails(first);
-  } catch (error) {
-    if (!(error instanceof LessonError)) throw error;
-    throw new LessonError('start/reset.txt', 1, `after a reset, ${error.problem}`);
-  }
-  if (scenario.kind !== 'solution') return;
-
-  await leaveLesson(lesson, player, { since: 0, scripts: true });
-  for (let waits = 0; ; waits++) {
-    const left = (await unownedObjects(commands)).filter((each) => !before.includes(each));
-    if (left.length === 0) return;
-    if (waits > taskWaits) throw new LessonError('start/reset.txt', 1, `the lesson leaves ${left.join(', ')}`);
-    await wait();
-  }
 }

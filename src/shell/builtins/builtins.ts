@@ -78,13 +78,22 @@ async function caller([depth]: string[], run: CommandContext): Promise<number> {
   return 0;
 }
 
+/** Defines or removes an alias. The terminal stores the change, unless a script, subshell or node made it. */
+function changeAlias({ state, io, depth }: CommandContext, name: string, value: string | undefined): void {
+  if (value === undefined) state.aliases.delete(name);
+  else state.aliases.set(name, value);
+  // the builtin itself counts as one level
+  const isTyped = depth === 1 && state.subshellDepth === 0 && !state.host;
+  if (isTyped) io.typedAliases?.store(name, value);
+}
+
 async function alias(args: string[], run: CommandContext): Promise<number> {
   const { aliases } = run.state;
   const { operands } = parseOptions(args, 'p');
   let code = 0;
   for (const arg of operands.length > 0 ? operands : [...aliases.keys()].sort()) {
     const at = arg.indexOf('=');
-    if (at > 0) aliases.set(arg.slice(0, at), arg.slice(at + 1));
+    if (at > 0) changeAlias(run, arg.slice(0, at), arg.slice(at + 1));
     else if (aliases.has(arg)) out(run, `alias ${arg}=${singleQuoted(aliases.get(arg) ?? '')}\n`);
     else code = report(run, `alias: ${arg}: not found`);
   }
@@ -157,9 +166,12 @@ export const builtins: Record<string, ShellCommand> = {
   alias,
   unalias: async (args, run) => {
     const { flags, operands } = parseOptions(args, 'a');
-    if (flags.has('a')) run.state.aliases.clear();
+    const { aliases } = run.state;
+    if (flags.has('a')) for (const name of [...aliases.keys()]) changeAlias(run, name, undefined);
     let code = 0;
-    for (const name of operands) if (!run.state.aliases.delete(name)) code = report(run, `unalias: ${name}: not found`);
+    for (const name of operands)
+      if (aliases.has(name)) changeAlias(run, name, undefined);
+      else code = report(run, `unalias: ${name}: not found`);
     return code;
   },
   shift: async (args, run) => {

@@ -7,6 +7,7 @@
   import { followOtherTabs, overflowEvents, overflowState } from '../../cluster/storage/site/overflow.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import type { LessonCatalog } from '../learn/session/catalog.ts';
+  import { lastLesson } from '../learn/session/last-lesson.ts';
   import { LessonSession } from '../learn/session/session.svelte.ts';
   import StorageFullBanner from '../sandboxes/StorageFullBanner.svelte';
   import { provideFeatures } from '../state/features.ts';
@@ -28,6 +29,7 @@
   const { connection, dialogs, files, layout, nodeRestart, serviceLoad, ticker } = provideFeatures(workspace);
   // svelte-ignore state_referenced_locally
   const session = new LessonSession(lessons, workspace);
+  const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
 
   // the notice outlives the members' statuses: a failed recovery restarts them
   let sawDamage = $state(false);
@@ -63,6 +65,11 @@
     {#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}
   {/if}
   {@render clusterNotice(false)}
+  {#if leftOpen}
+    {#await import('../learn/player/ResumeBanner.svelte') then { default: ResumeBanner }}
+      <ResumeBanner {session} {...leftOpen} />
+    {/await}
+  {/if}
   <HostBanners />
   <LoadFailureBanner />
   {#if overflow !== 'empty'}<StorageFullBanner isUnsaved={overflow === 'unsaved'} />{/if}

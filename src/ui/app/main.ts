@@ -13,6 +13,7 @@ import App from './App.svelte';
 import { openAutomation } from './automation.ts';
 import '../design/base.css';
 import type { LessonCatalog } from '../learn/session/catalog.ts';
+import { enterLinkedLesson } from '../learn/session/linked-lesson.ts';
 import { loadEditorFiles } from '../state/files/load-files.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
 import { Layout } from '../state/layout.svelte.ts';
@@ -58,6 +59,11 @@ function offerToSkipFiles(target: Element): Promise<unknown> {
   });
 }
 
+/** After the course has given its files, which may include dotfiles. */
+async function followDotfiles({ files, layout }: Workspace): Promise<void> {
+  if (!layout.window) (await import('../state/files/dotfiles.ts')).syncDotfiles(files);
+}
+
 /** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
 export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
   const target = document.getElementById('app') ?? document.body;
@@ -77,7 +83,9 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     allowLoadEvent();
     return offerToSkipFiles(target);
   });
-  const mounted: Promise<Workspace> = loadEditorFiles(skipped).then((files) => {
+  const sandboxChosen = enterLinkedLesson(lessons);
+  const filesLoaded = sandboxChosen.then(() => loadEditorFiles(skipped));
+  const mounted: Promise<Workspace> = filesLoaded.then((files) => {
     const workspace = new Workspace({ kubectl, files });
     guardReload(() => files.flush().then(() => files.storageFailed));
     const restart = () => {
@@ -97,7 +105,9 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
   async function startCluster(): Promise<void> {
     const adopt = async (cluster: Cluster) => (await mounted).adopt(cluster);
     try {
+      await sandboxChosen;
       if (siteCourse) await (await import('./course-site.ts')).applyCourse(await mounted, hash);
+      void mounted.then(followDotfiles);
       await adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace: adopt }));
     } catch (error) {
       (await mounted).connection.failure = messageOf(error);

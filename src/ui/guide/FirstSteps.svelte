@@ -4,11 +4,11 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
-  import { readStored, writeStored } from '../state/local-storage.ts';
+  import { readStored, storedKeys, writeStored } from '../state/local-storage.ts';
 
   let { oncourse }: { oncourse: () => void } = $props();
   const { connection, files, layout, lists, stepping } = useFeatures();
-  let away = $state(readStored('guide-away', false) || readStored<string>('lesson-last', '') !== '');
+  let away = $state(readStored('guide-away', false) || storedKeys('lesson/').length > 0);
   let looked = $state(false);
 
   const web = $derived(lists.deployments.now.get('default/web'));

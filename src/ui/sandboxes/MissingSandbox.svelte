@@ -1,6 +1,7 @@
 <!-- Says why the sandbox that the URL named is not the one shown. -->
 <script lang="ts">
-  import { lessonSlot, missingSandbox, sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
+  import { lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
+  import { missingSandbox, sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
   import { presets } from '../../cluster/storage/sandboxes/presets.ts';
   import Dialog from '../common/Dialog.svelte';
   import { sandboxes } from './sandboxes.svelte.ts';

@@ -1,16 +1,18 @@
 <!-- Shows what a backup holds and, after confirmation, adds it to this browser. Needs no running cluster. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import { type Backup, openBackup } from '../../cluster/storage/backup/file.ts';
+  import { type Backup, openBackup, type SavedSandbox } from '../../cluster/storage/backup/file.ts';
   import { originOf, selectData } from '../../cluster/storage/backup/origin.ts';
   import { type Restored, restoreBackup } from '../../cluster/storage/backup/restore.ts';
   import { NoSpaceError } from '../../cluster/storage/index.ts';
   import { closeLessonIn } from '../../cluster/storage/learner/progress.ts';
+  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
   import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
   import { siteTitle } from '../../cluster/storage/site/other-sites.ts';
   import { formatList } from '../../explain/explanation.ts';
   import { loadCourse } from '../../lessons/courses/load.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
+  import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
   import { countSandboxes } from './format.ts';
@@ -28,6 +30,17 @@
   let selected = $state<string[]>([]);
   let result = $state.raw<Restored>();
   let wanted = $state({ personal: true, courseLessons: true });
+  const ofLessons = $derived(backup?.sandboxes.filter(({ entry }) => isLessonSandbox(entry)) ?? []);
+  let showsLessons = $state(false);
+
+  function selectLessons(isSelected: boolean) {
+    const ids = ofLessons.map(({ entry }) => entry.id);
+    selected = [...selected.filter((id) => !ids.includes(id)), ...(isSelected ? ids : [])];
+  }
+
+  function select(id: string, isSelected: boolean) {
+    selected = isSelected ? [...selected, id] : selected.filter((each) => each !== id);
+  }
 
   function read(file: Blob | undefined) {
     if (!file || operation.busy) return;
@@ -48,7 +61,12 @@
   }
 
   function summaryOf({ added, unchanged, merged }: Restored): string {
-    const parts = [...(added.length > 0 ? [countSandboxes(added.length)] : []), ...merged];
+    const lessons = added.filter(isLessonSandbox).length;
+    const parts = [
+      ...(added.length > lessons ? [countSandboxes(added.length - lessons)] : []),
+      ...(lessons > 0 ? [counted(lessons, 'lesson cluster')] : []),
+      ...merged,
+    ];
     const summary = parts.length > 0 ? `Restored ${new Intl.ListFormat('en-GB').format(parts)}.` : 'Nothing was added.';
     return unchanged > 0
       ? `${summary} ${countSandboxes(unchanged)} ${unchanged === 1 ? 'was' : 'were'} already here.`
@@ -91,6 +109,19 @@
 <!-- Sandboxes and learner data are committed one by one, so leaving could restore only some. -->
 <svelte:window onbeforeunload={(event) => void (operation.busy && backup && !result && event.preventDefault())} />
 
+{#snippet row({ entry, file }: SavedSandbox)}
+  <li>
+    <label class="hstack">
+      <input
+        type="checkbox"
+        disabled={operation.busy}
+        checked={selected.includes(entry.id)}
+        onchange={({ currentTarget }) => select(entry.id, currentTarget.checked)}
+      /><span>{entry.title}</span><small>{formatSize(file.size)}</small>
+    </label>
+  </li>
+{/snippet}
+
 <Dialog title="Restore a backup" variant="prompt" bind:this={dialog} oncancel={operation.onEscape} {onclose}>
   {#if !result}
     <p>
@@ -103,15 +134,35 @@
     {@const date = new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}
     <h3>Backup of {date}{author ? `, by ${author}` : ''}</h3>
     <ul class="scroll" aria-label="Sandboxes to restore">
-      {#each backup.sandboxes as { entry, file } (entry.id)}
+      {#each backup.sandboxes.filter((each) => !ofLessons.includes(each)) as saved (saved.entry.id)}
+        {@render row(saved)}
+      {/each}
+      {#if ofLessons.length > 0}
+        {@const chosen = ofLessons.filter(({ entry }) => selected.includes(entry.id)).length}
+        {@const size = ofLessons.reduce((sum, { file }) => sum + file.size, 0)}
         <li>
           <label class="hstack">
-            <input type="checkbox" value={entry.id} disabled={operation.busy} bind:group={selected} /><span>
-              {entry.title}
-            </span><small>{formatSize(file.size)}</small>
+            <input
+              type="checkbox"
+              disabled={operation.busy}
+              checked={chosen === ofLessons.length}
+              indeterminate={chosen > 0 && chosen < ofLessons.length}
+              onchange={({ currentTarget }) => selectLessons(currentTarget.checked)}
+            /><span>
+              {counted(ofLessons.length, 'lesson cluster')}
+              <button
+                type="button"
+                class="link-btn"
+                aria-expanded={showsLessons}
+                onclick={() => (showsLessons = !showsLessons)}
+              >
+                Choose
+              </button>
+            </span><small>{formatSize(size)}</small>
           </label>
         </li>
-      {/each}
+        {#each showsLessons ? ofLessons : [] as saved (saved.entry.id)}{@render row(saved)}{/each}
+      {/if}
     </ul>
     {#if isSomeoneElses}<p class="warning">The name in this backup is not the one that you use here.</p>{/if}
     <label class="hstack option">

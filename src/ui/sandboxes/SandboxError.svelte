@@ -6,6 +6,7 @@
   import { sentenceOf } from './format.ts';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';
+  import { sandboxes } from './sandboxes.svelte.ts';
 
   let { error }: { error: unknown } = $props();
   const operation = new Operation();
@@ -26,7 +27,7 @@
         file first.
       </p>
     {/if}
-    <SandboxList {operation} cleanup showQuota={!error.isLocalStorage} />
+    <SandboxList {operation} rows={sandboxes.all} cleanup showQuota={!error.isLocalStorage} />
   {/if}
 </div>
 

@@ -1,14 +1,7 @@
-<!-- This browser's sandboxes with their sizes and actions. Needs no running cluster. -->
+<!-- Sandboxes with their sizes and actions. Needs no running cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { SvelteMap } from 'svelte/reactivity';
-  import {
-    deleteSandbox,
-    duplicateSandbox,
-    exportSandbox,
-    migrateSetAside,
-    sizeOfSandbox,
-  } from '../../cluster/storage/index.ts';
+  import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside } from '../../cluster/storage/index.ts';
   import { storedResults } from '../../cluster/storage/learner/exam-results.ts';
   import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/storage/sandboxes/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
@@ -21,25 +14,38 @@
   import OperationStatus from './OperationStatus.svelte';
   import type { Operation } from './operation.svelte.ts';
   import SandboxRow, { type RowActions } from './SandboxRow.svelte';
-  import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
+  import { leaveFor } from './sandboxes.svelte.ts';
+  import { SandboxSizes } from './sizes.svelte.ts';
 
-  /** `cleanup` offers only saving and deleting. */
+  interface Props {
+    operation: Operation;
+    rows: readonly Sandbox[];
+    label?: string;
+    sizes?: SandboxSizes;
+    /** What a row says before its size. */
+    statusOf?: (sandbox: Sandbox) => string;
+    /** Offers only saving and deleting. */
+    cleanup?: boolean;
+    showQuota?: boolean;
+  }
   let {
     operation,
+    rows,
+    label = 'Sandboxes',
+    sizes = new SandboxSizes(),
+    statusOf,
     cleanup = false,
     showQuota = true,
-  }: { operation: Operation; cleanup?: boolean; showQuota?: boolean } = $props();
+  }: Props = $props();
   const { files } = useFeatures();
-  const sizes = new SvelteMap<string, string>();
   let estimate = $state.raw<StorageEstimate>();
 
   const isCurrent = ({ id }: Sandbox) => id === currentSandbox.id;
-  const rows = $derived(sandboxes.all);
   const ids = $derived(rows.map(({ id }) => id).join());
 
   onMount(() => void migrate());
   $effect(() => {
-    void measure(ids.split(','));
+    void measure(ids.split(',').filter(Boolean));
   });
 
   /** Lists the backup that an earlier release kept. Not during a cleanup, where it would take the freed space. */
@@ -54,8 +60,7 @@
 
   async function measure(all: string[]) {
     estimate = await navigator.storage?.estimate?.().catch(() => undefined);
-    for (const id of all)
-      if (!sizes.has(id)) sizes.set(id, await sizeOfSandbox(id).then(formatSize, () => 'size unknown'));
+    await sizes.measure(all);
   }
 
   const actionsOf = (sandbox: Sandbox, { id, title } = sandbox): RowActions => ({
@@ -94,13 +99,14 @@
   });
 </script>
 
-<ul class="scroll" aria-label="Sandboxes">
+<ul class="scroll" aria-label={label} hidden={rows.length === 0}>
   {#each rows as sandbox (sandbox.id)}
     <SandboxRow
       {sandbox}
       {cleanup}
       isCurrent={isCurrent(sandbox)}
-      size={sizes.get(sandbox.id)}
+      status={statusOf?.(sandbox)}
+      size={sizes.text(sandbox.id)}
       busy={operation.busy}
       actions={actionsOf(sandbox)}
     />

@@ -11,6 +11,7 @@
 
 <script lang="ts">
   import { tick } from 'svelte';
+  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
   import { keepSandbox, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { pageNow } from '../state/page-time.ts';
@@ -20,15 +21,17 @@
 
   interface Props {
     sandbox: Sandbox;
+    status: string | undefined;
     size: string | undefined;
     isCurrent: boolean;
     cleanup: boolean;
     busy: boolean;
     actions: RowActions;
   }
-  let { sandbox, size, isCurrent, cleanup, busy, actions }: Props = $props();
+  let { sandbox, status, size, isCurrent, cleanup, busy, actions }: Props = $props();
   const id = $props.id();
   const title = $derived(sandbox.title);
+  const isLesson = $derived(isLessonSandbox(sandbox));
   /** The label of the button whose prompt is shown. */
   let prompt = $state<'Rename' | 'Delete'>();
   let row: HTMLElement;
@@ -79,7 +82,9 @@
   {:else if prompt === 'Delete'}
     <p {id}>
       <strong>Delete “{title}”{isCurrent ? ', which is open now' : ''}?</strong>
-      <small class="text-secondary">Its cluster, volumes and files cannot be recovered.</small>
+      <small class="text-secondary">
+        Its cluster, volumes and files cannot be recovered.{isLesson ? ' Your progress is kept.' : ''}
+      </small>
     </p>
     <div>
       <button
@@ -107,6 +112,7 @@
     <p>
       <strong>{title}</strong>
       <small class="text-secondary">
+        {#if status}{status} ·{:else if isLesson}Lesson ·{/if}
         {#if isCurrent}
           Open now
         {:else if sandbox.opened > sandbox.created}
@@ -134,7 +140,7 @@
         </button>
       {/if}
       {#if !cleanup}
-        {@render action('Rename', 'pencil', () => (prompt = 'Rename'))}
+        {#if !isLesson}{@render action('Rename', 'pencil', () => (prompt = 'Rename'))}{/if}
         {@render action('Duplicate', 'copy', actions.duplicate)}
       {/if}
       {@render action('Save to a file', 'save', actions.save)}

@@ -9,7 +9,7 @@
   import OtherSites from './OtherSites.svelte';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';
-  import { leaveFor } from './sandboxes.svelte.ts';
+  import { leaveFor, sandboxes } from './sandboxes.svelte.ts';
   import TitleForm from './TitleForm.svelte';
 
   const { connection, dialogs, files } = useFeatures();
@@ -37,7 +37,11 @@
 </script>
 
 <Dialog title="Sandboxes" width={600} oncancel={operation.onEscape} onclose={() => (dialogs.sandboxOpen = false)}>
-  <p>Each sandbox is a cluster with its own files, stored in this browser. Your lesson progress is kept separately.</p>
+  <p>
+    Each sandbox is a cluster with its own files, stored in this browser. Lessons have their own, which you find under <em>
+      Learn
+    </em>.
+  </p>
   <div class="actions wrap-row">
     {#if isNaming}
       <TitleForm value="New sandbox" verb="Create and open" onsubmit={create} oncancel={cancelNaming} />
@@ -68,7 +72,7 @@
       onchange={() => offer(chooser.files?.[0])}
     />
   </div>
-  <SandboxList {operation} />
+  <SandboxList {operation} rows={sandboxes.inMenu} />
   <OtherSites {operation} />
   {#if connection.persisted === false}
     <p class="note">

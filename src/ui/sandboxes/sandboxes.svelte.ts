@@ -1,6 +1,7 @@
 // The list of sandboxes as reactive state, and navigation between them.
 
 import { createSubscriber } from 'svelte/reactivity';
+import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
 import {
   currentSandbox,
   listEvents,
@@ -28,6 +29,12 @@ export const sandboxes = {
     return [listed.find(isCurrent) ?? currentSandbox, ...listed.filter((each) => !isCurrent(each))];
   },
 
+  /** Those of lessons are in Learn, except the current one and the one that the current one was opened from. */
+  get inMenu(): Sandbox[] {
+    const [current, ...others] = this.all;
+    return [current, ...others.filter((each) => !isLessonSandbox(each) || each.id === current.previous)];
+  },
+
   get currentTitle(): string {
     return this.all[0].title;
   },
@@ -49,8 +56,10 @@ export async function leaveFor(
   { files }: Pick<Features, 'files'>,
   id: string | undefined,
   hash = '',
+  isCancelled = () => false,
 ): Promise<undefined> {
   await prepareToLeave(files);
+  if (isCancelled()) return;
   // An embedded page changes neither what new tabs open nor the history of its host.
   if (id && window !== top) location.replace(sandboxUrl(id, hash));
   else switchSandbox(id, hash);

@@ -33,6 +33,7 @@ export function removeStored(key: string): void {
 /** Stored keys with a prefix, such as "file/". */
 export function storedKeys(under: string): string[] {
   return keysUnder('')
+    .filter((key) => key.includes(prefix + under))
     .map((key) => unscopedKey(key) ?? '')
     .filter((key) => key.startsWith(prefix + under))
     .map((key) => key.slice(prefix.length));

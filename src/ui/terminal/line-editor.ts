@@ -30,7 +30,7 @@ export interface LineEditorHost {
   clear(): void;
 }
 
-const maxHistory = 500;
+export const maxHistory = 500;
 
 export class LineEditor {
   readonly #host: LineEditorHost;

@@ -7,6 +7,7 @@ import type { ShellModule } from '../state/kubectl.ts';
 import type { Prompt } from './line-editor.ts';
 import { withRestartHint } from './restart-hint.ts';
 import { grey } from './sessions.ts';
+import { typedAliases } from './shell-profile.ts';
 import { withSpaceHint } from './space-hint.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files'>;
@@ -55,7 +56,7 @@ export class PromptShell {
   async run(text: string, io: ShellIo, hangup?: AbortSignal): Promise<number> {
     const { shell } = await this.load();
     const code = await withSpaceHint(this.#page.files.tree, io, () =>
-      withRestartHint(io, () => shell.run(text, { ...io, hangup, readsBashrc: true })),
+      withRestartHint(io, () => shell.run(text, { ...io, hangup, readsBashrc: true, typedAliases })),
     );
     this.#location = { host: shell.host ?? this.#node, folder: shell.folder };
     return code;

@@ -5,7 +5,6 @@ import type { KubectlIo } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
-import { readStored, writeStored } from '../state/local-storage.ts';
 import { Command, type Screen } from './command.ts';
 import { CommandReader } from './command-reader.ts';
 import { LineEditor } from './line-editor.ts';
@@ -13,6 +12,7 @@ import { portabilityHints } from './portability-hints.ts';
 import { PromptScreen } from './prompt-screen.ts';
 import { PromptShell } from './prompt-shell.ts';
 import { grey, type Session, type TerminalScript } from './sessions.ts';
+import { loadHistory, recordCommand } from './shell-profile.ts';
 
 type Dependencies = Pick<
   Features,
@@ -29,7 +29,7 @@ function greeting(page: Dependencies, node: string | undefined): string {
 
 /** With `node`, the whole terminal is a session on that node. */
 export function kubectlSession(page: Dependencies, screen: Screen, node?: string): Session {
-  const history = readStored<string[]>('history', []);
+  const history = loadHistory();
   const shell = new PromptShell(page, history, node);
   const reader = new CommandReader();
   const output = new PromptScreen(screen, () => editor.redraw());
@@ -59,11 +59,12 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
   });
 
   async function enter(line: string, paste: number): Promise<'more' | undefined> {
-    writeStored('history', history);
     if (reader.ignores(line, paste)) return undefined;
     const loaded = await shell.load();
     const text = reader.read(line, paste, loaded);
     if (text === undefined) return reader.isIncomplete ? 'more' : undefined;
+    // a scenario's script is not the learner's command
+    if (text !== queued?.line) recordCommand(text.trim());
     const hasRun = await runInForeground(text, paste > 0);
     // A paste ends like a script when the shell exits. "exit" alone was meant for a shell in a container.
     if (hasRun && loaded.shell.left && text.trim() !== 'exit') reader.skipRestOf(paste);

@@ -15,7 +15,7 @@
 
   const { breakpoints, connection, layout, lists, namespaceFilter, stepping, timeline } = useFeatures();
   const waiting = $derived(stepping.conductor.waiting);
-  let predicting = $state(readStored('predict', false));
+  let predicting = $state(readStored('stepping-predict', readStored('predict', false)));
   /** The next step is hidden until the user has made a prediction. */
   let asking = $state(false);
   const hidden = $derived(predicting && asking);
@@ -79,8 +79,11 @@
     {/if}
     <div class="ways">
       <label class="every" title="Predict which component acts next before it is shown">
-        <input type="checkbox" bind:checked={predicting} onchange={() => writeStored('predict', predicting)} />Predict
-        first
+        <input
+          type="checkbox"
+          bind:checked={predicting}
+          onchange={() => writeStored('stepping-predict', predicting)}
+        />Predict first
       </label>
       <label class="every" title="Stop at intermediate steps as well as decisions">
         <input

@@ -10,7 +10,7 @@ import { settingsOf } from '../sandboxes/settings.ts';
 import { ownIdPrefix } from '../site/course.ts';
 import { copyKey, type Version } from './program-record.ts';
 
-/** Resetting an assignment leaves a numbered copy. */
+/** In earlier releases, resetting an assignment left a numbered copy. */
 const programFile = /\/(replicaset|rolling-update|leader-election|operator|scheduler)(?:-\d+)?\.ts$/;
 
 export interface Copy extends Version {

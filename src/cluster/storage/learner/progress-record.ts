@@ -32,17 +32,28 @@ export interface Progress {
   sandbox: string;
 }
 
+/** What the learner had achieved when another sandbox took over the lesson. */
+export interface Attempt {
+  progress: Progress;
+  /** The stored review results. */
+  review?: unknown;
+}
+
 export interface LessonState {
   /** The start state has been applied. */
   started: boolean;
+  /** Until then, the part of the start state that was begun last. */
+  startPart: number | undefined;
   /** The tasks that passed in this sandbox. */
   passed: string[];
   /** 1 if the lesson was started before its objects were renamed, otherwise 2. */
   format: 1 | 2;
-  /** When it started, in cluster time; older objects belong to the learner. 0 if unknown. */
+  /** When it started, in cluster time; "Show me" replaces no older object. 0 if unknown. */
   since: number;
-  keeps: boolean;
+  /** An earlier release deleted the lesson's objects. */
   cleared: boolean;
+  /** Set by a reset, and by bringing back another attempt. */
+  attempt: Attempt | undefined;
   /** How many of a scenario's set-up scripts have started and ended. */
   setUp: { started: number; ended: number } | undefined;
 }
@@ -94,15 +105,20 @@ export function readProgress(stored: unknown): Progress {
   };
 }
 
+function readAttempt(stored: unknown): Attempt | undefined {
+  return isObject(stored) ? { progress: readProgress(stored['progress']), review: stored['review'] } : undefined;
+}
+
 export function readLessonState(stored: unknown): LessonState {
-  const { started, passed, format, since, keeps, cleared, setUp } = fieldsOf(stored);
+  const { started, startPart, passed, format, since, cleared, attempt, setUp } = fieldsOf(stored);
   return {
     started: started === true,
+    startPart: isCount(startPart) ? startPart : undefined,
     passed: textSet(passed),
     format: format === 2 ? 2 : 1,
     since: count(since),
-    keeps: keeps === true,
     cleared: cleared === true,
+    attempt: readAttempt(attempt),
     setUp: isObject(setUp) ? { started: count(setUp['started']), ended: count(setUp['ended']) } : undefined,
   };
 }

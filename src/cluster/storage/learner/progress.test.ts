@@ -25,7 +25,7 @@ function store(values: object) {
 
 test('formats 1 and 2 are split between the learner and the sandbox that ran the lesson', () => {
   list('own', 'etcd-backup@digest');
-  const state = { ...passed('x'), format: 2, since: 7, keeps: true, setUp: { started: 2, ended: 1 } };
+  const state = { ...passed('x'), format: 2, since: 7, setUp: { started: 2, ended: 1 } };
   store({ 'lesson/06-the-majority': { ...passed('x'), step: 2 }, 'lesson/etcd-backup': state });
   upgradeProgress();
   expect(read('lesson/06-the-majority')).toMatchObject({ format: 4, passed: ['x'], step: 2, sandbox: firstId });

@@ -17,11 +17,11 @@ import { sittingIn, withForeignSitting } from '../learner/sitting.ts';
 import { diskOf } from '../names.ts';
 import { writeCommitRecord } from '../sandboxes/commit-record.ts';
 import { erase } from '../sandboxes/delete.ts';
+import { isLessonSandbox, lessonSlot } from '../sandboxes/kinds.ts';
 import {
   currentSandbox,
   homeSandbox,
   keepSandbox,
-  lessonSlot,
   listSandboxes,
   newSandboxId,
   requireSandbox,
@@ -62,7 +62,7 @@ export async function addSandbox(
     try {
       unlist(sandbox.id);
       await fill(sandbox);
-      sandbox.title = uniqueTitle(sandbox.title);
+      if (!isLessonSandbox(sandbox)) sandbox.title = uniqueTitle(sandbox.title);
       // The record is never updated, so it must not restore a mark that the learner has cleared.
       await writeCommitRecord({ ...sandbox, disposable: undefined });
       signal?.throwIfAborted();
@@ -83,11 +83,17 @@ const asSettings = (values: Record<string, unknown>): Settings =>
     ),
   );
 
+interface NewSandbox extends Details {
+  config?: ClusterConfig | undefined;
+  /** Further settings, by name without the prefix. */
+  settings?: Record<string, unknown>;
+}
+
 /** An empty sandbox. One that had the slot before stays listed. */
-export function createSandbox({ config, ...details }: Details & { config?: ClusterConfig }): Promise<Sandbox> {
+export function createSandbox({ config, settings, ...details }: NewSandbox): Promise<Sandbox> {
   const isolated = Boolean(details.slot || details.owner || details.loginNode);
   return addSandbox({ ...details, isolated }, ({ id }) =>
-    storeSettings(id, asSettings({ config, 'guide-away': true })),
+    storeSettings(id, asSettings({ config, 'guide-away': true, ...settings })),
   );
 }
 

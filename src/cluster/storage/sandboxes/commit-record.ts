@@ -8,7 +8,7 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { dataOf } from '../names.ts';
 import { sitePrefix } from '../site/course.ts';
 import { siteStorage } from '../site/site-storage.ts';
-import { findSandbox, type Sandbox, scopedKey, unlistedIds, writeEntry } from './list.ts';
+import { listSandboxes, type Sandbox, scopedKey, unlistedIds, writeEntry } from './list.ts';
 import { inlineSettings, type Settings } from './settings.ts';
 
 /** The prefix keeps other sites, of any release, from recovering the sandbox as their own. */
@@ -24,9 +24,11 @@ export const deleteCommitRecord = (id: string): Promise<void> => deleteIndexedDb
 
 /** The sandboxes that are marked as unlisted, or that have a record but no entry. */
 export async function leftoverIds(): Promise<string[]> {
-  const lost = (await indexedDB.databases()).flatMap(({ name = '' }) => {
+  const databases = await indexedDB.databases();
+  const listed = new Set(listSandboxes().map(({ id }) => id));
+  const lost = databases.flatMap(({ name = '' }) => {
     const id = name.split('/').at(-2) ?? '';
-    return name === recordDiskOf(id) && !findSandbox(id) ? [id] : [];
+    return name === recordDiskOf(id) && !listed.has(id) ? [id] : [];
   });
   return [...new Set([...unlistedIds(), ...lost])];
 }

@@ -13,6 +13,7 @@ import { firstId, idPrefix } from '../names.ts';
 import { siteKey, sitePrefix } from '../site/course.ts';
 import { allNames, keyOfName, siteStorage } from '../site/site-storage.ts';
 import { isSandboxKey, settingPrefix } from '../stores.ts';
+import { lessonSlot } from './kinds.ts';
 import { isPresetSlot, presets } from './presets.ts';
 
 export interface Sandbox {
@@ -27,7 +28,7 @@ export interface Sandbox {
   owner?: string | undefined;
   /** In a scenario, the node on which terminals and scripts run. */
   loginNode?: string | undefined;
-  /** Made for a lesson or preset, or copied from such a sandbox: it has no access to the local server. */
+  /** Made for a lesson or preset, or copied from such a sandbox. A new tab never opens it by default. */
   isolated?: boolean | undefined;
   /** The page may replace it without asking, and says so. No other sandbox is ever replaced. */
   disposable?: boolean | undefined;
@@ -128,6 +129,12 @@ const initialId = siteKey ? idPrefix + fnv1a64(siteKey).toString(16) : firstId;
 const tabKey = (name: string) => `${sitePrefix}${pointerKey}/${name}`;
 const ofTab = (name: string) => findSandbox(attempt(() => sessionStorage.getItem(tabKey(name))) ?? '');
 
+/** Whether this tab has shown a sandbox of a slot. */
+export const hasShown = (slot: string): boolean => ofTab(slot) !== undefined;
+
+/** As of this page's load. */
+export const lastOpenedSandbox: Sandbox | undefined = listSandboxes()[0];
+
 /** What the URL without ?cluster= shows: never an isolated sandbox. Undefined if it would start a new one. */
 export const homeSandbox = (): Sandbox | undefined =>
   [ofTab(''), findSandbox(read(pointerKey) ?? initialId), ...listSandboxes()].find((each) => each && !each.isolated);
@@ -135,9 +142,7 @@ export const homeSandbox = (): Sandbox | undefined =>
 const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
 const requested = (!query.has('window') && query.get('cluster')) || '';
-/** The slot that the sandboxes of all lessons and exams share. */
-export const lessonSlot = 'lesson';
-/** In that slot, the fragment says what to open, and the page offers to create its sandbox. */
+/** In the lessons' slot, the fragment says what to open, and the page finds or creates its sandbox. */
 const fragment =
   (requested === lessonSlot && /^#((?:lessons?|exams?|assignments|teaching)\b.*)/.exec(location.hash)?.[1]) || '';
 
@@ -152,12 +157,14 @@ function findRequested(): Sandbox | undefined {
 }
 
 const named = requested ? (ofTab(requested) ?? findRequested()) : undefined;
+/** `redirectTo` has overruled the URL. */
+let isRedirected = false;
 
-export const currentSandbox: Sandbox =
+export let currentSandbox: Sandbox =
   named ?? homeSandbox() ?? defaults(hasEntry(initialId) ? newSandboxId() : initialId);
 
 /** The value of ?cluster= if the page cannot open it, or ''. */
-export const missingSandbox: string = named || fragment ? '' : requested;
+export let missingSandbox: string = named || fragment ? '' : requested;
 
 /** Gives the sandboxes of format 1 entries of their own, so that they outlive their slots. */
 export function adoptSandboxes(): void {
@@ -167,6 +174,7 @@ export function adoptSandboxes(): void {
 /** Lists the current sandbox as opened now, and keeps this tab on it across reloads. */
 export function markOpened(): void {
   attempt(() => writeEntry({ ...requireSandbox(currentSandbox.id), opened: wallNow() }));
+  if (isRedirected) return;
   attempt(() => sessionStorage.setItem(tabKey(named ? requested : ''), currentSandbox.id));
   if (requested && !named) history.replaceState(history.state, '', sandboxUrl(undefined, location.hash));
 }
@@ -198,6 +206,16 @@ export function selectSandbox(idOrSlot: string, hash = ''): string {
   if (!isolated) attempt(() => siteStorage.setItem(pointerKey, id));
   attempt(() => sessionStorage.setItem(tabKey(name), id));
   return sandboxUrl(ofTab(name)?.id === id ? name : id, hash);
+}
+
+/** Makes another sandbox the current one without a reload. Call it before any data of the current one is read. */
+export function redirectTo(id: string): void {
+  currentSandbox = requireSandbox(id);
+  missingSandbox = '';
+  isRedirected = true;
+  // An embedded page does not change what its host's tab or new tabs open.
+  const url = globalThis.window === globalThis.top ? selectSandbox(id, location.hash) : sandboxUrl(id, location.hash);
+  history.replaceState(history.state, '', url);
 }
 
 /** Loads the page with a sandbox, or with `homeSandbox()`. */

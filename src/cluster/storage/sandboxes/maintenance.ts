@@ -11,12 +11,15 @@ import { largeSettings, storeSettings } from './settings.ts';
 
 /** Moves the files and large settings of idle sandboxes to IndexedDB. */
 async function freeLocalStorage(): Promise<void> {
+  // Listed once: with a sandbox for each lesson, there are thousands of keys.
+  const keys = keysUnder('');
   for (const { id } of listSandboxes()) {
     if (id === currentSandbox.id) continue;
-    if (keysUnder(scopedKey('drydock/file/', id)).length > 0)
+    const filePrefix = scopedKey('drydock/file/', id);
+    if (keys.some((key) => key.startsWith(filePrefix)))
       await ifIdle(id, async () => findSandbox(id) && withSandboxFiles({ id }, () => {}));
     // A tab that runs storage format 1 could not read the archive.
-    else if (id.startsWith(idPrefix) && Object.keys(largeSettings(id)).length > 0)
+    else if (id.startsWith(idPrefix) && Object.keys(largeSettings(id, keys)).length > 0)
       await ifIdle(id, async () => findSandbox(id) && storeSettings(id, largeSettings(id)));
   }
 }

@@ -2,9 +2,9 @@
 // a sandbox is not running, its large values are archived in IndexedDB, and a placeholder takes their place.
 
 import { hasErrorName } from '../../../env/indexeddb-connection.ts';
-import { dataOf } from '../names.ts';
+import { dataOf, firstId } from '../names.ts';
 import { siteStorage } from '../site/site-storage.ts';
-import { isSandboxKey, isWork, storeOfSetting } from '../stores.ts';
+import { isSandboxKey, isWork, settingPrefix, storeOfSetting } from '../stores.ts';
 import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
 
 export type Settings = Record<string, string>;
@@ -18,14 +18,18 @@ let loaded: Settings = {};
 const openArchive = async (id: string) =>
   (await import('../../../env/worker/indexeddb-disk.ts')).openIndexedDbDisk(`${dataOf(id)}settings`);
 
-export const settingKeys = (id: string): string[] =>
-  keysUnder('')
+/** `keys`: all of this site's keys in localStorage. */
+export function settingKeys(id: string, keys = keysUnder('')): string[] {
+  const prefix = id === firstId ? settingPrefix : `${id}/`;
+  return keys
+    .filter((stored) => stored.startsWith(prefix))
     .map((stored) => unscopedKey(stored, id) ?? '')
     .filter(isSandboxKey);
+}
 
 /** The values in localStorage, including placeholders. */
-export const inlineSettings = (id: string): Settings =>
-  Object.fromEntries(settingKeys(id).map((key) => [key, siteStorage.getItem(scopedKey(key, id)) ?? '']));
+export const inlineSettings = (id: string, keys?: string[]): Settings =>
+  Object.fromEntries(settingKeys(id, keys).map((key) => [key, siteStorage.getItem(scopedKey(key, id)) ?? '']));
 
 /** Leaves out an archived value that the browser has lost, and passes its key to `onLost`. */
 export async function settingsOf(id: string, onLost?: (key: string) => void): Promise<Settings> {
@@ -49,24 +53,28 @@ export async function loadSettings(): Promise<void> {
   loaded = await settingsOf(currentSandbox.id);
 }
 
-/** A setting of the current sandbox or the learner. Null if it is missing or storage is blocked. */
-export function readSetting(key: string): string | null {
+/**
+ * A setting of a sandbox or the learner. Null if it is missing or storage is blocked. Of another sandbox, only small and
+ * `inline` settings can be read.
+ */
+export function readSetting(key: string, id = currentSandbox.id): string | null {
   try {
-    const value = siteStorage.getItem(scopedKey(key));
-    return value === placeholder ? (loaded[key] ?? null) : value;
+    const value = siteStorage.getItem(scopedKey(key, id));
+    if (value !== placeholder) return value;
+    return id === currentSandbox.id ? (loaded[key] ?? null) : null;
   } catch {
     return null;
   }
 }
 
 /** Returns false if storage is blocked, or if it is full and the setting is not the learner's work. */
-export function writeSetting(key: string, value: string): boolean {
+export function writeSetting(key: string, value: string, id = currentSandbox.id): boolean {
   try {
-    siteStorage.setItem(scopedKey(key), value);
+    siteStorage.setItem(scopedKey(key, id), value);
     return true;
   } catch (error) {
     if (!isWork(key) || !hasErrorName(error, ['QuotaExceededError'])) return false;
-    siteStorage.holdItem(scopedKey(key), value);
+    siteStorage.holdItem(scopedKey(key, id), value);
     return true;
   }
 }
@@ -82,8 +90,8 @@ export async function storeSettings(id: string, settings: Settings): Promise<voi
 }
 
 /** The values in localStorage that `storeSettings` would archive. */
-export const largeSettings = (id: string): Settings =>
-  Object.fromEntries(Object.entries(inlineSettings(id)).filter(([key, value]) => isLarge(key, value)));
+export const largeSettings = (id: string, keys?: string[]): Settings =>
+  Object.fromEntries(Object.entries(inlineSettings(id, keys)).filter(([key, value]) => isLarge(key, value)));
 
 /** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
 export const isPortable = (key: string): boolean => storeOfSetting(key).backup === 'file';

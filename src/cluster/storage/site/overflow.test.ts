@@ -75,7 +75,7 @@ test('a value in the overflow store does not overwrite a newer one or reappear a
   await tab.syncOverflow();
   const next = await openTab();
   await next.syncOverflow();
-  expect(names.map(next.readSetting)).toEqual(['"newer"', null]);
+  expect(names.map((name) => next.readSetting(name))).toEqual(['"newer"', null]);
 });
 
 test('progress in the overflow store is merged with progress that another tab writes to localStorage', async () => {

@@ -17,10 +17,12 @@ import { collectPrograms, updateProgram, watchPrograms } from '../../../cluster/
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { hasErrorName } from '../../../env/indexeddb-connection.ts';
 import { pathOf } from '../../../files/path.ts';
+import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
 import { Serial } from '../../../lib/async/serial.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
-import { fileOwners, resetPrograms } from '../../state/files/lesson-files.ts';
+import { fileOwners } from '../../state/files/lesson-files.ts';
+import { readStored, removeStored } from '../../state/local-storage.ts';
 import { pageNow } from '../../state/page-time.ts';
 
 interface Subject {
@@ -131,9 +133,10 @@ export class Program {
     if (source === undefined) return;
     const saved = Math.floor(this.#files.tree.stat(pathOf(this.file))?.mtime ?? pageNow());
     const copy = { lesson, source, saved, origin: currentSandbox.title };
-    const wasReset = resetPrograms.delete(lesson);
+    const isChosen = readStored(programChosenKey, '') === lesson;
+    if (isChosen) removeStored(programChosenKey);
     const hasChanged = record.copies[this.#key] !== digestOf(source);
-    if (wasReset || (this.#isLive && hasChanged && source === starter)) makeCurrent(record, copy);
+    if (isChosen || (this.#isLive && hasChanged && source === starter)) makeCurrent(record, copy);
     else if (source !== starter) {
       (this.#isLive ? recordEdit : recordCopy)(record, this.#key, copy);
       if (!currentVersion(record, lesson)) makeCurrent(record, copy);

@@ -7,6 +7,7 @@ import { currentSandbox, findSandbox, scopedKey, writeEntry } from '../../../clu
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../../files/path.ts';
+import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { giveLessonFiles } from '../../state/files/lesson-files.ts';
 import { Program } from './program.svelte.ts';
@@ -37,7 +38,7 @@ async function writeSandbox(id: string, texts: Record<string, string>) {
   });
 }
 
-async function open(id: string, { tree = new FileTree(), overwrite = false, lesson = bundled } = {}) {
+async function open(id: string, { tree = new FileTree(), lesson = bundled } = {}) {
   currentSandbox.id = id;
   const files = new EditorFiles({ tree, isNew: false });
   const startFiles = [{ name: file, text: 'starter' }];
@@ -45,8 +46,6 @@ async function open(id: string, { tree = new FileTree(), overwrite = false, less
     owner: lesson,
     startFiles,
     hasProgress: false,
-    overwrite,
-    keepsCopy: true,
     readOnly: false,
     onStash() {},
   });
@@ -115,7 +114,8 @@ test('a deleted file returns, and Reset and Use keep the program as a version', 
   await closeTabs();
   expect(await (await open('a', { tree })).texts()).toEqual(['mine']);
   await closeTabs();
-  await open('a', { tree, overwrite: true });
+  localStorage.setItem(scopedKey(`drydock/${programChosenKey}`, 'sandbox-reset'), JSON.stringify(bundled));
+  await open('sandbox-reset');
   const b = await open('b');
   expect(await b.texts()).toEqual(['starter', 'mine']);
   await b.program.use({ source: 'submitted', saved: 0, origin: 'a.json' });

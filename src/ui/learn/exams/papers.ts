@@ -2,10 +2,10 @@
 
 import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
 import { foreignSetting } from '../../../cluster/storage/learner/sitting.ts';
+import { lessonSlot } from '../../../cluster/storage/sandboxes/kinds.ts';
 import {
   currentSandbox,
   findSandbox,
-  lessonSlot,
   listSandboxes,
   type Sandbox,
   scopedKey,

@@ -8,6 +8,7 @@
   import ImportedLessons from '../imports/ImportedLessons.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
+  import LessonStorage from './LessonStorage.svelte';
 
   let { session, lessons, children }: { session: LessonSession; lessons: readonly LessonSummary[]; children: Snippet } =
     $props();
@@ -16,6 +17,7 @@
     { id: 'import', icon: 'folder', label: 'Open lessons from a teacher' },
     { id: 'progress', icon: 'save', label: 'Hand in my progress' },
     { id: 'move', icon: 'disk', label: 'Move my work to another computer' },
+    { id: 'storage', icon: 'chart', label: 'Storage used by lessons' },
   ] as const;
   let expanded = $state<(typeof tools)[number]['id']>();
   let top: HTMLElement;
@@ -47,6 +49,8 @@
 </div>
 {#if expanded === 'progress'}
   <SaveProgress {lessons} />
+{:else if expanded === 'storage'}
+  <LessonStorage {lessons} />
 {:else if expanded === 'move'}
   <Panel title="Move your work">
     <p>Your work is stored only in this browser. Save a backup file here, then restore it on the other computer.</p>
@@ -87,7 +91,7 @@
 
   @media (max-width: 900px) {
     .tools {
-      grid-template-columns: repeat(3, auto);
+      grid-template-columns: repeat(4, auto);
     }
 
     .tool {

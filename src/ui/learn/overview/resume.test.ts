@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
+import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { type LessonSummary, type Progress, progressKey } from '../../../lessons/render/view.ts';
 import { writeStored } from '../../state/local-storage.ts';
 import { resumeLesson } from './resume.ts';
@@ -9,22 +10,16 @@ const resume = (open = '') => resumeLesson(lessons, open, lessons);
 const work = (id: string, progress: Partial<Progress>) =>
   writeStored(progressKey(id), { started: true, sandbox: currentSandbox.id, ...progress });
 
-beforeEach(() => {
-  const stored = new Map<string, string>();
-  vi.stubGlobal('localStorage', {
-    getItem: (key: string) => stored.get(key) ?? null,
-    setItem: stored.set.bind(stored),
-  });
-});
+beforeEach(() => void stubBrowser());
 afterEach(() => void vi.unstubAllGlobals());
 
-test('prefers the open lesson, then the one last opened here, then the latest progress', () => {
-  work('a', { began: 2 });
+test('prefers the open lesson, then the one that was last opened or worked on', () => {
+  work('a', { began: 2, sandbox: 'sandbox-a' });
   work('b', { began: 1, ended: 3, step: 1, passed: ['x'] });
   expect(resume()).toMatchObject({ id: 'b', detail: 'Step 2 of 3 · 1 of 2 tasks passed' });
-  writeStored('lesson-last', 'a');
+  writeEntry({ id: 'sandbox-a', title: 'A', owner: 'a@course', created: 2, opened: 4 });
   expect([resume()?.id, resume('c')?.id]).toEqual(['a', 'c']);
-  work('c', { began: 4, sandbox: 'other' });
+  work('c', { began: 5, sandbox: 'other' });
   expect(resume()?.id).toBe('c');
 });
 

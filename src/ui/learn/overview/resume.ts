@@ -1,9 +1,7 @@
 // Chooses what "Continue where you left off" opens, from stored progress.
 
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { currentId } from '../../../lessons/progress/former-ids.ts';
+import { currentSandbox, listSandboxes } from '../../../cluster/storage/sandboxes/list.ts';
 import { examMode } from '../../state/exam-mode.svelte.ts';
-import { readStored } from '../../state/local-storage.ts';
 import { storedSitting, unfinishedPapers } from '../exams/papers.ts';
 import type { LessonSummary } from '../session/catalog.ts';
 import {
@@ -44,15 +42,14 @@ export function resumeExam(): Target | undefined {
 }
 
 function lastWorkedOn(lessons: Lessons): { lesson: LessonSummary | undefined; time: number } {
-  const started = lessons
+  // Reopening a lesson stores no time in its progress, but its sandbox has one.
+  const opened = new Map(listSandboxes().flatMap(({ id, owner, opened }) => (owner ? [[id, opened]] : [])));
+  const [latest] = lessons
     .map((lesson) => ({ lesson, ...progressOf(lesson.id, lesson.source) }))
     .filter((each) => each.started)
-    .map(({ lesson, sandbox, began, ended }) => ({ lesson, sandbox, time: Math.max(began, ended) }))
+    .map(({ lesson, sandbox, began, ended }) => ({ lesson, time: Math.max(began, ended, opened.get(sandbox) ?? 0) }))
     .sort((a, b) => b.time - a.time);
-  const [latest] = started;
-  // Reopening a lesson stores no time, but each sandbox records its last lesson.
-  const lastId = latest?.sandbox === currentSandbox.id && currentId(String(readStored('lesson-last', '')));
-  return { lesson: (started.find(({ lesson }) => lesson.id === lastId) ?? latest)?.lesson, time: latest?.time ?? 0 };
+  return { lesson: latest?.lesson, time: latest?.time ?? 0 };
 }
 
 function positionIn(lesson: LessonSummary): string {

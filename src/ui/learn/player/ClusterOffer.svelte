@@ -1,5 +1,7 @@
-<!-- Asks before a lesson gets its own cluster. For a scenario, shows its scripts and what it needs that is missing. -->
+<!-- Asks before a lesson's cluster runs a scenario's scripts or substitutes images, and says what a scenario lacks.
+     Also reports a sandbox that could not be created. -->
 <script lang="ts">
+  import { allNodes } from '../../../cluster/config/config.ts';
   import { timeLimits } from '../../../lessons/killercoda/scenario.ts';
   import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
   import { allowedDomains } from '../../../lib/http/restricted-egress.ts';
@@ -13,6 +15,7 @@
   let { session, plan }: { session: LessonSession; plan: ClusterPlan } = $props();
   const { layout } = useFeatures();
   const scenario = $derived(plan.scenario);
+  const nodes = $derived(plan.config && allNodes(plan.config).map(({ name }) => name));
   const former = $derived(session.formerWork?.canContinue ? session.formerWork.sandbox : undefined);
 </script>
 
@@ -27,10 +30,12 @@
     {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
     <FormerWork {session} />
     {#if plan.summary}<p>{plan.summary}</p>{/if}
-    <p>
-      This {scenario ? 'scenario' : 'lesson'} gets its own sandbox: a cluster with {@render names(plan.nodes)}. Your
-      other sandboxes and their files are kept, and you can return to them at any time.
-    </p>
+    {#if nodes}
+      <p>
+        This {scenario ? 'scenario' : 'lesson'} gets its own sandbox: a cluster with {@render names(nodes)}. Your other
+        sandboxes and their files are kept, and you can return to them at any time.
+      </p>
+    {/if}
     {#if progressOf(session.id, session.source).passed.length > 0}
       <p>
         The tasks that you have passed still count{scenario
@@ -38,7 +43,7 @@
           : ''}.
       </p>
     {/if}
-    {#if plan.config.imageMap}
+    {#if plan.config?.imageMap}
       <p>Image substitutions: {@render names(Object.entries(plan.config.imageMap).map((pair) => pair.join(' → ')))}</p>
     {/if}
     {#if scenario}

@@ -42,16 +42,6 @@
       {#each view.goals as goal, i (i)}<li>{@html goal}</li>{/each}
     </ul>
   {/if}
-  {#if !view.cleared && !session.plan}
-    <label>
-      <input
-        type="checkbox"
-        checked={view.keeps}
-        onchange={(event) => session.keepObjects(event.currentTarget.checked)}
-      />
-      Keep this lesson's objects. Otherwise they are deleted when you start another lesson.
-    </label>
-  {/if}
   {#if unanswered}<p>This step has {counted(unanswered, 'unanswered question')} above.</p>{/if}
   {#await nextLesson then next}
     {#if next}
@@ -78,13 +68,6 @@
     gap: 8px;
     font-weight: 600;
     color: var(--ready);
-  }
-
-  label {
-    display: flex;
-    align-items: baseline;
-    gap: 8px;
-    color: var(--ink-2);
   }
 
   ul {

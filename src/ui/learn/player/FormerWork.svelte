@@ -1,4 +1,4 @@
-<!-- Tells the learner where their work is, after the teacher changed this lesson's cluster or took a lesson out of the course. -->
+<!-- Tells the learner where their work is, if this lesson cannot go on there or a lesson was taken out of the course. -->
 <script lang="ts">
   import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
   import { ownIdPrefix } from '../../../cluster/storage/site/course.ts';
@@ -26,7 +26,7 @@
   const detached = $derived(
     sandboxes.all.filter(({ owner = '', title }) => {
       const [id = ''] = owner.split('@');
-      return isGone(id) && (id === session.id || (!session.view && title === session.plan?.title));
+      return isGone(id) && (id === session.id || title === session.plan?.title);
     }),
   );
 
@@ -57,6 +57,14 @@
     This lesson's images have changed. Choose <em>Continue</em> to use them in your sandbox for it, which keeps your objects
     and files.
   </p>
+{:else if former && !former.sandbox.isolated && !session.plan?.config}
+  {#if former.isCopied || session.view?.passedElsewhere}
+    <p>
+      This lesson now has a sandbox of its own. You took it earlier in {@render place(former.sandbox)}, which is
+      unchanged.
+      {#if former.isCopied}The lesson's files were copied here, with your edits.{/if}
+    </p>
+  {/if}
 {:else if former}
   <p>
     This lesson needs a different cluster from the one you last used for it. Your earlier objects and files are kept in

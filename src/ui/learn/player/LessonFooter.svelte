@@ -17,12 +17,9 @@
   const step = $derived(view.steps[view.step]);
 
   function reset() {
-    const effect = session.plan
-      ? 'starts it in a new sandbox, keeps this one'
-      : view.assignment
-        ? 'restores the starter code, keeps a copy of your program'
-        : 'deletes its objects from the cluster, restores its files';
-    if (confirm(`Reset this lesson? This ${effect} and clears your progress.`)) void session.reset();
+    const effect = view.assignment ? 'from the starter code' : 'in a new cluster';
+    const question = `Reset this lesson? It starts again ${effect}, without your progress. You can bring this attempt back from step 1.`;
+    if (confirm(question)) void session.reset();
   }
 </script>
 
@@ -62,9 +59,7 @@
         {session.busy === 'show' ? 'Working…' : 'Show me'}
       </button>
     {/if}
-    <button type="button" class="link-btn" disabled={session.isBusy && !session.plan} onclick={reset}>
-      {session.busy === 'reset' ? 'Resetting…' : 'Reset'}
-    </button>
+    <button type="button" class="link-btn" disabled={session.busy === 'switch'} onclick={reset}>Reset</button>
   </span>
 </footer>
 

@@ -13,6 +13,7 @@
   import { isSpoiler, tasksPassed } from '../session/steps.ts';
   import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
+  import EarlierAttempt from './EarlierAttempt.svelte';
   import FormerWork from './FormerWork.svelte';
   import LessonFooter from './LessonFooter.svelte';
   import LessonHeader from './LessonHeader.svelte';
@@ -43,8 +44,7 @@
   const view = $derived(session.view);
   const step = $derived(view?.steps[view.step]);
   const complete = $derived(step ? tasksPassed(step) : false);
-  // a reset cancels its test and discards its results
-  const assignment = $derived(session.busy === 'reset' ? undefined : view?.assignment);
+  const assignment = $derived(view?.assignment);
   const paused = $derived(stepping.conductor.paused);
   const isPredicting = $derived(step !== undefined && !session.revealed && openPrediction(step) >= 0);
   /** A low window has no room for it, but a task may ask about the paused state, which is gone after resuming. */
@@ -119,12 +119,6 @@
     );
     later(2000, () => (button.textContent = 'Copy'));
   }
-
-  function replace() {
-    // the focused button is about to be removed
-    body?.focus();
-    session.replace();
-  }
 </script>
 
 <!-- the browser lays out the printed page as soon as beforeprint returns -->
@@ -141,7 +135,7 @@
       <FormerWork {session} />
       <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
     {:else}
-      <p>The lesson opens as soon as the API server is ready.</p>
+      <p role="status">Opening the lesson…</p>
     {/if}
   </div>
 {:else}
@@ -157,6 +151,7 @@
     >
       {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
       <FormerWork {session} />
+      {#if view.step === 0}<EarlierAttempt {session} {view} />{/if}
       {#if session.unknownStep}
         <p class="notice" role="alert">
           This lesson has no step “{session.unknownStep.slice(0, 80)}”, so step {view.step + 1} is shown. The link may be
@@ -165,9 +160,8 @@
       {/if}
       {#if view.error}
         <p class="problem" role="alert">{view.error}</p>
-        {#if view.hasConflict}<button type="button" class="btn again" onclick={replace}>Replace my objects</button>{/if}
         <button type="button" class="btn again" onclick={() => session.open(view.id, undefined, 'continue')}>
-          {session.isResetBlocked ? 'Cancel' : 'Try again'}
+          Try again
         </button>
       {/if}
       {#each view.scripts?.failures ?? [] as { problem, output }, i (i)}
@@ -176,15 +170,20 @@
           {#if output}<ScriptText label="Set-up output" text={output} />{/if}
         </div>
       {/each}
-      {#if nodes !== 2 && !session.plan && connection.cluster?.nodePool}
+      {#if nodes !== 2 && !session.plan?.config && connection.cluster?.nodePool}
         <p class="notice">
           The lessons assume two nodes, but this cluster has {nodes}. Use <em>Options</em> in the cluster view to add or remove
           nodes.
         </p>
       {/if}
-      {#if view.cleared}
+      {#if view.passedElsewhere === 'all'}
         <p class="notice">
-          You have completed this lesson, and its objects are not in this cluster. Press <em>Reset</em> to take it again.
+          You completed this lesson in another cluster. This one starts without your objects. Press <em>Reset</em> to take
+          the lesson again.
+        </p>
+      {:else if view.passedElsewhere === 'some' && view.solvable}
+        <p class="notice">
+          You passed some tasks in another cluster. Here, their objects come from the lesson's solution.
         </p>
       {/if}
       {#if step}
@@ -199,13 +198,7 @@
         {/if}
         {#if step.tasks.length > 0}
           <h4 tabindex="-1" bind:this={tasks} {@attach trackPosition}>Tasks</h4>
-          {#key `${position}/${session.busy === 'reset'}`}<Tasks
-              {session}
-              {view}
-              {step}
-              pins={pinsTask}
-              {isBelow}
-            />{/key}
+          {#key position}<Tasks {session} {view} {step} pins={pinsTask} {isBelow} />{/key}
         {/if}
         {#if view.step === view.steps.length - 1}
           {@const unfinished = view.steps.findIndex((each) => !tasksPassed(each))}

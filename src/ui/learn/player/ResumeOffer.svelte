@@ -13,12 +13,13 @@
   <p>
     You have passed {passed} of {tasks} tasks.
     {#if sandbox}Your objects and files for this lesson are in the sandbox <strong>{sandbox.title}</strong>.
-    {:else if !session.formerWork}The cluster in which you passed them has been deleted or is not in this browser.{/if}
+    {:else if !session.formerWork}The cluster in which you passed some of them has been deleted or is not in this
+      browser.{/if}
   </p>
   <FormerWork {session} />
   <p>
-    If you continue here, Drydock sets up the lesson in this sandbox and replays its solution, if it has one, for the
-    tasks you passed. Your progress is kept.
+    If you continue here, Drydock replays the lesson's solution, if it has one, for the tasks that you passed elsewhere.
+    Your progress is kept.
   </p>
   <div class="wrap-row">
     {#if sandbox}

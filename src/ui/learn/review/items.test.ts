@@ -2,6 +2,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { progressData } from '../../../cluster/storage/learner/progress.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { LessonRecord } from '../../../lessons/progress/record.ts';
+import { resetLesson } from '../../../lessons/sandboxes/reset.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import { readStored, writeStored } from '../../state/local-storage.ts';
 import type { LessonSummary } from '../session/catalog.ts';
 import { planReview, recordResult } from './items.ts';
@@ -32,8 +34,8 @@ test('a result applies after a lesson without a passed task is left and opened a
   expect(due()).toEqual([]);
 });
 
-test('a question that is missed again after a reset is a new item', () => {
-  record.reset(2);
-  record.answer('1.0', 1);
+test('a question that is missed again after a reset is a new item', async () => {
+  const sandbox = await resetLesson(lesson, { title: 'Lab', summary: '', owner: 'lab@course' }, 2);
+  recordIn(sandbox, lesson).answer('1.0', 1);
   expect(due()).toMatchObject([{ id: '1.0', result: undefined }]);
 });

@@ -16,12 +16,6 @@ export interface LessonRun {
   answer(question: string, choice: Answer): void;
   /** Submits the text of an answer field. */
   submit(task: string, answer: string): void;
-  /** Restores the lesson's start state and clears its progress. `replace` overrides a name conflict. */
-  reset(replace?: boolean): Promise<void>;
-  /** Starts despite a name conflict, replacing the learner's objects. */
-  replace(): Promise<void>;
-  /** Whether the lesson's objects stay in the cluster when another lesson begins. */
-  keepObjects(keeps: boolean): void;
   /** Solves the step that is shown, and open ones before it. */
   show(): Promise<void>;
   /** Runs the verify script of a scenario's current step. */
@@ -37,7 +31,7 @@ export interface LessonCatalog {
   list(): Promise<readonly LessonSummary[]>;
   /** Imported lessons and their errors, as "folder/file:line: problem". */
   read(imports: Imports): Promise<{ lessons: readonly LessonSummary[]; errors: readonly string[]; examTasks?: number }>;
-  /** The lesson's own cluster, if it needs one. */
-  plan?(id: string, imports: Imports): Promise<ClusterPlan | undefined>;
+  /** The sandbox that the lesson needs. */
+  plan(id: string, imports: Imports): Promise<ClusterPlan>;
   open(id: string, host: RunHost, imports: Imports): Promise<LessonRun>;
 }

@@ -6,7 +6,7 @@ import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { lessonStash } from '../../../files/path.ts';
 import type { Lesson } from '../../../lessons/format/format.ts';
 import { planCluster } from '../../../lessons/runner/cluster-plan.ts';
-import { adoptSandbox, copyLessonFiles, differsOnlyInImages } from '../../../lessons/sandboxes/former-work.ts';
+import { adoptSandbox, copyLessonFiles, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import { formerSandboxOf, placeLesson } from '../../../lessons/sandboxes/placement.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { giveLessonFiles, stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';
@@ -23,14 +23,21 @@ afterEach(async () => {
 });
 
 const id = 'course.lab';
-const planFor = async (cluster: object) => (await planCluster({ id, cluster } as Lesson))!;
+const planFor = (cluster: object) => planCluster({ id, cluster } as Lesson);
 const withImage = (image: string) => ({ ...defaultClusterConfig, imageMap: { shop: image } });
-const host = { recall: (key: string) => (key.startsWith('lesson/') ? { sandbox: 'sandbox-1' } : undefined), keep() {} };
-const place = (lesson: string, plan: { owner: string }) =>
-  placeLesson({ id: lesson, title: '', tasks: [] }, plan, host);
+const place = (lesson: string, plan: { owner: string }) => placeLesson({ id: lesson, title: '', tasks: [] }, plan);
 
 function list(owner?: string) {
-  writeEntry({ id: 'sandbox-1', owner, isolated: Boolean(owner), title: 'Lab', created: 0, opened: 0 });
+  writeEntry({
+    id: 'sandbox-1',
+    owner,
+    isolated: Boolean(owner),
+    slot: owner && 'lesson',
+    title: 'Lab',
+    created: 0,
+    opened: 0,
+  });
+  localStorage.setItem(`drydock/lesson/${id}`, JSON.stringify({ format: 4, sandbox: 'sandbox-1' }));
   return requireSandbox('sandbox-1');
 }
 
@@ -39,14 +46,15 @@ const give = (owner: string, name: string) =>
     owner,
     startFiles: [{ name, text: 'given' }],
     hasProgress: false,
-    overwrite: false,
     readOnly: false,
     onStash() {},
   });
 
 test('finds the sandbox of a lesson that gained, changed or lost its own cluster', () => {
-  const former = (owner?: string) => formerSandboxOf(id, owner ? { owner } : undefined, host)?.sandbox.id;
+  const former = (owner?: string) =>
+    formerSandboxOf({ id }, owner ? { owner, config: defaultClusterConfig } : { owner: `${id}@course` })?.id;
   list();
+  localStorage.setItem(`sandbox-1/drydock/lesson-state/${id}`, JSON.stringify({ started: true, format: 2 }));
   expect([former(), former(`${id}@a`)]).toEqual([undefined, 'sandbox-1']);
   list(`${id}@a`);
   expect([former(), former(`${id}@a`), former(`${id}@b`)]).toEqual(['sandbox-1', undefined, 'sandbox-1']);
@@ -63,7 +71,8 @@ test('a sandbox continues with other images, but not with other nodes', async ()
   const sandbox = list((await planFor(withImage('nginx'))).owner);
   localStorage.setItem('sandbox-1/drydock/config', JSON.stringify(withImage('nginx')));
   const plans = await Promise.all([withImage('httpd'), defaultClusterConfig, racksConfig()].map(planFor));
-  expect(await Promise.all(plans.map((plan) => differsOnlyInImages(sandbox, id, plan)))).toEqual([true, true, false]);
+  const found = await Promise.all(plans.map((plan) => findFormerWork({ id }, plan)));
+  expect(found.map((work) => work?.canContinue)).toEqual([true, true, false]);
   expect(place(id, plans[0]!)).toEqual({ kind: 'create' });
   await adoptSandbox(sandbox, plans[0]!);
   expect(place(id, plans[0]!)).toEqual({ kind: 'switch', id: 'sandbox-1' });

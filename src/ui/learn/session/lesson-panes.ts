@@ -46,11 +46,11 @@ export class LessonPanes {
   }
 
   /**
-   * Puts the lesson's files into the editor; `overwrite` discards the learner's edits. Other lessons' files are stashed
-   * until their lesson is reopened. A learner's own file with a conflicting name is renamed, unless the lesson
-   * `hasProgress` in this sandbox.
+   * Puts the lesson's files into the editor. In a sandbox that lessons share, other lessons' files are stashed until
+   * their lesson is reopened. A learner's own file with a conflicting name is renamed, unless the lesson `hasProgress`
+   * in this sandbox.
    */
-  giveFiles(overwrite: boolean, hasProgress = false): void {
+  giveFiles(hasProgress: boolean): void {
     const { view } = this.#lesson;
     if (!view) return;
     const { files } = this.#page;
@@ -59,8 +59,6 @@ export class LessonPanes {
       owner: storageId(view.id),
       startFiles: view.startFiles,
       hasProgress,
-      overwrite,
-      keepsCopy: view.assignment !== undefined,
       readOnly: cluster?.readOnly ?? false,
       onStash: (name) => cluster?.programs?.stop(name),
     });

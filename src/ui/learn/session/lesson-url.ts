@@ -5,7 +5,6 @@
 //   #lesson/probes/recap              a step of a lesson, by name
 //   #lesson/probes/3                  a step by number
 
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { StepLink } from '../../../lessons/render/step-links.ts';
 
@@ -36,13 +35,9 @@ export const findStep = (links: readonly StepLink[], step: string): number =>
 export const lessonHash = (id: string, step?: string): string =>
   `#lesson/${encodeURIComponent(id)}${step ? `/${encodeURIComponent(step)}` : ''}`;
 
-/** Sandboxes share URLs, so a reload or the Back button may lead to the step that another sandbox showed. */
-export const isFromOtherSandbox = (): boolean => (history.state?.sandbox ?? currentSandbox.id) !== currentSandbox.id;
-
 export function setHash(hash: string, newEntry = false): void {
-  if (location.hash === hash && (!hash || history.state?.sandbox === currentSandbox.id)) return;
-  const state = { sandbox: currentSandbox.id };
+  if (location.hash === hash) return;
   const url = hash || location.pathname + location.search;
-  if (newEntry && location.hash !== hash) history.pushState(state, '', url);
-  else history.replaceState(state, '', url);
+  if (newEntry) history.pushState(null, '', url);
+  else history.replaceState(null, '', url);
 }

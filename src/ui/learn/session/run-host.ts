@@ -35,13 +35,13 @@ export function scriptCommands(
 export function createRunHost(
   page: Pick<Features, 'commands' | 'files' | 'terminalRequests'>,
   cluster: Cluster,
-  { hasOwnCluster, source }: { hasOwnCluster: boolean; source: string | undefined },
+  { isScenario, source }: { isScenario: boolean; source: string | undefined },
 ): RunHost {
   const type = (line: string, hangup: AbortSignal) =>
     new Promise<void>((onEnd) => page.terminalRequests.open({ kind: 'script', line, hangup, onEnd }));
   return {
     cluster,
-    scripts: hasOwnCluster && !cluster.readOnly ? { io: () => page.commands.terminalIo(), type } : undefined,
+    scripts: isScenario && !cluster.readOnly ? { io: () => page.commands.terminalIo(), type } : undefined,
     commands: scriptCommands(page, (files) =>
       memoryFiles(Object.fromEntries(files.map(({ name, text }) => [name, text]))),
     ),

@@ -1,13 +1,14 @@
-// The open lesson: opens it in the right sandbox, runs it on the page's cluster and closes it.
+// The open lesson: opens it in its sandbox, runs it on the page's cluster and closes it.
 // Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
-import { currentSandbox, findSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { findSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { ownIdPrefix, siteCourse } from '../../../cluster/storage/site/course.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
-import { type Answer, progressKey, readProgress } from '../../../lessons/render/view.ts';
+import type { Answer } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import type { FormerWork } from '../../../lessons/sandboxes/former-work.ts';
-import type { Resumption } from '../../../lessons/sandboxes/placement.ts';
+import type { PlacedLesson, Resumption } from '../../../lessons/sandboxes/placement.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
@@ -17,19 +18,27 @@ import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
-import { findStep, isFromOtherSandbox, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
+import { findStep, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
+import type { LocatedLesson } from './locate.ts';
 
 type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
 
 /** Why a lesson opens: it was chosen, it was open at the last visit, or the learner agreed to continue it here. */
 type Intent = 'open' | 'restore' | 'continue';
 
+const loadLocate = () => import('./locate.ts');
+const loadPlacement = () => import('../../../lessons/sandboxes/placement.ts');
+const loadFormerWork = () => import('../../../lessons/sandboxes/former-work.ts');
+const loadReset = () => import('../../../lessons/sandboxes/reset.ts');
+const loadRunHost = () => import('./run-host.ts');
+
 export class LessonSession {
   readonly catalog: LessonCatalog;
   readonly imports: LessonImports;
   readonly panes: LessonPanes;
   view = $state.raw<LessonView | undefined>();
-  /** The lesson's own cluster, if it needs one. */
+  /** The open lesson and the sandbox that it needs, once both are known. */
+  lesson = $state.raw<PlacedLesson | undefined>();
   plan = $state.raw<ClusterPlan | undefined>();
   resumption = $state.raw<Resumption | undefined>();
   formerWork = $state.raw<FormerWork | undefined>();
@@ -39,9 +48,8 @@ export class LessonSession {
   problem = $state('');
   /** A step that the URL named and the lesson does not have. */
   unknownStep = $state('');
-  busy = $state<'' | 'reset' | 'show' | 'create'>('');
-  /** A reset has stopped at a name conflict. */
-  isResetBlocked = $state(false);
+  /** 'switch': the page is preparing another sandbox for the lesson, and will then load it. */
+  busy = $state<'' | 'show' | 'switch'>('');
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
   revealed = $state(false);
@@ -66,12 +74,12 @@ export class LessonSession {
     this.panes = new LessonPanes(page, this);
   }
 
-  /** The lesson is changing the cluster or waiting for confirmation, so no other operation may start. */
+  /** The lesson is changing the cluster or the sandbox, so no other operation may start. */
   get isBusy(): boolean {
-    return this.busy !== '' || this.view?.state === 'loading' || this.view?.hasConflict === true;
+    return this.busy !== '' || this.view?.state === 'loading';
   }
 
-  /** Opens a lesson, once the API server responds. */
+  /** Opens a lesson. Unless its sandbox is this one, that reloads the page. */
   open(name: string, step?: string, intent: Intent = 'open'): void {
     const id = currentId(name);
     if (this.overview && this.view?.id === id && !step) {
@@ -93,13 +101,15 @@ export class LessonSession {
     this.waiting = true;
     this.#page.editorState.awaitsLesson = true;
     this.#showColumn();
-    const stop = repeat(100, () => {
-      // in a lesson's own sandbox, the learner may have to repair the API server
-      if (!(currentSandbox.isolated ? this.#page.connection.cluster : this.#page.lists.serving)) return;
-      stop();
-      void this.#begin(id, intent).then(() => this.panes.updateAssistance());
-    });
-    this.#dispose = stop;
+    const generation = this.#generation;
+    const isCancelled = () => generation !== this.#generation;
+    this.#begin(id, intent, isCancelled)
+      .catch((error) => {
+        if (isCancelled()) return;
+        this.waiting = false;
+        this.problem = messageOf(error);
+      })
+      .then(() => this.panes.updateAssistance());
   }
 
   openExam(exam: string): void {
@@ -121,7 +131,6 @@ export class LessonSession {
    */
   connect(): () => void {
     const follow = (event?: HashChangeEvent) => {
-      if (parseHash(location.hash) && isFromOtherSandbox()) setHash(this.#stepHash());
       const at = parseHash(location.hash);
       const [, address] = /^#lessons(?:\/(.+))?$/.exec(location.hash) ?? [];
       this.overview = places.find((place) => location.hash.startsWith(`#${place}`)) ?? '';
@@ -183,89 +192,99 @@ export class LessonSession {
     this.unknownStep = index < 0 ? step : '';
   }
 
-  async #begin(id: string, intent: Intent): Promise<void> {
-    const cluster = this.#page.connection.cluster;
-    if (!cluster) return;
-    const generation = this.#generation;
-    try {
-      const imported = await this.imports.load();
-      if (generation !== this.#generation) return;
-      const record = this.imports.find(id);
-      if (record && record.id !== id) return this.#load(record.id, this.#requestedStep, intent);
-      const [plan, lessons, { placeLesson, formerSandboxOf }, { createRunHost }] = await Promise.all([
-        this.catalog.plan?.(id, imported),
-        record ? this.catalog.read([record]).then((read) => read.lessons) : this.catalog.list(),
-        import('../../../lessons/sandboxes/placement.ts'),
-        import('./run-host.ts'),
-      ]);
-      if (generation !== this.#generation) return;
-      this.plan = plan;
-      const host = createRunHost(this.#page, cluster, {
-        hasOwnCluster: plan !== undefined,
-        source: this.source,
-      });
-      const place = placeLesson(lessons.find((each) => each.id === id) ?? { id, title: id, tasks: [] }, plan, host);
-      // switching to a sandbox must not set up or clean up a lesson in it
-      if (intent === 'restore' && place.kind !== 'ask' && !(place.kind === 'here' && place.isCurrent))
-        return this.close();
-      if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
-      const asks = place.kind === 'create' || (place.kind === 'ask' && intent !== 'continue');
-      const former = formerSandboxOf(id, plan, host);
-      if (former) {
-        const { sandbox, isNewHere } = former;
-        const { copyLessonFiles, differsOnlyInImages } = await import('../../../lessons/sandboxes/former-work.ts');
-        // if either fails, the learner is still told where the work is
-        const canContinue =
-          place.kind === 'create' && plan && (await differsOnlyInImages(sandbox, id, plan).catch(() => false));
-        const copies = !asks && isNewHere && !cluster.readOnly;
-        const isCopied = copies && (await copyLessonFiles(id, sandbox, this.#page.files.tree).catch(() => false));
-        if (generation !== this.#generation) return;
-        this.formerWork = { sandbox, canContinue, isCopied };
-      }
-      if (asks) {
-        if (place.kind === 'ask') this.resumption = place.resumption;
-        this.waiting = false;
-        return;
-      }
-      writeStored('lesson-open', id);
-      writeStored('lesson-shown', true);
-      const run = await this.catalog.open(id, host, imported);
-      if (generation !== this.#generation) {
-        run.close();
-        return;
-      }
-      this.#run = run;
+  async #begin(wanted: string, intent: Intent, isCancelled: () => boolean): Promise<void> {
+    const [{ locateLesson }, { needsConsent }, { findFormerWork }] = await Promise.all([
+      loadLocate(),
+      loadPlacement(),
+      loadFormerWork(),
+    ]);
+    const located = await locateLesson(wanted, this.catalog, this.imports);
+    const { lesson, plan, place } = located;
+    const formerWork = await findFormerWork(lesson, plan);
+    if (isCancelled()) return;
+    const isElsewhere = place.kind === 'switch' || place.kind === 'create';
+    // loading a sandbox never leads to another one
+    if (intent === 'restore' && isElsewhere) return this.close();
+    this.#id = lesson.id;
+    this.lesson = lesson;
+    this.plan = plan;
+    this.formerWork = formerWork;
+    if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
+    if (place.kind === 'create') {
+      if (!needsConsent(plan) && !formerWork?.canContinue) await this.createSandbox();
+      // the pane now shows the offer, or why the sandbox could not be created
+      if (!isCancelled() && !this.busy) this.waiting = false;
+    } else if (place.kind === 'ask' && intent !== 'continue') {
+      this.resumption = place.resumption;
       this.waiting = false;
-      if (this.#requestedStep) this.#followStep(this.#requestedStep);
-      let shown = -1;
-      const unsubscribe = run.subscribe((view) => {
-        // a script, or the previous lesson's cleanup, may have changed the faults
-        if (!this.view || view.shown !== this.view.shown || view.state !== this.view.state) this.#page.faults.read();
-        this.view = view;
-        this.panes.updateAssistance();
-        if (view.step === shown) return;
-        this.revealed = false;
-        if (shown >= 0) this.unknownStep = '';
-        if (!this.overview) setHash(this.#stepHash(), shown >= 0);
-        shown = view.step;
-        this.panes.prepareStep(view);
-      });
-      // reopen the lesson when the cluster moves between tabs
-      const stop = repeat(1000, () => {
-        if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster)
-          this.#load(id, this.#stepName, 'open');
-      });
-      this.#dispose = () => {
-        unsubscribe();
+    } else await this.#start(located, isCancelled);
+  }
+
+  /** Never resolves if the lesson is closed first. */
+  #waitForCluster(): Promise<Cluster> {
+    const { connection } = this.#page;
+    return new Promise((resolve) => {
+      if (connection.cluster) return resolve(connection.cluster);
+      const stop = repeat(50, () => {
+        if (!connection.cluster) return;
         stop();
-      };
-      this.panes.giveFiles(false, place.kind === 'here' && place.hasPassedHere);
-      this.panes.prepareStep(run.view);
-    } catch (error) {
-      if (generation !== this.#generation) return;
-      this.waiting = false;
-      this.problem = messageOf(error);
-    }
+        resolve(connection.cluster);
+      });
+      this.#dispose = stop;
+    });
+  }
+
+  /** Runs the lesson in this sandbox. */
+  async #start({ lesson, plan, place }: LocatedLesson, isCancelled: () => boolean): Promise<void> {
+    const { id, source } = lesson;
+    const [cluster, { createRunHost }, { copyLessonFiles }] = await Promise.all([
+      this.#waitForCluster(),
+      loadRunHost(),
+      loadFormerWork(),
+    ]);
+    const former = this.formerWork;
+    const copies = former?.isNewHere && !cluster.readOnly;
+    // if this fails, the learner is still told where the work is
+    const isCopied = copies && (await copyLessonFiles(id, former.sandbox, this.#page.files.tree).catch(() => false));
+    if (isCancelled()) return;
+    if (former) this.formerWork = { ...former, canContinue: false, isCopied };
+    writeStored('lesson-open', id);
+    writeStored('lesson-shown', true);
+    const host = createRunHost(this.#page, cluster, { isScenario: plan.scenario !== undefined, source });
+    const run = await this.catalog.open(id, host, this.imports.all);
+    if (isCancelled()) return run.close();
+    this.#run = run;
+    this.waiting = false;
+    if (this.#requestedStep) this.#followStep(this.#requestedStep);
+    const unsubscribe = this.#showRun(run);
+    // reopen the lesson when the cluster moves between tabs
+    const stop = repeat(1000, () => {
+      if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster)
+        this.#load(id, this.#stepName, 'open');
+    });
+    this.#dispose = () => {
+      unsubscribe();
+      stop();
+    };
+    this.panes.giveFiles(place.kind === 'here' && place.hasPassedHere);
+    this.panes.prepareStep(run.view);
+  }
+
+  /** Keeps the view, the URL and the other panes in step with a run, until the returned function is called. */
+  #showRun(run: LessonRun): () => void {
+    let shown = -1;
+    return run.subscribe((view) => {
+      // a script may have changed the faults
+      if (!this.view || view.shown !== this.view.shown || view.state !== this.view.state) this.#page.faults.read();
+      this.view = view;
+      this.panes.updateAssistance();
+      if (view.step === shown) return;
+      this.revealed = false;
+      if (shown >= 0) this.unknownStep = '';
+      if (!this.overview) setHash(this.#stepHash(), shown >= 0);
+      shown = view.step;
+      this.panes.prepareStep(view);
+    });
   }
 
   get id(): string {
@@ -284,35 +303,46 @@ export class LessonSession {
     else this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
   }
 
-  /** Creates a sandbox for the lesson and switches to it. Earlier ones are kept. */
-  createSandbox({ resetProgress = false } = {}): Promise<void> {
-    return this.#enter(
-      async (plan) => (await import('../../../lessons/sandboxes/placement.ts')).createLessonSandbox(plan),
-      resetProgress,
-    );
+  /** Creates a sandbox for the lesson and switches to it. */
+  createSandbox(): Promise<void> {
+    const create = async (lesson: PlacedLesson, plan: ClusterPlan) =>
+      (await loadPlacement()).ensureLessonSandbox(lesson, plan);
+    return this.#enter(create, this.#requestedStep);
   }
 
   /** Continues in the lesson's former sandbox, with the images that it has now. */
   adoptSandbox(sandbox: Sandbox): Promise<void> {
-    return this.#enter(async (plan) => {
-      await (await import('../../../lessons/sandboxes/former-work.ts')).adoptSandbox(sandbox, plan);
+    return this.#enter(async (_, plan) => {
+      await (await loadFormerWork()).adoptSandbox(sandbox, plan);
       return sandbox.id;
     });
   }
 
-  async #enter(prepare: (plan: ClusterPlan) => Promise<string>, resetProgress = false): Promise<void> {
-    const { plan } = this;
-    if (!plan || this.busy) return;
+  /** Starts the lesson again in a new sandbox. This attempt is kept. */
+  reset(): Promise<void> {
+    return this.#enter(async (lesson, plan) => (await loadReset()).resetLesson(lesson, plan, pageNow()));
+  }
+
+  /** Continues the earlier attempt in `sandbox`. The current one is kept. */
+  bringBack(sandbox: string): Promise<void> {
+    return this.#enter(async (lesson) => {
+      (await loadReset()).bringBackAttempt(lesson, sandbox);
+      return sandbox;
+    });
+  }
+
+  /** Switches to the sandbox whose ID `prepare` returns. */
+  async #enter(prepare: (lesson: PlacedLesson, plan: ClusterPlan) => Promise<string>, step?: string): Promise<void> {
+    const { lesson, plan } = this;
+    if (!lesson || !plan || this.busy === 'switch') return;
     const generation = this.#generation;
-    this.busy = 'create';
+    this.busy = 'switch';
     this.sandboxError = undefined;
     try {
-      const sandbox = await prepare(plan);
+      const sandbox = await prepare(lesson, plan);
       if (generation !== this.#generation) return;
       this.#run?.close();
-      if (resetProgress)
-        writeStored(progressKey(this.#id, this.source), readProgress({ started: true, began: pageNow(), sandbox }));
-      this.#switchTo(sandbox);
+      this.#switchTo(sandbox, step);
     } catch (error) {
       if (generation !== this.#generation) return;
       this.busy = '';
@@ -320,10 +350,12 @@ export class LessonSession {
     }
   }
 
-  #switchTo(sandbox: string | undefined, step?: string): void {
+  #switchTo(sandbox: string, step?: string): void {
     // the Back button must not switch again
     setHash('');
-    leaveFor(this.#page, sandbox, lessonHash(this.#id, step)).catch((error) => {
+    const generation = this.#generation;
+    const isCancelled = () => generation !== this.#generation;
+    leaveFor(this.#page, sandbox, lessonHash(this.#id, step), isCancelled).catch((error) => {
       this.close(false);
       this.problem = `Switching to its sandbox failed: ${messageOf(error)}.`;
     });
@@ -353,36 +385,12 @@ export class LessonSession {
     this.#run?.submit(task, answer);
   }
 
-  replace(): void {
-    void (this.isResetBlocked ? this.reset(true) : this.#run?.replace());
-  }
-
-  keepObjects(keeps: boolean): void {
-    this.#run?.keepObjects(keeps);
-  }
-
-  async reset(replace = false): Promise<void> {
-    if (this.plan) return this.createSandbox({ resetProgress: true });
-    const run = this.#run;
-    this.busy = 'reset';
-    await run?.reset(replace);
-    this.#page.faults.read();
-    // another lesson may have been opened in the meantime
-    if (this.#run !== run) return;
-    this.isResetBlocked = this.view?.hasConflict === true;
-    if (!this.isResetBlocked) {
-      this.panes.giveFiles(true);
-      if (this.view) this.panes.prepareStep(this.view);
-    }
-    this.busy = '';
-  }
-
   async show(): Promise<void> {
     const run = this.#run;
     this.busy = 'show';
     await run?.show();
     this.#page.faults.read();
-    if (this.#run === run) this.busy = '';
+    if (this.#run === run && this.busy === 'show') this.busy = '';
   }
 
   close(exit = true): void {
@@ -390,13 +398,13 @@ export class LessonSession {
     this.#run?.close();
     this.#dispose = undefined;
     this.#run = undefined;
-    this.isResetBlocked = false;
     this.#generation++;
     this.busy = '';
     this.#id = '';
     this.exam = '';
     this.unknownStep = '';
     this.view = undefined;
+    this.lesson = undefined;
     this.plan = undefined;
     this.resumption = undefined;
     this.formerWork = undefined;

@@ -4,7 +4,8 @@ import { EditorFiles } from '../../state/files/files.svelte.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
 // preloaded, because fake timers do not wait for a dynamic import
 import '../../../cluster/storage/learner/imported-lessons.ts';
-import '../../../lessons/sandboxes/placement.ts';
+import '../../../lessons/sandboxes/former-work.ts';
+import './locate.ts';
 import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';
 
@@ -13,6 +14,9 @@ const stored = new Map<string, string>();
 beforeEach(() => {
   vi.useFakeTimers();
   stored.clear();
+  // these lessons were begun in the sandbox that the page shows
+  for (const id of ['one', 'two', 'three', 'four', 'exam', '100%', '~lab/a'])
+    stored.set(`drydock/lesson-state/${id}`, JSON.stringify({ started: true, format: 2 }));
   const move = (_state: unknown, _title: string, url: string) => {
     location.hash = url.startsWith('#') ? url : '';
   };
@@ -41,10 +45,11 @@ function open(files = new EditorFiles()) {
     faults: { seen: 0, read: () => void page.faults.seen++ },
     files,
   };
-  const runs: { id: string; host: RunHost; closed: boolean; ready: () => void; reset: () => void }[] = [];
+  const runs: { id: string; host: RunHost; closed: boolean; ready: () => void }[] = [];
   const catalog: LessonCatalog = {
     list: async () => [],
     read: async () => ({ lessons: [], errors: [] }),
+    plan: async (id) => ({ title: id, summary: '', owner: `${id}@course` }),
     open: (id, host) =>
       new Promise((resolve) => {
         const view = {
@@ -59,7 +64,7 @@ function open(files = new EditorFiles()) {
           isPractice: id === 'exam',
           editorAssistance: id !== 'exam',
         };
-        const run = { id, host, closed: false, ready: () => resolve(lesson), reset: () => {} };
+        const run = { id, host, closed: false, ready: () => resolve(lesson) };
         const lesson: LessonRun = {
           view: view as unknown as LessonView,
           subscribe(callback) {
@@ -71,13 +76,7 @@ function open(files = new EditorFiles()) {
           },
           answer() {},
           submit() {},
-          reset: () =>
-            new Promise((done) => {
-              run.reset = done;
-            }),
           show: async () => {},
-          replace: async () => {},
-          keepObjects() {},
           close() {
             run.closed = true;
           },
@@ -103,23 +102,6 @@ test('a lesson that was left while it was being opened does not come back', asyn
   session.close();
 });
 
-test('a reset that ends after its lesson was left leaves the files of the next one alone', async () => {
-  const { session, runs, files } = open();
-  for (const [i, id] of ['one', 'two'].entries()) {
-    session.open(id);
-    await vi.advanceTimersByTimeAsync(100);
-    runs[i]?.ready();
-    await vi.advanceTimersByTimeAsync(0);
-    if (i === 0) void session.reset();
-  }
-  expect(session.busy).toBe('');
-  for (const name of files.names) files.remove(name);
-  runs[0]?.reset();
-  await vi.advanceTimersByTimeAsync(0);
-  expect(files.names).toEqual([]);
-  session.close();
-});
-
 test.each([
   ['exam', false],
   ['one', true],
@@ -135,7 +117,7 @@ test.each([
   expect(page.editorState).toMatchObject({ assistance: true, awaitsLesson: false });
 });
 
-test('faults are reread when a lesson opens, and after Show me and Reset', async () => {
+test('faults are reread when a lesson opens, and after Show me', async () => {
   const { session, page, runs } = open();
   session.open('one');
   await vi.advanceTimersByTimeAsync(100);
@@ -145,10 +127,6 @@ test('faults are reread when a lesson opens, and after Show me and Reset', async
   page.faults.seen = 0;
   await session.show();
   expect(page.faults.seen).toBe(1);
-  const reset = session.reset();
-  runs[0]?.reset();
-  await reset;
-  expect(page.faults.seen).toBe(2);
   session.close();
 });
 
@@ -245,43 +223,6 @@ test('a conflicting file is renamed, and a lesson’s files are stashed and rest
   session.close();
 });
 
-test('a reset opens the file that the step refers to', async () => {
-  const editor = new EditorFiles();
-  const { session, runs } = open(editor);
-  session.open('one');
-  await vi.advanceTimersByTimeAsync(100);
-  runs[0]?.ready();
-  await vi.advanceTimersByTimeAsync(0);
-  Object.assign(session.view ?? {}, {
-    startFiles: ['first.yaml', 'second.yaml'].map((name) => ({ name, text: name })),
-    steps: [{ tasks: [], blocks: [{ html: 'Apply <code>first.yaml</code>.' }] }],
-  });
-  const reset = session.reset();
-  runs[0]?.reset();
-  await reset;
-  expect(editor.openName).toBe('first.yaml');
-  session.close();
-});
-
-test('a reset that stops at a name conflict changes no file until the learner confirms', async () => {
-  const editor = new EditorFiles();
-  const { session, runs } = open(editor);
-  session.open('one');
-  await vi.advanceTimersByTimeAsync(100);
-  runs[0]?.ready();
-  await vi.advanceTimersByTimeAsync(0);
-  const giveFiles = vi.spyOn(session.panes, 'giveFiles');
-  for (const hasConflict of [true, false]) {
-    if (hasConflict) void session.reset();
-    else session.replace();
-    Object.assign(session.view ?? {}, { hasConflict });
-    runs[0]?.reset();
-    await vi.advanceTimersByTimeAsync(0);
-    expect(giveFiles).toHaveBeenCalledTimes(hasConflict ? 0 : 1);
-  }
-  session.close();
-});
-
 test('a troubleshooting lesson disables automatic diagnoses until it is closed', async () => {
   const { session, page, runs } = open();
   session.open('exam');
@@ -315,14 +256,10 @@ test('opening a sandbox without a lesson closes the lesson pane', () => {
   expect(page.layout.lessonOpen).toBe(false);
 });
 
-test.each([
-  ['was last open but is not set up', () => stored.set('drydock/lesson-open', '"one"')],
-  ['another sandbox left in the URL', () => Object.assign(location, { hash: '#lesson/one/2' })],
-])('loading a sandbox does not start a lesson that %s', async (_, arrange) => {
+test('loading a sandbox does not start a lesson that was last open but is not set up there', async () => {
   const { session, page, runs } = open();
   page.layout.lessonOpen = true;
-  Object.assign(history, { state: { sandbox: 'other' } });
-  arrange();
+  stored.set('drydock/lesson-open', '"new"');
   session.connect();
   await vi.advanceTimersByTimeAsync(100);
   expect([runs, page.layout.lessonOpen, location.hash]).toEqual([[], false, '']);

@@ -1,6 +1,7 @@
-// Puts a lesson's files into the editor, and stashes those of other lessons until they are reopened.
+// Puts a lesson's files into the editor. Lessons that an earlier release began in one sandbox still share it, so the
+// files of the others are stashed until they are reopened.
 //
-// Invariant: files are moved, never replaced, except for the lesson's own files when the learner resets it.
+// Invariant: files are moved, never replaced.
 
 import type { FileTree } from '../../../files/file-tree.ts';
 import { dirname, home, lessonStash, pathOf } from '../../../files/path.ts';
@@ -15,10 +16,6 @@ interface Options {
   owner: string;
   startFiles: readonly { name: string; text: string }[];
   hasProgress: boolean;
-  /** Discards the learner's edits to the lesson's files. */
-  overwrite: boolean;
-  /** For an assignment: with `overwrite`, keeps each edited file under another name. */
-  keepsCopy?: boolean;
   /** Files are shared between tabs, so a read-only tab stashes none. */
   readOnly: boolean;
   onStash(name: string): void;
@@ -31,13 +28,9 @@ const ownersInMemory = new WeakMap<EditorFiles, Record<string, string>>();
 export const fileOwners = (files: EditorFiles): Record<string, string> =>
   files.stored ? readStored('lesson-files', {}) : (ownersInMemory.get(files) ?? {});
 
-/** The assignments that were just reset. In any other, the stored program replaces the starter code. */
-export const resetPrograms = new Set<string>();
-
 export function giveLessonFiles(files: EditorFiles, options: Options): void {
-  const { owner, startFiles, hasProgress, overwrite, readOnly, onStash } = options;
+  const { owner, startFiles, hasProgress, readOnly, onStash } = options;
   const owners = fileOwners(files);
-  if (overwrite && options.keepsCopy) resetPrograms.add(owner);
   for (const [name, id] of Object.entries(owners)) {
     if (id === owner || readOnly) continue;
     if (files.get(name)) {
@@ -52,7 +45,7 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
     const stashed = files.get(`${stash}/${name}`);
     // The first release recorded no owners, so this may be the learner's half-finished solution. It stays theirs.
     const unowned = !stashed && owners[name] === undefined ? files.get(name) : undefined;
-    if (hasProgress && !overwrite && unowned && !samples.some((sample) => sample.text === unowned.text)) {
+    if (hasProgress && unowned && !samples.some((sample) => sample.text === unowned.text)) {
       files.show(name);
       continue;
     }
@@ -61,9 +54,7 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
     if (owners[name] !== owner && files.exists(name) && (stashed || files.get(name)?.text !== text))
       files.move(name, files.freeName(name));
     if (stashed && !files.exists(name)) files.move(stashed.name, name);
-    const edited = overwrite && options.keepsCopy ? files.get(name)?.text : undefined;
-    if (edited !== undefined && edited !== text) files.put(files.freeName(name), edited);
-    if (overwrite || !files.exists(name)) files.put(name, text);
+    if (!files.exists(name)) files.put(name, text);
     files.show(name);
     owners[name] = owner;
   }

@@ -13,7 +13,7 @@ export class Stepping {
   /** Hides the next step while the user predicts it. */
   predicting = $state(false);
   /** Whether stepping stops at every gate or only at decisions. */
-  everyStep = $state(readStored('every-step', false));
+  everyStep = $state(readStored('stepping-every-step', readStored('every-step', false)));
   /** A lesson's Pause is usually followed by a command, so only a breakpoint brings up the timeline. */
   #keepsPanel = false;
   readonly #page: Dependencies;
@@ -29,7 +29,7 @@ export class Stepping {
 
   setEveryStep(every: boolean): void {
     this.everyStep = every;
-    writeStored('every-step', every);
+    writeStored('stepping-every-step', every);
     this.#page.connection.cluster?.conductor.select(every ? () => true : isDecision);
   }
 

@@ -1,35 +1,11 @@
-// Continues a bundled lesson from progress format 1. The lesson then had the same tasks, but its objects had other
-// names.
+// Rebuilds a half-finished lesson in a cluster that lacks the results of its passed tasks.
 
-import type { LessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
-import { parseActions } from '../format/actions.ts';
 import type { Lesson } from '../format/format.ts';
-import { runChecks } from '../runner/evaluate.ts';
-import { clearFaults } from '../runner/lifecycle.ts';
-import { type Player, play } from '../runner/play.ts';
-import { solveStep } from '../runner/show-me.ts';
-import { storageId } from './former-ids.ts';
-
-export const needsUpgrade = (id: string, { started, format }: LessonState): boolean =>
-  started && format === 1 && storageId(id) !== id;
-
-/** Removes former objects that would obstruct a lesson. All others stay, because they may hold data. */
-const formerLeaveScripts: Record<string, string> = {
-  scheduling: 'kubectl taint nodes node-2 for-\nkubectl delete deployment crowd',
-  'requests-and-limits': 'kubectl scale deployment guest --replicas=0\nkubectl delete pod glutton doctor --wait=false',
-  'pods-stay-pending': 'sh for node in $(kubectl get nodes -o name); do kubectl taint $node storm-; done',
-  'pod-creation-fails': 'kubectl delete validatingwebhookconfiguration doorman',
-  'drain-hangs': 'kubectl uncordon node-1\nkubectl delete pdb passengers',
-};
-
-/** Undoes whatever the former lesson did that would break any other. */
-export async function leaveFormerLesson(id: string, player: Player): Promise<void> {
-  await clearFaults(player);
-  for (const action of parseActions({ name: 'leave.txt', text: formerLeaveScripts[id] ?? '' }))
-    await play([action], player).catch(() => {}); // there may be nothing to undo
-}
+import { runChecks } from './evaluate.ts';
+import type { Player } from './play.ts';
+import { solveStep } from './show-me.ts';
 
 const taskTimeout = 180_000;
 

@@ -1,0 +1,111 @@
+<!-- The sandboxes of lessons with their sizes. The learner can delete single ones, or those of all completed lessons. -->
+<script lang="ts">
+  import { tick } from 'svelte';
+  import { deleteSandbox } from '../../../cluster/storage/index.ts';
+  import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
+  import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { recordIn, wasCreatedFor } from '../../../lessons/sandboxes/stored.ts';
+  import { formatSize } from '../../../lib/encoding/bytes.ts';
+  import { counted } from '../../common/counted.ts';
+  import { sentenceOf } from '../../sandboxes/format.ts';
+  import { Operation } from '../../sandboxes/operation.svelte.ts';
+  import SandboxList from '../../sandboxes/SandboxList.svelte';
+  import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
+  import { SandboxSizes } from '../../sandboxes/sizes.svelte.ts';
+  import Panel from '../content/Panel.svelte';
+  import type { LessonSummary } from '../session/catalog.ts';
+  import { isDone, passedOf, tasksOf } from '../session/progress.ts';
+
+  let { lessons }: { lessons: readonly LessonSummary[] } = $props();
+  const operation = new Operation();
+  const sizes = new SandboxSizes();
+  const promptId = $props.id();
+  let isAsking = $state(false);
+  let deleteButton = $state<HTMLElement>();
+
+  const lessonOf = (sandbox: Sandbox) => lessons.find((lesson) => wasCreatedFor(sandbox, lesson));
+  const rows = $derived(sandboxes.all.filter(isLessonSandbox));
+  /** Not the open one, whose deletion would reload the page. */
+  const completed = $derived(
+    rows.filter((sandbox) => {
+      const lesson = lessonOf(sandbox);
+      return lesson && isDone(lesson) && sandbox.id !== currentSandbox.id;
+    }),
+  );
+
+  function statusOf(sandbox: Sandbox): string {
+    const lesson = lessonOf(sandbox);
+    if (!lesson) return 'Not in the course';
+    if (recordIn(sandbox.id, lesson).earlierAttempt) return 'Earlier attempt';
+    return isDone(lesson) ? 'Completed' : `${passedOf(lesson)} of ${counted(tasksOf(lesson).length, 'task')}`;
+  }
+
+  function sizeText(chosen: readonly Sandbox[]): string {
+    const total = sizes.total(chosen);
+    return total === undefined ? 'being measured' : formatSize(total);
+  }
+
+  async function closePrompt() {
+    isAsking = false;
+    await tick();
+    deleteButton?.focus();
+  }
+
+  function deleteCompleted() {
+    const chosen = completed;
+    void closePrompt();
+    void operation.run('Deleting…', async () => {
+      let deleted = 0;
+      for (const { id } of chosen)
+        await deleteSandbox(id).then(
+          () => deleted++,
+          (error) => operation.warnings.push(sentenceOf(error)),
+        );
+      return `Deleted ${counted(deleted, 'cluster')}. Your progress is kept.`;
+    });
+  }
+</script>
+
+<Panel title="Storage used by lessons">
+  {#if rows.length === 0}
+    <p>Each lesson gets a cluster of its own when you open it. None is stored at the moment.</p>
+  {:else}
+    <p>
+      Each lesson keeps its own cluster and files. In all: <strong>
+        {counted(rows.length, 'cluster')}, {sizeText(rows)}
+      </strong>. Deleting a cluster does not change your progress.
+    </p>
+  {/if}
+  {#if isAsking}
+    <p id={promptId}>
+      <strong>Delete {counted(completed.length, 'cluster')} of completed lessons?</strong>
+      Their objects, volumes and files cannot be recovered, including anything of your own and earlier attempts. Your progress
+      and assignment programs are kept.
+    </p>
+    <div class="wrap-row">
+      <button type="button" class="btn danger" aria-describedby={promptId} onclick={deleteCompleted}>Delete</button>
+      <button
+        type="button"
+        class="btn"
+        aria-describedby={promptId}
+        onclick={closePrompt}
+        {@attach (button) => button.focus()}
+      >
+        Cancel
+      </button>
+    </div>
+  {:else if completed.length > 0}
+    <div class="wrap-row">
+      <button
+        type="button"
+        class="btn"
+        disabled={operation.busy}
+        bind:this={deleteButton}
+        onclick={() => (isAsking = true)}
+      >
+        Delete those of completed lessons ({sizeText(completed)})
+      </button>
+    </div>
+  {/if}
+  <SandboxList {operation} {rows} {sizes} {statusOf} label="Clusters of lessons" />
+</Panel>

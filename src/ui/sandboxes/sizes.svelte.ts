@@ -1,0 +1,33 @@
+// The sizes of sandboxes as reactive state. Each is measured once.
+
+import { SvelteMap } from 'svelte/reactivity';
+import { sizeOfSandbox } from '../../cluster/storage/index.ts';
+import type { Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { Serial } from '../../lib/async/serial.ts';
+import { formatSize } from '../../lib/encoding/bytes.ts';
+
+export class SandboxSizes {
+  /** Bytes by ID. Undefined if the sandbox could not be measured. */
+  readonly #sizes = new SvelteMap<string, number | undefined>();
+  readonly #serial = new Serial();
+
+  async measure(ids: readonly string[]): Promise<void> {
+    for (const id of ids)
+      await this.#serial.run(async () => {
+        if (!this.#sizes.has(id)) this.#sizes.set(id, await sizeOfSandbox(id).catch(() => undefined));
+      });
+  }
+
+  /** Undefined until it has been measured. */
+  text(id: string): string | undefined {
+    if (!this.#sizes.has(id)) return undefined;
+    const size = this.#sizes.get(id);
+    return size === undefined ? 'size unknown' : formatSize(size);
+  }
+
+  /** Bytes. Undefined until all have been measured. */
+  total(sandboxes: readonly Sandbox[]): number | undefined {
+    if (!sandboxes.every(({ id }) => this.#sizes.has(id))) return undefined;
+    return sandboxes.reduce((sum, { id }) => sum + (this.#sizes.get(id) ?? 0), 0);
+  }
+}
