@@ -14,7 +14,7 @@ import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress, apiServerNames, type ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 import { underlayOf } from '../config/underlay.ts';
-import { imageDiskOf, packageDisk } from '../storage/names.ts';
+import { imageDiskOf, layerDisk, packageDisk } from '../storage/names.ts';
 import { emulationSetting } from './emulation-setting.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';
@@ -29,6 +29,7 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { op
     progress,
     ...(computer ? { createEmulator: remoteEmulator(() => computer), deferPages: true } : {}),
     blobs: openIndexedDbDisk(imageDiskOf(plan.config.name)),
+    bundledBlobs: openIndexedDbDisk((plan.sitePrefix ?? '') + layerDisk),
     packages: {
       fetch: plan.isolated || plan.restrictEgress ? undefined : outboundFetchVia(plan.assets, 'packages'),
       cache: openIndexedDbDisk((plan.sitePrefix ?? '') + packageDisk),
@@ -42,7 +43,10 @@ export async function linuxMachine(
   env: Env,
   plan: ClusterPlan,
   node: MachineConfig,
-  options: Pick<V86NodeOptions, 'assets' | 'progress' | 'createEmulator' | 'deferPages' | 'blobs' | 'packages'>,
+  options: Pick<
+    V86NodeOptions,
+    'assets' | 'progress' | 'createEmulator' | 'deferPages' | 'blobs' | 'bundledBlobs' | 'packages'
+  >,
 ): Promise<Machine> {
   const programs = Object.entries({ ...hostedPrograms, ...node.programs }).map(([name, { load }]) => [
     name,

@@ -21,6 +21,9 @@ export function imageDiskOf(id: string): string {
 /** The package mirror's cache, which a site's sandboxes share. */
 export const packageDisk = 'drydock packages';
 
+/** The cache of bundled images' layers, which a site's sandboxes share. */
+export const layerDisk = 'drydock layers';
+
 /** In storage format 1, this setting told the first sandbox's volumes from those of the one set aside. */
 export const volumeSetKey = 'drydock/volumes';
 

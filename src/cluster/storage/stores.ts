@@ -1,7 +1,7 @@
 // Everything that Drydock stores in a browser. This list decides what is scoped to a sandbox, what a sandbox file and
 // a backup carry, and what deleting a sandbox erases. A course's names may also have its prefix (site/course.ts).
 
-import { asideDisk, dataOf, diskOf, filesDatabaseOf, firstId, imageDiskOf, packageDisk } from './names.ts';
+import { asideDisk, dataOf, diskOf, filesDatabaseOf, firstId, imageDiskOf, layerDisk, packageDisk } from './names.ts';
 import { coursePrefix } from './site/course.ts';
 
 type Area = 'localStorage' | 'sessionStorage' | 'indexedDB' | 'opfs' | 'caches';
@@ -62,7 +62,7 @@ const stores: Store[] = [
   { owner: 'browser', ...settings('bridge window board docker/cluster') },
   { owner: 'browser', ...named('localStorage', ['drydock-sandbox', 'drydock-migrated'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
-  { owner: 'browser', ...named('sessionStorage', ['drydock-other-site']) },
+  { owner: 'browser', ...named('sessionStorage', ['drydock-other-site', 'drydock-presenting']) },
   { owner: 'browser', ...settings('earlier-sites') },
   // Settings that localStorage had no room for. Backups have them under their own keys.
   { owner: 'browser', ...named('indexedDB', ['drydock-learner/overflow']) },
@@ -94,7 +94,7 @@ const stores: Store[] = [
   { owner: 'sandbox', ...named('indexedDB', (id) => [`damaged/${diskOf(id)}`], 2) },
 
   { owner: 'cache', ...named('opfs', ['scratch', 'backup']) },
-  { owner: 'cache', ...named('indexedDB', [packageDisk]) },
+  { owner: 'cache', ...named('indexedDB', [packageDisk, layerDisk]) },
   { owner: 'cache', ...named('caches', ['drydock page', 'drydock manual', 'drydock nodes']) },
 ];
 

@@ -20,7 +20,7 @@ import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
 import { PackageAccess, type PackageSources } from './containers/package-access.ts';
 import { PodSandboxes } from './containers/pod-sandboxes.ts';
-import { BlobCache, type BlobStore } from './images/blob-cache.ts';
+import { BlobCache, type BlobStore, sharedBlobCache } from './images/blob-cache.ts';
 import { BundledRegistry } from './images/bundled-registry.ts';
 import { ImageStore } from './images/image-store.ts';
 import type { LocalRegistries, NodeAccess } from './images/local-registry.ts';
@@ -36,6 +36,8 @@ export interface V86NodeOptions {
   deferPages?: boolean;
   /** Where pulled layers and loaded images are kept, the same for all nodes. */
   blobs?: BlobStore;
+  /** Where the blobs of bundled images are cached instead, the same for all clusters. */
+  bundledBlobs?: BlobStore;
   /** Pulls only from the registries that scenarios may use. */
   restrictEgress?: boolean | undefined;
   /** Reaches image registries. Default: through the server at `assets`, if that is a URL. */
@@ -94,7 +96,8 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   if (!image) throw new Error('there is no node image: run node scripts/build-node-image.mjs');
   checkMemory(image, options.memory);
   const blobCache = options.blobs && new BlobCache(options.blobs);
-  const registry = new BundledRegistry(fetchAsset, blobCache);
+  const bundledCache = options.bundledBlobs ? sharedBlobCache(options.bundledBlobs, options.blobs) : blobCache;
+  const registry = new BundledRegistry(fetchAsset, bundledCache);
   void registry.prefetch(image.manifest.preloaded);
   progress('Starting Linux');
   const hostTime = new ScaledClock(undefined, undefined, dilatedClock);

@@ -149,12 +149,12 @@ export class EngineImages {
       await this.addRepoDigest(before.id, `${repositoryOf(name)}@${digest}`);
       return keepLoaded(digest);
     }
-    // sources store what they fetch, but a configuration may have come from their memory
+    // an image of the engine has its blobs in this store, whereas a source may cache them elsewhere
     await this.blobs.get(config.digest, () => source.blob(config.digest));
     if (document.rootfs.diff_ids.length !== layers.length)
       throw new Error('mismatched image rootfs and manifest layers');
     for (const { digest } of layers) {
-      if (!stored.has(digest)) await source.blob(digest);
+      if (!stored.has(digest)) await this.blobs.get(digest, () => source.blob(digest));
       await progress(`${shortId(digest)}: ${stored.has(digest) ? 'Already exists' : 'Pull complete'}`);
     }
     const descriptor = await this.keep(manifestOf(config, layers), mediaTypes.manifest);

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { EngineImages } from '../engine/images.ts';
 import { OciLayout } from '../testing/oci-layout.ts';
-import { BlobCache } from './blob-cache.ts';
+import { BlobCache, sharedBlobCache } from './blob-cache.ts';
 import { loadImageArchive, readImageArchive } from './image-archive.ts';
 
 const layer = (byte: number) => new Uint8Array(10_000).fill(byte);
@@ -127,4 +127,15 @@ test.each([
   expect(await cache.loaded()).toMatchObject([{ name: 'docker.io/library/shop:latest' }]);
   expect(await engine.list()).toMatchObject([{ names: ['docker.io/library/shop:latest'] }]);
   expect(await cache.digests()).not.toContain(digest);
+});
+
+test('clusters fetch a bundled blob once, and store no copy of their own', async () => {
+  const disks = createMemoryDisks();
+  const [shared, old, fresh] = [disks.open('shared'), disks.open('old'), disks.open('new')];
+  await old.put('sha256:1', layer(1));
+  const fetch = vi.fn(async () => layer(2));
+  for (const own of [old, fresh])
+    for (const byte of [1, 2])
+      expect(await sharedBlobCache(shared, own).get(`sha256:${byte}`, fetch)).toEqual(layer(byte));
+  expect([fetch.mock.calls.length, await fresh.list()]).toEqual([1, []]);
 });

@@ -173,3 +173,15 @@ export class BlobCache {
     return this.store.put(key, new TextEncoder().encode(JSON.stringify(value)));
   }
 }
+
+/** A cache for several clusters. A blob that this cluster has in its `own` store is taken from there, not fetched. */
+export function sharedBlobCache(shared: BlobStore, own: BlobStore | undefined): Pick<BlobCache, 'get'> {
+  const cache = new BlobCache(shared);
+  return {
+    get: (digest, fetch) =>
+      cache.get(digest, async () => {
+        const stored = await own?.get(digest).catch(() => undefined);
+        return (stored as Uint8Array<ArrayBuffer> | undefined) ?? fetch();
+      }),
+  };
+}
