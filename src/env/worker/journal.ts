@@ -111,6 +111,16 @@ export async function journalsOf(folder: SegmentFolder, disk: string, numbers: n
   );
 }
 
+/** The bytes in the journals of some disks. One that cannot be read counts as empty. */
+export async function sizeOfJournals(folder: SegmentFolder, includes: (disk: string) => boolean): Promise<number> {
+  let size = 0;
+  for (const name of await folder.list().catch(() => [])) {
+    const [disk = ''] = name.split(' ').map(decodeURIComponent);
+    if (includes(disk)) size += (await folder.peek?.(name).catch(() => undefined))?.length ?? 0;
+  }
+  return size;
+}
+
 /** Best effort: a leftover file is harmless. */
 export async function removeJournals(
   folder: SegmentFolder,

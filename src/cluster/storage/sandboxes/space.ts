@@ -3,6 +3,8 @@
 import { openDB } from 'idb';
 import { chunkSize } from '../../../env/block-store.ts';
 import { hasErrorName } from '../../../env/indexeddb-connection.ts';
+import { journalFolder } from '../../../env/worker/indexeddb-disk.ts';
+import { sizeOfJournals } from '../../../env/worker/journal.ts';
 import { FileError } from '../../../files/file-system.ts';
 import { sizeOfFileTree } from '../../../files/indexeddb.ts';
 import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
@@ -45,12 +47,13 @@ export async function checkSpace(needed: number): Promise<void> {
   if (needed > free) throw new NoSpaceError({ needed, free });
 }
 
-/** Approximate bytes, before the browser's compression and without etcd's journals. */
+/** Approximate bytes, before the browser's compression. */
 export async function sizeOfSandbox(id: string): Promise<number> {
+  const isOwn = (disk: string) => databasesOf(id).some((prefix) => disk.startsWith(prefix));
   let size = sizeOf(settingKeys(id).map((key) => siteStorage.getItem(scopedKey(key, id))));
+  size += await sizeOfJournals(journalFolder, isOwn);
   for (const { name = '' } of await indexedDB.databases())
-    if (databasesOf(id).some((prefix) => name.startsWith(prefix)))
-      size += await (name === filesDatabaseOf(id) ? sizeOfFileTree : sizeOfDatabase)(name);
+    if (isOwn(name)) size += await (name === filesDatabaseOf(id) ? sizeOfFileTree : sizeOfDatabase)(name);
   return size;
 }
 
