@@ -27,7 +27,7 @@
           type="button"
           class="text-link"
           title="Continue with its cluster, files and progress. The current attempt is kept."
-          disabled={session.busy === 'switch'}
+          disabled={session.isSwitching}
           onclick={() => session.bringBack(sandbox.id)}
         >
           Bring it back

@@ -59,7 +59,7 @@
         {session.busy === 'show' ? 'Working…' : 'Show me'}
       </button>
     {/if}
-    <button type="button" class="link-btn" disabled={session.busy === 'switch'} onclick={reset}>Reset</button>
+    <button type="button" class="link-btn" disabled={session.isSwitching} onclick={reset}>Reset</button>
   </span>
 </footer>
 

@@ -1,6 +1,6 @@
 <!-- The lesson column. Text and tasks scroll together, except that the open task stays in view. -->
 <script lang="ts">
-  import { flushSync, onDestroy } from 'svelte';
+  import { flushSync, onDestroy, onMount } from 'svelte';
   import { on } from 'svelte/events';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
@@ -33,6 +33,7 @@
   /** The link to another lesson whose step is shown in a dialog. */
   let linked = $state('');
   const presenter = new Presenter();
+  onMount(() => presenter.resume(session));
   onDestroy(() => presenter.stop());
 
   $effect(() => {

@@ -1,10 +1,15 @@
 // Presenter mode: large text on the page, and speaker notes in a separate window.
 //
-// Closing that window ends the mode. If the browser blocks it, the notes are shown in the page.
+// Closing that window ends the mode. If the browser blocks it, the notes are shown in the page. The mode and the
+// window outlast the reload that leads to another lesson's sandbox.
 
 import { mount, unmount } from 'svelte';
+import { attempt } from '../../../lib/errors.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import Notes from './PresenterNotes.svelte';
+
+/** In sessionStorage, from one page of this tab to the next. */
+const presentingKey = 'drydock-presenting';
 
 export class Presenter {
   on = $state(false);
@@ -12,12 +17,22 @@ export class Presenter {
   notesHere = $state(false);
   #end: (() => void) | undefined;
 
+  /** Starts again if this tab was presenting in the previous lesson. */
+  resume(session: LessonSession): void {
+    if (!attempt(() => sessionStorage.getItem(presentingKey))) return;
+    sessionStorage.removeItem(presentingKey);
+    this.start(session);
+  }
+
   start(session: LessonSession): void {
     this.on = true;
-    const hideAnswers = () => {
+    const remember = () => session.isSwitching && attempt(() => sessionStorage.setItem(presentingKey, 'true'));
+    addEventListener('pagehide', remember);
+    const endInPage = () => {
+      removeEventListener('pagehide', remember);
       session.revealed = false;
     };
-    this.#end = hideAnswers;
+    this.#end = endInPage;
     const popup = window.open('', 'drydock-notes', 'popup,width=480,height=640');
     this.notesHere = !popup;
     if (!popup) return;
@@ -34,16 +49,16 @@ export class Presenter {
       if (each instanceof HTMLLinkElement) copy.setAttribute('href', each.href);
       popup.document.head.append(copy);
     }
-    const close = () => popup.close();
+    const close = () => session.isSwitching || popup.close();
     const stop = () => this.stop();
     addEventListener('pagehide', close);
     popup.addEventListener('pagehide', stop);
     this.#end = () => {
       removeEventListener('pagehide', close);
       popup.removeEventListener('pagehide', stop);
-      hideAnswers();
+      endInPage();
       void unmount(notes);
-      close();
+      popup.close();
     };
   }
 

@@ -79,6 +79,10 @@ export class LessonSession {
     return this.busy !== '' || this.view?.state === 'loading';
   }
 
+  get isSwitching(): boolean {
+    return this.busy === 'switch';
+  }
+
   /** Opens a lesson. Unless its sandbox is this one, that reloads the page. */
   open(name: string, step?: string, intent: Intent = 'open'): void {
     const id = currentId(name);
@@ -334,7 +338,7 @@ export class LessonSession {
   /** Switches to the sandbox whose ID `prepare` returns. */
   async #enter(prepare: (lesson: PlacedLesson, plan: ClusterPlan) => Promise<string>, step?: string): Promise<void> {
     const { lesson, plan } = this;
-    if (!lesson || !plan || this.busy === 'switch') return;
+    if (!lesson || !plan || this.isSwitching) return;
     const generation = this.#generation;
     this.busy = 'switch';
     this.sandboxError = undefined;
@@ -351,6 +355,7 @@ export class LessonSession {
   }
 
   #switchTo(sandbox: string, step?: string): void {
+    this.busy = 'switch';
     // the Back button must not switch again
     setHash('');
     const generation = this.#generation;
