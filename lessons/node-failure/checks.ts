@@ -8,7 +8,7 @@ const isDown = (look: Look) =>
 const isNodeReady = async (look: Look) => isReady(await look.get<Node>('/api/v1/nodes/node-2'));
 const readyPods = async (look: Look) => (await podsOf(look, 'sessions')).filter(isReady);
 
-/** Whether node-2 became NotReady after the Deployment was created, which excludes failures before a reset. */
+/** Whether node-2 became NotReady after the Deployment was created. */
 async function wasNotReady(look: Look): Promise<boolean> {
   const deployment = await look.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/sessions');
   const events = await look.list<CoreV1Event>('/api/v1/namespaces/default/events');

@@ -22,7 +22,7 @@ async function isRepaired(look: Look, works: (settings: Settings) => boolean, sy
   const isActive = blockedUdpPorts?.includes(blockedPort) && mtu === routerMtu;
   const failure = isActive
     ? symptom
-    : "The incident's faults were cleared, by a reload or by hand. Reset restores them.";
+    : "The incident's faults were cleared, by hand, by a reload or by leaving the lesson. Reset restores them.";
   const verdict = await flannelRunsWith(look, (settings) => works(settings) || failure);
   if (verdict !== true) return verdict;
   const { running } = await flannelDaemons(look);

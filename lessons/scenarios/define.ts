@@ -17,7 +17,7 @@ export async function defineScenarios(first: number): Promise<void> {
     describe(id, { timeout: 600_000 }, () => {
       for (const scenario of scenarios) {
         const index = scenarios.filter(({ kind }) => kind === scenario.kind).indexOf(scenario);
-        // Any "show me" scenario runs the solution of every step, and any variation ends with a reset.
+        // Any "show me" scenario runs the solution of every step.
         const inFullTier = index === 0 && scenario.kind !== 'solution';
         skipIf(!inFullTier && releaseOnly).test(`${scenario.kind} ${index + 1}`, () =>
           simulateScenario(loaded, scenario, 7, true),

@@ -1,4 +1,4 @@
-# What service.tpl renders. Listed here so that Reset deletes the Service.
+# What service.tpl renders. wrong/outside-the-release.txt applies it.
 apiVersion: v1
 kind: Service
 metadata:

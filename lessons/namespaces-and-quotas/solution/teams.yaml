@@ -1,4 +1,3 @@
-# Listed here so that Reset deletes the namespaces, unless they predate the lesson.
 apiVersion: v1
 kind: Namespace
 metadata:
