@@ -60,6 +60,36 @@ describe('the scheduling queue', () => {
     }
   });
 
+  test('an idle scheduler ends the backoff early after an event, and prefers active pods', async () => {
+    const { simulation, queue, pop } = setUp();
+    queue.set(pod('helped', { priority: 1 }));
+    queue.reject(await pop(), fit);
+    queue.happened('node add');
+    await simulation.run(400);
+    queue.set(pod('new'));
+    expect([await pop(), await pop()].map((each) => each.pod.metadata.name)).toEqual(['new', 'helped']);
+    await simulation.run(20_000);
+    expect(queue.sizes).toEqual({ ...sizes, inFlight: 2 });
+  });
+
+  test('a waiting pop takes a pod that an event helped, but not one that failed with an error', async () => {
+    const { simulation, queue, pop } = setUp();
+    queue.set(pod('failed', { priority: 1 }));
+    queue.set(pod('helped'));
+    queue.reject(await pop(), new Set());
+    queue.reject(await pop(), fit);
+    queue.happened('node add');
+    const popped: unknown[] = [];
+    void pop().then(async (first) => {
+      popped.push(first.pod.metadata.name);
+      popped.push((await pop()).pod.metadata.name);
+    });
+    await simulation.run(900);
+    expect(popped).toEqual(['helped']);
+    await simulation.run(200);
+    expect(popped).toEqual(['helped', 'failed']);
+  });
+
   test('an event during an attempt requeues the pod', async () => {
     const { queue, pop } = setUp();
     queue.set(pod('a'));

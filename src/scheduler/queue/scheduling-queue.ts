@@ -2,15 +2,18 @@
 // Upstream: pkg/scheduler/backend/queue.
 //
 // Invariants: a pod is in at most one of these, or in flight. Events during an attempt are not lost. Backoff doubles
-// from 1 s to 10 s by default. Unschedulable pods are retried after five minutes at most.
+// from 1 s to 10 s by default. An idle scheduler ends it early for a pod that a cluster event may have helped
+// (SchedulerPopFromBackoffQ), but never after an error. Unschedulable pods are retried after five minutes at most.
 
 import type { Pod } from '../../api/generated/types.ts';
-import type { Clock } from '../../env/clock.ts';
+import type { Cancel, Clock } from '../../env/clock.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { ClusterEvent, QueuedPod } from '../framework/types.ts';
 import { Heap } from './heap.ts';
 
 const maxUnschedulable = 5 * 60_000;
+/** Ms before a backoff may end early. Upstream has no such delay, which lets one attempt see a whole burst of events. */
+const minBackoff = 300;
 
 export interface QueueOptions {
   clock: Clock;
@@ -37,7 +40,9 @@ interface InFlight {
 export class SchedulingQueue {
   readonly #options: QueueOptions;
   readonly #active: Heap<QueuedPod>;
-  readonly #backingOff = new Map<string, { queued: QueuedPod; cancel: () => void }>();
+  readonly #backingOff = new Map<string, { queued: QueuedPod; timers: Cancel[] }>();
+  /** The pods in backoff that may be popped while no pod is active. */
+  readonly #poppable: Heap<QueuedPod>;
   readonly #unschedulable = new Map<string, { queued: QueuedPod; since: number }>();
   readonly #gated = new Map<string, { queued: QueuedPod; by: string }>();
   readonly #inFlight = new Map<string, InFlight>();
@@ -46,6 +51,7 @@ export class SchedulingQueue {
   constructor(options: QueueOptions) {
     this.#options = options;
     this.#active = new Heap(options.less);
+    this.#poppable = new Heap(options.less);
   }
 
   /** Queue sizes, for the inspector and metrics. */
@@ -94,19 +100,18 @@ export class SchedulingQueue {
   /** Removes a pod that was deleted or bound. */
   delete(uid: string): void {
     this.#active.delete(uid);
-    this.#backingOff.get(uid)?.cancel();
-    this.#backingOff.delete(uid);
+    this.#leaveBackoff(uid);
     this.#unschedulable.delete(uid);
     this.#gated.delete(uid);
     const inFlight = this.#inFlight.get(uid);
     if (inFlight) inFlight.deleted = true;
   }
 
-  /** Waits for the next active pod. Rejects if the signal aborts. */
+  /** Waits for the next pod to schedule. Rejects if the signal aborts. */
   async pop(signal: AbortSignal): Promise<QueuedPod> {
     for (;;) {
       signal.throwIfAborted();
-      const next = this.#active.pop();
+      const next = this.#active.pop() ?? this.#popFromBackoff();
       if (next) {
         next.attempts++;
         this.#inFlight.set(uidOf(next.pod), {
@@ -146,8 +151,9 @@ export class SchedulingQueue {
       rejectedBy,
       timestamp: monotonic(this.#options.clock),
     };
-    const helped = inFlight.changed || [...inFlight.events].some((event) => this.#options.helps(event, rejectedBy));
-    if (rejectedBy.size === 0 || helped) this.#backOff(again);
+    const helped = [...inFlight.events].some((event) => this.#options.helps(event, rejectedBy));
+    if (rejectedBy.size === 0 || inFlight.changed) this.#backOff(again);
+    else if (helped) this.#backOff(again, { mayEndEarly: true });
     else this.#unschedulable.set(uid, { queued: again, since: monotonic(this.#options.clock) });
   }
 
@@ -156,7 +162,7 @@ export class SchedulingQueue {
     for (const [uid, { queued }] of this.#unschedulable) {
       if (!this.#options.helps(event, queued.rejectedBy) || !isAffected(queued.pod)) continue;
       this.#unschedulable.delete(uid);
-      this.#backOff(queued);
+      this.#backOff(queued, { mayEndEarly: true });
     }
     for (const [uid, { queued, by }] of [...this.#gated]) {
       if (!this.#options.helps(event, new Set([by])) || !isAffected(queued.pod)) continue;
@@ -193,27 +199,53 @@ export class SchedulingQueue {
       return;
     }
     this.#active.push(uidOf(queued.pod), queued);
+    this.#notify();
+  }
+
+  #notify(): void {
     const wake = this.#wake;
     this.#wake = undefined;
     wake?.();
   }
 
-  #backOff(queued: QueuedPod): void {
+  #backOff(queued: QueuedPod, { mayEndEarly = false } = {}): void {
     const uid = uidOf(queued.pod);
-    const { initialBackoff, maxBackoff } = this.#options;
+    const { clock, initialBackoff, maxBackoff } = this.#options;
     const wait =
       Math.min(initialBackoff * 2 ** Math.max(0, queued.attempts - 1), maxBackoff) -
-      (monotonic(this.#options.clock) - queued.timestamp);
+      (monotonic(clock) - queued.timestamp);
     if (wait <= 0) {
       this.#admit(queued);
       return;
     }
-    const cancel = this.#options.clock.after(wait, () => {
-      const waiting = this.#backingOff.get(uid);
-      this.#backingOff.delete(uid);
-      if (waiting) this.#admit(waiting.queued);
-    });
-    this.#backingOff.set(uid, { queued, cancel });
+    const end = () => {
+      this.#leaveBackoff(uid);
+      this.#admit(queued);
+    };
+    const offer = () => {
+      this.#poppable.push(uid, queued);
+      this.#notify();
+    };
+    const timers = [clock.after(wait, end)];
+    if (mayEndEarly) timers.push(clock.after(minBackoff, offer));
+    this.#backingOff.set(uid, { queued, timers });
+  }
+
+  #leaveBackoff(uid: string): void {
+    for (const cancel of this.#backingOff.get(uid)?.timers ?? []) cancel();
+    this.#backingOff.delete(uid);
+    this.#poppable.delete(uid);
+  }
+
+  /** Goes through the active queue, because the pod may be gated by now. */
+  #popFromBackoff(): QueuedPod | undefined {
+    while (this.#active.size === 0) {
+      const queued = this.#poppable.pop();
+      if (!queued) break;
+      this.#leaveBackoff(uidOf(queued.pod));
+      this.#admit(queued);
+    }
+    return this.#active.pop();
   }
 }
 

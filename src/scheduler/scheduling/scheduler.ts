@@ -204,7 +204,7 @@ async function bindingFailed(
   parts.cache.forget(pod.metadata.uid ?? '');
   const rejectedBy = new Set(status.code === 'Error' || !status.plugin ? [] : [status.plugin]);
   parts.queue.reject(queued, rejectedBy);
-  parts.queue.happened('pod delete');
+  parts.queue.happened('pod delete', ({ metadata }) => metadata.uid !== pod.metadata.uid);
   if (status.code === 'Error') parts.actions.onError(pod, new Error(status.reasons.join(', ')));
   else parts.actions.event(pod, 'Warning', 'FailedScheduling', 'Scheduling', status.reasons.join(', '), context);
 }
