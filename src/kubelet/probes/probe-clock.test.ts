@@ -76,6 +76,14 @@ test('a slow start uses up as much of a startup probe as it would natively, and 
   expect(await run('startup', { periodSeconds: 1 }, slowStart)).toEqual(['unhealthy 0', 'unhealthy 90', 'success 120']);
 });
 
+test('a program that natively listens at once is ready without a failure, or the wait for a period', async () => {
+  expect(await run('readiness', {}, { computes: [0, 0.9], responds: (now) => now >= 0.9 && 0 })).toEqual(['success 1']);
+});
+
+test("a program that sleeps before it listens is ready on upstream's schedule", async () => {
+  expect(await run('readiness', {}, { responds: (now) => now >= 1 && 0 })).toEqual(['unhealthy 0', 'success 10']);
+});
+
 test('a response that takes long to compute does not time out', async () => {
   expect(await run('liveness', {}, { computes: [0, never], responds: () => 20 })).toEqual([]);
 });

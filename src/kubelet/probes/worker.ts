@@ -46,6 +46,12 @@ const initialVerdict: Record<ProbeKind, ProbeVerdict> = {
 
 /** The least ms before a failure that came too early is tried again. */
 const minRetryMs = 1000;
+/**
+ * A real kubelet notices a new container some time after its start, by when a quick program is listening. The first
+ * readiness probe is therefore due after `dueMs` of container time. Until then it is repeated after `retryMs`, or
+ * after `ageShare` of the container's age, since probes take CPU time from a slow start.
+ */
+const firstReadinessProbe = { dueMs: 100, retryMs: 200, ageShare: 0.25 };
 
 export class ProbeWorker {
   private readonly options: ProbeWorkerOptions;
@@ -168,7 +174,12 @@ export class ProbeWorker {
 
     const { result, earlyBy } = await this.attempt(status.id, initialDelay);
     if (this.stopped || this.containerId !== status.id || this.options.status()?.id !== status.id) return 0;
-    if (earlyBy > 0) return Math.min(Math.max(earlyBy, minRetryMs), this.period());
+    if (earlyBy > 0) {
+      const isFirst = kind === 'readiness' && initialDelay === 0 && this.lastResult === '';
+      const { retryMs, ageShare } = firstReadinessProbe;
+      const delay = isFirst ? Math.max(retryMs, age * ageShare) : Math.max(earlyBy, minRetryMs);
+      return Math.min(delay, this.period());
+    }
     this.options.onResult(status.id, result);
     if (result.verdict === 'error') return this.period();
     if (result.verdict === this.lastResult) this.resultRun++;
@@ -194,7 +205,8 @@ export class ProbeWorker {
     await this.options.pendingStart?.(id);
     const loading = !this.probeClock && this.options.containerClock?.(id);
     const containerClock = loading && (await loading);
-    if (containerClock) this.probeClock = new ProbeClock(containerClock, initialDelay, () => onAllowanceExceeded?.());
+    const firstDue = kind === 'readiness' ? Math.max(initialDelay, firstReadinessProbe.dueMs) : initialDelay;
+    if (containerClock) this.probeClock = new ProbeClock(containerClock, firstDue, () => onAllowanceExceeded?.());
     const { probeClock } = this;
     if (!probeClock) return { result: await probeOnce(id), earlyBy: 0 };
 
