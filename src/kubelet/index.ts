@@ -185,6 +185,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     }
     void kubelet.cache.run(signal);
     if (options.disableDefaultCNI) network.watchCni(signal);
+    // This is slow under emulation, so it is done while the node waits for its pod CIDR.
+    if (runtimeName === 'crun') void network.configureHost();
     statics.start();
     informers.start(signal);
     await nodeStatus.register();
