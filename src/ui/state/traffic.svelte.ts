@@ -53,7 +53,7 @@ export class Traffic {
       this.#describe = words.describeIntents;
     });
     return log.subscribe((events) => {
-      if (hasStarted()) countTraceEvents(events.length);
+      countTraceEvents(events.length);
       if (!this.still && document.visibilityState !== 'hidden')
         this.draw(events.slice(-maxSignals), log, store(), !hasStarted() || isThrottled());
     });
