@@ -94,6 +94,7 @@ function installNode({ rootfs, layouts, snapshot }) {
     agentSeccomp: true,
     files: {
       state: put('state.bin.gz', join(snapshot, 'state.bin.gz')),
+      coldIndex: { ...put('cold-index.bin', join(snapshot, 'state.bin.index')), checksum: facts.indexChecksum },
       coldPages: { ...put('cold-pages.bin', join(snapshot, 'state.bin.cold')), checksum: facts.coldChecksum },
       deferredPages: {
         ...put('deferred-pages.bin', join(snapshot, 'state.bin.deferred')),

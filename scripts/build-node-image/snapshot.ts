@@ -180,13 +180,21 @@ const early = [...cold].filter(([page]) => used.early.has(page));
 // a Map keeps the position of a key's first occurrence
 const packed = packColdPages(new Map([...early, ...cold]), (bytes) => zstd.compress(bytes, 15));
 const { initial, deferred } = splitColdPages(packed, early.length);
+const coldIndex = splitColdPages(packed, 0).initial;
+writeFileSync(`${out}.index`, coldIndex);
 writeFileSync(`${out}.cold`, initial);
 writeFileSync(`${out}.deferred`, deferred);
 writeFileSync(out, new Uint8Array(state));
 const [crun, release] = version.split('\n');
 writeFileSync(
   `${out}.json`,
-  JSON.stringify({ crun, kernel: release, coldChecksum: checksum(initial), deferredChecksum: checksum(deferred) }),
+  JSON.stringify({
+    crun,
+    kernel: release,
+    indexChecksum: checksum(coldIndex),
+    coldChecksum: checksum(initial),
+    deferredChecksum: checksum(deferred),
+  }),
 );
 say(`saved ${(state.byteLength / 1048576).toFixed(1)} MiB, and ${(cold.size / 256).toFixed(1)} MiB of cold pages`);
 clearTimeout(limit);

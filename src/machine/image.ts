@@ -24,9 +24,13 @@ export interface NodeImageManifest {
   runtimeVersion: string;
   /** Whether the agent installs seccomp filters. That of an older, cached image would ignore them. */
   agentSeccomp?: boolean;
-  /** Without `coldPages` the state has all pages. `deferredPages` is the continuation of `coldPages`. */
+  /**
+   * Without `coldPages` the state has all pages. `deferredPages` is the continuation of `coldPages`, and `coldIndex` a
+   * copy of its start, which lists the pages of both.
+   */
   files: {
     state: ImageFile;
+    coldIndex?: ImageFile;
     coldPages?: ImageFile;
     deferredPages?: ImageFile;
     bios: ImageFile;
@@ -99,21 +103,35 @@ export async function loadNodeImage(
   const manifest = await downloadManifest(fetchFile);
   if (!manifest) return undefined;
   const { files } = manifest;
-  const url = files.deferredPages && (await defer?.(fileOf(files.deferredPages)));
-  const deferredPages = url ? { url, checksum: files.deferredPages?.checksum ?? 0 } : undefined;
+  const deferredPages = defer && (await locateDeferredPages(manifest, defer));
+  const firstPages = deferredPages?.coldPages ? files.coldIndex : files.coldPages;
   const track = trackProgress(onProgress);
   // a cached image needs no progress
-  const get = (file: ImageFile) => downloadImageFile(file, fetchFile, url ? track(file) : undefined);
+  const get = (file: ImageFile) => downloadImageFile(file, fetchFile, deferredPages ? track(file) : undefined);
   const [state, initial, rest, bios, vgaBios, wasm] = await Promise.all([
     get(files.state),
-    files.coldPages && get(files.coldPages),
-    files.deferredPages && !url && get(files.deferredPages),
+    firstPages && get(firstPages),
+    files.deferredPages && !deferredPages && get(files.deferredPages),
     get(files.bios),
     get(files.vgaBios),
     get(files.wasm),
   ]);
   const coldPages = initial && rest ? concat([new Uint8Array(initial), new Uint8Array(rest)]).buffer : initial;
   return { manifest, state, coldPages, deferredPages, bios, vgaBios, wasm };
+}
+
+/** Where the emulator finds the pages that the node starts without, if there are any. */
+async function locateDeferredPages(
+  { files: { coldIndex, coldPages, deferredPages } }: NodeImageManifest,
+  defer: NonNullable<LoadOptions['defer']>,
+): Promise<RemoteFile | undefined> {
+  async function locate(file: ImageFile | undefined) {
+    const url = file && (await defer(fileOf(file)));
+    return url ? { url, checksum: file?.checksum ?? 0 } : undefined;
+  }
+  const [rest, early] = await Promise.all([locate(deferredPages), locate(coldPages)]);
+  if (!rest || !early || !coldIndex || !coldPages) return rest;
+  return { ...rest, coldPages: { ...early, from: coldIndex.size, to: coldPages.size } };
 }
 
 /** Sums the progress of parallel downloads, and reports it in steps of 5%. */

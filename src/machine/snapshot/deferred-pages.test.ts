@@ -12,9 +12,10 @@ import {
 } from '../../../test/support/static-host.ts';
 import { watchDownloads } from '../../env/download-status.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
-import { openDeferredPages } from './deferred-pages.ts';
+import { openDeferredPages, type RemoteFile } from './deferred-pages.ts';
 
 const file = Uint8Array.from({ length: 256 }, (_, at) => at);
+const remote: RemoteFile = { url: 'pages?1', checksum: checksum(file) };
 const part = file.slice(20, 40);
 const site = mkdtempSync(join(tmpdir(), 'drydock-pages-'));
 writeFileSync(join(site, 'pages'), file);
@@ -54,7 +55,7 @@ function open(...hosts: Awaited<ReturnType<typeof record>>[]) {
       }
     },
   );
-  const pages = openDeferredPages({ url: 'pages?1', checksum: checksum(file) });
+  const pages = openDeferredPages(remote);
   return { pages, requests, read: () => pages.read(20, 40, checksum(part)) };
 }
 
@@ -118,4 +119,25 @@ test('the download bypasses the HTTP cache after a network error and after a tru
   await vi.runAllTimersAsync();
   expect(await download).toEqual(file);
   expect(fetch.mock.calls.map(([, { cache }]) => cache)).toEqual(['default', 'reload', 'reload']);
+});
+
+test('the cold pages come before the deferred ones, and are downloaded at once', async () => {
+  const { requests } = open(await record());
+  const rest = Uint8Array.of(7, 8, 9);
+  vi.useFakeTimers();
+  const fetch = vi.fn(async (url: string) => new Response(url === remote.url ? file : rest));
+  vi.stubGlobal('fetch', fetch);
+  const coldPages = { ...remote, from: 15, to: file.length };
+  const pages = openDeferredPages({ url: 'rest?1', checksum: checksum(rest), coldPages });
+  const download = pages.download();
+  const read = () => pages.read(5, 25, checksum(part));
+
+  expect(read()).toEqual(part);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(fetch.mock.calls.map(([url]) => url)).toEqual(['pages?1']);
+  expect(read()).toEqual(part);
+  expect(requests).toEqual(['pages?1&range']);
+
+  await vi.runAllTimersAsync();
+  expect(await download).toEqual(Uint8Array.of(...file.subarray(15), ...rest));
 });

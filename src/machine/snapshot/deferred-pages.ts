@@ -7,12 +7,15 @@
 import { reportDownload } from '../../env/download-status.ts';
 import { downloadCauses } from '../../env/file-response.ts';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { concat } from '../../lib/encoding/bytes.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
 import type { DeferredPages } from './cold-pages.ts';
 
 export interface RemoteFile {
   url: string;
   checksum: number;
+  /** Set if the node also started without cold-pages.bin, except for the bytes before `from`. `to` is its size. */
+  coldPages?: { url: string; checksum: number; from: number; to: number } | undefined;
 }
 
 /** Background downloads begin this long after the nodes start, which leaves the connection to the first pods. */
@@ -22,6 +25,32 @@ const rangeTimeoutMs = 15_000;
 const wholeTimeoutMs = 120_000;
 
 export function openDeferredPages(file: RemoteFile): DeferredPages {
+  const rest = openRemoteFile('deferred-pages.bin', file, backgroundDelayMs);
+  if (!file.coldPages) return rest;
+  // The first pods need these pages, so they are downloaded while the node registers.
+  const early = openRemoteFile('cold-pages.bin', file.coldPages, 0);
+  const start = file.coldPages.from;
+  const length = file.coldPages.to - start;
+  /** Set between the ends of the two downloads. */
+  let earlyBytes: Uint8Array | undefined;
+  async function downloadEarly(): Promise<Uint8Array> {
+    earlyBytes = (await early.download()).subarray(start);
+    return earlyBytes;
+  }
+  return {
+    read(from, to, sum) {
+      if (from >= length) return rest.read(from - length, to - length, sum);
+      return earlyBytes?.subarray(from, to) ?? early.read(start + from, start + to, sum);
+    },
+    async download() {
+      const parts = await Promise.all([downloadEarly(), rest.download()]);
+      earlyBytes = undefined;
+      return concat(parts);
+    },
+  };
+}
+
+function openRemoteFile(name: string, file: RemoteFile, downloadDelayMs: number): DeferredPages {
   /** Set if `read` has received the whole file, until `download` hands it over. */
   let whole: Uint8Array | undefined;
   const verified = (bytes: Uint8Array | undefined, sum: number) =>
@@ -45,17 +74,18 @@ export function openDeferredPages(file: RemoteFile): DeferredPages {
           if (attempt > 1) reportDownload({ blocked: '' });
           return bytes;
         }
-        reportDownload({ blocked: `node/deferred-pages.bin: ${last.cause}` });
+        reportDownload({ blocked: `node/${name}: ${last.cause}` });
         // A wrong file costs a whole download each time.
         block(Math.min(125 * 2 ** attempt, last.body ? 30_000 : 5000));
       }
     },
     async download() {
       const clock = new ScaledClock();
-      for (let delay = backgroundDelayMs; ; delay = Math.min(2 * delay, maxBackoffMs)) {
+      for (let failures = 0; ; failures++) {
+        const delay = failures === 0 ? downloadDelayMs : Math.min(backgroundDelayMs * 2 ** failures, maxBackoffMs);
         await new Promise<void>((resolve) => clock.after(delay, resolve));
         // the nodes share one download through the HTTP cache; a retry must not get a damaged copy from it
-        const cache = delay === backgroundDelayMs ? 'default' : 'reload';
+        const cache = failures === 0 ? 'default' : 'reload';
         const bytes = whole ?? verified(await get(file.url, cache), file.checksum);
         if (!bytes) continue;
         whole = undefined;
