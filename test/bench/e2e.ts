@@ -2,6 +2,7 @@
 //
 //   npm run bench:e2e [-- --rounds=3]
 //   npm run bench:node -- download     only the first visit's download
+//   npm run bench:node -- download --against=DIST   its duration, against that of another build
 //   npm run bench:node -- preset       only the kubeadm-style preset against the default cluster
 //
 // Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens an uninstrumented browser,
@@ -16,10 +17,12 @@ import { openSite } from '../../src/bridge/site/site.ts';
 import { poll } from '../../src/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
-import { measureFirstVisit } from './first-visit.ts';
+import { compareFirstVisits, measureFirstVisit } from './first-visit.ts';
 import { measurePreset } from './preset.ts';
 
 const rounds = Number(process.argv.find((arg) => arg.startsWith('--rounds='))?.slice(9) ?? 3);
+
+const otherBuild = process.argv.find((arg) => arg.startsWith('--against='))?.slice(10);
 
 const kubectl = (page: BareBrowser, line: string) => page.evaluate((text) => window.drydock.kubectl(text), line);
 
@@ -150,7 +153,8 @@ async function addNode(page: BareBrowser): Promise<number> {
 }
 
 if (!existsSync('dist/node/manifest.json')) throw new Error('dist/ has no Linux node: npm run image && npm run build');
-if (!process.argv.includes('preset')) await measureFirstVisit(resolve('dist'));
+if (otherBuild) await compareFirstVisits([resolve('dist'), resolve(otherBuild)], rounds);
+else if (!process.argv.includes('preset')) await measureFirstVisit(resolve('dist'));
 if (process.argv.includes('download')) process.exit();
 
 const server = await openSite({ directory: resolve('dist'), port: 0, routes: [] });

@@ -7,11 +7,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { poll } from '../../src/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { type Fault, startStaticHost } from '../support/static-host.ts';
-import { openBareBrowser } from './bare-browser.ts';
+import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
+import { compareBuilds } from './comparison.ts';
 
 const megabitsPerSecond = 20;
 /** Files with fewer bytes are summed in one row. */
 const smallFile = 150_000;
+/** A browser is busy with its own start for this long after it accepts commands. */
+const browserStartMs = 3000;
+const chunkBytes = 16 << 10;
 
 /** One response. `bytes` counts its body as sent so far. */
 export interface Transfer {
@@ -20,6 +24,31 @@ export interface Transfer {
   /** The `performance.now()` of the request and of the latest byte. */
   start: number;
   end: number;
+}
+
+/** Compresses each file once. A real host's CPU is not the visitor's. */
+function cachingCompressed(): Fault {
+  const cache = new Map<string, { chunks: Uint8Array[]; headers: Headers }>();
+  return async (request, next) => {
+    let cached = cache.get(request.url);
+    if (!cached || request.headers.has('if-none-match')) {
+      const response = await next(request);
+      if (response.status !== 200 || !response.headers.has('content-encoding')) return response;
+      const bytes = new Uint8Array(await response.arrayBuffer());
+      const chunks: Uint8Array[] = [];
+      for (let at = 0; at < bytes.length; at += chunkBytes) chunks.push(bytes.subarray(at, at + chunkBytes));
+      cached = { chunks, headers: response.headers };
+      cache.set(request.url, cached);
+    }
+    const { chunks, headers } = cached;
+    const body = new ReadableStream({
+      start(controller) {
+        for (const chunk of chunks) controller.enqueue(chunk);
+        controller.close();
+      },
+    });
+    return new Response(body, { headers });
+  };
 }
 
 export function serveThrottled(directory: string, transfers: Transfer[]) {
@@ -42,7 +71,7 @@ export function serveThrottled(directory: string, transfers: Transfer[]) {
     });
     return new Response(body?.pipeThrough(throttle), { status, headers });
   };
-  return startStaticHost(directory, [throttled], { compress: true });
+  return startStaticHost(directory, [throttled, cachingCompressed()], { compress: true });
 }
 
 const sum = (list: Transfer[]) => list.reduce((total, { bytes }) => total + bytes, 0);
@@ -68,24 +97,53 @@ export function print(title: string, transfers: Transfer[]): void {
   row('total', transfers);
 }
 
+const until = (what: string, test: () => Promise<boolean>) =>
+  poll(async () => (await test()) || Promise.reject(new Error(`timed out: ${what}`)), {
+    timeout: 300_000,
+    interval: 250,
+  });
+
+/** Opens the page, and applies the example as soon as it can. Resolves when its pods are Ready. */
+async function runExample(page: BareBrowser, url: string): Promise<void> {
+  await page.goto(url);
+  await page.waitFor(() => 'drydock' in window);
+  for (const line of ['apply -f web.yaml', 'rollout status deployment web --timeout=60s'])
+    await until(line, async () => (await page.evaluate((text) => window.drydock.kubectl(text), line)).exitCode === 0);
+}
+
+/** Times first visits to two builds. */
+export async function compareFirstVisits(directories: string[], rounds: number): Promise<void> {
+  const servers = await Promise.all(directories.map((directory) => serveThrottled(directory, [])));
+  const builds = servers.map(({ url }) => async () => {
+    const page = await openBareBrowser();
+    try {
+      await sleep(browserStartMs);
+      const cpuBefore = page.usage().cpu;
+      const startTime = Date.now();
+      await runExample(page, url);
+      const seconds = (Date.now() - startTime) / 1000;
+      return { "until the example's pods are Ready": seconds, 'CPU time of the browser': page.usage().cpu - cpuBefore };
+    } finally {
+      await page.close();
+    }
+  });
+  try {
+    // The servers compress their files.
+    for (const warmUp of builds) await warmUp();
+    await compareBuilds(builds, rounds);
+  } finally {
+    for (const server of servers) await server.stop();
+  }
+}
+
 export async function measureFirstVisit(directory: string): Promise<void> {
   const transfers: Transfer[] = [];
   const server = await serveThrottled(directory, transfers);
   const page = await openBareBrowser();
   const startTime = Date.now();
   const elapsed = () => (Date.now() - startTime) / 1000;
-  const until = (what: string, test: () => Promise<boolean>) =>
-    poll(async () => (await test()) || Promise.reject(new Error(`timed out: ${what}`)), {
-      timeout: 300_000,
-      interval: 250,
-    });
-  const kubectl = (line: string) =>
-    until(line, async () => (await page.evaluate((text) => window.drydock.kubectl(text), line)).exitCode === 0);
   try {
-    await page.goto(server.url);
-    await kubectl('apply -f web.yaml');
-    console.log(`example applied after ${elapsed().toFixed(1)} s`);
-    await kubectl('rollout status deployment web --timeout=60s');
+    await runExample(page, server.url);
     const transferTime = (8 * sum(transfers)) / (1e6 * megabitsPerSecond);
     print(
       `first visit at ${megabitsPerSecond} Mbit/s: example Ready after ${elapsed().toFixed(1)} s, ` +
