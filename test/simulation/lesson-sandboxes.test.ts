@@ -230,7 +230,7 @@ test.each(seeds)(
         await resetLesson(lesson, plan, (turn + 1) * 1e13);
         replaceAttempt(lesson.id);
       } else if (earlier && (action === 'bring back' || action === 'edit')) {
-        expect(earlierAttempts(lesson).map(({ sandbox }) => sandbox.id)).toContain(earlier.sandbox);
+        expect(earlierAttempts(lesson, plan).map(({ sandbox }) => sandbox.id)).toContain(earlier.sandbox);
         bringBackAttempt(lesson, earlier.sandbox);
         replaceAttempt(lesson.id, earlier);
       } else if (action === 'delete' && currentSandbox.id !== home) {

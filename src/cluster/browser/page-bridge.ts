@@ -14,9 +14,12 @@ import { SocketLink } from '../../lib/http/socket-link.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
-import { mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
-import { currentSandbox } from '../storage/sandboxes/list.ts';
+import { isLessonSandbox, mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
+import { currentSandbox, listSandboxes } from '../storage/sandboxes/list.ts';
+import { readSetting } from '../storage/sandboxes/settings.ts';
+import { dockerHostsKey } from '../storage/sandboxes/stored-config.ts';
 import { connectToServer, redeemInvitation, serverAddress, storedKey, unknownKey } from './local-server.ts';
+import { lockNameOf } from './page-lock.ts';
 
 const keyName = 'drydock/bridge';
 const ownKey = storedKey(keyName);
@@ -52,6 +55,14 @@ export function localServer(): LocalServer | undefined {
   const cluster = ownCluster.read() ?? randomHex(systemRandom, 16);
   ownCluster.write(cluster);
   return { url: serverAddress(), key, cluster };
+}
+
+/** Whether another tab runs a sandbox that has Docker hosts. */
+async function runsDockerHostsElsewhere(): Promise<boolean> {
+  const { held = [] } = await navigator.locks.query();
+  const isRunning = (id: string) => held.some(({ name }) => name === lockNameOf(id));
+  const hasHosts = (id: string) => (readSetting(dockerHostsKey, id) ?? '[]') !== '[]';
+  return listSandboxes().some(({ id }) => id !== currentSandbox.id && isRunning(id) && hasHosts(id));
 }
 
 /** "kubectl/v1.34.1 (linux/amd64) kubernetes/93248f9" is shown as "kubectl v1.34.1". */
@@ -98,7 +109,15 @@ export class PageBridge implements ClusterBridge {
       'abort',
       every(clock, retryInterval, () => this.open && this.#wake()),
     );
+    if (isLessonSandbox(currentSandbox)) void this.#connectUnlessInUse();
+    else this.#connect();
+  }
+
+  /** Pods on Docker hosts reach their API server over the connection, so a look at a lesson must not take it. */
+  async #connectUnlessInUse(): Promise<void> {
+    this.replaced = ownKey.read() !== null && (await runsDockerHostsElsewhere());
     this.#connect();
+    this.#notify();
   }
 
   get visitors(): readonly BridgeClient[] {

@@ -74,17 +74,18 @@ const stores: Store[] = [
   { owner: 'sandbox', backup: 'file', work: true, inline: true, ...settings('exam-sitting', 3) },
   { owner: 'sandbox', backup: 'file', ...settings('exam-draw') },
   { owner: 'sandbox', backup: 'file', work: true, inline: true, ...settings('lesson-state', 4) },
+  { owner: 'sandbox', work: true, ...settings('program-chosen') },
   // Files that are not yet in the file system.
   { owner: 'sandbox', backup: 'file', ...settings('file file-binary lesson-files-away') },
   { owner: 'sandbox', backup: 'file', ...named('localStorage', ['drydock-journal/1']) },
   ...[
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
     'files file-open file-tabs file-tree applied rendered-open',
-    'lesson-open lesson-shown lesson-last lesson-files program-chosen',
+    'lesson-open lesson-shown lesson-last lesson-files',
     'exam-foreign',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
-  { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints dotfile-base') },
-  { owner: 'sandbox', ...settings('election clock volumes docker etcd') },
+  { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
+  { owner: 'sandbox', ...settings('election clock volumes docker etcd dotfile-base') },
   // The disks of processes and volumes. The newest records of their logs are in the journals.
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 2) },
   { owner: 'sandbox', backup: 'file', ...named('opfs', ['journals']) },

@@ -22,6 +22,8 @@ export interface RecordHost {
   sandbox?: string;
   /** Where the lesson was imported from. */
   source?: string | undefined;
+  /** The sandbox is a fork or other copy. It becomes the lesson's only when a task passes there. */
+  isCopy?: boolean;
   recall(key: string): unknown;
   keep(key: string, value: unknown): void;
 }
@@ -76,8 +78,12 @@ export class LessonRecord {
     this.progress = apply(this.progress);
     // If another tab has replaced this attempt, what passes here belongs to it and not to the new one.
     const attempt = this.earlierAttempt;
-    this.#host.keep(this.#stateKey, { ...this.state, attempt: attempt && { ...attempt, progress: this.progress } });
-    if (!attempt) this.#host.keep(this.#key, apply(latest));
+    if (attempt) {
+      this.#host.keep(this.#stateKey, { ...this.state, attempt: { ...attempt, progress: this.progress } });
+      return;
+    }
+    this.#host.keep(this.#stateKey, { ...this.state, attempt: undefined });
+    this.#host.keep(this.#key, apply(latest));
   }
 
   setState(change: Partial<LessonState>): void {
@@ -85,9 +91,13 @@ export class LessonRecord {
     this.update(() => ({}));
   }
 
-  /** Records that the learner takes the lesson in this sandbox. */
+  /** Records that the learner takes the lesson in this sandbox. An earlier look at it does not count as its start. */
   enter(now: number): void {
-    this.update(({ started, began }) => ({ started: true, began: started ? began : now, sandbox: this.#sandbox }));
+    this.update(({ started, passed, began, sandbox }) => ({
+      started: true,
+      began: started && passed.length > 0 ? began : Math.max(began, now),
+      sandbox: this.#host.isCopy ? sandbox : this.#sandbox,
+    }));
   }
 
   pass(tasks: readonly string[], now: number, revision = 1): void {

@@ -101,6 +101,8 @@ export interface LessonView {
   took: number;
   /** Set if tasks passed in another cluster. For 'some', their solution is replayed in this one. */
   passedElsewhere?: 'some' | 'all';
+  /** Another tab has reset the lesson, so what passes here belongs to an earlier attempt. */
+  isReplaced?: boolean;
   /** There is a solution to show. */
   solvable: boolean;
   /** A troubleshooting exercise: diagnoses are shown only on request. */

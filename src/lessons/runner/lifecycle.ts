@@ -32,6 +32,7 @@ async function must(commands: Commands, args: string[], files: readonly LessonFi
   if (exitCode !== 0) throw new KubectlFailure(args, stderr);
 }
 
+/** Tells the start state from the learner's changes in `managedFields`. */
 const fieldManager = '--field-manager=lesson';
 
 /** Enables or repairs the lesson's add-ons, and waits until they are ready. */
@@ -56,7 +57,7 @@ export async function configureProxyWait(lesson: Lesson, { commands }: Player): 
   await must(commands, ['annotate', 'nodes', '--all', '--overwrite', fieldManager, annotation], []);
 }
 
-/** Waits until a new cluster can run pods on all its nodes, or until bare machines have booted. */
+/** Waits until a new cluster can run pods on all its nodes that are not down, or until bare machines have booted. */
 export async function waitForNodes(
   { cluster, rest }: Pick<Player, 'cluster' | 'rest'>,
   timeout = Number.POSITIVE_INFINITY,
@@ -64,12 +65,14 @@ export async function waitForNodes(
   const deadline = monotonic(cluster.clock) + timeout;
   const context = lookAt(cluster);
   const isUsable = (node: Node) => isReady(node) && !node.spec?.taints?.some(({ key }) => key.endsWith('/not-ready'));
-  const isUp = async () =>
-    cluster.config.kubeadm?.bare
-      ? cluster.processes().every(({ state }) => state === 'running' || state === 'absent')
-      : (await context.list<Node>('/api/v1/nodes')).filter(isUsable).length >=
-          cluster.processes().filter(({ role }) => role === 'node').length &&
-        (await context.get('/api/v1/namespaces/default/serviceaccounts/default'));
+  async function isUp(): Promise<boolean> {
+    const processes = cluster.processes();
+    if (cluster.config.kubeadm?.bare) return processes.every(({ state }) => state !== 'starting');
+    const expected = processes.filter(({ role, state }) => role === 'node' && state !== 'killed' && state !== 'failed');
+    const usable = (await context.list<Node>('/api/v1/nodes')).filter(isUsable);
+    if (usable.length < expected.length) return false;
+    return (await context.get('/api/v1/namespaces/default/serviceaccounts/default')) !== undefined;
+  }
   while (!(await isUp().catch(() => false)) && monotonic(cluster.clock) < deadline) await rest();
 }
 
@@ -91,6 +94,8 @@ function startScript(lesson: Lesson): Action[] {
   return file ? parseActions({ ...file, name: 'start/steps.txt' }) : [];
 }
 
+const isFault = ({ operation }: Action) => ['kill', 'start', 'cut', 'heal', 'router'].some((name) => name in operation);
+
 /** Lets a start that a reload interrupted continue. Each manifest and each line of the script is one part. */
 interface StartProgress {
   /** The part that was interrupted, if any. */
@@ -107,7 +112,11 @@ export async function applyStartState(
 ): Promise<void> {
   const parts = [...lesson.start.filter(manifest), ...startScript(lesson)];
   for (const [index, part] of parts.entries()) {
-    if (index < resumeAt) continue;
+    if (index < resumeAt) {
+      // the reload has ended the faults
+      if ('operation' in part && isFault(part)) await play([part], player);
+      continue;
+    }
     onPart?.(index);
     if (!('operation' in part)) {
       await applyManifest(part, lesson, player);
@@ -124,7 +133,7 @@ const resumeTimeout = 30_000;
 
 /** Waits for a new cluster, and gives it the lesson's add-ons and start state. */
 export async function startLesson(lesson: Lesson, player: Player, progress?: StartProgress): Promise<void> {
-  await waitForNodes(player, progress?.resumeAt ? resumeTimeout : undefined);
+  await waitForNodes(player, progress?.resumeAt === undefined ? undefined : resumeTimeout);
   await enableLessonAddons(lesson, player);
   await applyStartState(lesson, player, progress);
 }

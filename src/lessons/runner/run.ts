@@ -2,7 +2,6 @@
 //
 // A task is checked once its step has been opened, and stays passed. Checks never overlap.
 
-import { readLessonState } from '../../cluster/storage/learner/progress-record.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import type { Action } from '../format/actions.ts';
@@ -45,8 +44,6 @@ const maxPollInterval = 3000;
 /** How long "Show me" rests between its polls for one task, in total. Slow starts come on top. */
 const showTimeout = 240_000;
 const restTime = 300;
-
-const startedState = (since: number) => readLessonState({ started: true, format: 2, since });
 
 export class LessonRun {
   readonly #lesson: Lesson;
@@ -155,7 +152,6 @@ export class LessonRun {
     const record = this.#record;
     const { passed } = this.#progress;
     const player = this.#player();
-    record.enter(this.#host.now());
     if (record.missing.length > 0) this.#set({ passedElsewhere: this.#isFinished() ? 'all' : 'some' });
     if (!record.isSetUp) {
       const since = this.#second();
@@ -164,15 +160,17 @@ export class LessonRun {
         record.setState({ startPart });
       };
       await startLesson(this.#lesson, player, { resumeAt: record.state.startPart, onPart });
-      record.setState(startedState(since));
+      record.setState({ started: true, startPart: undefined, passed: [], format: 2, cleared: false, since });
     }
     // also on returning, for nodes that were added and for the shared sandboxes of earlier releases
     await configureProxyWait(this.#lesson, player);
     this.#began = newestEvent(this.#host.cluster.trace);
-    if (record.missing.length === 0 || this.#isFinished()) return;
-    const loaded = { lesson: this.#lesson, checks: this.#checks };
-    await replayPassed(loaded, passed, player, record.state.passed, this.#optional);
-    record.setState({ passed: [...record.state.passed, ...record.missing] });
+    if (record.missing.length > 0 && !this.#isFinished()) {
+      const loaded = { lesson: this.#lesson, checks: this.#checks };
+      await replayPassed(loaded, passed, player, record.state.passed, this.#optional);
+      record.setState({ passed: [...record.state.passed, ...record.missing] });
+    }
+    record.enter(this.#host.now());
   }
 
   #assertOpen(): void {
@@ -330,6 +328,8 @@ export class LessonRun {
         return;
       }
       this.#dirty = false;
+      const isReplaced = this.#record.earlierAttempt !== undefined;
+      if (isReplaced !== Boolean(this.#view.isReplaced)) this.#set({ isReplaced });
       void this.#check().finally(() => this.#poll(0));
     });
   }

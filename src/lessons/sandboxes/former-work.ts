@@ -12,11 +12,11 @@ import { attempt } from '../../lib/errors.ts';
 import { storageId } from '../progress/former-ids.ts';
 import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';
 import { formerSandboxOf } from './placement.ts';
-import { type LessonName, recordIn } from './stored.ts';
+import { hostIn, type LessonName } from './stored.ts';
 
 export interface FormerWork {
   sandbox: Sandbox;
-  /** The lesson has not been set up in the current sandbox. */
+  /** The current sandbox has not been given the lesson's files. */
   isNewHere: boolean;
   /** Only the image substitutions differ, so the lesson can continue there. */
   canContinue: boolean;
@@ -40,7 +40,7 @@ export async function findFormerWork(lesson: LessonName, plan: ClusterPlan): Pro
   if (!sandbox) return undefined;
   // if the comparison fails, the learner is still told where the work is
   const canContinue = await differsOnlyInImages(sandbox, lesson.id, plan).catch(() => false);
-  return { sandbox, canContinue, isNewHere: !recordIn(currentSandbox.id, lesson).state.started };
+  return { sandbox, canContinue, isNewHere: !hostIn(currentSandbox.id).recall('lesson-files') };
 }
 
 /** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */

@@ -1,4 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { defaultClusterConfig } from '../../cluster/config/config.ts';
+import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
+import { duplicateSandbox, exportSandbox, importSandbox } from '../../cluster/storage/index.ts';
+import { removeProgress } from '../../cluster/storage/learner/progress.ts';
 import { isLessonSandbox, mayUseLocalServer } from '../../cluster/storage/sandboxes/kinds.ts';
 import {
   currentSandbox,
@@ -12,9 +16,11 @@ import {
   writeEntry,
 } from '../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
-import { ensureLessonSandbox, formerSandboxOf, placeLesson } from './placement.ts';
-import { bringBackAttempt, earlierAttempts, resetLesson } from './reset.ts';
-import { hostIn, recordIn } from './stored.ts';
+import { lessonStash } from '../../files/path.ts';
+import { LessonRecord } from '../progress/record.ts';
+import { ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
+import { bringBackAttempt, earlierAttempts, moveToOwnSandbox, resetLesson } from './reset.ts';
+import { hostIn, isSharedByLessons, recordIn } from './stored.ts';
 
 const lesson = { id: 'probes', title: 'Probes', tasks: [['a', 'b', 'c']] };
 const plan = { title: 'Probes', summary: '', owner: 'probes@course' };
@@ -66,7 +72,7 @@ test('lessons with one folder name and cluster get a sandbox per source', async 
 
 test('a lesson that was begun in a shared sandbox continues there', () => {
   take('drydock', 'a');
-  expect(placeLesson(lesson, plan)).toEqual({ kind: 'here', hasPassedHere: true });
+  expect(placeLesson(lesson, plan)).toEqual({ kind: 'here', hasPassedHere: true, isCopy: false });
   list('sandbox-2');
   redirectTo('sandbox-2');
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'drydock' });
@@ -105,7 +111,7 @@ test.each(['its own', 'a shared'])(
     expect(hostIn(second).recall('review/probes')).toEqual({ format: 1, items: {} });
     expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: second });
     take(second, 'c');
-    expect(earlierAttempts(lesson)).toMatchObject([{ sandbox: { id: first }, progress: before }]);
+    expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: first }, progress: before }]);
 
     bringBackAttempt(lesson, first);
     expect(progress()).toEqual(before);
@@ -122,7 +128,7 @@ test('what passes in a tab that missed a reset belongs to the earlier attempt', 
   const second = await resetLesson(lesson, plan, 10);
   stale.pass(['b'], 11);
   expect(progress()).toMatchObject({ passed: [], sandbox: second });
-  expect(earlierAttempts(lesson)[0]?.progress.passed).toEqual(['a', 'b']);
+  expect(earlierAttempts(lesson, plan)[0]?.progress.passed).toEqual(['a', 'b']);
 });
 
 test('bringing back an attempt keeps progress whose sandbox was deleted', async () => {
@@ -145,5 +151,77 @@ test('a reset that finds no space changes nothing', async () => {
     throw new DOMException('full', 'QuotaExceededError');
   });
   await expect(resetLesson(lesson, plan, 10)).rejects.toThrow('is full');
-  expect([progress(), earlierAttempts(lesson)]).toEqual([before, []]);
+  expect([progress(), earlierAttempts(lesson, plan)]).toEqual([before, []]);
+});
+
+test('a look at a copy does not move the lesson there, but passing a task does', async () => {
+  const original = await ensureLessonSandbox(lesson, plan);
+  take(original, 'a');
+  const { id } = await duplicateSandbox(original);
+  redirectTo(id);
+  expect(placeLesson(lesson, plan)).toMatchObject({ kind: 'here', isCopy: true });
+  expect(otherCopies(lesson, plan)).toMatchObject([{ id: original }]);
+  const record = new LessonRecord(lesson.id, { ...hostIn(id), isCopy: true });
+  record.enter(5);
+  expect(progress().sandbox).toBe(original);
+  record.pass(['b'], 6);
+  expect(progress().sandbox).toBe(id);
+});
+
+test('a lesson with its own cluster continues in the file that it was saved to', async () => {
+  const own = { ...plan, owner: 'probes@sha256:0', config: defaultClusterConfig };
+  const original = await ensureLessonSandbox(lesson, own);
+  take(original, 'a');
+  const file = await exportSandbox(original);
+  redirectTo('drydock');
+  unlist(original);
+  redirectTo((await importSandbox(file, { title: 'Saved' })).id);
+  expect(placeLesson(lesson, own)).toMatchObject({ kind: 'here' });
+  expect(placeLesson(lesson, { ...own, owner: 'probes@sha256:1' })).toEqual({ kind: 'create' });
+});
+
+test("the earlier attempt in someone else's file cannot be brought back", async () => {
+  const first = await ensureLessonSandbox(lesson, plan);
+  take(first, 'a');
+  await resetLesson(lesson, plan, 10);
+  await importSandbox(await exportSandbox(first), { title: 'Theirs', isForeign: true });
+  expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: first } }]);
+});
+
+test('the sandbox of a removed lesson is kept, and no lesson with that name is set up in it', async () => {
+  const lab = { ...lesson, id: '~lab', source: 'a.zip' };
+  const labPlan = { ...plan, owner: '~lab@course' };
+  const id = await ensureLessonSandbox(lab, labPlan);
+  removeProgress(lab);
+  expect(isLessonSandbox(requireSandbox(id))).toBe(true);
+  for (const source of ['a.zip', 'b.zip']) expect(placeLesson({ ...lab, source }, labPlan)).toEqual({ kind: 'create' });
+});
+
+test('a lesson in a shared sandbox is found from anywhere if the one that it was last in is gone', async () => {
+  take('drydock', 'a').update(() => ({ sandbox: 'sandbox-deleted' }));
+  redirectTo(await ensureLessonSandbox({ ...lesson, id: 'rbac' }, { ...plan, owner: 'rbac@course' }));
+  expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'drydock' });
+});
+
+test('a lesson moves out of a shared sandbox with its progress and files, and can return', async () => {
+  take('drydock', 'a');
+  expect(isSharedByLessons()).toBe(false);
+  hostIn('drydock').keep('lesson-state/rbac', { started: true, format: 2 });
+  expect(isSharedByLessons()).toBe(true);
+  const file = `${lessonStash}/17-are-you-well/web.yaml`;
+  await withSandboxFiles({ id: 'drydock' }, (tree) => tree.writeFile(file, 'edited', { parents: true }));
+  const id = await moveToOwnSandbox(lesson, plan);
+  expect(progress()).toMatchObject({ passed: ['a'], sandbox: id });
+  expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id });
+  expect(await withSandboxFiles({ id }, (tree) => tree.stat(file)?.size)).toBe('edited'.length);
+  expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: 'drydock' } }]);
+});
+
+test('the time that a lesson takes does not include an earlier look at it', () => {
+  recordIn('drydock', lesson).enter(1);
+  const record = recordIn('drydock', lesson);
+  record.enter(5);
+  record.pass(['a'], 6);
+  recordIn('drydock', lesson).enter(9);
+  expect(progress().began).toBe(5);
 });

@@ -6,7 +6,7 @@
 import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
 import { isLessonSandbox, lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
-import { currentSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, homeSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
 import { sitePrefix } from '../../cluster/storage/site/course.ts';
 import { currentId, storageId } from '../progress/former-ids.ts';
 import { requiredTasks } from '../progress/revisions.ts';
@@ -26,27 +26,34 @@ export interface Resumption {
 }
 
 export type Placement =
-  | { kind: 'here'; hasPassedHere: boolean }
+  /** `isCopy`: the lesson's sandbox is another one, such as the one that this was forked from. */
+  | { kind: 'here'; hasPassedHere: boolean; isCopy: boolean }
   | { kind: 'switch'; id: string }
   | { kind: 'create' }
   | { kind: 'ask'; resumption: Resumption };
 
-type Plan = Pick<ClusterPlan, 'owner' | 'config'>;
+export type Plan = Pick<ClusterPlan, 'owner' | 'config'>;
 
-const progressOf = (lesson: LessonName) => recordIn(currentSandbox.id, lesson).progress;
-
-/** Whether the lesson can go on in a sandbox. */
-function canContinueIn(sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean {
+/** Whether a sandbox has the lesson and the cluster that it needs. */
+export function holdsLesson(sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean {
   if (sandbox.isolated && ownerOf(sandbox) !== plan.owner) return false;
-  const record = recordIn(sandbox.id, lesson);
-  if (record.earlierAttempt) return false;
-  if (!sandbox.isolated) return !plan.config && record.isSetUp;
-  return sandbox.id === record.progress.sandbox || wasCreatedFor(sandbox, lesson);
+  const { isSetUp, state, progress } = recordIn(sandbox.id, lesson);
+  if (sandbox.isolated) return sandbox.id === progress.sandbox || wasCreatedFor(sandbox, lesson);
+  return isSetUp && (!plan.config || state.owner === plan.owner);
 }
+
+const canContinueIn = (sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean =>
+  holdsLesson(sandbox, lesson, plan) && !recordIn(sandbox.id, lesson).earlierAttempt;
+
+/** Further sandboxes of the lesson in which it can go on, such as one from a backup. */
+export const otherCopies = (lesson: LessonName, plan: Plan): Sandbox[] =>
+  listSandboxes().filter(
+    (each) => each.id !== currentSandbox.id && isLessonSandbox(each) && canContinueIn(each, lesson, plan),
+  );
 
 /** Where the lesson was last taken, if it cannot go on there. */
 export function formerSandboxOf(lesson: LessonName, plan: Plan): Sandbox | undefined {
-  const { sandbox: id } = progressOf(lesson);
+  const { sandbox: id } = recordIn(currentSandbox.id, lesson).progress;
   const sandbox = listSandboxes().find((each) => each.id === id);
   if (!sandbox || canContinueIn(sandbox, lesson, plan)) return undefined;
   return !sandbox.isolated || wasCreatedFor(sandbox, lesson) ? sandbox : undefined;
@@ -56,13 +63,16 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   upgradeProgress();
   const record = recordIn(currentSandbox.id, lesson);
   const fits = (sandbox: Sandbox) => canContinueIn(sandbox, lesson, plan);
-  const others = listSandboxes().filter(({ id }) => id !== currentSandbox.id);
-  const lastUsed = others.find((each) => each.id === record.progress.sandbox && fits(each));
-  // such as a fork, or a sandbox that the learner has opened by name
-  const isOpenHere = currentId(String(hostIn(currentSandbox.id).recall('lesson-open'))) === lesson.id;
-  if (!fits(currentSandbox) || (lastUsed && !isOpenHere)) {
-    const own = lastUsed ?? others.find((each) => isLessonSandbox(each) && fits(each));
-    return own ? { kind: 'switch', id: own.id } : { kind: 'create' };
+  const lastUsed = listSandboxes().find(
+    (each) => each.id === record.progress.sandbox && each.id !== currentSandbox.id && fits(each),
+  );
+  // A fork or an opened file shows the lesson if it was open in the original.
+  const openId = hostIn(currentSandbox.id).recall('lesson-open');
+  const isOpenHere = typeof openId === 'string' && currentId(openId) === lesson.id;
+  const staysHere = fits(currentSandbox) && (!lastUsed || isOpenHere || isLessonSandbox(currentSandbox));
+  if (!staysHere) {
+    const target = [lastUsed, ...otherCopies(lesson, plan), homeSandbox()].find((each) => each && fits(each));
+    return target ? { kind: 'switch', id: target.id } : { kind: 'create' };
   }
   const tasks = requiredTasks(lesson, record.progress);
   const passed = tasks.filter((task) => record.progress.passed.includes(task)).length;
@@ -70,11 +80,9 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   // a replay must not change the learner's work unasked
   if (isHalfFinished && record.isSetUp && record.missing.length > 0)
     return { kind: 'ask', resumption: { title: lesson.title, passed, tasks: tasks.length, sandbox: lastUsed } };
-  return { kind: 'here', hasPassedHere: record.state.passed.length > 0 };
+  const isCopy = lastUsed !== undefined && !isLessonSandbox(currentSandbox);
+  return { kind: 'here', hasPassedHere: record.state.passed.length > 0, isCopy };
 }
-
-/** Whether the learner must first see what the lesson would run. */
-export const needsConsent = ({ scenario, config }: ClusterPlan): boolean => Boolean(scenario || config?.imageMap);
 
 /** Creates a sandbox for a lesson, and returns its ID. */
 export async function createLessonSandbox(
@@ -82,7 +90,9 @@ export async function createLessonSandbox(
   { title, config, owner, scenario }: ClusterPlan,
 ): Promise<string> {
   const { createSandbox } = await import('../../cluster/storage/index.ts');
-  const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: {} };
+  // A scenario does not continue in an opened file, because the learner has not agreed to run its scripts there.
+  const state = scenario ? {} : { owner };
+  const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: state };
   const loginNode = scenario?.loginNode;
   return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode, settings })).id;
 }

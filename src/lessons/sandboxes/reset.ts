@@ -2,6 +2,7 @@
 //
 // Invariant: the learner's progress is replaced only after it has been stored in the sandbox that it was made in.
 
+import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
 import { combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
 import {
   type Attempt,
@@ -13,7 +14,8 @@ import { currentSandbox, findSandbox, listSandboxes, type Sandbox } from '../../
 import { storageId } from '../progress/former-ids.ts';
 import { progressKey } from '../render/view.ts';
 import type { ClusterPlan } from '../runner/cluster-plan.ts';
-import { createLessonSandbox } from './placement.ts';
+import { copyLessonFiles } from './former-work.ts';
+import { createLessonSandbox, holdsLesson, type Plan } from './placement.ts';
 import { hostIn, type LessonName, recordIn } from './stored.ts';
 
 /** A sandbox's setting: its file is to become the learner's program for an assignment, instead of being replaced by it. */
@@ -24,9 +26,9 @@ export interface EarlierAttempt extends Attempt {
 }
 
 /** The most recently opened first. */
-export function earlierAttempts(lesson: LessonName): EarlierAttempt[] {
+export function earlierAttempts(lesson: LessonName, plan: Plan): EarlierAttempt[] {
   return listSandboxes().flatMap((sandbox) => {
-    const attempt = recordIn(sandbox.id, lesson).earlierAttempt;
+    const attempt = holdsLesson(sandbox, lesson, plan) && recordIn(sandbox.id, lesson).earlierAttempt;
     return attempt ? [{ ...attempt, sandbox }] : [];
   });
 }
@@ -65,6 +67,16 @@ export async function resetLesson(lesson: LessonName, plan: ClusterPlan, now: nu
   archiveCurrentAttempt(lesson);
   archiveAttempt(lesson, currentSandbox.id);
   activateAttempt(lesson, { progress: readProgress({ started: true, began: now }) }, sandbox);
+  return sandbox;
+}
+
+/** Continues the attempt in a new sandbox, to which the lesson's files are copied. Returns its ID. */
+export async function moveToOwnSandbox(lesson: LessonName, plan: ClusterPlan): Promise<string> {
+  const sandbox = await createLessonSandbox(lesson, plan);
+  await withSandboxFiles({ id: sandbox }, (tree) => copyLessonFiles(lesson.id, currentSandbox, tree));
+  archiveAttempt(lesson, currentSandbox.id);
+  const { progress } = recordIn(sandbox, lesson);
+  hostIn(sandbox).keep(progressKey(lesson.id, lesson.source), { ...progress, sandbox });
   return sandbox;
 }
 

@@ -1,9 +1,9 @@
 // Reads and writes a lesson's records in any of this browser's sandboxes.
 
 import { baseId } from '../../cluster/storage/learner/imported-id.ts';
-import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
-import { keysUnder, type Sandbox, scopedKey } from '../../cluster/storage/sandboxes/list.ts';
-import { readSetting, writeSetting } from '../../cluster/storage/sandboxes/settings.ts';
+import { lessonStateKey, lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
+import { currentSandbox, keysUnder, type Sandbox, scopedKey } from '../../cluster/storage/sandboxes/list.ts';
+import { inlineSettings, readSetting, writeSetting } from '../../cluster/storage/sandboxes/settings.ts';
 import { settingPrefix } from '../../cluster/storage/stores.ts';
 import { attempt } from '../../lib/errors.ts';
 import { currentId } from '../progress/former-ids.ts';
@@ -33,6 +33,14 @@ export function wasCreatedFor(sandbox: Sandbox, { id, source }: LessonName): boo
   if (!source) return true;
   // An owner does not name a source, but the lesson's state in the sandbox does.
   const prefix = scopedKey(settingPrefix + lessonStateKey(id), sandbox.id);
-  const keys = keysUnder(prefix).filter((key) => key !== prefix);
-  return keys.length === 0 || keys.includes(prefix + source);
+  const sources = keysUnder(prefix).flatMap((key) => key.slice(prefix.length) || []);
+  // earlier releases wrote the state only once the lesson had started
+  return sources.length === 0 || sources.includes(source);
+}
+
+/** Whether an earlier release began several lessons in this sandbox, whose objects may obstruct each other. */
+export function isSharedByLessons(): boolean {
+  if (currentSandbox.isolated) return false;
+  const states = lessonStatesIn(inlineSettings(currentSandbox.id));
+  return states.filter(([, { started, cleared }]) => started && !cleared).length > 1;
 }

@@ -59,11 +59,6 @@ function offerToSkipFiles(target: Element): Promise<unknown> {
   });
 }
 
-/** After the course has given its files, which may include dotfiles. */
-async function followDotfiles({ files, layout }: Workspace): Promise<void> {
-  if (!layout.window) (await import('../state/files/dotfiles.ts')).syncDotfiles(files);
-}
-
 /** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
 export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
   const target = document.getElementById('app') ?? document.body;
@@ -83,7 +78,7 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     allowLoadEvent();
     return offerToSkipFiles(target);
   });
-  const sandboxChosen = enterLinkedLesson(lessons);
+  const sandboxChosen = enterLinkedLesson(lessons, skipped);
   const filesLoaded = sandboxChosen.then(() => loadEditorFiles(skipped));
   const mounted: Promise<Workspace> = filesLoaded.then((files) => {
     const workspace = new Workspace({ kubectl, files });
@@ -95,8 +90,10 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     workspace.layout.applyTheme();
     target.replaceChildren();
     mount(App, { target, props: { workspace, lessons, restart } });
-    if (!workspace.layout.window)
+    if (!workspace.layout.window) {
       void import('../sandboxes/own-work.ts').then(({ protectOwnWork }) => protectOwnWork(workspace));
+      void import('../state/files/dotfiles.ts').then(({ syncDotfiles }) => syncDotfiles(files));
+    }
     return workspace;
   });
   openAutomation(mounted);
@@ -107,7 +104,6 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     try {
       await sandboxChosen;
       if (siteCourse) await (await import('./course-site.ts')).applyCourse(await mounted, hash);
-      void mounted.then(followDotfiles);
       await adopt(await start({ small: matchMedia('(max-width: 820px)').matches, replace: adopt }));
     } catch (error) {
       (await mounted).connection.failure = messageOf(error);

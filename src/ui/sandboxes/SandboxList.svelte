@@ -13,7 +13,7 @@
   import { fileNameOf } from './format.ts';
   import OperationStatus from './OperationStatus.svelte';
   import type { Operation } from './operation.svelte.ts';
-  import SandboxRow, { type RowActions } from './SandboxRow.svelte';
+  import SandboxRow, { type RowActions, type RowNote } from './SandboxRow.svelte';
   import { leaveFor } from './sandboxes.svelte.ts';
   import { SandboxSizes } from './sizes.svelte.ts';
 
@@ -22,8 +22,7 @@
     rows: readonly Sandbox[];
     label?: string;
     sizes?: SandboxSizes;
-    /** What a row says before its size. */
-    statusOf?: (sandbox: Sandbox) => string;
+    noteOf?: (sandbox: Sandbox) => RowNote;
     /** Offers only saving and deleting. */
     cleanup?: boolean;
     showQuota?: boolean;
@@ -33,7 +32,7 @@
     rows,
     label = 'Sandboxes',
     sizes = new SandboxSizes(),
-    statusOf,
+    noteOf,
     cleanup = false,
     showQuota = true,
   }: Props = $props();
@@ -105,7 +104,7 @@
       {sandbox}
       {cleanup}
       isCurrent={isCurrent(sandbox)}
-      status={statusOf?.(sandbox)}
+      note={noteOf?.(sandbox)}
       size={sizes.text(sandbox.id)}
       busy={operation.busy}
       actions={actionsOf(sandbox)}

@@ -1,5 +1,12 @@
 <!-- One sandbox in the list. Renaming and the confirmation of a deletion happen in place. -->
 <script module lang="ts">
+  export interface RowNote {
+    /** Precedes the time and the size. */
+    status: string;
+    /** What else a deletion means. */
+    onDelete: string;
+  }
+
   export interface RowActions {
     open(): void;
     rename(title: string): void;
@@ -21,14 +28,14 @@
 
   interface Props {
     sandbox: Sandbox;
-    status: string | undefined;
+    note: RowNote | undefined;
     size: string | undefined;
     isCurrent: boolean;
     cleanup: boolean;
     busy: boolean;
     actions: RowActions;
   }
-  let { sandbox, status, size, isCurrent, cleanup, busy, actions }: Props = $props();
+  let { sandbox, note, size, isCurrent, cleanup, busy, actions }: Props = $props();
   const id = $props.id();
   const title = $derived(sandbox.title);
   const isLesson = $derived(isLessonSandbox(sandbox));
@@ -83,7 +90,7 @@
     <p {id}>
       <strong>Delete “{title}”{isCurrent ? ', which is open now' : ''}?</strong>
       <small class="text-secondary">
-        Its cluster, volumes and files cannot be recovered.{isLesson ? ' Your progress is kept.' : ''}
+        Its cluster, volumes and files cannot be recovered. {note?.onDelete}
       </small>
     </p>
     <div>
@@ -112,7 +119,7 @@
     <p>
       <strong>{title}</strong>
       <small class="text-secondary">
-        {#if status}{status} ·{:else if isLesson}Lesson ·{/if}
+        {#if note}{note.status} ·{:else if isLesson}Lesson ·{/if}
         {#if isCurrent}
           Open now
         {:else if sandbox.opened > sandbox.created}

@@ -21,7 +21,7 @@
   <Banner icon="warning" warns>
     {isUnsaved
       ? 'Storage is full. Back up before you leave this page, or you lose your latest progress.'
-      : 'Storage is nearly full. Progress is still saved. Back up, then delete a sandbox.'}
+      : 'Storage is nearly full. Progress is still saved. Back up, then delete a sandbox or, under Learn, the clusters of lessons.'}
     {#snippet actions()}
       <button type="button" class="btn" onclick={() => (dialogs.backupOpen = true)}>Back up</button>
       {#if !isUnsaved}

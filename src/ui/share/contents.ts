@@ -2,6 +2,7 @@
 
 import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { resultsInFile, resultsSetting } from '../../cluster/storage/learner/exam-results.ts';
+import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
 import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
 import { sizeOfDisks } from '../../cluster/storage/sandbox-file/process-disks.ts';
 import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
@@ -59,6 +60,7 @@ function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
       'Its unfinished exam paper, which cannot be marked here. Save the file again with this version of Drydock.',
     Boolean(sandbox.owner) &&
       !sitting?.paper &&
+      !lessonStatesIn(sandbox.kept).some(([, { owner }]) => owner === sandbox.owner) &&
       'Its connection to its lesson or exam, which will start in a new cluster.',
     'Other sandboxes, assignment programs outside its files, preferences and class membership. “Back up everything” saves those.',
   ].filter((sentence) => sentence !== false);

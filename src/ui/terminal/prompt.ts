@@ -63,8 +63,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     const loaded = await shell.load();
     const text = reader.read(line, paste, loaded);
     if (text === undefined) return reader.isIncomplete ? 'more' : undefined;
-    // a scenario's script is not the learner's command
-    if (text !== queued?.line) recordCommand(text.trim());
+    recordCommand(text.trim());
     const hasRun = await runInForeground(text, paste > 0);
     // A paste ends like a script when the shell exits. "exit" alone was meant for a shell in a container.
     if (hasRun && loaded.shell.left && text.trim() !== 'exit') reader.skipRestOf(paste);

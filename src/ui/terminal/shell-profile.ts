@@ -1,8 +1,9 @@
-// The command history and the typed aliases, which follow the learner from sandbox to sandbox. An exam has its own.
+// The command history and the typed aliases, which follow the learner from sandbox to sandbox.
 
+import { getsLearnerProfile } from '../../cluster/storage/sandboxes/kinds.ts';
+import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { ownPaper } from '../state/exam-mode.svelte.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { maxHistory } from './line-editor.ts';
 
@@ -12,6 +13,8 @@ const historyKey = 'shell-history';
 const aliasesKey = 'shell-aliases';
 /** Of a stored history, in characters. localStorage is small, and a pasted script is one entry. */
 const maxHistoryLength = 200_000;
+
+const isApart = () => !getsLearnerProfile(currentSandbox);
 
 function readHistory(key: string): string[] {
   const stored = readStored<unknown>(key, []);
@@ -28,7 +31,7 @@ function append(key: string, entries: readonly string[]): void {
 /** The learner's history, after what only this sandbox has. */
 export function loadHistory(): string[] {
   const own = readHistory(sandboxHistoryKey);
-  if (ownPaper) return own;
+  if (isApart()) return own;
   // earlier releases stored only the sandbox's
   if (own.length > 0 && readHistory(historyKey).length === 0) append(historyKey, own);
   const shared = readHistory(historyKey);
@@ -38,18 +41,18 @@ export function loadHistory(): string[] {
 
 /** Stores a command, which may have several lines. A very long one must not displace the rest. */
 export function recordCommand(command: string): void {
-  for (const key of ownPaper ? [sandboxHistoryKey] : [sandboxHistoryKey, historyKey])
+  for (const key of isApart() ? [sandboxHistoryKey] : [sandboxHistoryKey, historyKey])
     if (command.length < maxHistoryLength / 4 && readHistory(key).at(-1) !== command) append(key, [command]);
 }
 
 function loadAliases(): Map<string, string> {
-  const stored = ownPaper ? {} : readStored<unknown>(aliasesKey, {});
+  const stored = isApart() ? {} : readStored<unknown>(aliasesKey, {});
   const entries = Object.entries(isObject(stored) ? stored : {});
   return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 
 function storeAlias(name: string, value: string | undefined): void {
-  if (ownPaper) return;
+  if (isApart()) return;
   const aliases = loadAliases();
   if (value === undefined) aliases.delete(name);
   else aliases.set(name, value);

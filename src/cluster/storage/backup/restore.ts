@@ -7,7 +7,7 @@ import { attempt, messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { readRecords } from '../learner/imported-record.ts';
 import { type LessonIds, localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { withForeignSitting } from '../learner/sitting.ts';
+import { asForeignWork } from '../learner/sitting.ts';
 import { addSandbox, writeContent } from '../sandbox-file/import.ts';
 import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { importData } from '../sandbox-file/sandbox-data.ts';
@@ -80,7 +80,7 @@ async function write(
   options: RestoreOptions,
 ): Promise<void> {
   const content = renameLessons(await contentOf(saved), lessons);
-  await writeContent(sandbox, options.isForeign ? withForeignSitting(content) : content);
+  await writeContent(sandbox, options.isForeign ? asForeignWork(content) : content);
   if (content.data) await importData(saved.file, content.data, sandbox.id, options);
   for (const [key, value] of Object.entries(saved.settings))
     if (storeOfSetting(key).backup === 'private')

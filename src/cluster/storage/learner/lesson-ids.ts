@@ -28,7 +28,7 @@ export async function localLessonIds(offered: readonly ImportedLesson[]): Promis
   return new Map([...ids].filter(([from, to]) => from !== to));
 }
 
-const settingsWithIds = ['drydock/lesson-files', 'drydock/lesson-open', 'drydock/lesson-last'];
+const settingsWithIds = ['drydock/lesson-files', 'drydock/lesson-open'];
 
 /** Renames the open lesson, lesson states, the owners of files and the folders of the lesson stash. */
 export function renameLessons(content: SandboxContent, ids: LessonIds): SandboxContent {

@@ -1,6 +1,7 @@
 // The two stored records of a lesson: the learner's progress, and the lesson's state in one sandbox. Either may come
 // from someone else's file, so only well-typed values are read.
 
+import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { baseId } from './imported-id.ts';
 
@@ -40,6 +41,8 @@ export interface Attempt {
 }
 
 export interface LessonState {
+  /** That of the sandbox that was created for the lesson. Unlike the list entry's, it stays in a sandbox file. */
+  owner: string | undefined;
   /** The start state has been applied. */
   started: boolean;
   /** Until then, the part of the start state that was begun last. */
@@ -109,16 +112,24 @@ function readAttempt(stored: unknown): Attempt | undefined {
   return isObject(stored) ? { progress: readProgress(stored['progress']), review: stored['review'] } : undefined;
 }
 
+/** The lesson states among a sandbox's settings, by key. */
+export function lessonStatesIn(settings: Readonly<Record<string, string>>): [string, LessonState][] {
+  return Object.entries(settings)
+    .filter(([key]) => key.startsWith(`drydock/${lessonStateKey('')}`))
+    .map(([key, text]) => [key, readLessonState(attempt(() => JSON.parse(text)))]);
+}
+
 export function readLessonState(stored: unknown): LessonState {
-  const { started, startPart, passed, format, since, cleared, attempt, setUp } = fieldsOf(stored);
+  const { owner, started, startPart, passed, format, since, cleared, setUp, ...rest } = fieldsOf(stored);
   return {
+    owner: isText(owner) ? owner : undefined,
     started: started === true,
     startPart: isCount(startPart) ? startPart : undefined,
     passed: textSet(passed),
     format: format === 2 ? 2 : 1,
     since: count(since),
     cleared: cleared === true,
-    attempt: readAttempt(attempt),
+    attempt: readAttempt(rest['attempt']),
     setUp: isObject(setUp) ? { started: count(setUp['started']), ended: count(setUp['ended']) } : undefined,
   };
 }

@@ -7,7 +7,8 @@ import { deepEqual } from '../../../lib/deep-equal.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { firstId, idPrefix } from '../names.ts';
-import { findSandbox, keysUnder, listSandboxes, scopedKey } from '../sandboxes/list.ts';
+import { removedLessonOwner } from '../sandboxes/kinds.ts';
+import { findSandbox, keysUnder, listSandboxes, scopedKey, writeEntry } from '../sandboxes/list.ts';
 import { siteStorage } from '../site/site-storage.ts';
 import { combineProgress } from './combine-progress.ts';
 import {
@@ -139,12 +140,18 @@ export function adoptProgress({ id, source }: Lesson): void {
   siteStorage.removeItem(key);
 }
 
-/** Removes a lesson's progress and review results, and its state in every sandbox. */
+/** Removes a lesson's progress and review results, and its state in every sandbox. Its sandboxes stay, without a lesson. */
 export function removeProgress(lesson: Lesson): void {
   upgradeProgress();
   siteStorage.removeItem(progressKeyOf(lesson));
   siteStorage.removeItem(`drydock/${reviewKey(lesson.id, lesson.source)}`);
-  for (const { id } of listSandboxes()) siteStorage.removeItem(scopedKey(stateKeyOf(lesson), id));
+  for (const sandbox of listSandboxes()) {
+    const key = scopedKey(stateKeyOf(lesson), sandbox.id);
+    const isItsOwn = sandbox.owner && siteStorage.getItem(key) !== null;
+    siteStorage.removeItem(key);
+    // or a lesson with the same folder name would be set up over this one's work
+    if (isItsOwn) writeEntry({ ...sandbox, owner: removedLessonOwner });
+  }
 }
 
 /** Unreadable imported lessons must not keep progress or a sandbox from being saved. */

@@ -5,6 +5,7 @@ import type { SandboxContent } from '../sandbox-file/sandbox-file.ts';
 import type { SandboxRecipe } from '../sandbox-file/sandbox-recipe.ts';
 import { baseId, sourceTag } from './imported-id.ts';
 import { type ImportedLesson, titleOf, versionsOf } from './imported-record.ts';
+import { lessonStatesIn } from './progress-record.ts';
 
 const sittingSetting = 'drydock/exam-sitting';
 
@@ -22,10 +23,15 @@ export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: str
 /** Set in a sandbox whose sitting may be someone else's. Its result is stored only if the learner asks. */
 export const foreignSetting = 'drydock/exam-foreign';
 
-export const withForeignSitting = <T extends SandboxContent | SandboxRecipe>(content: T): T =>
-  'kept' in content && sittingSetting in content.kept
-    ? { ...content, kept: { ...content.kept, [foreignSetting]: 'true' } }
-    : content;
+/** For a sandbox that may be someone else's: neither its sitting nor a lesson's earlier attempt counts as the learner's. */
+export function asForeignWork<T extends SandboxContent | SandboxRecipe>(content: T): T {
+  if (!('kept' in content)) return content;
+  const kept = { ...content.kept };
+  if (sittingSetting in kept) kept[foreignSetting] = 'true';
+  for (const [key, { attempt: earlier, ...state }] of lessonStatesIn(kept))
+    if (earlier) kept[key] = JSON.stringify(state);
+  return { ...content, kept };
+}
 
 /** Identifies an imported task in any browser, which its ID does not. */
 export interface TaskOrigin {

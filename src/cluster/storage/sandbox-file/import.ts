@@ -13,7 +13,7 @@ import { restoreMembers } from '../etcd/etcd-backup.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { lessonsIn } from '../learner/imported-lessons.ts';
 import { localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { sittingIn, withForeignSitting } from '../learner/sitting.ts';
+import { asForeignWork, sittingIn } from '../learner/sitting.ts';
 import { diskOf } from '../names.ts';
 import { writeCommitRecord } from '../sandboxes/commit-record.ts';
 import { erase } from '../sandboxes/delete.ts';
@@ -174,7 +174,7 @@ export async function importSandbox(
   return addSandbox(
     details,
     async (sandbox) => {
-      await writeContent(sandbox, isForeign ? withForeignSitting(content) : content);
+      await writeContent(sandbox, isForeign ? asForeignWork(content) : content);
       if (data) await importData(file, data, sandbox.id, options);
       if (parent) await inherit(parent.id, sandbox.id);
     },

@@ -8,12 +8,17 @@ export const lessonSlot = 'lesson';
 /** Ends the owner of a lesson that does not choose its cluster. Other lessons' owners end with a digest. */
 export const courseClusterMark = '@course';
 
+/** The owner of a sandbox whose imported lesson was removed. It matches no lesson. */
+export const removedLessonOwner = '~@removed';
+
 /** Whether it was created for a lesson. A duplicate or fork has an owner but no slot: it is the learner's own. */
 export const isLessonSandbox = ({ slot, owner }: Pick<Sandbox, 'slot' | 'owner'>): boolean =>
   slot === lessonSlot && owner !== undefined && !owner.startsWith('exam/');
 
 /** Whether it may use the local server: the bridge, Docker hosts, an external etcd and package downloads. */
-export function mayUseLocalServer({ isolated, owner, loginNode }: Sandbox): boolean {
-  const hasCourseCluster = owner?.endsWith(courseClusterMark) === true && !loginNode;
-  return !isolated || hasCourseCluster;
-}
+export const mayUseLocalServer = ({ isolated, owner = '' }: Sandbox): boolean =>
+  !isolated || owner.endsWith(courseClusterMark);
+
+/** Whether it shares the learner's history, aliases and dotfiles. An exam starts clean, and a scenario runs foreign scripts. */
+export const getsLearnerProfile = ({ owner = '', loginNode }: Sandbox): boolean =>
+  !owner.startsWith('exam/') && !loginNode;

@@ -49,9 +49,10 @@
         </span>
       </form>
       <p class="text-muted">
-        Lessons (<code>lesson.md</code>) cannot run scripts in this page, but their manifests and commands are applied
-        to your cluster. Killercoda and Katacoda scenarios (<code>index.json</code>) run in their own sandbox after you
-        have reviewed their scripts.
+        Each lesson gets a cluster of its own. Lessons (<code>lesson.md</code>) cannot run scripts in this page, but
+        their manifests and commands are applied to that cluster. Killercoda and Katacoda scenarios (<code>
+          index.json
+        </code>) start after you have reviewed their scripts.
       </p>
     {/if}
     {#if importer.status}<p role="status">{importer.status}</p>{/if}

@@ -10,6 +10,7 @@
   import { sentenceOf } from '../../sandboxes/format.ts';
   import { Operation } from '../../sandboxes/operation.svelte.ts';
   import SandboxList from '../../sandboxes/SandboxList.svelte';
+  import type { RowNote } from '../../sandboxes/SandboxRow.svelte';
   import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
   import { SandboxSizes } from '../../sandboxes/sizes.svelte.ts';
   import Panel from '../content/Panel.svelte';
@@ -33,11 +34,18 @@
     }),
   );
 
-  function statusOf(sandbox: Sandbox): string {
+  function noteOf(sandbox: Sandbox): RowNote {
     const lesson = lessonOf(sandbox);
-    if (!lesson) return 'Not in the course';
-    if (recordIn(sandbox.id, lesson).earlierAttempt) return 'Earlier attempt';
-    return isDone(lesson) ? 'Completed' : `${passedOf(lesson)} of ${counted(tasksOf(lesson).length, 'task')}`;
+    if (!lesson) return { status: 'Not in the course', onDelete: '' };
+    const { earlierAttempt, progress } = recordIn(sandbox.id, lesson);
+    const ofAll = (passed: number) => `${passed} of ${counted(tasksOf(lesson).length, 'task')}`;
+    if (earlierAttempt) {
+      const passed = ofAll(earlierAttempt.progress.passed.length);
+      return { status: `Earlier attempt, ${passed}`, onDelete: `Nor can that attempt's progress (${passed}).` };
+    }
+    const isCopy = progress.sandbox !== sandbox.id && rows.some(({ id }) => id === progress.sandbox);
+    const status = isDone(lesson) ? 'Completed' : ofAll(passedOf(lesson));
+    return { status: isCopy ? 'Other copy' : status, onDelete: 'Your progress is kept.' };
   }
 
   function sizeText(chosen: readonly Sandbox[]): string {
@@ -73,7 +81,7 @@
     <p>
       Each lesson keeps its own cluster and files. In all: <strong>
         {counted(rows.length, 'cluster')}, {sizeText(rows)}
-      </strong>. Deleting a cluster does not change your progress.
+      </strong>.
     </p>
   {/if}
   {#if isAsking}
@@ -107,5 +115,5 @@
       </button>
     </div>
   {/if}
-  <SandboxList {operation} {rows} {sizes} {statusOf} label="Clusters of lessons" />
+  <SandboxList {operation} {rows} {sizes} {noteOf} label="Clusters of lessons" />
 </Panel>

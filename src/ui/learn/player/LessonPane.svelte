@@ -13,11 +13,11 @@
   import { isSpoiler, tasksPassed } from '../session/steps.ts';
   import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
-  import EarlierAttempt from './EarlierAttempt.svelte';
   import FormerWork from './FormerWork.svelte';
   import LessonFooter from './LessonFooter.svelte';
   import LessonHeader from './LessonHeader.svelte';
   import { clickedLessonLink } from './lesson-links.ts';
+  import OtherAttempts from './OtherAttempts.svelte';
   import PresenterNotes from './PresenterNotes.svelte';
   import PrintableLesson from './PrintableLesson.svelte';
   import { Presenter } from './presenter.svelte.ts';
@@ -152,7 +152,7 @@
     >
       {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
       <FormerWork {session} />
-      {#if view.step === 0}<EarlierAttempt {session} {view} />{/if}
+      <OtherAttempts {session} {view} />
       {#if session.unknownStep}
         <p class="notice" role="alert">
           This lesson has no step “{session.unknownStep.slice(0, 80)}”, so step {view.step + 1} is shown. The link may be

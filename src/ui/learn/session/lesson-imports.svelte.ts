@@ -88,6 +88,11 @@ export class LessonImports {
     return this.#unsaved.length === 0;
   }
 
+  /** Tries again to store the unsaved changes. Resolves with whether all lessons would outlast a reload. */
+  async store(): Promise<boolean> {
+    return this.#unsaved.length === 0 || this.change((lessons) => lessons);
+  }
+
   disconnect(): void {
     this.#unwatch?.();
     this.#unwatch = undefined;

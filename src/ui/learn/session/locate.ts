@@ -1,10 +1,9 @@
 // Finds a lesson and its sandbox, for the session and for a URL that names a lesson when the page loads.
 
-import { redirectTo } from '../../../cluster/storage/sandboxes/list.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
+import { type FormerWork, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import {
   ensureLessonSandbox,
-  needsConsent,
   type PlacedLesson,
   type Placement,
   placeLesson,
@@ -17,6 +16,9 @@ export interface LocatedLesson {
   lesson: PlacedLesson;
   plan: ClusterPlan;
   place: Placement;
+  formerWork: FormerWork | undefined;
+  /** Before a sandbox is created, the learner must see what it would run, or choose the former one. */
+  needsOffer: boolean;
 }
 
 /** Rejects if there is no such lesson. Changes no sandbox. */
@@ -27,6 +29,8 @@ export async function locateLesson(
 ): Promise<LocatedLesson> {
   const imported = await imports.load();
   const record = imports.find(wanted);
+  if (record && !(await imports.store()))
+    throw new Error("It does not fit in this browser's storage. Free some space, then open it again.");
   const id = record?.id ?? wanted;
   const [plan, lessons] = await Promise.all([
     catalog.plan(id, imported),
@@ -35,13 +39,16 @@ export async function locateLesson(
   // a course's site also opens bundled lessons that the course does not list
   const summary = lessons.find((each) => each.id === id) ?? { id, title: plan.title, tasks: [] };
   const lesson = { ...summary, source: record?.source };
-  return { lesson, plan, place: placeLesson(lesson, plan) };
+  const formerWork = await findFormerWork(lesson, plan);
+  const needsOffer = Boolean(plan.scenario || plan.config?.imageMap || formerWork?.canContinue);
+  return { lesson, plan, place: placeLesson(lesson, plan), formerWork, needsOffer };
 }
 
-/** Makes a lesson's sandbox the one that this page starts, which saves starting another cluster and a reload. */
-export async function redirectToLesson(id: string, catalog: LessonCatalog): Promise<void> {
+/** The ID of a lesson's sandbox, which may be new. Undefined if the page should start the current one. */
+export async function sandboxForLink(id: string, catalog: LessonCatalog): Promise<string | undefined> {
   const imports = new LessonImports(catalog);
-  const { lesson, plan, place } = await locateLesson(id, catalog, imports).finally(() => imports.disconnect());
-  if (place.kind === 'switch') redirectTo(place.id);
-  else if (place.kind === 'create' && !needsConsent(plan)) redirectTo(await ensureLessonSandbox(lesson, plan));
+  const located = await locateLesson(id, catalog, imports).finally(() => imports.disconnect());
+  const { lesson, plan, place, needsOffer } = located;
+  if (place.kind === 'switch') return place.id;
+  return place.kind === 'create' && !needsOffer ? ensureLessonSandbox(lesson, plan) : undefined;
 }

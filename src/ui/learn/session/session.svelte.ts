@@ -197,14 +197,8 @@ export class LessonSession {
   }
 
   async #begin(wanted: string, intent: Intent, isCancelled: () => boolean): Promise<void> {
-    const [{ locateLesson }, { needsConsent }, { findFormerWork }] = await Promise.all([
-      loadLocate(),
-      loadPlacement(),
-      loadFormerWork(),
-    ]);
-    const located = await locateLesson(wanted, this.catalog, this.imports);
-    const { lesson, plan, place } = located;
-    const formerWork = await findFormerWork(lesson, plan);
+    const located = await (await loadLocate()).locateLesson(wanted, this.catalog, this.imports);
+    const { lesson, plan, place, formerWork, needsOffer } = located;
     if (isCancelled()) return;
     const isElsewhere = place.kind === 'switch' || place.kind === 'create';
     // loading a sandbox never leads to another one
@@ -215,7 +209,7 @@ export class LessonSession {
     this.formerWork = formerWork;
     if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
     if (place.kind === 'create') {
-      if (!needsConsent(plan) && !formerWork?.canContinue) await this.createSandbox();
+      if (!needsOffer) await this.createSandbox();
       // the pane now shows the offer, or why the sandbox could not be created
       if (!isCancelled() && !this.busy) this.waiting = false;
     } else if (place.kind === 'ask' && intent !== 'continue') {
@@ -255,7 +249,8 @@ export class LessonSession {
     writeStored('lesson-open', id);
     writeStored('lesson-shown', true);
     const host = createRunHost(this.#page, cluster, { isScenario: plan.scenario !== undefined, source });
-    const run = await this.catalog.open(id, host, this.imports.all);
+    const isCopy = place.kind === 'here' && place.isCopy;
+    const run = await this.catalog.open(id, { ...host, isCopy }, this.imports.all);
     if (isCancelled()) return run.close();
     this.#run = run;
     this.waiting = false;
@@ -300,7 +295,7 @@ export class LessonSession {
     return this.imports.find(this.#id)?.source;
   }
 
-  /** Continues a half-finished lesson in the sandbox that has its objects, or else here. */
+  /** Continues the lesson in another sandbox that has it, or else here. */
   resume(sandbox?: string): void {
     if (sandbox && findSandbox(sandbox)) this.#switchTo(sandbox, this.#requestedStep);
     // if another tab has deleted that sandbox, ask again
@@ -325,6 +320,14 @@ export class LessonSession {
   /** Starts the lesson again in a new sandbox. This attempt is kept. */
   reset(): Promise<void> {
     return this.#enter(async (lesson, plan) => (await loadReset()).resetLesson(lesson, plan, pageNow()));
+  }
+
+  /** Leaves a sandbox that other lessons share for a new one, with the progress and the lesson's files. */
+  moveToOwnSandbox(): Promise<void> {
+    return this.#enter(async (lesson, plan) => {
+      await this.#page.files.flush();
+      return (await loadReset()).moveToOwnSandbox(lesson, plan);
+    }, this.#stepName);
   }
 
   /** Continues the earlier attempt in `sandbox`. The current one is kept. */

@@ -3,11 +3,10 @@ import { redirectTo, type Sandbox, writeEntry } from '../../../cluster/storage/s
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import { syncDotfiles } from './dotfiles.ts';
 import { EditorFiles } from './files.svelte.ts';
-import { giveStarterFiles } from './starter-files.ts';
+import { giveLessonFiles } from './lesson-files.ts';
 
 const trees = new Map<string, FileTree>();
 const opened: EditorFiles[] = [];
@@ -21,17 +20,17 @@ afterEach(async () => {
   vi.unstubAllGlobals();
 });
 
-/** Loads the page with a sandbox. `bashrc`: the file that it already has. `starter`: the one that its course gives. */
-async function open(id: string, given: Pick<Sandbox, 'previous'> & { bashrc?: string; starter?: string } = {}) {
+/** Loads the page with a sandbox. `bashrc`: the file that it already has. */
+function open(id: string, given: Pick<Sandbox, 'previous'> & { bashrc?: string } = {}) {
   writeEntry({ id, title: id, created: 0, opened: 0, previous: given.previous });
   redirectTo(id);
   const tree = getOrInsert(trees, id, () => new FileTree());
   const files = new EditorFiles({ tree, isNew: false });
   opened.push(files);
   if (given.bashrc) tree.writeFile(pathOf('.bashrc'), given.bashrc);
-  if (given.starter) await giveStarterFiles(files, [['.bashrc', toBytes(given.starter)]]);
   syncDotfiles(files);
   return {
+    files,
     text: files.get('.bashrc')?.text,
     async write(text?: string) {
       if (text === undefined) files.remove('.bashrc');
@@ -41,30 +40,34 @@ async function open(id: string, given: Pick<Sandbox, 'previous'> & { bashrc?: st
   };
 }
 
-test('an existing file, its edits and its removal reach the other sandboxes', async () => {
-  await open('home', { bashrc: 'one' });
-  const lesson = await open('lesson');
+test('an existing file and its edits, but not its removal, reach the other sandboxes', async () => {
+  open('home', { bashrc: 'one' });
+  const lesson = open('lesson');
   expect(lesson.text).toBe('one');
   await lesson.write('two');
-  const home = await open('home');
+  const home = open('home');
   expect(home.text).toBe('two');
   await home.write();
-  expect((await open('lesson')).text).toBeUndefined();
+  expect([open('home').text, open('lesson').text]).toEqual([undefined, 'two']);
 });
 
 test('a sandbox that has a different file keeps it to itself', async () => {
-  await open('home', { bashrc: 'mine' });
-  const other = await open('other', { bashrc: 'different' });
+  open('home', { bashrc: 'mine' });
+  const other = open('other', { bashrc: 'different' });
   await other.write('edited');
-  expect([(await open('home')).text, (await open('other')).text]).toEqual(['mine', 'edited']);
+  expect([open('home').text, open('other').text]).toEqual(['mine', 'edited']);
 });
 
-test("a file from someone else's sandbox does not become the learner's", async () => {
-  await open('received', { bashrc: 'theirs', previous: 'home' });
-  expect((await open('lesson')).text).toBeUndefined();
+test("a file from someone else's sandbox does not become the learner's", () => {
+  open('received', { bashrc: 'theirs', previous: 'home' });
+  expect(open('lesson').text).toBeUndefined();
 });
 
-test("the learner's edit of a course's file replaces the one that a new sandbox is given", async () => {
-  await (await open('home', { starter: 'course' })).write('course, edited');
-  expect((await open('lesson', { starter: 'course' })).text).toBe('course, edited');
+test("a lesson's file does not become the learner's", async () => {
+  open('home', { bashrc: 'mine' });
+  const { files } = open('lesson');
+  const startFiles = [{ name: '.bashrc', text: 'theirs' }];
+  giveLessonFiles(files, { owner: '~lab', startFiles, hasProgress: false, readOnly: false, onStash() {} });
+  await files.flush();
+  expect([open('lesson').text, open('home').text]).toEqual(['theirs', 'mine']);
 });

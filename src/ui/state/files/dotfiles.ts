@@ -1,17 +1,17 @@
 // Keeps ~/.bashrc and ~/.vimrc the same in the learner's sandboxes, so that they apply in every lesson.
 //
-// Invariant: a file is replaced only while it has the text that it was last synchronized with. A sandbox that brings a
-// different file, as someone else's may, keeps it to itself.
+// Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
+// sandbox. A sandbox or lesson that brings a different file, as someone else's may, keeps it to itself.
 
+import { getsLearnerProfile } from '../../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { pathOf } from '../../../files/path.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { checksum } from '../../../lib/encoding/checksum.ts';
 import { attempt } from '../../../lib/errors.ts';
-import { ownPaper } from '../exam-mode.svelte.ts';
 import { readStored, writeStored } from '../local-storage.ts';
 import type { EditorFiles } from './files.svelte.ts';
-import { starterFilesKey } from './starter-files.ts';
+import { fileOwners } from './lesson-files.ts';
 
 const dotfiles = ['.bashrc', '.vimrc'];
 /** In characters. The learner's copy is in localStorage, which is small. */
@@ -22,36 +22,47 @@ const sharedKey = (name: string) => `dotfile/${name}`;
 const baseKey = (name: string) => `dotfile-base/${name}`;
 const checksumOf = (text: string) => checksum(toBytes(text));
 
-function sync(files: EditorFiles, name: string): void {
-  const file = files.get(name);
-  if (file ? file.kind !== 'text' || file.text.length > maxLength : files.exists(name)) return;
-  // A missing file counts as an empty one.
-  const text = file?.text ?? '';
-  const stored = readStored<unknown>(sharedKey(name), undefined);
-  const shared = typeof stored === 'string' ? stored : undefined;
-  const base = readStored<number | undefined>(baseKey(name), undefined);
-  const isStarter = readStored<Record<string, number>>(starterFilesKey, {})?.[name] === checksumOf(text);
-  const isUnedited = base === undefined ? !file || isStarter : base === checksumOf(text);
-  const adopt = (agreed: string) => writeStored(baseKey(name), checksumOf(agreed));
+const markSynchronized = (name: string, text: string) => writeStored(baseKey(name), checksumOf(text));
 
-  if (text === shared || (isUnedited && shared === undefined)) adopt(text);
-  else if (isUnedited && shared !== undefined) {
-    // if storage is full, the next call tries again
-    attempt(() => {
-      if (shared) files.tree.writeFile(pathOf(name), shared);
-      else files.remove(name);
-      adopt(shared);
-    });
-  } else {
-    // `previous` marks a sandbox that was opened from a link or file
-    const isLearners = base !== undefined || (shared === undefined && !currentSandbox.previous);
-    if (isLearners && writeStored(sharedKey(name), text)) adopt(text);
+function sharedText(name: string): string | undefined {
+  const stored = readStored<unknown>(sharedKey(name), undefined);
+  return typeof stored === 'string' ? stored : undefined;
+}
+
+/** Gives the sandbox the learner's text. If storage is full, the next call tries again. */
+function pull(files: EditorFiles, name: string, text: string): void {
+  attempt(() => {
+    files.tree.writeFile(pathOf(name), text);
+    markSynchronized(name, text);
+  });
+}
+
+function sync(files: EditorFiles, name: string): void {
+  if (fileOwners(files)[name] !== undefined) return;
+  const shared = sharedText(name);
+  const base = readStored<number | undefined>(baseKey(name), undefined);
+  if (!files.exists(name)) {
+    // from now on, a new file here is the learner's
+    if (!shared) markSynchronized(name, '');
+    // otherwise it was deleted here
+    else if (base !== checksumOf(shared)) pull(files, name, shared);
+    return;
+  }
+  const file = files.get(name);
+  if (file?.kind !== 'text' || file.text.length > maxLength) return;
+  const isUnedited = base === checksumOf(file.text);
+  // `previous` marks a sandbox that was opened from a link or file
+  const isFirstOwnFile = shared === undefined && !currentSandbox.previous;
+  if (file.text === shared) markSynchronized(name, shared);
+  else if (isUnedited && shared !== undefined) pull(files, name, shared);
+  else if (base !== undefined || isFirstOwnFile) {
+    if (writeStored(sharedKey(name), file.text)) markSynchronized(name, file.text);
   }
 }
 
-/** Synchronizes now, after each change, and on returning from another tab. An exam starts without the learner's files. */
+/** Synchronizes now, after each change, and on returning from another tab. */
 export function syncDotfiles(files: EditorFiles): void {
-  if (ownPaper || !files.stored) return;
+  if (!getsLearnerProfile(currentSandbox) || !files.stored) return;
   let isScheduled = false;
   const syncAll = () => {
     isScheduled = false;

@@ -1,0 +1,94 @@
+<!-- Leads to the lesson's other sandboxes: the attempts that a reset has replaced, and copies. -->
+<script lang="ts">
+  import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { otherCopies } from '../../../lessons/sandboxes/placement.ts';
+  import { earlierAttempts } from '../../../lessons/sandboxes/reset.ts';
+  import { isSharedByLessons } from '../../../lessons/sandboxes/stored.ts';
+  import { formatAgo } from '../../sandboxes/format.ts';
+  import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
+  import { pageNow } from '../../state/page-time.ts';
+  import type { LessonView } from '../session/catalog.ts';
+  import type { LessonSession } from '../session/session.svelte.ts';
+
+  let { session, view }: { session: LessonSession; view: LessonView } = $props();
+  const tasks = $derived(view.steps.flatMap((step) => step.tasks).length);
+  const isFirstStep = $derived(view.step === 0);
+  const { attempts, copies } = $derived.by(() => {
+    // they change when a sandbox is added or deleted
+    void sandboxes.all;
+    const { lesson, plan } = session;
+    if (!isFirstStep || !lesson || !plan) return { attempts: [], copies: [] };
+    return { attempts: earlierAttempts(lesson, plan), copies: otherCopies(lesson, plan) };
+  });
+  const isShared = isSharedByLessons();
+  let showsAll = $state(false);
+
+  const opened = (sandbox: Sandbox) => `opened ${formatAgo(pageNow() - sandbox.opened)}`;
+</script>
+
+{#snippet action(label: string, title: string, onclick: () => void)}
+  <button type="button" class="text-link" {title} disabled={session.isSwitching} {onclick}>{label}</button>
+{/snippet}
+
+{#snippet bringBack(sandbox: Sandbox)}
+  {@render action('Bring it back', 'Continue with its cluster, files and progress. The other attempt is kept.', () =>
+    session.bringBack(sandbox.id),
+  )}
+{/snippet}
+
+{#if view.isReplaced}
+  <ul>
+    <li>
+      <span role="alert">This attempt was replaced in another tab, so what you do here no longer counts.</span>
+      {@render bringBack(currentSandbox)}
+    </li>
+  </ul>
+{:else if attempts.length > 0 || copies.length > 0 || (isShared && view.state !== 'done')}
+  <ul aria-label="Other attempts">
+    {#each showsAll ? attempts : attempts.slice(0, 1) as { sandbox, progress }, index (sandbox.id)}
+      {@const passed = tasks > 0 ? `${progress.passed.length} of ${tasks} tasks, ` : ''}
+      <li>
+        {index === 0 ? 'Last' : 'Earlier'} attempt: {passed}{opened(sandbox)}.
+        {@render bringBack(sandbox)}
+        {#if index === 0 && attempts.length > 1}
+          ·
+          <button type="button" class="text-link" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
+            Older attempts
+          </button>
+        {/if}
+      </li>
+    {/each}
+    {#each copies as sandbox (sandbox.id)}
+      <li>
+        This lesson has another cluster, {opened(sandbox)}.
+        {@render action('Continue there', 'This cluster is kept.', () => session.resume(sandbox.id))}
+      </li>
+    {/each}
+    {#if isShared && view.state !== 'done'}
+      <li>
+        Other lessons that you began share this cluster.
+        {@render action(
+          'Move to a new one',
+          "Keeps your progress and the lesson's files. The objects of passed tasks come from the solution.",
+          () => session.moveToOwnSandbox(),
+        )}
+      </li>
+    {/if}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: 4px;
+    margin: 0 0 10px;
+    padding: 8px 10px;
+    border-radius: 6px;
+    background: var(--accent-soft);
+    list-style: none;
+  }
+
+  button {
+    font: inherit;
+  }
+</style>
