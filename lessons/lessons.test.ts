@@ -15,7 +15,7 @@ test('the page bundles every lesson folder', async () => {
   }
 });
 
-test('editor file names are unique across lessons, so that no edits are overwritten', async () => {
+test('editor file names are unique across lessons, which share a sandbox if an earlier release began them', async () => {
   const names = await Promise.all(lessonFolders().map(async (id) => (await loadFolder(id)).lesson.files));
   const all = names.flat().map(({ name }) => name);
   expect(all.filter((name, at) => all.indexOf(name) !== at)).toEqual([]);

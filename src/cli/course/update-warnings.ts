@@ -130,7 +130,7 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
       const loss = 'its links stop working. Started papers keep it, unless they were last opened in Drydock 0.5';
       warnInCourse(goneWarning('exam task', id, text, newTasks!, loss));
     }
-  // Bundled lessons get sandboxes of their own while the course's cluster is not the default.
+  // Bundled lessons choose the default cluster while the course has another, which changes their sandboxes' owner.
   const [was, is] = [published, read.course].map(({ cluster = 'default' }) => cluster === 'default');
   if (was !== is && sections.some(({ lessons }) => lessons.some((id) => !isOwnId(id))))
     warnInCourse(
