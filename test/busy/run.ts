@@ -58,8 +58,18 @@ async function podOutcome(page: Page) {
   };
 }
 
+async function controlPlaneOutcome(page: Page, firstTerm: number) {
+  const leases = await list<Lease>(page, '/apis/coordination.k8s.io/v1/leases');
+  const events = await list<CoreV1Event>(page, '/api/v1/events');
+  return {
+    etcdElections: (await raftTerm(page)) - firstTerm,
+    leaseTransitions: sum(leases.map(({ spec }) => spec?.leaseTransitions)),
+    nodesNotReady: events.filter(({ reason }) => reason === 'NodeNotReady').length,
+  };
+}
+
 /** Records each verdict in the tally, and returns what must not depend on the load. */
-async function work(page: Page, label: string): Promise<object> {
+async function runScenario(page: Page, label: string): Promise<object> {
   const firstTerm = await raftTerm(page);
   let pods = {};
   await inNamespace(page, 'busy', async () => {
@@ -69,6 +79,11 @@ async function work(page: Page, label: string): Promise<object> {
     }
     pods = await podOutcome(page);
   });
+  return { ...pods, ...(await controlPlaneOutcome(page, firstTerm)) };
+}
+
+/** Each lesson reloads the page with a cluster of its own. */
+async function takeLessons(page: Page, label: string): Promise<void> {
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   page.on('dialog', (dialog) => void dialog.accept());
   for (const id of lessons)
@@ -76,14 +91,6 @@ async function work(page: Page, label: string): Promise<object> {
       () => tally.record(true, `${label}: ${id}`),
       (error) => tally.record(false, `${label}: ${id}: ${messageOf(error)}`),
     );
-  const leases = await list<Lease>(page, '/apis/coordination.k8s.io/v1/leases');
-  const events = await list<CoreV1Event>(page, '/api/v1/events');
-  return {
-    ...pods,
-    etcdElections: (await raftTerm(page)) - firstTerm,
-    leaseTransitions: sum(leases.map(({ spec }) => spec?.leaseTransitions)),
-    nodesNotReady: events.filter(({ reason }) => reason === 'NodeNotReady').length,
-  };
 }
 
 /** In a tab of the same browser, because Linux may schedule all threads of another session as one task. */
@@ -114,8 +121,9 @@ async function run(loopsPerCore: number): Promise<string> {
       setInterval(() => seen.push(clock.slowdown), 1000);
       return seen;
     });
-    const outcome = JSON.stringify(await work(page, label));
+    const outcome = JSON.stringify(await runScenario(page, label));
     const seen = await slowdowns.jsonValue();
+    await takeLessons(page, label);
     const share = Math.round((100 * seen.filter((each) => each > 1).length) / seen.length);
     const seconds = Math.round((Date.now() - began) / 1000);
     console.log(`     ${label}: ${seconds} s, ${share}% of them slowed, by at most ${Math.max(...seen)}: ${outcome}`);

@@ -62,7 +62,7 @@ const stores: Store[] = [
   { owner: 'browser', ...settings('bridge window board docker/cluster') },
   { owner: 'browser', ...named('localStorage', ['drydock-sandbox', 'drydock-migrated'], 2) },
   { owner: 'browser', ...named('sessionStorage', ['drydock-sandbox'], 2) },
-  { owner: 'browser', ...named('sessionStorage', ['drydock-other-site', 'drydock-presenting']) },
+  { owner: 'browser', ...named('sessionStorage', ['drydock-other-site', 'drydock-presenting', 'drydock-hand-in']) },
   { owner: 'browser', ...settings('earlier-sites') },
   // Settings that localStorage had no room for. Backups have them under their own keys.
   { owner: 'browser', ...named('indexedDB', ['drydock-learner/overflow']) },

@@ -56,11 +56,11 @@ export async function leaveFor(
   { files }: Pick<Features, 'files'>,
   id: string | undefined,
   hash = '',
-  isCancelled = () => false,
+  { replace, isCancelled }: { replace?: boolean; isCancelled?: () => boolean } = {},
 ): Promise<undefined> {
   await prepareToLeave(files);
-  if (isCancelled()) return;
+  if (isCancelled?.()) return;
   // An embedded page changes neither what new tabs open nor the history of its host.
   if (id && window !== top) location.replace(sandboxUrl(id, hash));
-  else switchSandbox(id, hash);
+  else switchSandbox(id, hash, replace);
 }

@@ -218,11 +218,11 @@ export function redirectTo(id: string): void {
   history.replaceState(history.state, '', url);
 }
 
-/** Loads the page with a sandbox, or with `homeSandbox()`. */
-export function switchSandbox(idOrSlot: string | undefined, hash = ''): void {
+/** Loads the page with a sandbox, or with `homeSandbox()`. `replace`: in place of the current history entry. */
+export function switchSandbox(idOrSlot: string | undefined, hash = '', replace = false): void {
   const url = idOrSlot ? selectSandbox(idOrSlot, hash) : sandboxUrl(undefined, hash);
   // A navigation that changes only the fragment would not reload.
-  if (new URL(url).search !== location.search) location.assign(url);
+  if (new URL(url).search !== location.search) location[replace ? 'replace' : 'assign'](url);
   else {
     history.replaceState(null, '', url);
     location.reload();

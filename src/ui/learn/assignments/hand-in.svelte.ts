@@ -1,2 +1,17 @@
-/** The ID of the lesson whose submission form takes the focus once it is shown. */
-export const handIn = $state({ lesson: '' });
+// The assignment whose submission form takes the focus once it is shown, which may be after a reload into its sandbox.
+
+import { attempt } from '../../../lib/errors.ts';
+
+const key = 'drydock-hand-in';
+let lesson = $state(attempt(() => sessionStorage.getItem(key)) ?? '');
+
+export const handIn = {
+  /** Its lesson's ID, or ''. */
+  get lesson(): string {
+    return lesson;
+  },
+  set lesson(id: string) {
+    lesson = id;
+    attempt(() => (id ? sessionStorage.setItem(key, id) : sessionStorage.removeItem(key)));
+  },
+};

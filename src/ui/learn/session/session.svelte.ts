@@ -91,7 +91,7 @@ export class LessonSession {
       this.#showColumn();
       return;
     }
-    if (this.overview || !location.hash) setHash(lessonHash(id, step), true);
+    if (parseHash(location.hash)?.id !== id) setHash(lessonHash(id, step), true);
     this.overview = '';
     this.#load(id, step, intent);
   }
@@ -359,11 +359,10 @@ export class LessonSession {
 
   #switchTo(sandbox: string, step?: string): void {
     this.busy = 'switch';
-    // the Back button must not switch again
-    setHash('');
     const generation = this.#generation;
     const isCancelled = () => generation !== this.#generation;
-    leaveFor(this.#page, sandbox, lessonHash(this.#id, step), isCancelled).catch((error) => {
+    // the current history entry names the lesson, so the Back button would switch again
+    leaveFor(this.#page, sandbox, lessonHash(this.#id, step), { replace: true, isCancelled }).catch((error) => {
       this.close(false);
       this.problem = `Switching to its sandbox failed: ${messageOf(error)}.`;
     });
