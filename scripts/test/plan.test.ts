@@ -55,7 +55,7 @@ test('a release run is a sample of the exhaustive one, drawn by its seed', async
 
 test('a named release suite runs whole', async () => {
   for (const line of ['--release upgrades', '--release --seed=1 upgrades'])
-    expect(namesOf(await plan(line)).filter((name) => name.startsWith('upgrades'))).toHaveLength(6);
+    expect(namesOf(await plan(line)).filter((name) => name.startsWith('upgrades'))).toHaveLength(10);
 });
 
 test('--changed limits the checks to the changed files, unless the configuration changed', async () => {

@@ -10,7 +10,7 @@ import { readSources } from './imports.ts';
 import { releaseOnlyFiles } from './release-only.ts';
 import { sample } from './sample.ts';
 import { type Step, vitest } from './step.ts';
-import { lastRelease, releases, upgradeStep } from './upgrade-step.ts';
+import { lastRelease, releasedCommits, upgradeStep } from './upgrade-step.ts';
 
 type Definition = Omit<Step, 'name' | 'tiers'>;
 
@@ -117,7 +117,7 @@ export function releaseSteps(seed?: number): Step[] {
   const paper = (exam: string) => [examsCheck, '--papers=1', `--exam=${exam}`];
   const steps = [
     step('package', { ...inPage('playwright', 'test', ...packageSpecs), env: { E2E_DIST: '' } }),
-    ...some(1, releases.slice(0, -1).flatMap(upgrades)),
+    ...some(1, releasedCommits.slice(0, -1).flatMap(upgrades)),
     ...some(1, upgrades(lastRelease)),
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
     ...some(1, upstream),

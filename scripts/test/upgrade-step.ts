@@ -1,14 +1,13 @@
 // The step that opens a release's browser profile with the current build.
 
 import { spawnSync } from 'node:child_process';
+import { releases } from '../../test/upgrade/releases.ts';
 import { firefoxPath } from '../lib/browsers.ts';
 import { root } from '../lib/run.mjs';
 import type { Step } from './step.ts';
 
-export const lastRelease = '5e35a364';
-
-/** The releases that test/upgrade/run.ts has a scenario for. */
-export const releases = ['471e030', '5b7677c', lastRelease];
+export const releasedCommits: string[] = releases.map(({ commit }) => commit);
+export const lastRelease = releasedCommits.at(-1)!;
 
 export const upgradeStep = (release: string, browser: string, ...flags: string[]): Omit<Step, 'name' | 'tiers'> => ({
   command: ['test/upgrade/run.ts', `--from=${release}`, `--browser=${browser}`, '--port={port}', ...flags],

@@ -39,7 +39,7 @@ async function publish(setup: Setup, command: string, work: (page: Page) => Prom
   return output;
 }
 
-export async function writeCourse(setup: Setup, command: string): Promise<void> {
+export async function writeCourse(setup: Setup, command: string, sittingFormat: number): Promise<void> {
   const { course } = pathsOf(setup);
   drydock(command, 'init', course);
   appendFileSync(
@@ -49,6 +49,9 @@ export async function writeCourse(setup: Setup, command: string): Promise<void> 
   for (const folder of ['starter', 'settings']) mkdirSync(join(course, folder));
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 1\n');
   writeFileSync(join(course, 'settings', 'lesson.md'), examTask.replace('ckad: environment', 'cka: workloads'));
+  mkdirSync(join(course, 'campus-web', 'start'));
+  writeFileSync(join(course, 'campus-web', 'start', 'reset.txt'), 'kubectl delete pod client --ignore-not-found\n');
+  drydock(command, 'check', course, '--static', '--strict');
   await publish(setup, command, async (page) => {
     await shell(page, 'kubectl apply -f campus-web.yaml && test -f edited && echo mine > edited');
     await shows(page, /wait for its pod. \(passed\)/);
@@ -61,7 +64,7 @@ export async function writeCourse(setup: Setup, command: string): Promise<void> 
         .filter((key) => key.endsWith('/exam-sitting'))
         .map((key) => JSON.parse(localStorage[key])),
     );
-    expect(sittings).toMatchObject([{ format: 2 }]);
+    expect(sittings).toMatchObject([{ format: sittingFormat }]);
     await click(page, 'Task 2');
     await shows(page, /Create the ConfigMap settings/);
     const namespace = await page.$$eval('[data-name]', (names) => names[1]?.textContent);
@@ -73,7 +76,7 @@ export async function writeCourse(setup: Setup, command: string): Promise<void> 
 
 export async function upgradeCourse(setup: Setup): Promise<void> {
   const { course, site } = pathsOf(setup);
-  drydock(currentCommand, 'check', course, '--static');
+  expect(drydock(currentCommand, 'check', course, '--static', '--strict')).toContain('reset.txt:1: warning');
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
   const output = await publish(setup, currentCommand, async (page) => {
     await checkBuild(page, site);

@@ -9,19 +9,28 @@ import { copyTree } from '../../scripts/lib/copy.mjs';
 import { Tally } from '../../scripts/lib/tally.ts';
 import { buildRelease } from './build-release.ts';
 import { from5b7677c } from './from-5b7677c.ts';
-import { from5e35a364 } from './from-5e35a364.ts';
 import { from471e030 } from './from-471e030.ts';
 import { browserNames, browsing } from './processes.ts';
+import { type ReleasedCommit, releases } from './releases.ts';
 import type { Scenario, Setup } from './scenario.ts';
+import { halfFinished, ownClaim, ownNamespace } from './shared-lessons.ts';
+import { withCourse } from './with-course.ts';
 
-const firstRelease = '471e030';
-const scenarios: Record<string, Scenario> = {
-  [firstRelease]: from471e030,
+const firstRelease = releases[0].commit;
+const from05 = withCourse({ sittingFormat: 2, sharedLessons: [ownNamespace('exercise-administer-the-tenants')] });
+const from06 = withCourse({
+  sittingFormat: 3,
+  sharedLessons: [ownNamespace('exercise-write-a-tenants-limits'), ownClaim, halfFinished],
+});
+const scenarios: Record<ReleasedCommit, Scenario> = {
+  '471e030': from471e030,
   '5b7677c': from5b7677c,
-  '5e35a364': from5e35a364,
+  '5e35a364': from05,
+  a737a186: from06,
+  '6e5f1c1c': from06,
 };
-const commits: Record<string, string> = { '0.3': firstRelease, '0.4': '5b7677c', '0.5': '5e35a364' };
-const choices = { from: Object.entries(commits).flat(), browser: browserNames, 'old-tab': ['closed', 'open'] };
+const releaseNames = new Set<string>(releases.flatMap(({ version, commit }) => [version, commit]));
+const choices = { from: [...releaseNames], browser: browserNames, 'old-tab': ['closed', 'open'] };
 
 const { values } = parseArgs({
   options: {
@@ -45,19 +54,21 @@ if (values.browser.includes('firefox') && !firefoxPath)
 for (const build of [values.new, values.old])
   if (build && !existsSync(join(build, 'index.html'))) throw new Error(`${build} has no built page: run npm run build`);
 
-const upgradesOf = (release: string) =>
-  Object.entries(scenarios[release]!.upgrades).filter(([tab]) => values['old-tab'].includes(tab));
-const requested =
-  values.from?.map((name) => commits[name] ?? name) ?? (values.old ? [firstRelease] : Object.keys(scenarios));
-const releases = requested.filter((release) => upgradesOf(release).length > 0);
-if (releases.length === 0) throw new Error(`${requested} has no scenario with --old-tab=${values['old-tab']}`);
-if (values.old && releases.length > 1) throw new Error('--old is the build of one release: pass --from only once');
+const upgradesOf = (release: ReleasedCommit) =>
+  Object.entries(scenarios[release].upgrades).filter(([tab]) => values['old-tab'].includes(tab));
+/** A version that was released twice stands for its later commit. */
+const commitOf = (name: string) =>
+  releases.findLast(({ version, commit }) => name === version || name === commit)!.commit;
+const requested = values.from?.map(commitOf) ?? (values.old ? [firstRelease] : releases.map(({ commit }) => commit));
+const selected = requested.filter((release) => upgradesOf(release).length > 0);
+if (selected.length === 0) throw new Error(`${requested} has no scenario with --old-tab=${values['old-tab']}`);
+if (values.old && selected.length > 1) throw new Error('--old is the build of one release: pass --from only once');
 
 const tally = new Tally();
 const scratch = mkdtempSync(join(tmpdir(), 'drydock-upgrade-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
-for (const release of releases) {
-  const oldBuild = values.old ?? (await buildRelease(release, values.new, scenarios[release]!.usesCommand));
+for (const release of selected) {
+  const oldBuild = values.old ?? (await buildRelease(release, values.new, scenarios[release].usesCommand));
   for (const name of values.browser) {
     const run = (profile: string, work: (setup: Setup) => Promise<void>) =>
       browsing(name, profile, (browser) =>
@@ -75,7 +86,7 @@ for (const release of releases) {
     if (!existsSync(written)) {
       console.log(`${name}: writing a profile with ${release}`);
       const draft = mkdtempSync(join(scratch, name));
-      await run(draft, scenarios[release]!.write);
+      await run(draft, scenarios[release].write);
       // The lock is a dangling link.
       copyTree(draft, written, existsSync);
     }

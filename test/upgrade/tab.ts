@@ -54,7 +54,7 @@ export async function click(page: Page, label: string): Promise<void> {
   await expect.poll(tryClick, { message: `the button "${label}"` }).toBe(true);
 }
 
-async function loadsAfter(page: Page, label: string, action: () => Promise<void>): Promise<void> {
+export async function loadsAfter(page: Page, label: string, action: () => Promise<void>): Promise<void> {
   const origin = () => page.evaluate(() => performance.timeOrigin);
   const before = await origin();
   await action();
@@ -120,17 +120,16 @@ export async function renameSandbox(page: Page, title: string, to: string): Prom
   await closeDialog(page);
 }
 
-/** Repeats a script until it succeeds and prints `expected`. */
-export async function shell(page: Page, script: string, expected?: string): Promise<void> {
-  await expect
-    .poll(
-      () =>
-        page
-          .evaluate((text) => window.drydock.shell(text), script)
-          .then(({ exitCode, stdout, stderr }) => (exitCode === 0 ? { stdout } : { stderr })),
-      { message: script },
-    )
-    .toEqual({ stdout: expected ?? expect.any(String) });
+/** Repeats a script until it succeeds and prints `expected`. Returns its output. */
+export async function shell(page: Page, script: string, expected?: string): Promise<string> {
+  let output = '';
+  async function run() {
+    const { exitCode, stdout, stderr } = await page.evaluate((text) => window.drydock.shell(text), script);
+    output = stdout;
+    return exitCode === 0 ? { stdout } : { stderr };
+  }
+  await expect.poll(run, { message: script }).toEqual({ stdout: expected ?? expect.any(String) });
+  return output;
 }
 
 export const textOf = (page: Page) => page.evaluate(() => document.body.textContent?.replace(/\s+/g, ' '));

@@ -1,4 +1,4 @@
-// A term's work, written through the interface of 0.4 or 0.5. Only the first sandbox boots Linux.
+// A term's work, written through the interface of 0.4 or later. Only the first sandbox boots Linux.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -71,9 +71,12 @@ Create the ConfigMap \`settings\` in \`@{ns}\`, with \`mode\` set to \`fast\`.
   - check: ConfigMap/settings in @{ns} data.mode = fast
 `;
 
-/** Prints every file's name, type, mode and checksum, and the identity of objects. */
-export const inventory = `find . -mindepth 1 | sort | while read -r f; do stat -c '%n %F %a' "$f"; done &&
-  find . -type f | sort | xargs sha256sum &&
+/** Prints every file's name, type, mode and checksum. */
+export const fileInventory = `find . -mindepth 1 | sort | while read -r f; do stat -c '%n %F %a' "$f"; done &&
+  find . -type f | sort | xargs sha256sum`;
+
+/** Also prints the identity of objects. */
+export const inventory = `${fileInventory} &&
   kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode`;
 
 async function writeProgram(page: Page, source: string): Promise<void> {

@@ -1,4 +1,5 @@
-// The term of from-5b7677c.ts, and what 5e35a364 added: its backup, a graded submission, address files and a course.
+// The scenario from 0.5 on: the term of from-5b7677c.ts with its backup, a graded submission, address files, a course,
+// and lessons in shared sandboxes.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,14 @@ import { courseHost, upgradeCourse, writeCourse } from './course.ts';
 import { upgradeTerm, writeProfile } from './from-5b7677c.ts';
 import { currentCommand, drydock, serving } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
+import { type SharedLesson, upgradeSharedLessons, writeSharedLessons } from './shared-lessons.ts';
 import { chooseFile, click, expect, log, shows } from './tab.ts';
+
+/** What differs between the releases. */
+interface Release {
+  sittingFormat: number;
+  sharedLessons: SharedLesson[];
+}
 
 const files = { backup: 'term.backup', submission: 'submission.json', grades: 'grades.csv' };
 
@@ -19,7 +27,7 @@ const grade = (command: string, { profile }: Setup) =>
 /** Without the profile's path and the last column's version. */
 const comparable = (csv: string) => csv.replace(/[^,]*submission\.json"?|,[\d.]+(?=\r?$)/gm, '');
 
-async function write(setup: Setup): Promise<void> {
+async function write(setup: Setup, { sittingFormat, sharedLessons }: Release): Promise<void> {
   const { profile, oldBuild } = setup;
   const command = commandOf(oldBuild);
   // An edit would replace the draft, since all sandboxes share the program.
@@ -30,14 +38,15 @@ async function write(setup: Setup): Promise<void> {
     await click(page, 'Save submission');
     await keepDownload(profile, files.submission);
   }
-  await writeCourse(setup, command);
+  await writeCourse(setup, command, sittingFormat);
+  await writeSharedLessons(setup, sharedLessons);
   await serving({ ...setup, build: oldBuild, command, isClass: true }, async (url, output) =>
     backUp(await writeProfile(setup, url, output, solve), profile, files.backup),
   );
   writeFileSync(join(profile, files.grades), grade(command, setup));
 }
 
-async function upgrade(setup: Setup): Promise<void> {
+async function upgrade(setup: Setup, { sharedLessons }: Release): Promise<void> {
   const { profile, port, newBuild } = setup;
   await serving({ ...setup, build: newBuild, isClass: true }, (_, output) =>
     expect.poll(output).toContain(`Work from earlier runs may still be at http://${courseHost}:${port}/`),
@@ -47,7 +56,12 @@ async function upgrade(setup: Setup): Promise<void> {
   expect(grades).toMatch(/^Ada,.*,passed,/m);
   log('address files and grades are intact');
   await upgradeCourse(setup);
+  await upgradeSharedLessons(setup, sharedLessons);
   await upgradeTerm(setup, join(profile, files.backup));
 }
 
-export const from5e35a364: Scenario = { usesCommand: true, write, upgrades: { closed: upgrade } };
+export const withCourse = (release: Release): Scenario => ({
+  usesCommand: true,
+  write: (setup) => write(setup, release),
+  upgrades: { closed: (setup) => upgrade(setup, release) },
+});

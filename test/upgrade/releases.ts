@@ -1,0 +1,11 @@
+// The released commits that have an upgrade scenario, oldest first. Tags do not travel with main, so none is used.
+
+export const releases = [
+  { version: '0.3', commit: '471e030' },
+  { version: '0.4', commit: '5b7677c' },
+  { version: '0.5', commit: '5e35a364' },
+  { version: '0.6', commit: 'a737a186' },
+  { version: '0.6', commit: '6e5f1c1c' },
+] as const;
+
+export type ReleasedCommit = (typeof releases)[number]['commit'];
