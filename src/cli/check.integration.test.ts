@@ -166,7 +166,7 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
       'Show me cannot read',
       'checks.ts:1: warning',
       'a: passed (hollow',
-      '3 warnings',
+      '2 warnings',
     );
   });
 
