@@ -6,6 +6,7 @@ import type { Page } from '@playwright/test';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson, goToHash } from './lessons.ts';
 
 // A narrow screen gets hollow nodes.
 test.use({ viewport: { width: 800, height: 900 } });
@@ -71,8 +72,8 @@ test("a student takes the teacher's lesson, and keeps all work when week 2 is pu
   await expect(overview.getByRole('link')).toHaveText(['Course', 'Teaching']);
   await page.goto(`${base}#exams`);
   await expect(overview).toContainText('This course has no exams.');
-  await button(page, 'Start the course').click();
-  await expect(page).toHaveURL(`${base}#lesson/course.campus/create-it`);
+  await enterLesson(page, () => button(page, 'Start the course').click());
+  await expect(page).toHaveURL(`${base}?cluster=lesson#lesson/course.campus/create-it`);
   await waitFor(page, 'get configmap shop', (stdout) => stdout.includes('shop'));
   await ok(page, 'create namespace campus');
   await expect(button(page, 'Next lesson: Your first Deployment')).toBeVisible();
@@ -88,9 +89,9 @@ test("a student takes the teacher's lesson, and keeps all work when week 2 is pu
   await page.getByRole('link', { name: 'Reconciliation' }).click();
   await expect(page.getByRole('region', { name: 'Linked step' })).toContainText('Spec and status');
   await expect(page).toHaveURL(/#lesson\/course\.campus/);
-  await button(page, 'Open this lesson').click();
+  await enterLesson(page, () => button(page, 'Open this lesson').click());
   await expect(page).toHaveURL(/#lesson\/reconciliation\/\w/);
-  await page.goto(`${base}#lessons`);
+  await goToHash(page, '#lessons');
   await expect(cards).toHaveText([/^1\. /, /^2\. Campus.*completed/s]);
   await expect(page.getByRole('option', { name: 'Distributed systems' })).toHaveCount(0);
 });

@@ -1,6 +1,6 @@
 // Options for `test.use`, for specs that need more or less than the defaults in playwright.config.ts.
 
-import type { test } from '@playwright/test';
+import type { BrowserContext, Page, test } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { defaultClusterConfig, replicasOfEach } from '../../src/cluster/config/config.ts';
 import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
@@ -25,7 +25,7 @@ function hollowCluster(controlPlane = defaultClusterConfig.controlPlane): Option
   return { storageState: ({ baseURL }, use) => use({ cookies: [], origins: [{ origin: baseURL!, localStorage }] }) };
 }
 
-/** Boots no Linux, for specs that run no process in a container. */
+/** Boots no Linux in the home sandbox, for specs that run no process in a container. */
 export const hollowNodes = hollowCluster();
 
 /** Hollow nodes and one replica of each control plane component, for specs that are not about the cluster. */
@@ -33,3 +33,8 @@ export const smallCluster = hollowCluster(replicasOfEach(1));
 
 /** Hollow nodes, except in the release tier, which runs a serial spec whole if one of its tests is tagged for it. */
 export const linuxInRelease: Options = isReleaseTier ? {} : hollowNodes;
+
+/** Hides the node image, so that nodes are hollow in every sandbox, including those of lessons. */
+export async function withoutLinux(target: BrowserContext | Page): Promise<void> {
+  await target.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
+}
