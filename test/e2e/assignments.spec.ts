@@ -1,12 +1,13 @@
-// A programming assignment: failing, replaying, cancelling, passing, handing in and grading.
+// A programming assignment: failing, replaying, cancelling, passing, handing in, grading and resetting.
 
 import { readFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import { programsOf } from '../assignments/programs.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { enterLesson, resetLesson } from './lessons.ts';
+import { withoutLinux } from './options.ts';
 
-test.use(hollowNodes);
+test.beforeEach(({ context }) => withoutLinux(context));
 test.setTimeout(300_000);
 
 test('a stage fails, is replayed and passes, and a teacher reruns the submission', async ({ page }) => {
@@ -106,4 +107,25 @@ test('a stage fails, is replayed and passes, and a teacher reruns the submission
   const csv = String(await download('Download grades'));
   expect(csv).toMatch(/cut\.json,.*not valid JSON/);
   expect(csv).toMatch(/'=Ada,\w+,ada\.json,replicaset,\d{7,},0,.*Compile error \(line 2/);
+});
+
+test('Reset returns to the starter code, and the program can be brought back', async ({ page }) => {
+  const editor = page.locator('[data-pane=editor]');
+  const program = () => page.evaluate(() => window.drydock.files.read('replicaset.ts'));
+  const otherVersions = page.getByRole('button', { name: /1 other version/ }).first();
+  await page.goto('/#lesson/assignment-replicaset/1');
+  await expect(editor).toContainText('reconcile', { timeout: 90_000 });
+  const starter = await program();
+  await page.evaluate(() => window.drydock.files.write('replicaset.ts', '// first attempt'));
+
+  await resetLesson(page);
+  // The stored program has been read once it is listed, so it cannot replace the starter code later.
+  await expect(otherVersions).toBeVisible();
+  expect(await program()).toBe(starter);
+  await page.evaluate(() => window.drydock.files.write('replicaset.ts', '// second attempt'));
+
+  await enterLesson(page, () => page.getByRole('button', { name: 'Bring it back' }).click());
+  await otherVersions.click();
+  await expect(page.getByRole('listitem').filter({ hasText: '// second attempt' })).toBeVisible();
+  expect(await program()).toBe('// first attempt');
 });

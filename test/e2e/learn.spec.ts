@@ -2,9 +2,11 @@
 
 import { patiently as expect, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson, goToHash } from './lessons.ts';
 
 // 200% zoom on a laptop, which also gets hollow nodes
 test.use({ viewport: { width: 683, height: 340 } });
+test.setTimeout(300_000);
 
 test('places, lessons and exams are history entries, and Continue resumes the last lesson', async ({ page }) => {
   const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
@@ -17,10 +19,11 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   await page.goto('/');
   await button('Learn').first().click();
   await expect(button('Start the course')).toBeInViewport();
-  await card.click();
-  await expect(lesson).toBeVisible();
+  await enterLesson(page, () => card.click());
   await page.goBack();
-  await expect(card).toContainText('current');
+  await expect(home.getByRole('region', { name: 'Continue where you left off' })).toContainText(
+    'Your first Deployment',
+  );
   await page.goBack();
   await expect(home.or(lesson)).toHaveCount(0);
   await page.goForward();
@@ -31,7 +34,8 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   await expect(page.getByText('The cluster is being prepared')).toBeHidden();
   const step = page.url();
 
-  await page.goto('/#lessons');
+  await goToHash(page, '#lessons');
+  await expect(card).toContainText('current');
   for (const name of ['Course', 'Assignments', 'Teaching', 'Exams']) {
     await expect(link(name)).toBeInViewport({ ratio: 1 });
     await link(name).click();
@@ -40,7 +44,7 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   }
   await page.reload();
   await expect(lesson).toBeAttached();
-  await expect(page).toHaveURL('/#exams');
+  await expect(page).toHaveURL('/?cluster=lesson#exams');
   await button('Back to the cluster').click();
   await expect(page).toHaveURL(step);
   await page.goBack();
@@ -60,9 +64,9 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   await button('Continue').click();
   await expect(page).toHaveURL(step);
 
-  // first it has to load, and then it is already open
+  // first its sandbox has to load, and then it is already open
   for (let i = 0; i < 2; i++) {
-    await page.goto('/#assignments');
+    await goToHash(page, '#assignments');
     await button(/^Hand in .*ReplicaSet/).click();
     await expect(page.getByLabel('Your name')).toBeFocused();
     await expect(button('Save submission')).toBeInViewport();
