@@ -116,6 +116,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const clockKey = `drydock/clock/${config.name}`;
   const clockOffset = Math.max(0, Number(readSetting(clockKey) ?? 0) || 0);
   const seed = unusedSeed();
+  const isFirstStart = seed !== undefined;
   const cluster = startWorkerCluster(config, {
     ...(image ? { assets: options.base } : {}),
     restrictEgress: Boolean(currentSandbox.loginNode),
@@ -133,10 +134,12 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     },
     localServer,
     seed,
+    // An existing cluster is usable before its nodes are, and restoring them would take half of two cores.
+    controlPlaneFirst: Boolean(image) && !isFirstStart && !config.kubeadm && navigator.hardwareConcurrency <= 2,
   });
-  const isFirstStart = seed !== undefined;
-  if (image && isFirstStart && allNodes(config).some(({ runtime = 'linux' }) => runtime === 'linux'))
-    void prefetchNodeImage(options.base, image);
+  const hasLinuxNodes = allNodes(config).some(({ runtime = 'linux' }) => runtime === 'linux');
+  const isCached = Boolean(navigator.serviceWorker?.controller);
+  if (image && isFirstStart && hasLinuxNodes && !isCached) void prefetchNodeImage(options.base, image);
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
   cluster.nodePool = nodePoolOf(cluster, (changed) => writeSetting(configKey, JSON.stringify(changed)));

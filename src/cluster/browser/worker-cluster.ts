@@ -64,6 +64,8 @@ export interface WorkerClusterOptions {
   electionId?: (process: string, restarted: boolean) => string;
   /** Seeds a new cluster. A restarted process is not seeded, because it would repeat generated names. */
   seed?: number | undefined;
+  /** Starts the nodes after the API server, which then has the CPU to itself. Not for static pods. */
+  controlPlaneFirst?: boolean;
   /** The connection to Docker hosts and external etcd, if available. */
   localServer?: () => LocalServer | undefined;
 }
@@ -79,6 +81,8 @@ interface Instance {
 }
 
 const apiServerHost = new URL(apiServerUrl).host;
+/** The longest that nodes wait with `controlPlaneFirst`, in dilated ms. */
+const maxNodeDelay = 3000;
 
 const spawn: Record<ProcessRole, (name: string) => Worker> = {
   etcd: (name) => new Worker(new URL('../../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
@@ -126,6 +130,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   readonly #electionId: WorkerClusterOptions['electionId'];
   readonly #localServer: WorkerClusterOptions['localServer'];
   readonly #pki: Promise<ClusterPki | undefined>;
+  /** Resolves when nodes may start. */
+  readonly #nodesTurn: Promise<void>;
   readonly #started = new Set<string>();
   #fileServer: Worker | undefined;
 
@@ -186,11 +192,19 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     // After the governor has started dilated time.
     this.#switchboard.expect(apiServerHost);
     this.#offerFileServer();
+    let releaseNodes = () => {};
+    this.#nodesTurn = new Promise((resolve) => {
+      releaseNodes = resolve;
+    });
+    if (options.controlPlaneFirst) dilatedClock.after(maxNodeDelay, releaseNodes);
+    else releaseNodes();
     this.boot();
     // Clients wait for an API server's first start only while it can succeed.
     this.onProcesses((all) => {
       const isStarting = all.some(({ role, state }) => role === 'kube-apiserver' && state === 'starting');
-      if (!isStarting || !canServe(this)) this.#switchboard.stopExpecting(apiServerHost);
+      if (isStarting && canServe(this)) return;
+      this.#switchboard.stopExpecting(apiServerHost);
+      releaseNodes();
     });
   }
 
@@ -345,6 +359,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     const { launch } = entry;
     const log = launch && Comlink.proxy(this.log.bind(this, name));
     const start = async () => {
+      if (role === 'node') await this.#nodesTurn;
       const supervisor = await this.supervisorFor(entry);
       const pki = entry.status.role === 'etcd' ? undefined : await this.#pki;
       const isOutside = entry.status.role === 'node' || (entry.status.role === 'etcd' && this.config.etcd);
