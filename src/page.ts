@@ -3,11 +3,19 @@
 
 // First, because it keeps the other modules of a figure from reading storage.
 import './ui/state/figure-mode.ts';
+import type { Cluster } from './cluster/cluster.ts';
 import { loadValuesBeforeAddingKeys } from './cluster/storage/site/firefox-storage.ts';
 import { startPage } from './ui/app/main.ts';
 import { isFigure } from './ui/state/figure-mode.ts';
 
 const kubectl = () => import('./shell/index.ts');
+
+/** Loads what applies a lesson's start state, while the lesson still waits for the nodes. */
+async function preloadApply(cluster: Cluster): Promise<void> {
+  // Any sooner would take CPU time from the API server's start.
+  await (await cluster.fetch('/version')).text();
+  await Promise.all([kubectl(), import('./kubectl/commands/apply.ts')]);
+}
 
 function startFullPage(): void {
   if (navigator.userAgent.includes('Firefox/')) loadValuesBeforeAddingKeys();
@@ -30,7 +38,10 @@ function startFullPage(): void {
         return (await import('./cluster/browser/remote-cluster.ts')).startRemoteCluster();
       const { acceptInvitations, startPageCluster } = await import('./cluster/browser/page-cluster.ts');
       acceptInvitations();
-      return startPageCluster({ small, replace, base: new URL('./', document.baseURI).href });
+      const cluster = await startPageCluster({ small, replace, base: new URL('./', document.baseURI).href });
+      // A failure is reported when the lesson needs the code.
+      if (location.hash.startsWith('#lesson/')) preloadApply(cluster).catch(() => {});
+      return cluster;
     },
   });
 }
