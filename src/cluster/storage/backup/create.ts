@@ -11,7 +11,6 @@ import { streamSandbox } from '../sandbox-file/sandbox-file.ts';
 import { currentSandbox, listSandboxes, type Sandbox } from '../sandboxes/list.ts';
 import { migrateSetAside } from '../sandboxes/migrate.ts';
 import { settingsOf } from '../sandboxes/settings.ts';
-import { sizeOfSandbox } from '../sandboxes/space.ts';
 import { courseTitle, siteKey } from '../site/course.ts';
 import { storeOfSetting } from '../stores.ts';
 import { digestOfBlob } from './digest.ts';
@@ -69,24 +68,20 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
   checkKeys();
 
   const isCurrent = ({ id }: Sandbox) => Number(id === currentSandbox.id);
-  const sizes = new Map<Sandbox, number>();
-  for (const sandbox of listSandboxes().sort((a, b) => isCurrent(b) - isCurrent(a))) {
-    signal?.throwIfAborted();
-    sizes.set(sandbox, await sizeOfSandbox(sandbox.id).catch(() => 0)); // only for the progress bar
-  }
-  const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  const sandboxes = listSandboxes().sort((a, b) => isCurrent(b) - isCurrent(a));
+  // Progress counts sandboxes, because finding their sizes takes about as long as reading them.
+  const total = sandboxes.length;
   return withSpool(async (spool) => {
-    let done = 0;
-    for (const [sandbox, size] of sizes) {
+    for (const [done, sandbox] of sandboxes.entries()) {
+      signal?.throwIfAborted();
       onProgress?.(done, total);
       checkKeys();
       const saved = await save(sandbox, spool, {
         ...options,
-        onProgress: (part, whole) => onProgress?.(done + (size * part) / whole, total),
+        onProgress: (part, whole) => onProgress?.(done + part / whole, total),
         onWarning: (message) => warn(`“${sandbox.title}”: ${message}`),
       }).catch(omit(`the sandbox “${sandbox.title}”`));
       if (saved) backup.sandboxes.push(saved);
-      done += size;
     }
     signal?.throwIfAborted();
     checkKeys();
