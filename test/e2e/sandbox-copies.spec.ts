@@ -76,6 +76,8 @@ test('a file has both clusters after kubeadm init on one of three nodes', { tag:
   expect(new Set(original).size).toBe(2);
   await openCopy(page);
   await expect.poll(() => clusterIds(page)).toEqual(original);
+  // As after a reload, kubectl may reach the API server of either cluster.
+  await page.evaluate(async () => (await window.drydock.ready).faults.kill('controlplane'));
   await prints(page, 'get configmaps', 'homework');
 });
 

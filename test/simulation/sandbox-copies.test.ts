@@ -29,6 +29,8 @@ test('a file has the objects that kubectl shows beside a new cluster on the firs
   await world.stop();
 
   const copy = await world.boot(disks);
+  // As after a reload, kubectl may reach the API server of either cluster.
+  copy.cluster.faults.kill('controlplane');
   await waitForBoot(copy);
   expect(await configMapsOf(copy).finally(copy.stop)).toEqual(['homework']);
 });
