@@ -3,7 +3,8 @@
 import { expect, type Page } from '@playwright/test';
 import { ok, openPage, seeOnScreen, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { enterLesson, goToHash } from './lessons.ts';
+import { hollowNodes, withoutLinux } from './options.ts';
 
 test.use({ ...hollowNodes, viewport: { width: 1366, height: 680 } });
 test.describe.configure({ mode: 'serial' });
@@ -51,9 +52,9 @@ test('a chosen height survives other panes and a reload, until it is reset', asy
 });
 
 test('the first command is one Tab away, and F6 returns to it from the terminal', async () => {
-  await page.goto('/#lesson/reconciliation/2');
+  await withoutLinux(page);
+  await enterLesson(page, () => goToHash(page, '#lesson/reconciliation/2'));
   await expect(region('Lesson text')).toBeFocused();
-  await expect(page.getByText('is being prepared')).toBeHidden();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await seeOnScreen(page, /kubectl get pods -l app=worker/);

@@ -4,11 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
-import { patiently as expect, ok, openPage, seeOnScreen, seriousProblems } from './drydock.ts';
+import { patiently as expect, ok, seeOnScreen, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { linuxInRelease } from './options.ts';
+import { enterLesson } from './lessons.ts';
+import { smallCluster, withoutLinux } from './options.ts';
+import { isReleaseTier } from './tier.ts';
 
-test.use(linuxInRelease);
+// The home sandbox only leads to the lessons.
+test.use(smallCluster);
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
 
@@ -18,7 +21,8 @@ test.beforeAll(async ({ browser }) => {
   test.setTimeout(600_000);
   page = await browser.newPage({ viewport: { width: 1366, height: 680 } });
   page.on('dialog', (dialog) => void dialog.accept());
-  await openPage(page);
+  if (!isReleaseTier) await withoutLinux(page);
+  await page.goto('/');
 });
 test.afterAll(() => page.close());
 
@@ -36,7 +40,7 @@ test('a lesson is found by a key term, and opens with its text, files and hints'
   await expect(button(/^1\. /)).toBeHidden();
   const card = button(/^4\. Your first Deployment/);
   await expect(card.locator('mark')).toHaveText(['Pod template']);
-  await card.click();
+  await enterLesson(page, () => card.click());
   await expect(page.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible();
   await expect(page.getByRole('tab', { name: 'greeter.yaml' })).toHaveAttribute('aria-selected', 'true');
   await expect(task(/Apply greeter.yaml/)).toContainText('(open)');
@@ -136,9 +140,9 @@ test('a command of the text runs in the terminal; a step has its own URL', async
   await expect(page.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible();
 });
 
-test('Reset clears progress; Show me solves steps, fills in answers and lists its commands', async () => {
+test('Reset starts without the progress; Show me solves steps, fills in answers and lists its commands', async () => {
   await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
-  // The preparation can be brief, so both of its signs are awaited together, on every frame.
+  // The preparation of the new sandbox can be brief, so both of its signs are awaited together, on every frame.
   const isPreparing = () =>
     [...document.querySelectorAll('[role=status]')].some(
       (status) => status.checkVisibility() && status.textContent === 'The cluster is being prepared for this lesson.',
@@ -196,7 +200,7 @@ test('a Markdown-only lesson is imported from a folder, wraps its commands and c
   await page.getByRole('button', { name: 'Open a folder' }).click();
   await (await chooser).setFiles(folder);
   await expect(page.getByText(/course\/02-invalid\/lesson.md:9: .*=/)).toBeVisible();
-  await button(/Feature flags/).click();
+  await enterLesson(page, () => button(/Feature flags/).click());
   await expect(task('Set the flag')).toContainText('(open)');
   expect(
     await region('Lesson text')
@@ -236,7 +240,7 @@ test('an answer gets a verdict and survives a reload; completion leads through t
   await button('Continue: Recap').click();
   await expect(page.getByText('The cache was disabled.')).toBeVisible();
   await expect(page.getByText(/^Lesson completed/)).toBeVisible();
-  await button('Next lesson: More flags').click();
+  await enterLesson(page, () => button('Next lesson: More flags').click());
   await expect(page.getByRole('heading', { name: 'More flags' })).toBeVisible();
 });
 

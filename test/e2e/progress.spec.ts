@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Page } from '@playwright/test';
 import { choose, patiently as expect, ok, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { goToHash, lessonIsReady } from './lessons.ts';
+import { withoutLinux } from './options.ts';
 
 test.setTimeout(300_000);
 
@@ -13,16 +15,20 @@ const button = (page: Page, name: string | RegExp) => page.getByRole('button', {
 const reloadWith = (page: Page, name: string) => Promise.all([page.waitForEvent('load'), button(page, name).click()]);
 const progress = (page: Page) => page.evaluate((name) => JSON.parse(localStorage.getItem(name) ?? 'null'), key);
 
-async function computer(browser: Browser): Promise<Page> {
+const quiz = '#lesson/first-deployment/6';
+
+async function computer(browser: Browser, hash = ''): Promise<Page> {
   const page = await browser.newPage();
-  // Without the image the nodes are hollow, and start faster.
-  await page.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
-  await page.goto('/');
+  await withoutLinux(page);
+  await page.goto(`/${hash}`);
   await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
   return page;
 }
 
-const showQuiz = (page: Page) => page.goto('/#lesson/first-deployment/6');
+async function showQuiz(page: Page): Promise<void> {
+  await goToHash(page, quiz);
+  await lessonIsReady(page);
+}
 
 async function answer(page: Page, ...choices: RegExp[]): Promise<void> {
   await showQuiz(page);
@@ -46,7 +52,7 @@ async function offer(page: Page, path: string): Promise<void> {
 }
 
 test("a sandbox file's progress is added only on request, and never changes a first answer", async ({ browser }) => {
-  const classmate = await computer(browser);
+  const classmate = await computer(browser, quiz);
   await answer(classmate, wrong, right);
   const file = await save(classmate, 'Sandboxes');
   await classmate.close();
@@ -74,13 +80,13 @@ test('a backup brings a correction home, and a finished lesson stays finished', 
       ['drydock/lesson/03-a-new-version', change] as const,
     );
   const original = ['rolled', 'stuck-and-open', 'back', 'never-fewer'];
-  const lab = await computer(browser);
+  const lab = await computer(browser, quiz);
   await answer(lab, right);
   await setPassed(lab, { revision: 2, passed: [...original, 'client-running'] });
   const backup = await save(lab, 'Back up everything');
   await lab.close();
 
-  const home = await computer(browser);
+  const home = await computer(browser, quiz);
   await answer(home, wrong);
   await setPassed(home, { revision: 1, passed: original });
   await offer(home, backup);
@@ -89,13 +95,13 @@ test('a backup brings a correction home, and a finished lesson stays finished', 
   await showQuiz(home);
   await expect.soft(home.getByRole('radio', { name: right })).toBeChecked();
   expect(Object.values((await progress(home)).answers)).toEqual([0]);
-  await home.goto('/#lessons');
+  await goToHash(home, '#lessons');
   await expect(button(home, /^\d+\. Rolling updates/)).toContainText('completed');
   await home.close();
 });
 
 test('on full storage, progress reaches the class, a backup and the next load', async ({ browser }) => {
-  const page = await computer(browser);
+  const page = await computer(browser, '#lesson/first-deployment');
   const reports: string[] = [];
   await page.route('**/class', (route) => {
     reports.push(route.request().postData() ?? '');
@@ -103,7 +109,7 @@ test('on full storage, progress reaches the class, a backup and the next load', 
   });
   await page.evaluate(() => localStorage.setItem('drydock/class', '{"code":"c","key":"k","name":"Ada"}'));
   await page.reload();
-  await page.goto('/#lesson/first-deployment');
+  await lessonIsReady(page);
   const tasks = page.getByRole('list', { name: 'Tasks' });
   await expect(tasks).toContainText('(open)');
   await expect.poll(async () => (await progress(page))?.started).toBe(true);
@@ -127,7 +133,7 @@ test('on full storage, progress reaches the class, a backup and the next load', 
   await page.reload();
   await expect(banner).toBeVisible();
   expect((await progress(page)).passed).toEqual([]);
-  await page.goto('/#exam/ckad/full');
+  await goToHash(page, '#exam/ckad/full');
   await button(page, 'Start in a new cluster').click();
   const exam = page.getByRole('region', { name: 'Exam', exact: true });
   await expect(exam.getByRole('alert')).toContainText('localStorage');
