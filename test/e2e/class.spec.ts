@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { patiently as expect, ok, shareLink } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson } from './lessons.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drydock-class-'));
 let server: ChildProcess | undefined;
@@ -57,7 +58,7 @@ test('the teacher sees each student and passed task live; a student sees no othe
   await expect(teacher.getByRole('rowheader')).toHaveText(['Ada <b>L</b>']);
   await expect(student.getByText('You are in a class')).toBeVisible();
 
-  await student.getByRole('button', { name: /^4\. Your first Deployment/ }).click();
+  await enterLesson(student, () => student.getByRole('button', { name: /^4\. Your first Deployment/ }).click());
   await expect(student.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible();
   await expect(teacher.getByRole('cell')).toHaveText(/^0\//);
   await ok(student, 'apply -f greeter.yaml');

@@ -4,6 +4,7 @@
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openWith, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson, goToHash } from './lessons.ts';
 import { fullBrowser } from './options.ts';
 
 test.use(fullBrowser);
@@ -236,4 +237,11 @@ test('offline, the page reloads and starts containers', async () => {
   await ok(page, 'create deployment late --image=busybox:1.36 -- sleep 86400');
   await waitFor(page, 'get deployment late', (stdout) => /\s1\/1\s/.test(stdout), 240_000);
   await expect(page.locator('.monaco-editor').first()).toBeVisible();
+});
+
+test('offline, a lesson that was never opened starts in a new cluster', async () => {
+  await enterLesson(page, () => goToHash(page, '#lesson/first-deployment'));
+  await ok(page, 'apply -f greeter.yaml');
+  await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('(passed)');
+  await waitFor(page, 'get nodes', (stdout) => /\sReady\s/.test(stdout));
 });
