@@ -57,6 +57,9 @@ export async function configureProxyWait(lesson: Lesson, { commands }: Player): 
   await must(commands, ['annotate', 'nodes', '--all', '--overwrite', fieldManager, annotation], []);
 }
 
+/** In ms. It is short, because the learner is waiting. */
+const nodePollInterval = 100;
+
 /** Waits until a new cluster can run pods on all its nodes that are not down, or until bare machines have booted. */
 export async function waitForNodes(
   { cluster, rest }: Pick<Player, 'cluster' | 'rest'>,
@@ -73,7 +76,7 @@ export async function waitForNodes(
     if (usable.length < expected.length) return false;
     return (await context.get('/api/v1/namespaces/default/serviceaccounts/default')) !== undefined;
   }
-  while (!(await isUp().catch(() => false)) && monotonic(cluster.clock) < deadline) await rest();
+  while (!(await isUp().catch(() => false)) && monotonic(cluster.clock) < deadline) await rest(nodePollInterval);
 }
 
 /** An immutable object that the cluster already has is recreated, except for a PVC, which holds data. */

@@ -32,8 +32,8 @@ export interface Player {
   commands: Commands;
   files: readonly LessonFile[];
   passed(task: string): Promise<boolean>;
-  /** Waits between two polls. */
-  rest(): Promise<void>;
+  /** Waits between two polls. `milliseconds` asks for another interval than the player's own. */
+  rest(milliseconds?: number): Promise<void>;
   /** Advances cluster time. */
   pass(seconds: number): Promise<void>;
   submit?(task: string, answer: string): void;

@@ -271,11 +271,11 @@ export class LessonRun {
           this.#record.update(({ helped }) => ({ helped: [...helped, task] }));
         return true;
       },
-      rest: async () => {
+      rest: async (milliseconds = restTime) => {
         this.#assertOpen();
         this.#dirty = true;
-        waited.time += restTime;
-        await new Promise<void>((resolve) => this.#host.later(restTime, resolve));
+        waited.time += milliseconds;
+        await new Promise<void>((resolve) => this.#host.later(milliseconds, resolve));
       },
     };
   }
