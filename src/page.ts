@@ -29,6 +29,7 @@ function startFullPage(): void {
     lessons: {
       list: async () => (await lessons()).list(),
       read: async (imports) => (await lessons()).read(imports),
+      summary: async (id, imports) => (await lessons()).summary(id, imports),
       plan: async (id, imports) => (await lessons()).plan(id, imports),
       open: async (id, host, imports) => (await lessons()).open(id, host, imports),
     },

@@ -119,6 +119,10 @@ export const lessonCatalog = {
     };
   },
 
+  /** Parses only this lesson, so it lacks what `list` takes from the course: its section and indirect prerequisites. */
+  summary: async (id: string, imports: Imports): Promise<LessonSummary> =>
+    summary(id, (await loadAnyLesson(id, imports)).lesson),
+
   plan: async (id: string, imports: Imports): Promise<ClusterPlan> =>
     planCluster((await loadAnyLesson(id, imports)).lesson),
 

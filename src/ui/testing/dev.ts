@@ -45,6 +45,7 @@ void startPage({
   lessons: {
     list: lessonCatalog.list,
     read: async (imports) => lessonCatalog.read(imports),
+    summary: lessonCatalog.summary,
     plan: lessonCatalog.plan,
     open: lessonCatalog.open,
   },

@@ -14,6 +14,7 @@ import { FakeCluster } from './fake-cluster.ts';
 export const noLessons: LessonCatalog = {
   list: async () => [],
   read: async () => ({ lessons: [], errors: [] }),
+  summary: () => Promise.reject(new Error('no lesson in this test')),
   plan: () => Promise.reject(new Error('no lesson in this test')),
   open: () => Promise.reject(new Error('no lesson in this test')),
 };

@@ -15,6 +15,7 @@ import { Importer } from './importer.svelte.ts';
 const catalog: LessonCatalog = {
   list: async () => [],
   read: async (all) => lessonCatalog.read(all),
+  summary: lessonCatalog.summary,
   plan: lessonCatalog.plan,
   open: lessonCatalog.open,
 };

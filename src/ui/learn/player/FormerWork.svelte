@@ -13,11 +13,14 @@
   const former = $derived(session.formerWork);
   let listed = $state.raw<string[] | undefined>();
   let moved = $state.raw<Record<string, string>>({});
-  // svelte-ignore state_referenced_locally
-  session.catalog.list().then(
-    (lessons) => (listed = lessons.map(({ id }) => id)),
-    () => {}, // without the list, no lesson counts as gone
-  );
+  // Listing parses every lesson, which would slow down the cluster's start. Only a course's own lessons can be gone.
+  const owners = [...stashedLessons(files), ...sandboxes.all.map(({ owner = '' }) => owner)];
+  if (owners.some((owner) => owner.startsWith(ownIdPrefix)))
+    // svelte-ignore state_referenced_locally
+    session.catalog.list().then(
+      (lessons) => (listed = lessons.map(({ id }) => id)),
+      () => {}, // without the list, no lesson counts as gone
+    );
 
   const isGone = (id: string) => id.startsWith(ownIdPrefix) && listed?.includes(id) === false;
   const nameOf = (id: string) => id.slice(ownIdPrefix.length);

@@ -31,6 +31,8 @@ export interface LessonCatalog {
   list(): Promise<readonly LessonSummary[]>;
   /** Imported lessons and their errors, as "folder/file:line: problem". */
   read(imports: Imports): Promise<{ lessons: readonly LessonSummary[]; errors: readonly string[]; examTasks?: number }>;
+  /** One lesson, without parsing the others. */
+  summary(id: string, imports: Imports): Promise<LessonSummary>;
   /** The sandbox that the lesson needs. */
   plan(id: string, imports: Imports): Promise<ClusterPlan>;
   open(id: string, host: RunHost, imports: Imports): Promise<LessonRun>;

@@ -32,12 +32,7 @@ export async function locateLesson(
   if (record && !(await imports.store()))
     throw new Error("It does not fit in this browser's storage. Free some space, then open it again.");
   const id = record?.id ?? wanted;
-  const [plan, lessons] = await Promise.all([
-    catalog.plan(id, imported),
-    record ? catalog.read([record]).then((read) => read.lessons) : catalog.list(),
-  ]);
-  // a course's site also opens bundled lessons that the course does not list
-  const summary = lessons.find((each) => each.id === id) ?? { id, title: plan.title, tasks: [] };
+  const [plan, summary] = await Promise.all([catalog.plan(id, imported), catalog.summary(id, imported)]);
   const lesson = { ...summary, source: record?.source };
   const formerWork = await findFormerWork(lesson, plan);
   const needsOffer = Boolean(plan.scenario || plan.config?.imageMap || formerWork?.canContinue);

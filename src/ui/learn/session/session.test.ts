@@ -49,6 +49,7 @@ function open(files = new EditorFiles()) {
   const catalog: LessonCatalog = {
     list: async () => [],
     read: async () => ({ lessons: [], errors: [] }),
+    summary: async (id) => ({ id, title: id, tasks: [] }) as never,
     plan: async (id) => ({ title: id, summary: '', owner: `${id}@course` }),
     open: (id, host) =>
       new Promise((resolve) => {
