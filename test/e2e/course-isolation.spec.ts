@@ -5,6 +5,7 @@ import type { Page } from '@playwright/test';
 import { useCourseHost } from './course-host.ts';
 import { choose, patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson } from './lessons.ts';
 
 // A narrow window gets hollow nodes.
 test.use({ viewport: { width: 800, height: 900 } });
@@ -55,15 +56,17 @@ test('two courses run side by side, and a student copies work from one to the ot
   await expect(first.getByRole('list', { name: 'Tasks' })).not.toContainText('(open)');
   await first.goto(`${cloud}#lessons`);
   await expect(button(first, /^1\. Lab/)).toContainText('completed');
+  await prints(first, 'get namespaces', 'default');
+  await ok(first, 'create namespace library');
   await ok(page, 'create namespace routers');
-  expect(await ok(page, 'get namespaces')).not.toContain('campus');
+  expect(await ok(page, 'get namespaces')).not.toMatch(/campus|library/);
   await expect(button(page, /^1\. Lab/)).not.toContainText('completed');
   await first.close();
 
   await page.keyboard.press('Escape');
   await choose(page, 'Menu', 'Sandboxes');
   await reloadWith(page, 'Course “course” at /cloud/');
-  await prints(page, 'get namespaces', 'campus');
+  await prints(page, 'get namespaces', 'library');
   expect(await files(page)).toBe('cloud.txt\n');
   const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Back up').click()]);
   await button(page, 'Done').click();
@@ -76,9 +79,11 @@ test('two courses run side by side, and a student copies work from one to the ot
   await page.getByLabel('They are the same lessons').check();
   await button(page, 'Restore').click();
   await reloadWith(page, 'Open “My sandbox (restored)”');
-  await prints(page, 'get namespaces', 'campus');
+  await prints(page, 'get namespaces', 'library');
   await page.goto(`${networks}#lessons`);
   await expect(button(page, /^1\. Lab/)).toContainText('completed');
+  await enterLesson(page, () => button(page, /^1\. Lab/).click());
+  await prints(page, 'get namespaces', 'campus');
 });
 
 test('after the ID changes, a student is told once where the earlier work is', { tag: '@release' }, async ({

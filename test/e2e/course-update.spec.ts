@@ -6,6 +6,7 @@ import { cacheControl, only } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson, goToHash } from './lessons.ts';
 import { fullBrowser } from './options.ts';
 
 // A narrow window gets hollow nodes.
@@ -61,7 +62,7 @@ test('week 2 reaches a student who has the site cached, keeps their progress and
   await waitFor(page, 'get deployment campus-web', (stdout) => stdout.includes('1/1'));
   expect(await chart(page)).toContain('version: 1.0.0');
   await expect.poll(() => cachedReleases(page)).toBe(1);
-  await page.goto(`${base}#lessons`);
+  await goToHash(page, '#lessons');
   const card = page.getByRole('button', { name: /^1\. Scaling the campus website/ });
   await expect(card).toContainText('1 of 2 tasks');
 
@@ -76,7 +77,8 @@ test('week 2 reaches a student who has the site cached, keeps their progress and
   await visit(page, '#lessons');
   await expect(week(page, 2)).toBeVisible();
   await expect(card).toContainText('1 of 2 tasks');
-  await ok(page, 'get deployment campus-web');
+  await enterLesson(page, () => card.click());
+  await waitFor(page, 'get deployment campus-web', (stdout) => stdout.includes('campus-web'));
   expect(await chart(page)).toContain('version: 2.0.0');
 });
 

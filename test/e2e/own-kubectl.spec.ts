@@ -10,6 +10,8 @@ import { hasRealEtcd, startRealEtcd } from '../support/real-etcd.ts';
 import { bridged } from './bridged.ts';
 import { choose, patiently as expect } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson, goToHash } from './lessons.ts';
+import { withoutLinux } from './options.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.setTimeout(600_000);
@@ -150,6 +152,19 @@ test('objects migrate to a real etcd and back', async () => {
   } finally {
     await etcd.stop();
   }
+});
+
+test("follows the tab into a lesson's cluster and back", async () => {
+  const pods = () => kubectl('get', 'pods', '-o', 'name').catch(() => '');
+  await withoutLinux(page);
+  await enterLesson(page, () => goToHash(page, '#lesson/connection-refused'));
+  await expect.poll(pods).toContain('pod/checkout');
+  await kubectl('patch', 'service', 'checkout', '-p', '{"spec":{"selector":{"version":"v2"}}}');
+  await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('(passed)');
+
+  await page.unrouteAll();
+  await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Back to my sandbox' }).click()]);
+  await expect.poll(pods).toContain('pod/web');
 });
 
 test('survives a reload, and disconnects with one click', async () => {
