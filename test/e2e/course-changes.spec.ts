@@ -2,10 +2,12 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { lessonStash } from '../../src/files/path.ts';
 import { cacheControl } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { enterLesson } from './lessons.ts';
 
 // A narrow window gets hollow nodes.
 test.use({ viewport: { width: 800, height: 900 } });
@@ -50,10 +52,12 @@ test("a student's work stays reachable when a lesson's cluster and images change
   edit('campus-web/lesson.md', 'minutes: 5', 'minutes: 5\nimages: {acme/shop: nginx}');
   expect(publish()).toContain('cluster or images was added');
   await visit(page, lesson);
-  await expect(page.getByText('Your earlier objects and files are kept in this sandbox')).toBeVisible();
+  await expect(
+    page.getByText('Your earlier objects and files are kept in the sandbox Scaling the campus'),
+  ).toBeVisible();
   await press(page, 'Start in a new cluster');
   await expect(page.getByText("The lesson's files were copied here")).toBeVisible();
-  await expect(button(page, 'My sandbox')).toBeVisible();
+  await expect(button(page, 'Scaling the campus website')).toBeVisible();
   await expect.poll(() => file(page, 'campus-web.yaml')).toContain('# mine');
   // The lesson belongs to the new sandbox only once it has started there.
   await lessonOpens(page);
@@ -74,7 +78,7 @@ test("a student's work stays reachable when a lesson's cluster and images change
   ).toContain('acme/cart');
 });
 
-test('a renamed lesson keeps its work with "renamed", and offers its files without', { tag: '@release' }, async ({
+test('a renamed lesson keeps its work with "renamed", and leads to it without', { tag: '@release' }, async ({
   page,
 }) => {
   publish();
@@ -90,15 +94,24 @@ test('a renamed lesson keeps its work with "renamed", and offers its files witho
   await visit(page, '#lessons');
   const card = page.getByRole('button', { name: /Scaling the campus website/ }).last();
   await expect(card).toContainText('1 of 2 tasks');
-  await card.click();
-  await lessonOpens(page);
+  await enterLesson(page, () => card.click());
   expect(await file(page, 'campus-web.yaml')).toContain('# mine');
 
   edit('course.yaml', advice, '');
   publish();
   await visit(page, '#lesson/course.scaling');
+  await lessonOpens(page);
+  // Earlier releases put a lesson's files aside when another lesson opened in the same sandbox.
+  const stash = `${lessonStash}/course.campus-web`;
+  await page.evaluate((path) => window.drydock.shell(`mkdir -p ${path}; echo aside > ${path}/notes; sync`), stash);
+  await page.reload();
   await button(page, 'Move them to my home directory').click();
-  expect(await file(page, 'campus-web/campus-web.yaml')).toContain('# mine');
+  expect(await file(page, 'campus-web/notes')).toBe('aside\n');
+
+  await page.getByRole('navigation', { name: 'Panes' }).getByRole('button', { name: 'Lesson' }).click();
+  await expect(page.getByText('Your work in a lesson that was renamed or removed is kept')).toBeVisible();
+  await press(page, 'Scaling the campus website');
+  expect(await file(page, 'campus-web.yaml')).toContain('# mine');
 });
 
 test('a running paper keeps its task, also one that was started in format 2', { tag: '@release' }, async ({ page }) => {
