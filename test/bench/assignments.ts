@@ -4,10 +4,9 @@
 import { chromium } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { createRunner } from '../../src/assignments/runner.ts';
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { programsOf } from '../assignments/programs.ts';
+import { withoutLinux } from '../e2e/options.ts';
 import { serve } from '../editor/serve.ts';
 
 const [dist = 'dist', assignment = 'replicaset'] = process.argv.slice(2);
@@ -17,13 +16,9 @@ const runner = createRunner();
 const { url, server } = await serve(dist, 4391);
 const browser = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
 try {
+  const page = await browser.newPage({ serviceWorkers: 'block' });
   // A cluster of hollow nodes keeps running in the page.
-  const nodes = defaultClusterConfig.nodes.map((node) =>
-    node.role === 'worker' ? { ...node, runtime: 'hollow' } : node,
-  );
-  const localStorage = [{ name: configKey, value: JSON.stringify({ ...defaultClusterConfig, nodes }) }];
-  const storageState = { cookies: [], origins: [{ origin: url, localStorage }] };
-  const page = await browser.newPage({ serviceWorkers: 'block', storageState });
+  await withoutLinux(page);
   page.setDefaultTimeout(300_000);
   await page.goto(`${url}/#lesson/assignment-${assignment}/1`);
   await page.getByRole('button', { name: 'Save submission' }).waitFor();

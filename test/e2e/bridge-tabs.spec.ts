@@ -3,13 +3,14 @@
 import { bridged } from './bridged.ts';
 import { choose, patiently as expect } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { withoutLinux } from './options.ts';
 
 test.setTimeout(300_000);
 const { kubectl, ...server } = bridged();
 test.afterAll(() => server.close());
 
 test('the tab that lost the bridge says so and takes it back', { tag: '@release' }, async ({ page, context }) => {
-  await context.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
+  await withoutLinux(context);
   const configMaps = () => kubectl('get', 'configmaps', '-o', 'name').catch(() => '');
   await server.open(page, []);
   await kubectl('create', 'configmap', 'first');

@@ -8,13 +8,12 @@ import { unzipSync } from 'fflate';
 import { blobParts } from '../../src/cri/v86/images/blob-parts.ts';
 import { programsOf } from '../assignments/programs.ts';
 import { test } from './fixtures.ts';
-import { hollowNodes } from './options.ts';
+import { withoutLinux } from './options.ts';
 import { isReleaseTier } from './tier.ts';
 
 const folder = process.env['E2E_PACKAGE'] ?? '';
 const modules = join(folder, 'user', 'node_modules');
 
-test.use(hollowNodes);
 test.skip(isReleaseTier && folder === '', 'E2E_DIST is served without packing');
 
 test('is under 250 MB and has no dependencies', { tag: '@release' }, () => {
@@ -58,6 +57,7 @@ test('gives the same starter and the same grades as the page', { tag: '@release'
   expect(readFileSync(join(cli, 'THIRD-PARTY-NOTICES.txt'), 'utf8')).toContain('Fabrice Bellard');
 
   expect(drydock('starter', 'replicaset', '.').status).toBe(0);
+  await withoutLinux(page);
   await page.goto('/#lesson/assignment-replicaset/1');
   await expect(page.locator('[data-pane=editor]')).toContainText('reconcile', { timeout: 90_000 });
   const zip = unzipSync(await download('Download for your editor'));

@@ -11,8 +11,7 @@
 import { join } from 'node:path';
 import { expect, type Page, test } from '@playwright/test';
 import { lessonFolders, loadFolder, selectLessons } from '../../scripts/lib/lesson-folders.ts';
-import { fullBrowser } from '../e2e/options.ts';
-import { eventually } from '../support/eventually.ts';
+import { fullBrowser, withoutLinux } from '../e2e/options.ts';
 import { outputFolder } from '../support/screenshot.ts';
 import { args, words } from '../support/suite-args.ts';
 import { InViewCheck } from './in-view/check.ts';
@@ -39,15 +38,12 @@ const measurements: Measurement[] = [];
 test.beforeEach(async ({ browser }) => {
   if (page?.isClosed() === false) return;
   page = await browser.newPage();
-  // Without the node image, all nodes are hollow.
-  if (quick) await page.route('**/node/manifest.json', (route) => route.fulfill({ status: 404 }));
+  if (quick) await withoutLinux(page);
   page.on('pageerror', (error) => console.log(`page error: ${error.message}`));
   page.on('dialog', (dialog) => void dialog.accept());
-  await page.goto('/');
-  await eventually(page, () => page.getByText('2 nodes ready', { exact: true }).isVisible(), 300);
 });
 
-// A failure restarts the worker, with a new cluster and a new total.
+// A failure restarts the worker, with a new page and a new total.
 test.afterAll(() => console.log(`in view, total: ${describeShares(measurements)}`));
 
 for (const id of new Set(ids))
@@ -55,6 +51,7 @@ for (const id of new Set(ids))
     const { lesson } = await loadFolder(id);
     // An assignment has no solution to type. test/e2e/assignments.spec.ts covers its page.
     test.skip(Boolean(lesson.assignment), 'not applicable: an assignment');
+    await page.goto(`/#lesson/${id}/1`);
     const inView = new InViewCheck(page, lesson);
     const unsolved = await walkLesson(page, lesson, { out, byMouse, quick, inView });
     measurements.push(...inView.measurements);
