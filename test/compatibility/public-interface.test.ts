@@ -34,7 +34,8 @@ test('the command, the lock file and the table of releases have the version in p
   const printed = execFileSync(process.execPath, ['scripts/drydock.mjs', '--version'], { cwd: root, encoding: 'utf8' });
   expect(printed).toBe(`${manifest.version}\n`);
   expect(JSON.parse(read('package-lock.json')).version).toBe(manifest.version);
-  expect(read('docs/compatibility.md')).toContain(`| \`v${manifest.version}\` |`);
+  const release = manifest.version.replace(/\.0$/, '');
+  expect(read('docs/compatibility.md')).toContain(`\n| ${release} | `);
 });
 
 const pageFlags = `--allow --directory --docker --etcd-cafile --etcd-certfile --etcd-keyfile --etcd-servers --host
@@ -79,13 +80,13 @@ test('browser storage keys', () => {
     .filter((file) => /\.(ts|svelte)$/.test(file) && !/\.test\.|testing|generated/.test(file))
     .map((file) => readFileSync(join(root, 'src', file), 'utf8'))
     .join('\n');
-  const keys = source.matchAll(/(?:['`]drydock\/|\b(?:readStored|storedKeys)(?:<[^(]*>)?\(['`])([a-z/-]+)/g);
+  const keys = source.matchAll(/(?:['`]drydock\/|Key = '|\b(?:readStored|storedKeys)(?:<[^(]*>)?\(['`])([a-z/-]+)/g);
   const released = `
     applied arriving board breakpoints bridge class clock/ config docker docker/cluster election/ etcd every-step file/
     file-binary/ file-open files guide-away history kubeconfig layout lesson/ lesson-files lesson-files-away
     lesson-open lesson-path namespace picture-as-text pki/ predict replay-known replay-speed review/ rewind seed
     shared-note student-name window zoom
-    earlier-sites exam-draw exam-foreign exam-results exam-results/ exam-sitting file-tabs file-tree lesson-last
+    earlier-sites exam-draw exam-foreign exam-results exam-results/ exam-sitting file-tabs file-tree
     lesson-shown lesson-state/ lessons-aside/ lessons-brought lessons-imported lessons-stored/ rendered-open student-id
     unsaved/ vim-keys volumes`;
   expect(

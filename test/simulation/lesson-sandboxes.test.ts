@@ -4,7 +4,7 @@
 // The list, settings and files are the page's, on an imitated browser. Each sandbox's cluster is simulated on disks
 // of its own, and is stopped when the learner leaves, as a page load does.
 
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { lessonFolders, loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import { withSandboxFiles } from '../../src/cluster/storage/files/files.ts';
@@ -12,6 +12,7 @@ import { deleteSandbox } from '../../src/cluster/storage/sandboxes/delete.ts';
 import { currentSandbox, listSandboxes, redirectTo, writeEntry } from '../../src/cluster/storage/sandboxes/list.ts';
 import { settingsOf } from '../../src/cluster/storage/sandboxes/settings.ts';
 import { stubBrowser } from '../../src/cluster/storage/testing/browser.ts';
+import { returnHome } from '../../src/cluster/storage/testing/return-home.ts';
 import { pick, type Random, seededRandom, shuffled } from '../../src/env/random.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { exportEntries } from '../../src/files/archive.ts';
@@ -153,7 +154,7 @@ beforeEach(() => {
   writeEntry({ id: home, title: 'My sandbox', created: 0, opened: 0 });
   redirectTo(home);
 });
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(returnHome);
 
 const seeds = Array.from({ length: seedCount(2) }, (_, index) => index + 1);
 

@@ -16,6 +16,7 @@ import {
   writeEntry,
 } from '../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { returnHome } from '../../cluster/storage/testing/return-home.ts';
 import { lessonStash } from '../../files/path.ts';
 import { LessonRecord } from '../progress/record.ts';
 import { ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
@@ -43,7 +44,7 @@ beforeEach(() => {
   list('drydock');
   redirectTo('drydock');
 });
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(returnHome);
 
 test('a lesson gets one sandbox, even if two tabs open it at once', async () => {
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'create' });

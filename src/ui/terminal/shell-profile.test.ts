@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { redirectTo, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { returnHome } from '../../cluster/storage/testing/return-home.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
@@ -15,7 +16,7 @@ function enter(id: string) {
 }
 
 beforeEach(() => void stubBrowser());
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(returnHome);
 
 test("the history of an earlier release follows the learner, and a sandbox's file gets only its own commands", () => {
   enter('sandbox-home');

@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { redirectTo, type Sandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { returnHome } from '../../../cluster/storage/testing/return-home.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
@@ -17,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   for (const files of opened.splice(0)) await files.flush();
-  vi.unstubAllGlobals();
+  returnHome();
 });
 
 /** Loads the page with a sandbox. `bashrc`: the file that it already has. */

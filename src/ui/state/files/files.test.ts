@@ -37,22 +37,9 @@ function open(contents: Record<string, string | Uint8Array> = {}, tree = new Fil
 const textsOf = (files: EditorFiles) => Object.fromEntries(files.list.map(({ name, text }) => [name, text]));
 
 function give(files: EditorFiles, owner: string, name: string, options = {}) {
-  const defaults = { hasProgress: false, overwrite: false, readOnly: false, onStash() {} };
+  const defaults = { hasProgress: false, readOnly: false, onStash() {} };
   giveLessonFiles(files, { ...defaults, owner, startFiles: [{ name, text: owner }], ...options });
 }
-
-test('resetting an assignment keeps each edited version of its program', () => {
-  const files = open({});
-  const reset = () => give(files, 'starter', 'a.ts', { overwrite: true, keepsCopy: true });
-  reset();
-  for (const text of ['first', 'second']) {
-    files.typed('a.ts', text);
-    reset();
-  }
-  reset();
-  expect(files.get('a.ts')?.text).toBe('starter');
-  expect(Object.values(textsOf(files)).sort()).toEqual(['first', 'second', 'starter']);
-});
 
 test('text that does not fit stays in the editor, reaches kubectl and is saved once there is space', async () => {
   const files = open({ big: 'x'.repeat(900), a: 'old' }, new FileTree({ capacity: 1000 }));
@@ -176,10 +163,11 @@ test('kubectl edit leaves a file with the name of its temporary file alone', asy
   expect(textsOf(files)).toEqual({ 'edit-web.yaml': 'mine' });
 });
 
-test.each(['web.yaml', 'my web.yaml'])('resetting a started lesson keeps the learner’s own %s', (name) => {
+test.each(['web.yaml', 'my web.yaml'])('a lesson renames the learner’s own %s, unless it has progress here', (name) => {
   const files = open({ [name]: 'mine' });
   give(files, 'one', name, { hasProgress: true });
-  give(files, 'one', name, { hasProgress: true, overwrite: true });
+  expect(textsOf(files)).toEqual({ [name]: 'mine' });
+  give(files, 'one', name);
   expect(textsOf(files)).toEqual({ [name]: 'one', [name.replace('.', '-2.')]: 'mine' });
 });
 
