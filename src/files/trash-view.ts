@@ -6,6 +6,11 @@ import { divertPath } from './path.ts';
 import type { TrashItem } from './trash.ts';
 import type { Volume } from './volume.ts';
 
+/** A version outside of a tree, as in a saved sandbox. */
+export interface TrashEntry extends Omit<TrashItem, 'id' | 'size'> {
+  content: Uint8Array;
+}
+
 export class TrashView {
   readonly #tree: FileTree;
   readonly #volume: Volume;
@@ -38,6 +43,28 @@ export class TrashView {
     await this.#tree.sync([target]);
     await this.#delete([id]);
     return target;
+  }
+
+  /** Oldest first. Leaves out a version that has been dropped meanwhile or is unreadable. */
+  async export(): Promise<TrashEntry[]> {
+    const entries: TrashEntry[] = [];
+    for (const { id, size: _, ...item } of this.list().reverse()) {
+      const content = await this.read(id).catch(() => undefined);
+      if (content) entries.push({ ...item, content });
+    }
+    return entries;
+  }
+
+  /** Adds versions, oldest first. They expire when they would have in their original tree. */
+  import(entries: readonly TrashEntry[]): void {
+    const { trash } = this.#volume;
+    for (const { content, ...item } of entries) {
+      const id = this.#volume.newId();
+      trash.add({ ...item, id, size: content.length, time: Math.min(item.time, this.#volume.now()) });
+      trash.contents.set(id, content);
+    }
+    trash.prune();
+    this.#volume.notify([]);
   }
 
   empty(): Promise<void> {

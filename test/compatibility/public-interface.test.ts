@@ -80,7 +80,9 @@ test('browser storage keys', () => {
     .filter((file) => /\.(ts|svelte)$/.test(file) && !/\.test\.|testing|generated/.test(file))
     .map((file) => readFileSync(join(root, 'src', file), 'utf8'))
     .join('\n');
-  const keys = source.matchAll(/(?:['`]drydock\/|Key = '|\b(?:readStored|storedKeys)(?:<[^(]*>)?\(['`])([a-z/-]+)/g);
+  const keys = source.matchAll(
+    /(?:['`]drydock\/|Key = '(?!drydock)|\b(?:readStored|storedKeys)(?:<[^(]*>)?\(['`])([a-z/-]+)/g,
+  );
   const released = `
     applied arriving board breakpoints bridge class clock/ config docker docker/cluster election/ etcd every-step file/
     file-binary/ file-open files guide-away history kubeconfig layout lesson/ lesson-files lesson-files-away

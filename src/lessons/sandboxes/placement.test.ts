@@ -162,6 +162,8 @@ test('a look at a copy does not move the lesson there, but passing a task does',
   redirectTo(id);
   expect(placeLesson(lesson, plan)).toMatchObject({ kind: 'here', isCopy: true });
   expect(otherCopies(lesson, plan)).toMatchObject([{ id: original }]);
+  redirectTo(original);
+  expect(otherCopies(lesson, plan)).toMatchObject([{ id }]);
   const record = new LessonRecord(lesson.id, { ...hostIn(id), isCopy: true });
   record.enter(5);
   expect(progress().sandbox).toBe(original);

@@ -45,11 +45,9 @@ export function holdsLesson(sandbox: Sandbox, lesson: LessonName, plan: Plan): b
 const canContinueIn = (sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean =>
   holdsLesson(sandbox, lesson, plan) && !recordIn(sandbox.id, lesson).earlierAttempt;
 
-/** Further sandboxes of the lesson in which it can go on, such as one from a backup. */
+/** Further sandboxes in which the lesson can go on, such as a fork, an opened file or one from a backup. */
 export const otherCopies = (lesson: LessonName, plan: Plan): Sandbox[] =>
-  listSandboxes().filter(
-    (each) => each.id !== currentSandbox.id && isLessonSandbox(each) && canContinueIn(each, lesson, plan),
-  );
+  listSandboxes().filter((each) => each.id !== currentSandbox.id && canContinueIn(each, lesson, plan));
 
 /** Where the lesson was last taken, if it cannot go on there. */
 export function formerSandboxOf(lesson: LessonName, plan: Plan): Sandbox | undefined {
@@ -71,7 +69,8 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   const isOpenHere = typeof openId === 'string' && currentId(openId) === lesson.id;
   const staysHere = fits(currentSandbox) && (!lastUsed || isOpenHere || isLessonSandbox(currentSandbox));
   if (!staysHere) {
-    const target = [lastUsed, ...otherCopies(lesson, plan), homeSandbox()].find((each) => each && fits(each));
+    const own = otherCopies(lesson, plan).filter(isLessonSandbox);
+    const target = [lastUsed, ...own, homeSandbox()].find((each) => each && fits(each));
     return target ? { kind: 'switch', id: target.id } : { kind: 'create' };
   }
   const tasks = requiredTasks(lesson, record.progress);

@@ -198,7 +198,7 @@
   {/if}
   <footer class="wrap-row">
     {#if result}
-      {@const [first] = result.added}
+      {@const first = result.added.find((each) => !each.isolated) ?? result.added[0]}
       {#if first}
         <button
           type="button"

@@ -18,8 +18,11 @@
 
 <script lang="ts">
   import { tick } from 'svelte';
+  import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
   import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
   import { keepSandbox, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { inlineSettings } from '../../cluster/storage/sandboxes/settings.ts';
+  import { counted } from '../common/counted.ts';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { pageNow } from '../state/page-time.ts';
   import { disposalOf } from './disposal.ts';
@@ -42,6 +45,12 @@
   /** The label of the button whose prompt is shown. */
   let prompt = $state<'Rename' | 'Delete'>();
   let row: HTMLElement;
+
+  /** Earlier releases began lessons in the learner's own sandbox. */
+  function lessonWarning(): string {
+    const begun = lessonStatesIn(inlineSettings(sandbox.id)).filter(([, state]) => state.started && !state.cleared);
+    return begun.length > 0 && !isLesson ? `They include your work in ${counted(begun.length, 'lesson')}.` : '';
+  }
 
   async function closePrompt() {
     const opener = `button[title="${prompt}"]`;
@@ -90,7 +99,7 @@
     <p {id}>
       <strong>Delete “{title}”{isCurrent ? ', which is open now' : ''}?</strong>
       <small class="text-secondary">
-        Its cluster, volumes and files cannot be recovered. {note?.onDelete}
+        Its cluster, volumes and files cannot be recovered. {note?.onDelete ?? lessonWarning()}
       </small>
     </p>
     <div>

@@ -85,15 +85,15 @@
   <details>
     <summary>Saved files include Secrets and may include private keys</summary>
     <p>
-      <strong>Included:</strong> all objects and their history, your files, lesson progress, imported lessons, exam
-      results, an unfinished paper, PersistentVolumes, snapshots, built and imported images, and the node files that
-      survive a restart. Those include <code>/root</code> and <code>/etc/kubernetes</code>, where a kubeadm cluster
-      keeps its CA keys and admin kubeconfig. The file is not encrypted.
+      <strong>Included:</strong> all objects and their history, your files and their trash, lesson progress, imported
+      lessons, exam results, an unfinished paper, PersistentVolumes, snapshots, built and imported images, and the node
+      files that survive a restart. Those include <code>/root</code> and <code>/etc/kubernetes</code>, where a kubeadm
+      cluster keeps its CA keys and admin kubeconfig. The file is not encrypted.
     </p>
     <p>
       <strong>Not included:</strong> container file systems, emptyDir volumes, logs, <code>/tmp</code> on nodes, files on
-      Docker hosts, faults, breakpoints and the trash. Only a backup has your other sandboxes, all assignment programs, preferences
-      and class membership.
+      Docker hosts, faults and breakpoints. Only a backup has your other sandboxes, all assignment programs, preferences and
+      class membership.
     </p>
   </details>
   {#if storage}<ExternalEtcd {storage} {operation} />{/if}

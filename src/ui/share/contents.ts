@@ -44,8 +44,8 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
     origin !== 'fork' &&
       'kept' in sandbox &&
       'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
-    'kept' in sandbox &&
-      'Injected faults, breakpoints, the trash, and connections to Docker hosts or an external etcd.',
+    !('processDisks' in sandbox) && 'The trash.',
+    'kept' in sandbox && 'Injected faults, breakpoints, and connections to Docker hosts or an external etcd.',
     ...(origin === 'fork' ? [] : omittedWork(sandbox)),
   ].filter((sentence) => sentence !== false);
 }

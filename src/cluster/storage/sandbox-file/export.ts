@@ -61,10 +61,13 @@ export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWa
     withEntries(content, entriesOf({ ...content, kept: fileSettings(id), entries }));
   // Opening would create the database, which needs space.
   if (id !== currentSandbox.id && !(await hasDatabase(filesDatabaseOf(id)))) return add([]);
-  return withSandboxFiles({ id }, (tree, error) => {
+  return withSandboxFiles({ id }, async (tree, error) => {
     if (error)
       onWarning?.('File storage is full or unavailable, so files that the editor does not list may be missing.');
-    return add(exportEntries(tree));
+    const withTree = add(exportEntries(tree));
+    // a fork has no disks, and is of a time before some of these versions
+    const trash = content.processDisks ? await tree.trash.export() : [];
+    return trash.length > 0 ? { ...withTree, trash } : withTree;
   });
 }
 

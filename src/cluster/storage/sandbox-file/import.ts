@@ -116,7 +116,10 @@ const recipeSettings = ({ config, seed, note, manifests, faults, actions, files 
 /** Writes files, settings, etcd and node disks. */
 export async function writeContent(sandbox: Sandbox, content: SandboxContent | SandboxRecipe): Promise<void> {
   const { id } = sandbox;
-  await withSandboxFiles(sandbox, async (tree) => importEntries(tree, entriesOf(content)));
+  await withSandboxFiles(sandbox, (tree) => {
+    importEntries(tree, entriesOf(content));
+    if ('trash' in content && content.trash) tree.trash.import(content.trash);
+  });
   const settings = Object.entries('kept' in content ? portableSettings(content.kept) : recipeSettings(content));
   await storeSettings(id, {
     // Without this key, the editor adds its samples.

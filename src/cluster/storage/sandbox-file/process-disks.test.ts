@@ -9,12 +9,13 @@ import { encodeRecord } from '../../../etcd/wal/records.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { digestOfObjects } from '../backup/digest.ts';
+import { withSandboxFiles } from '../files/files.ts';
 import { diskOf, volumesOf } from '../names.ts';
 import { running } from '../sandboxes/access.ts';
 import { stubBrowser } from '../testing/browser.ts';
 import { backupWith } from '../testing/profile.ts';
 import { exportSandbox } from './export.ts';
-import { createSandbox, importSandbox } from './import.ts';
+import { createSandbox, duplicateSandbox, importSandbox } from './import.ts';
 import { nodeBlobsOf, type ProcessDisks, readProcessDisks, writeProcessDisks } from './process-disks.ts';
 import { packSandbox, type SandboxContent, unpackSandbox } from './sandbox-file.ts';
 
@@ -127,4 +128,25 @@ test('a running sandbox with an external etcd is saved with the objects in that 
   const file = await exportSandbox(id).finally(() => running.delete(id));
   const processDisks = await readProcessDisks((await importSandbox(file, { title: 'Copy' })).id);
   expect(await digestOfObjects({ processDisks })).toBe(await digestOfObjects({ store: backupWith('external') }));
+});
+
+test('a file and a duplicate have the versions in the trash', async () => {
+  const original = await createSandbox({ title: 'Original' });
+  await withSandboxFiles(original, (tree) => {
+    for (const text of ['mine', 'solution']) tree.writeFile('/a.yaml', text);
+    tree.writeFile('/b.sh', 'removed', { mode: 0o755 });
+    tree.remove('/b.sh');
+  });
+  const trashOf = (sandbox: { id: string }) => withSandboxFiles(sandbox, (tree) => tree.trash.export());
+  const versions = await trashOf(original);
+  expect(versions.map(({ content }) => new TextDecoder().decode(content))).toEqual(['mine', 'removed']);
+  const opened = await importSandbox(await exportSandbox(original.id), { title: 'File' });
+  for (const copy of [opened, await duplicateSandbox(original.id)])
+    expect(await trashOf(copy)).toEqual(expect.arrayContaining(versions));
+});
+
+test.each([{ path: 'relative' }, { size: 1e9 }, { reason: 'other' }])('a trash with %j is refused', async (change) => {
+  const trash = [{ path: '/a', size: 1, mode: 0o644, time: 1, reason: 'deleted', ...change }];
+  const file = fileOf({ format: 11, processDisks: { pieceSizes: [], disks: [] }, trash }, 'a');
+  await expect(unpackSandbox(file)).rejects.toThrow('damaged');
 });

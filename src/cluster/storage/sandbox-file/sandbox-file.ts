@@ -8,6 +8,7 @@
 import type { LoadedImage } from '../../../cri/v86/images/blob-cache.ts';
 import type { Extent } from '../../../env/block-store.ts';
 import type { FileEntry } from '../../../files/archive.ts';
+import type { TrashEntry } from '../../../files/trash-view.ts';
 import { StreamReader } from '../../../lib/async/stream-reader.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -29,6 +30,7 @@ import {
   readRecipe,
   type SandboxRecipe,
 } from './sandbox-recipe.ts';
+import { readTrash, trashIndexOf } from './trash-index.ts';
 
 export interface SandboxContent {
   /** Cluster ms since the epoch: time does not go back where the file is opened. */
@@ -46,9 +48,11 @@ export interface SandboxContent {
   data?: DataIndex;
   /** The file system, which is in `kept` before format 8. `entriesOf` reads both. */
   entries?: FileEntry[];
+  /** Only with `processDisks`. */
+  trash?: TrashEntry[];
 }
 
-/** Lists the bytes that follow those of the files and process disks: the extents of each disk, then the blobs. */
+/** Lists the bytes that follow those of the files, process disks and trash: the extents of each disk, then the blobs. */
 export interface DataIndex {
   /** Omitted if the disks stayed in the browser. */
   disks?: { name: string; extents: Extent[] }[];
@@ -123,10 +127,14 @@ export function streamSandbox(
   const { entries = [], ...fields } = content;
   const disks = 'kept' in content && content.processDisks ? diskIndexOf(content.processDisks) : undefined;
   const tree = entries.length > 0 ? fileIndexOf(entries, 'kept' in content) : undefined;
-  const json = JSON.stringify({ kind, format: formatOf(content), ...fields, tree, processDisks: disks?.index });
+  const versions = (disks && 'trash' in content && content.trash) || [];
+  const trash = versions.length > 0 ? trashIndexOf(versions) : undefined;
+  const indexes = { tree, processDisks: disks?.index, trash };
+  const json = JSON.stringify({ kind, format: formatOf(content), ...fields, ...indexes });
   const head = toBytes(tree || disks || bytes.size > 0 ? `${json}\0` : json);
   const files = entries.flatMap((entry) => entry.content ?? []);
-  const stream = streamParts([head, ...files, disks?.bytes ?? new Uint8Array(), bytes], options);
+  const trashed = versions.map((version) => version.content);
+  const stream = streamParts([head, ...files, disks?.bytes ?? new Uint8Array(), ...trashed, bytes], options);
   return stream.pipeThrough(new CompressionStream('gzip'));
 }
 
@@ -140,12 +148,13 @@ interface OpenedFile {
   hasState: boolean;
   entries: FileEntry[];
   processDisks: ProcessDisks | undefined;
+  trash: TrashEntry[];
   take: Take;
   /** Verifies the checksum, and that no bytes are left. */
   end(): Promise<void>;
 }
 
-/** Reads the JSON, the file system and the process disks, and leaves the rest to `read`. */
+/** Reads the JSON, the file system, the process disks and the trash, and leaves the rest to `read`. */
 async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>): Promise<T> {
   const reader = new StreamReader(streamParts([file]).pipeThrough(new DecompressionStream('gzip')));
   const fail = (): never => {
@@ -165,7 +174,8 @@ async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>)
     const hasTree = fields['format'] === 8 || (fields['format'] > 8 && 'tree' in fields);
     const entries = hasTree ? await readFiles(fields['tree'], take) : [];
     const processDisks = hasDisks ? await readDisks(fields['processDisks'], take) : undefined;
-    return await read({ fields, hasState, entries, processDisks, take, end });
+    const trash = hasDisks && 'trash' in fields ? await readTrash(fields['trash'], take) : [];
+    return await read({ fields, hasState, entries, processDisks, trash, take, end });
   } finally {
     reader.cancel();
   }
@@ -186,11 +196,11 @@ export function readSandboxData(file: Blob, read: (take: Take) => Promise<void>)
 
 /** Reads all but the bytes of volumes and images. Rejects with a message for the user. */
 export function unpackSandbox(file: Blob): Promise<SandboxContent | SandboxRecipe> {
-  return openFile(file, async ({ fields, hasState, entries, processDisks, end }) => {
+  return openFile(file, async ({ fields, hasState, entries, processDisks, trash, end }) => {
     const content = await (hasState ? readContent(fields, processDisks) : readRecipe(fields));
     if (!('data' in content) || sizeOfData(content.data ?? {}) === 0) await end();
     checkFiles(entries, namedFilesOf(content));
-    return entries.length > 0 ? { ...content, entries } : content;
+    return { ...content, ...(entries.length > 0 && { entries }), ...(trash.length > 0 && { trash }) };
   });
 }
 

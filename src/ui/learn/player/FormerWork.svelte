@@ -63,7 +63,7 @@
 {:else if former && !former.sandbox.isolated && !session.plan?.config}
   {#if former.isCopied || session.view?.passedElsewhere}
     <p>
-      This lesson now has a sandbox of its own. You took it earlier in {@render place(former.sandbox)}.
+      This lesson now has a cluster of its own. Your earlier work is in {@render place(former.sandbox)}.
       {#if former.isCopied}The lesson's files were copied here, with your edits.{/if}
     </p>
   {/if}

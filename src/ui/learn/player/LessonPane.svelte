@@ -2,6 +2,7 @@
 <script lang="ts">
   import { flushSync, onDestroy, onMount } from 'svelte';
   import { on } from 'svelte/events';
+  import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { later } from '../../state/page-time.ts';
@@ -127,6 +128,15 @@
 
 {#if session.resumption}
   <ResumeOffer {session} resumption={session.resumption} />
+{:else if session.showsEarlierAttempt}
+  <div class="placeholder">
+    {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+    <p>This cluster is an earlier attempt at <strong>{session.plan?.title}</strong>. You can look around in it.</p>
+    <button type="button" class="btn primary" onclick={() => session.bringBack(currentSandbox.id)}>
+      Bring it back
+    </button>
+    <button type="button" class="btn" onclick={() => session.open(session.id)}>Go to the current attempt</button>
+  </div>
 {:else if !view && session.plan && !session.waiting && !session.problem}
   <ClusterOffer {session} plan={session.plan} />
 {:else if !view}

@@ -1,5 +1,6 @@
 <!-- Leads to the lesson's other sandboxes: the attempts that a reset has replaced, and copies. -->
 <script lang="ts">
+  import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
   import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
   import { otherCopies } from '../../../lessons/sandboxes/placement.ts';
   import { earlierAttempts } from '../../../lessons/sandboxes/reset.ts';
@@ -12,12 +13,13 @@
 
   let { session, view }: { session: LessonSession; view: LessonView } = $props();
   const tasks = $derived(view.steps.flatMap((step) => step.tasks).length);
-  const isFirstStep = $derived(view.step === 0);
+  /** On other steps, they matter only if this cluster lacks the learner's work. */
+  const isRelevant = $derived(view.step === 0 || view.passedElsewhere !== undefined);
   const { attempts, copies } = $derived.by(() => {
     // they change when a sandbox is added or deleted
     void sandboxes.all;
     const { lesson, plan } = session;
-    if (!isFirstStep || !lesson || !plan) return { attempts: [], copies: [] };
+    if (!isRelevant || !lesson || !plan) return { attempts: [], copies: [] };
     return { attempts: earlierAttempts(lesson, plan), copies: otherCopies(lesson, plan) };
   });
   const isShared = isSharedByLessons();
@@ -39,29 +41,30 @@
 {#if view.isReplaced}
   <ul>
     <li>
-      <span role="alert">This attempt was replaced in another tab, so what you do here no longer counts.</span>
+      <span role="alert">
+        This attempt was replaced in another tab, so what you do here counts only if you bring it back.
+      </span>
       {@render bringBack(currentSandbox)}
     </li>
   </ul>
 {:else if attempts.length > 0 || copies.length > 0 || (isShared && view.state !== 'done')}
   <ul aria-label="Other attempts">
+    {#each copies as sandbox (sandbox.id)}
+      <li>
+        This lesson is also in {isLessonSandbox(sandbox) ? 'another cluster' : `the sandbox “${sandbox.title}”`},
+        {opened(sandbox)}.
+        {@render action('Continue there', 'This cluster is kept.', () => session.resume(sandbox.id))}
+      </li>
+    {/each}
     {#each showsAll ? attempts : attempts.slice(0, 1) as { sandbox, progress }, index (sandbox.id)}
       {@const passed = tasks > 0 ? `${progress.passed.length} of ${tasks} tasks, ` : ''}
       <li>
         {index === 0 ? 'Last' : 'Earlier'} attempt: {passed}{opened(sandbox)}.
         {@render bringBack(sandbox)}
-        {#if index === 0 && attempts.length > 1}
+        {#if !showsAll && attempts.length > 1}
           ·
-          <button type="button" class="text-link" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
-            Older attempts
-          </button>
+          <button type="button" class="text-link" onclick={() => (showsAll = true)}> Older attempts </button>
         {/if}
-      </li>
-    {/each}
-    {#each copies as sandbox (sandbox.id)}
-      <li>
-        This lesson has another cluster, {opened(sandbox)}.
-        {@render action('Continue there', 'This cluster is kept.', () => session.resume(sandbox.id))}
       </li>
     {/each}
     {#if isShared && view.state !== 'done'}

@@ -8,7 +8,7 @@
   let isDismissed = $state(false);
 </script>
 
-{#if !isDismissed && !session.id}
+{#if !isDismissed && session.id !== lesson}
   <Banner icon="info" label="Last lesson">
     You were last in the lesson <strong>{sandbox.title}</strong>.
     {#snippet actions()}

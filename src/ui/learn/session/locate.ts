@@ -1,5 +1,7 @@
 // Finds a lesson and its sandbox, for the session and for a URL that names a lesson when the page loads.
 
+import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
+import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import { type FormerWork, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import {
@@ -8,6 +10,7 @@ import {
   type Placement,
   placeLesson,
 } from '../../../lessons/sandboxes/placement.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import type { LessonCatalog } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 
@@ -19,6 +22,8 @@ export interface LocatedLesson {
   formerWork: FormerWork | undefined;
   /** Before a sandbox is created, the learner must see what it would run, or choose the former one. */
   needsOffer: boolean;
+  /** The current sandbox was created for an attempt at the lesson that has been replaced. */
+  isEarlierAttempt: boolean;
 }
 
 /** Rejects if there is no such lesson. Changes no sandbox. */
@@ -36,7 +41,9 @@ export async function locateLesson(
   const lesson = { ...summary, source: record?.source };
   const formerWork = await findFormerWork(lesson, plan);
   const needsOffer = Boolean(plan.scenario || plan.config?.imageMap || formerWork?.canContinue);
-  return { lesson, plan, place: placeLesson(lesson, plan), formerWork, needsOffer };
+  const isEarlierAttempt =
+    isLessonSandbox(currentSandbox) && recordIn(currentSandbox.id, lesson).earlierAttempt !== undefined;
+  return { lesson, plan, place: placeLesson(lesson, plan), formerWork, needsOffer, isEarlierAttempt };
 }
 
 /** The ID of a lesson's sandbox, which may be new. Undefined if the page should start the current one. */

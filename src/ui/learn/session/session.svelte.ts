@@ -3,6 +3,7 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { findSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { writeSetting } from '../../../cluster/storage/sandboxes/settings.ts';
 import { ownIdPrefix, siteCourse } from '../../../cluster/storage/site/course.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { Answer } from '../../../lessons/render/view.ts';
@@ -41,6 +42,8 @@ export class LessonSession {
   lesson = $state.raw<PlacedLesson | undefined>();
   plan = $state.raw<ClusterPlan | undefined>();
   resumption = $state.raw<Resumption | undefined>();
+  /** This sandbox was opened by name, and holds an attempt that a reset has replaced. */
+  showsEarlierAttempt = $state(false);
   formerWork = $state.raw<FormerWork | undefined>();
   /** Why the lesson's sandbox could not be created. */
   sandboxError = $state.raw<unknown>();
@@ -198,15 +201,21 @@ export class LessonSession {
 
   async #begin(wanted: string, intent: Intent, isCancelled: () => boolean): Promise<void> {
     const located = await (await loadLocate()).locateLesson(wanted, this.catalog, this.imports);
-    const { lesson, plan, place, formerWork, needsOffer } = located;
+    const { lesson, plan, place, formerWork, needsOffer, isEarlierAttempt } = located;
     if (isCancelled()) return;
     const isElsewhere = place.kind === 'switch' || place.kind === 'create';
     // loading a sandbox never leads to another one
-    if (intent === 'restore' && isElsewhere) return this.close();
+    const staysHere = intent === 'restore' && isElsewhere;
+    if (staysHere && !isEarlierAttempt) return this.close();
     this.#id = lesson.id;
     this.lesson = lesson;
     this.plan = plan;
     this.formerWork = formerWork;
+    if (staysHere) {
+      this.showsEarlierAttempt = true;
+      this.waiting = false;
+      return;
+    }
     if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
     if (place.kind === 'create') {
       if (!needsOffer) await this.createSandbox();
@@ -297,9 +306,14 @@ export class LessonSession {
 
   /** Continues the lesson in another sandbox that has it, or else here. */
   resume(sandbox?: string): void {
-    if (sandbox && findSandbox(sandbox)) this.#switchTo(sandbox, this.#requestedStep);
     // if another tab has deleted that sandbox, ask again
-    else this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
+    if (!sandbox || !findSandbox(sandbox)) {
+      this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
+      return;
+    }
+    // otherwise a copy would lead back to the lesson's own sandbox
+    writeSetting('drydock/lesson-open', JSON.stringify(this.#id), sandbox);
+    this.#switchTo(sandbox, this.#requestedStep);
   }
 
   /** Creates a sandbox for the lesson and switches to it. */
@@ -414,6 +428,7 @@ export class LessonSession {
     this.lesson = undefined;
     this.plan = undefined;
     this.resumption = undefined;
+    this.showsEarlierAttempt = false;
     this.formerWork = undefined;
     this.sandboxError = undefined;
     this.waiting = false;
