@@ -41,7 +41,7 @@ test('a duplicate of a half-finished lesson leads back to the original, or conti
   await button(page, 'Delete').click();
   await expect(page.getByText(`Deleted “${title}”.`)).toBeVisible();
   await button(page, /^4\. Your first Deployment/).click();
-  await expect(offer).toContainText('has been deleted');
+  await expect(offer).toContainText('in another cluster');
   await button(page, 'Continue here').click();
   await expect(stepDone).toBeVisible();
   await waitFor(page, 'get deployments', (stdout) => stdout.includes('greeter'));

@@ -13,6 +13,7 @@ export type LearnerKind =
   | 'programs'
   | 'examResults'
   | 'preferences'
+  | 'shellProfile'
   | 'class';
 
 type Store = {
@@ -55,7 +56,7 @@ const stores: Store[] = [
   { owner: 'learner', backup: 'preferences', ...settings('layout zoom vim-keys picture-as-text') },
   { owner: 'learner', backup: 'preferences', ...settings('replay-speed replay-known') },
   { owner: 'learner', backup: 'preferences', ...settings('stepping-predict stepping-every-step') },
-  { owner: 'learner', backup: 'preferences', ...settings('shell-history shell-aliases dotfile') },
+  { owner: 'learner', backup: 'shellProfile', ...settings('shell-history shell-aliases dotfile') },
   { owner: 'learner', backup: 'class', ...settings('class student-name student-id') },
 
   // Credentials for the local server.
@@ -82,7 +83,7 @@ const stores: Store[] = [
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
     'files file-open file-tabs file-tree applied rendered-open',
     'lesson-open lesson-shown lesson-last lesson-files',
-    'exam-foreign',
+    'exam-foreign foreign',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
   { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
   { owner: 'sandbox', ...settings('election clock volumes docker etcd dotfile-base') },

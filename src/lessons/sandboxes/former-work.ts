@@ -60,7 +60,8 @@ export async function copyLessonFiles(id: string, from: Sandbox, to: FileTree): 
     const sources = new Map(tree.stat(stash) ? [...tree.walk(stash)].map(([path]) => [path, path]) : []);
     for (const [name, owner] of owners) if (owner === storageId(id)) sources.set(`${stash}/${name}`, pathOf(name));
     const copies = [...sources].filter(([path, source]) => tree.stat(source)?.type === 'file' && !to.stat(path));
-    for (const [path, source] of copies) to.writeFile(path, tree.readFile(source), { parents: true });
+    for (const [path, source] of copies)
+      to.writeFile(path, tree.readFile(source), { parents: true, mode: tree.stat(source)!.mode });
     return copies.length > 0;
   });
 }

@@ -19,7 +19,7 @@ import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { returnHome } from '../../cluster/storage/testing/return-home.ts';
 import { lessonStash } from '../../files/path.ts';
 import { LessonRecord } from '../progress/record.ts';
-import { ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
+import { chooseCopy, ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
 import { bringBackAttempt, earlierAttempts, moveToOwnSandbox, resetLesson } from './reset.ts';
 import { hostIn, isSharedByLessons, recordIn } from './stored.ts';
 
@@ -227,4 +227,18 @@ test('the time that a lesson takes does not include an earlier look at it', () =
   record.pass(['a'], 6);
   recordIn('drydock', lesson).enter(9);
   expect(progress().began).toBe(5);
+});
+
+test("a lesson opens in someone else's sandbox only if the learner chooses it", async () => {
+  list('sandbox-theirs', { owner: plan.owner, slot: 'lesson', isolated: true });
+  hostIn('sandbox-theirs').keep('foreign', true);
+  expect(placeLesson(lesson, plan)).toEqual({ kind: 'create' });
+  chooseCopy(lesson, 'sandbox-theirs');
+  expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'sandbox-theirs' });
+});
+
+test("a scenario does not continue in an ordinary sandbox, whatever that sandbox's state says", () => {
+  const scenario = { owner: 'probes@sha256:0', config: defaultClusterConfig, scenario: {} as never };
+  take('drydock').setState({ owner: scenario.owner });
+  expect(placeLesson(lesson, scenario)).toEqual({ kind: 'create' });
 });

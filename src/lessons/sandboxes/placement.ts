@@ -5,7 +5,7 @@
 
 import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
-import { isLessonSandbox, lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
+import { foreignKey, isLessonSandbox, lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox, homeSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
 import { sitePrefix } from '../../cluster/storage/site/course.ts';
 import { currentId, storageId } from '../progress/former-ids.ts';
@@ -32,14 +32,15 @@ export type Placement =
   | { kind: 'create' }
   | { kind: 'ask'; resumption: Resumption };
 
-export type Plan = Pick<ClusterPlan, 'owner' | 'config'>;
+export type Plan = Pick<ClusterPlan, 'owner' | 'config' | 'scenario'>;
 
 /** Whether a sandbox has the lesson and the cluster that it needs. */
 export function holdsLesson(sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean {
   if (sandbox.isolated && ownerOf(sandbox) !== plan.owner) return false;
   const { isSetUp, state, progress } = recordIn(sandbox.id, lesson);
   if (sandbox.isolated) return sandbox.id === progress.sandbox || wasCreatedFor(sandbox, lesson);
-  return isSetUp && (!plan.config || state.owner === plan.owner);
+  // The state may come from anyone's file, and the learner has not agreed to run a scenario's scripts there.
+  return !plan.scenario && isSetUp && (!plan.config || state.owner === plan.owner);
 }
 
 const canContinueIn = (sandbox: Sandbox, lesson: LessonName, plan: Plan): boolean =>
@@ -67,10 +68,12 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   // A fork or an opened file shows the lesson if it was open in the original.
   const openId = hostIn(currentSandbox.id).recall('lesson-open');
   const isOpenHere = typeof openId === 'string' && currentId(openId) === lesson.id;
-  const staysHere = fits(currentSandbox) && (!lastUsed || isOpenHere || isLessonSandbox(currentSandbox));
-  if (!staysHere) {
+  // Someone else's solved tasks would pass as the learner's, so their sandbox must be chosen explicitly.
+  const isLearners = ({ id }: Sandbox) => id === record.progress.sandbox || !hostIn(id).recall(foreignKey);
+  const isOwnHere = isLearners(currentSandbox) && (!lastUsed || isLessonSandbox(currentSandbox));
+  if (!fits(currentSandbox) || !(isOpenHere || isOwnHere)) {
     const own = otherCopies(lesson, plan).filter(isLessonSandbox);
-    const target = [lastUsed, ...own, homeSandbox()].find((each) => each && fits(each));
+    const target = [lastUsed, ...own, homeSandbox()].find((each) => each && isLearners(each) && fits(each));
     return target ? { kind: 'switch', id: target.id } : { kind: 'create' };
   }
   const tasks = requiredTasks(lesson, record.progress);
@@ -89,7 +92,7 @@ export async function createLessonSandbox(
   { title, config, owner, scenario }: ClusterPlan,
 ): Promise<string> {
   const { createSandbox } = await import('../../cluster/storage/index.ts');
-  // A scenario does not continue in an opened file, because the learner has not agreed to run its scripts there.
+  // without an owner, an opened file says that the lesson does not continue in it
   const state = scenario ? {} : { owner };
   const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: state };
   const loginNode = scenario?.loginNode;
@@ -103,4 +106,9 @@ export async function ensureLessonSandbox(lesson: PlacedLesson, plan: ClusterPla
     if (place.kind === 'create') return createLessonSandbox(lesson, plan);
     return place.kind === 'switch' ? place.id : currentSandbox.id;
   });
+}
+
+/** Makes a copy the sandbox in which the lesson opens. */
+export function chooseCopy(lesson: LessonName, sandbox: string): void {
+  recordIn(sandbox, lesson).update(() => ({ sandbox }));
 }

@@ -43,6 +43,7 @@ export const learnerData: Record<LearnerKind, { label: string; data: LearnerData
   programs: { label: 'assignment programs', data: programsData },
   examResults: { label: 'exam results', data: examResultsData },
   preferences: { label: 'preferences', data: settingsData('preferences') },
+  shellProfile: { label: 'shell settings', data: settingsData('shellProfile') },
   // A learner who has left a class does not rejoin it.
   class: { label: 'class details', data: settingsData('class', (key) => isMissing(key) && isMissing(`${key}/former`)) },
 };

@@ -8,7 +8,14 @@ import type { LearnerKind } from '../stores.ts';
 import type { Backup } from './file.ts';
 
 const courseLessonPrefix = `drydock/lesson/${ownIdPrefix}`;
-const personalKinds: string[] = ['progress', 'review', 'programs', 'examResults', 'class'] satisfies LearnerKind[];
+const personalKinds: string[] = [
+  'progress',
+  'review',
+  'programs',
+  'examResults',
+  'shellProfile',
+  'class',
+] satisfies LearnerKind[];
 
 const progressIn = ({ learner }: Backup) => Object.entries(fieldsOf(fieldsOf(learner['progress'])['settings']));
 

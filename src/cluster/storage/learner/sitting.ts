@@ -3,6 +3,7 @@
 import { attempt } from '../../../lib/errors.ts';
 import type { SandboxContent } from '../sandbox-file/sandbox-file.ts';
 import type { SandboxRecipe } from '../sandbox-file/sandbox-recipe.ts';
+import { foreignKey } from '../sandboxes/kinds.ts';
 import { baseId, sourceTag } from './imported-id.ts';
 import { type ImportedLesson, titleOf, versionsOf } from './imported-record.ts';
 import { lessonStatesIn } from './progress-record.ts';
@@ -26,7 +27,7 @@ export const foreignSetting = 'drydock/exam-foreign';
 /** For a sandbox that may be someone else's: neither its sitting nor a lesson's earlier attempt counts as the learner's. */
 export function asForeignWork<T extends SandboxContent | SandboxRecipe>(content: T): T {
   if (!('kept' in content)) return content;
-  const kept = { ...content.kept };
+  const kept: Record<string, string> = { ...content.kept, [`drydock/${foreignKey}`]: 'true' };
   if (sittingSetting in kept) kept[foreignSetting] = 'true';
   for (const [key, { attempt: earlier, ...state }] of lessonStatesIn(kept))
     if (earlier) kept[key] = JSON.stringify(state);

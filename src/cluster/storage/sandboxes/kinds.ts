@@ -8,6 +8,9 @@ export const lessonSlot = 'lesson';
 /** Ends the owner of a lesson that does not choose its cluster. Other lessons' owners end with a digest. */
 export const courseClusterMark = '@course';
 
+/** A sandbox's setting: it came from a file or backup that the learner has not called their own work. */
+export const foreignKey = 'foreign';
+
 /** The owner of a sandbox whose imported lesson was removed. It matches no lesson. */
 export const removedLessonOwner = '~@removed';
 

@@ -13,8 +13,7 @@
   <p>
     You have passed {passed} of {tasks} tasks.
     {#if sandbox}Your objects and files for this lesson are in the sandbox <strong>{sandbox.title}</strong>.
-    {:else if !session.formerWork}The cluster in which you passed some of them has been deleted or is not in this
-      browser.{/if}
+    {:else if !session.formerWork}You passed some of them in another cluster.{/if}
   </p>
   <FormerWork {session} />
   <p>

@@ -3,7 +3,6 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { findSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { writeSetting } from '../../../cluster/storage/sandboxes/settings.ts';
 import { ownIdPrefix, siteCourse } from '../../../cluster/storage/site/course.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { Answer } from '../../../lessons/render/view.ts';
@@ -311,9 +310,10 @@ export class LessonSession {
       this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
       return;
     }
-    // otherwise a copy would lead back to the lesson's own sandbox
-    writeSetting('drydock/lesson-open', JSON.stringify(this.#id), sandbox);
-    this.#switchTo(sandbox, this.#requestedStep);
+    void this.#enter(async (lesson) => {
+      (await loadPlacement()).chooseCopy(lesson, sandbox);
+      return sandbox;
+    }, this.#requestedStep);
   }
 
   /** Creates a sandbox for the lesson and switches to it. */

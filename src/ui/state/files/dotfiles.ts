@@ -3,7 +3,7 @@
 // Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
 // sandbox. A sandbox or lesson that brings a different file, as someone else's may, keeps it to itself.
 
-import { getsLearnerProfile } from '../../../cluster/storage/sandboxes/kinds.ts';
+import { foreignKey, getsLearnerProfile } from '../../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { pathOf } from '../../../files/path.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
@@ -52,7 +52,7 @@ function sync(files: EditorFiles, name: string): void {
   if (file?.kind !== 'text' || file.text.length > maxLength) return;
   const isUnedited = base === checksumOf(file.text);
   // `previous` marks a sandbox that was opened from a link or file
-  const isFirstOwnFile = shared === undefined && !currentSandbox.previous;
+  const isFirstOwnFile = shared === undefined && !currentSandbox.previous && !readStored(foreignKey, false);
   if (file.text === shared) markSynchronized(name, shared);
   else if (isUnedited && shared !== undefined) pull(files, name, shared);
   else if (base !== undefined || isFirstOwnFile) {
