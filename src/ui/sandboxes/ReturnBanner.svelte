@@ -2,6 +2,7 @@
      Also says if the sandbox is disposable. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
+  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
   import { keepSandbox } from '../../cluster/storage/sandboxes/list.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -13,6 +14,8 @@
   const prefersBar = new MediaQuery('(min-width: 1280px), (640px <= width <= 820px)');
   const fitsInBar = $derived(prefersBar.current && layout.shows('bar') && layout.size !== 'projector');
   const current = $derived(sandboxes.all[0]);
+  /** The lesson needs the room, and closing it shows the banner. */
+  const isInLesson = $derived(layout.lessonOpen && isLessonSandbox(current));
 
   // Rejects only if the user chooses to stay.
   const leave = () => leaveFor({ files }, undefined).catch(() => {});
@@ -20,7 +23,7 @@
 
 {#if inBar && fitsInBar}
   <button type="button" class="control" onclick={leave}>Back to my sandbox</button>
-{:else if !inBar && (!fitsInBar || current.disposable)}
+{:else if !inBar && !isInLesson && (!fitsInBar || current.disposable)}
   <Banner icon="info" label="Current sandbox">
     {current.disposable ? `Disposable sandbox: ${disposalOf(current)}.` : current.title}
     {#snippet actions()}

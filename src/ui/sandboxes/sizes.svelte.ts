@@ -25,9 +25,9 @@ export class SandboxSizes {
     return size === undefined ? 'size unknown' : formatSize(size);
   }
 
-  /** Bytes. Undefined until all have been measured. */
-  total(sandboxes: readonly Sandbox[]): number | undefined {
-    if (!sandboxes.every(({ id }) => this.#sizes.has(id))) return undefined;
-    return sandboxes.reduce((sum, { id }) => sum + (this.#sizes.get(id) ?? 0), 0);
+  /** The sum of their sizes, which grows until all have been measured. */
+  totalText(sandboxes: readonly Sandbox[]): string {
+    const total = formatSize(sandboxes.reduce((sum, { id }) => sum + (this.#sizes.get(id) ?? 0), 0));
+    return sandboxes.every(({ id }) => this.#sizes.has(id)) ? total : `${total} so far`;
   }
 }

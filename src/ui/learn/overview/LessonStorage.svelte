@@ -5,7 +5,6 @@
   import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
   import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
   import { recordIn, wasCreatedFor } from '../../../lessons/sandboxes/stored.ts';
-  import { formatSize } from '../../../lib/encoding/bytes.ts';
   import { counted } from '../../common/counted.ts';
   import { sentenceOf } from '../../sandboxes/format.ts';
   import { Operation } from '../../sandboxes/operation.svelte.ts';
@@ -48,11 +47,6 @@
     return { status: isCopy ? 'Other copy' : status, onDelete: 'Your progress is kept.' };
   }
 
-  function sizeText(chosen: readonly Sandbox[]): string {
-    const total = sizes.total(chosen);
-    return total === undefined ? 'being measured' : formatSize(total);
-  }
-
   async function closePrompt() {
     isAsking = false;
     await tick();
@@ -64,11 +58,13 @@
     void closePrompt();
     void operation.run('Deleting…', async () => {
       let deleted = 0;
-      for (const { id } of chosen)
+      for (const [index, { id }] of chosen.entries()) {
+        operation.status = `Deleting ${index + 1} of ${chosen.length}…`;
         await deleteSandbox(id).then(
           () => deleted++,
           (error) => operation.warnings.push(sentenceOf(error)),
         );
+      }
       return `Deleted ${counted(deleted, 'cluster')}. Your progress is kept.`;
     });
   }
@@ -80,7 +76,7 @@
   {:else}
     <p>
       Each lesson keeps its own cluster and files. In all: <strong>
-        {counted(rows.length, 'cluster')}, {sizeText(rows)}
+        {counted(rows.length, 'cluster')}, {sizes.totalText(rows)}
       </strong>.
     </p>
   {/if}
@@ -111,7 +107,7 @@
         bind:this={deleteButton}
         onclick={() => (isAsking = true)}
       >
-        Delete those of completed lessons ({sizeText(completed)})
+        Delete those of completed lessons ({sizes.totalText(completed)})
       </button>
     </div>
   {/if}
