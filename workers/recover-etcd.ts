@@ -1,7 +1,7 @@
 // The worker that recovers a stopped etcd.
 
 import * as Comlink from 'comlink';
-import { currentData } from '../src/cluster/kubeadm/data-directory.ts';
+import { currentData } from '../src/cluster/static-control-plane/data-directory.ts';
 import type { DiskNames, RecoveryWorker } from '../src/cluster/storage/etcd/recover-etcd.ts';
 import type { Disk } from '../src/env/disk.ts';
 import { pausableDisk } from '../src/env/worker/disk-pause.ts';

@@ -1,7 +1,7 @@
 import { parseYaml } from '../../src/api/serializer/yaml-text.ts';
 import { parseCidrBlock } from '../../src/api/util/ip.ts';
-import type { ClusterConfiguration } from '../../src/cluster/kubeadm/files/configuration.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
+import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { attempt } from '../../src/lib/errors.ts';
 import { subnetOf } from '../../src/network/subnet.ts';

@@ -1,6 +1,6 @@
 import type { Deployment, Pod } from '../../src/api/generated/types.ts';
+import { EngineClient } from '../../src/docker/client.ts';
 import { type Check, hasOnlyHollowNodes, labelled } from '../../src/lessons/check.ts';
-import { EngineClient } from '../../src/shell/commands/docker/client.ts';
 
 /** A correct answer counts only once the images exist, unless the cluster cannot build any. */
 const built =

@@ -1,8 +1,8 @@
 // Hollow nodes run neither Compose nor the application, so containers and responses count only on Linux nodes.
 
 import type { Deployment, Node, PersistentVolumeClaim } from '../../src/api/generated/types.ts';
+import { EngineClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, ownWrites } from '../../src/lessons/check.ts';
-import { EngineClient } from '../../src/shell/commands/docker/client.ts';
 import { all, forwards, isHollow, onLinux, podsOf, running } from '../queries.ts';
 
 const inDefault = '/api/v1/namespaces/default';

@@ -1,8 +1,8 @@
 // Hollow nodes neither build nor run the application, so its image, log and responses count only on Linux nodes.
 
 import type { Deployment, Pod } from '../../src/api/generated/types.ts';
+import { EngineClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { EngineClient } from '../../src/shell/commands/docker/client.ts';
 import { all, forwards, logOf, onLinux, podsOf } from '../queries.ts';
 
 const inDefault = '/api/v1/namespaces/default';

@@ -1,6 +1,6 @@
 import type { ConfigMap } from '../../src/api/generated/types.ts';
 import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
-import type { ClusterConfiguration } from '../../src/cluster/kubeadm/files/configuration.ts';
+import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { attempt } from '../../src/lib/errors.ts';
 import { all } from '../queries.ts';

@@ -5,9 +5,9 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EnvHttpProxyAgent, fetch } from 'undici';
-import { decompress } from '../../src/cri/v86/packages/debian/deb.ts';
-import { indexHash } from '../../src/cri/v86/packages/debian/release.ts';
 import { messageOf } from '../../src/lib/errors.ts';
+import { decompress } from '../../src/package-managers/apt/deb.ts';
+import { indexHash } from '../../src/package-managers/apt/release.ts';
 import type { MirrorSettings } from './apt-config.ts';
 import { sha256, writeAtomically } from './context.mjs';
 

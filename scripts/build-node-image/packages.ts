@@ -2,8 +2,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checksums, field, memberOf, PackageIndex } from '../../src/cri/v86/packages/debian/deb.ts';
-import { releaseKeys } from '../../src/cri/v86/packages/debian/release-keys.ts';
+import { checksums, field, memberOf, PackageIndex } from '../../src/package-managers/apt/deb.ts';
+import { releaseKeys } from '../../src/package-managers/apt/release-keys.ts';
 import { mirrorSettings } from './apt-config.ts';
 import { Tree } from './archive.ts';
 import { cache, say } from './context.mjs';

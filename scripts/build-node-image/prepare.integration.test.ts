@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { unpackBytes } from '../../src/cri/v86/images/decompress.ts';
+import { unpackBytes } from '../../src/image-store/decompress.ts';
 import { skipIf } from '../../src/lib/testing/skip.ts';
 import { noImage } from '../../src/machine/testing/image.ts';
 import { Tree } from './archive.ts';

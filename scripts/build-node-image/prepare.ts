@@ -1,7 +1,7 @@
 // Runs a layer's prepare.sh on the built node, in v86. It creates once what every container would otherwise create at its first start, such as a database's system tables.
 
 import { readFileSync } from 'node:fs';
-import { unpackBytes } from '../../src/cri/v86/images/decompress.ts';
+import { unpackBytes } from '../../src/image-store/decompress.ts';
 import { Machine } from '../../src/machine/machine.ts';
 import { builtImage } from '../../src/machine/testing/image.ts';
 import { Tree, tar } from './archive.ts';

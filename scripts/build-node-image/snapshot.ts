@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Zstd } from '@hpcc-js/wasm-zstd';
-import { unpackBytes } from '../../src/cri/v86/images/decompress.ts';
 import { applyNftables } from '../../src/cri/v86/network/nftables.ts';
+import { unpackBytes } from '../../src/image-store/decompress.ts';
 import { streamOf } from '../../src/lib/encoding/bytes.ts';
 import { checksum } from '../../src/lib/encoding/checksum.ts';
 import { Agent } from '../../src/machine/agent.ts';

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { unzipSync, zipSync } from 'fflate';
-import { field } from '../../src/cri/v86/packages/debian/deb.ts';
+import { field } from '../../src/package-managers/apt/deb.ts';
 import { Tree } from './archive.ts';
 import { addBytecode } from './bytecode.ts';
 import { isElf, neededLibraries } from './elf.ts';

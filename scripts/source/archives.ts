@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import committed from '../../images/committed.json' with { type: 'json' };
-import { releaseKeys } from '../../src/cri/v86/packages/debian/release-keys.ts';
+import { releaseKeys } from '../../src/package-managers/apt/release-keys.ts';
 import { mirrorSettings } from '../build-node-image/apt-config.ts';
 import { Mirror } from '../build-node-image/mirror.ts';
 import type { Origins } from './resolve.ts';

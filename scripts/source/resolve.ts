@@ -1,7 +1,7 @@
 // Finds the source packages of exact package versions.
 
-import { checksums, field } from '../../src/cri/v86/packages/debian/deb.ts';
 import { messageOf } from '../../src/lib/errors.ts';
+import { checksums, field } from '../../src/package-managers/apt/deb.ts';
 import type { Mirror } from '../build-node-image/mirror.ts';
 import { findInSnapshots } from './snapshot-service.ts';
 

@@ -3,7 +3,7 @@
 // HTTPS; it has the SHA-256 of the other files.
 
 import { createHash } from 'node:crypto';
-import { checksums, field } from '../../src/cri/v86/packages/debian/deb.ts';
+import { checksums, field } from '../../src/package-managers/apt/deb.ts';
 import { sha256 } from '../build-node-image/context.mjs';
 import type { Mirror } from '../build-node-image/mirror.ts';
 import type { PackageVersion, SourcePackage } from './resolve.ts';

@@ -38,7 +38,7 @@ const longSuite = (file: string, ...args: string[]) => ({
 const spec = (name: string) => `test/e2e/${name}.spec.ts`;
 const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const dockerSpecs = ['docker-hosts', 'own-kubectl'].map(spec);
-const imageTests = 'src/cri/v86/images/image-set.integration.test.ts';
+const imageTests = 'src/image-store/image-set.integration.test.ts';
 const prometheusTests = 'test/addons/prometheus/linux.integration.test.ts';
 const windowsTests = 'test/windows/wine.integration.test.ts';
 const corpusTitle = 'pasted snippets of';

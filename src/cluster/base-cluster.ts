@@ -24,9 +24,9 @@ import {
 import type { ClusterPlan, Launch } from './config/plan.ts';
 import { underlayOf } from './config/underlay.ts';
 import { isCutOff } from './cuts.ts';
-import type { NodeSupervisor, Supervisor } from './kubeadm/supervisor.ts';
 import { Partitions } from './partitions.ts';
 import type { MemberReport } from './processes/process.ts';
+import type { NodeSupervisor, Supervisor } from './static-control-plane/supervisor.ts';
 
 /** A process's status and, while it is alive, the subclass's handles to it. */
 export interface ProcessEntry<Instance> {
@@ -66,7 +66,7 @@ export abstract class BaseCluster<Instance> {
     );
     if (plan.config.kubeadm)
       this.restoreControlPlane = async () => {
-        const { restoreControlPlane } = await loadModule(() => import('./kubeadm/restore.ts'));
+        const { restoreControlPlane } = await loadModule(() => import('./static-control-plane/restore.ts'));
         await restoreControlPlane(this, this.outside.clock);
       };
     this.conductor.onPause = (paused) => this.clock.setPaused(paused);
@@ -142,7 +142,7 @@ export abstract class BaseCluster<Instance> {
   }
 
   #loadSupervisor(): Promise<Supervisor> {
-    this.#supervisor ??= loadModule(() => import('./kubeadm/supervisor.ts')).then(
+    this.#supervisor ??= loadModule(() => import('./static-control-plane/supervisor.ts')).then(
       ({ Supervisor }) =>
         new Supervisor(this, {
           start: (name, launch) => {

@@ -1,8 +1,8 @@
 // Pulls charts from OCI registries anonymously, with Helm's rules for tags, versions and digests.
 
-import type { Manifest } from '../cri/v86/images/bundled-registry.ts';
-import { PullError, pullSecretAdvice } from '../cri/v86/images/pull-error.ts';
-import { RegistryClient } from '../cri/v86/images/registry-client.ts';
+import type { Manifest } from '../image-store/bundled-registry.ts';
+import { PullError, pullSecretAdvice } from '../image-store/pull-error.ts';
+import { RegistryClient } from '../image-store/registry-client.ts';
 import { messageOf } from '../lib/errors.ts';
 import { maxChartBytes } from './chart/archive.ts';
 import type { HelmIo } from './context.ts';

@@ -1,7 +1,7 @@
 // How Helm reaches a registry. In the page it takes the route of image pulls, because `io.web` drops the Accept and
 // Authorization headers.
 
-import { type OutboundFetch, outboundFetchVia } from '../cri/v86/images/outbound-fetch.ts';
+import { type OutboundFetch, outboundFetchVia } from '../image-store/outbound-fetch.ts';
 import type { HelmIo } from './context.ts';
 
 /** Egress is restricted unless the shell is known to be outside a scenario. */

@@ -6,10 +6,10 @@ import { root } from '../../scripts/lib/run.mjs';
 import { openSite, type Site } from '../../src/bridge/site/site.ts';
 import { imageWorkspace } from '../../src/cli/course/testing/images.ts';
 import { writeFiles } from '../../src/cli/course/testing/workspace.ts';
-import { publishDebian, trustTestKey } from '../../src/cri/v86/packages/testing/debian.ts';
-import { startRegistry, type TestRegistry } from '../../src/cri/v86/packages/testing/registry.ts';
 import { skipIf } from '../../src/lib/testing/skip.ts';
 import { noImage } from '../../src/machine/testing/image.ts';
+import { publishDebian, trustTestKey } from '../../src/package-managers/testing/debian.ts';
+import { startRegistry, type TestRegistry } from '../../src/package-managers/testing/registry.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 skipIf(noImage).describe('Debian packages', { timeout: 600_000 }, () => {

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { root } from '../../scripts/lib/run.mjs';
 import { openSite, type Site } from '../../src/bridge/site/site.ts';
-import { tarballUrl } from '../../src/cri/v86/packages/npm-registry.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../src/lib/testing/skip.ts';
+import { noImage } from '../../src/machine/testing/image.ts';
+import { tarballUrl } from '../../src/package-managers/npm/registry.ts';
 import {
   sha256,
   startRegistry,
   type TestRegistry,
   tarball,
   wheel,
-} from '../../src/cri/v86/packages/testing/registry.ts';
-import { fullOnly, releaseOnly, skipIf } from '../../src/lib/testing/skip.ts';
-import { noImage } from '../../src/machine/testing/image.ts';
+} from '../../src/package-managers/testing/registry.ts';
 import { type AddonCluster, startAddonCluster } from './support/index.ts';
 
 /** Any setting turns the shortcuts off. */

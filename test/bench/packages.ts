@@ -7,7 +7,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../scripts/lib/run.mjs';
 import { openSite } from '../../src/bridge/site/site.ts';
-import { startRegistry } from '../../src/cri/v86/packages/testing/registry.ts';
+import { startRegistry } from '../../src/package-managers/testing/registry.ts';
 import { startAddonCluster } from '../addons/support/index.ts';
 import { countGuestInstructions } from './guest-instructions.ts';
 import { median } from './median.ts';

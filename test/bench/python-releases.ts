@@ -1,10 +1,10 @@
 // Fills a mock index as the public one is today: ahead of the bundled wheels, without bytecode, and with long listings.
 
 import { unzipSync, zipSync } from 'fflate';
-import { readEntries } from '../../src/cri/v86/build/file-tree.ts';
-import { BundledRegistry } from '../../src/cri/v86/images/bundled-registry.ts';
-import type { TestRegistry } from '../../src/cri/v86/packages/testing/registry.ts';
+import { BundledRegistry } from '../../src/image-store/bundled-registry.ts';
+import { readEntries } from '../../src/image-store/file-tree.ts';
 import { fetchPublic } from '../../src/machine/testing/image.ts';
+import type { TestRegistry } from '../../src/package-managers/testing/registry.ts';
 
 /** About the average of Flask and its dependencies. */
 const olderReleases = 45;

@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readRecipes } from '../../scripts/build-node-image/recipes.ts';
 import { officialImage } from '../../src/cri/official-images.ts';
-import { environmentOf } from '../../src/cri/v86/build/metadata.ts';
-import type { DockerConfig } from '../../src/cri/v86/engine/api.ts';
+import type { DockerConfig } from '../../src/dockerd/api.ts';
+import { environmentOf } from '../../src/image-builder/metadata.ts';
 
 interface Original {
   images: string[];

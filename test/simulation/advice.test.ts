@@ -97,7 +97,7 @@ test.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => {
 /** Commands that need an add-on or a request: by the test file that runs them, how many each source has. */
 const runElsewhere: Record<string, Record<string, number>> = {
   'test/addons/amd64-emulation/emulation': { 'diagnose/pods/emulation.ts': 1 },
-  'src/shell/commands/docker/docker': { 'addons/image-registry/index.ts': 1, 'diagnose/pods/local-registry.ts': 3 },
+  'src/docker/docker': { 'addons/image-registry/index.ts': 1, 'diagnose/pods/local-registry.ts': 3 },
   'test/addons/kubeadm-etcd-members': { 'diagnose/node.ts': 1 },
   'test/addons/flannel/linux': { 'addons/flannel/overlay.ts': 1 },
   'test/addons/why-request': { 'request/forbidden.ts': 1, 'request/outside.ts': 2 },

@@ -4,7 +4,7 @@ import { parsePolicy } from '../../../src/apiserver/audit/parse-policy.ts';
 import { type AuditRule, ruleFor } from '../../../src/apiserver/audit/policy.ts';
 import type { UserInfo } from '../../../src/apiserver/request/context.ts';
 import type { RequestInfo } from '../../../src/apiserver/request/request-info.ts';
-import { CommandLine } from '../../../src/cluster/kubeadm/flags/command-line.ts';
+import { CommandLine } from '../../../src/cluster/static-control-plane/flags/command-line.ts';
 import { cleanPath } from '../../../src/files/path.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 import { componentsRun, nodeFile } from '../queries-cka.ts';

@@ -1,5 +1,5 @@
+import { EngineClient } from '../../../src/docker/client.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { EngineClient } from '../../../src/shell/commands/docker/client.ts';
 import { criterion, must, same, saved } from '../queries-common.ts';
 
 async function built({ cluster, values }: Look) {

@@ -2,7 +2,7 @@ import type { Pod, Secret } from '../../../src/api/generated/types.ts';
 import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import { readEncryptionConfiguration } from '../../../src/apiserver/encryption/configuration.ts';
 import { etcdApi, prefixRangeEnd } from '../../../src/cluster/etcd-api.ts';
-import { CommandLine } from '../../../src/cluster/kubeadm/flags/command-line.ts';
+import { CommandLine } from '../../../src/cluster/static-control-plane/flags/command-line.ts';
 import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { attempt } from '../../../src/lib/errors.ts';

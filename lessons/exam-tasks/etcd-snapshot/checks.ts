@@ -1,4 +1,4 @@
-import { parseCertificate } from '../../../src/cluster/kubeadm/files/certificates.ts';
+import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
 import { beforeRestores, etcdDataDirectory, nodeFile, snapshotAt } from '../queries-cka.ts';
 import { criterion, must, same, saved } from '../queries-common.ts';
 

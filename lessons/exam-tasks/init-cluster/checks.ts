@@ -1,5 +1,5 @@
 import type { Deployment } from '../../../src/api/generated/types.ts';
-import { parseCertificate, profileOf } from '../../../src/cluster/kubeadm/files/certificates.ts';
+import { parseCertificate, profileOf } from '../../../src/kubeadm/files/certificates.ts';
 import { nodeFile, nodeIsReady } from '../queries-cka.ts';
 import { criterion, must } from '../queries-common.ts';
 

@@ -1,6 +1,6 @@
 import type { CertificateSigningRequest } from '../../../src/api/generated/types.ts';
-import { parseCertificate } from '../../../src/cluster/kubeadm/files/certificates.ts';
 import { proofOf } from '../../../src/controllers/certificates/client-proof.ts';
+import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { nodeFile } from '../queries-cka.ts';
 import { criterion, must, same, saved } from '../queries-common.ts';

@@ -7,7 +7,7 @@ import { defaults } from '../../apiserver/config.ts';
 import { apiServerUrl } from '../../cluster/config/plan.ts';
 import type { Machine } from '../../cluster/processes/node.ts';
 import { onKill, type ProcessHost } from '../../cluster/processes/process.ts';
-import { Engine } from '../../cri/docker/engine/engine.ts';
+import { Engine } from '../../cri/docker/client/client.ts';
 import { planOf } from '../../cri/docker/host/plan.ts';
 import { createDockerNode } from '../../cri/docker/index.ts';
 import type { NodePorts, NodeServices } from '../../cri/docker/network/node-services.ts';

@@ -4,7 +4,7 @@
 // Invariants: requests with credentials bypass mirrors; a mirror's host is allowed for these requests only. The page
 // verifies digests, as for any registry.
 
-import { bearerOf, tokenUrl } from '../../cri/v86/images/tokens.ts';
+import { bearerOf, tokenUrl } from '../../image-store/tokens.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { createOutboundFetch, OutboundError, type OutboundFetch, type OutboundOptions } from './outbound-fetch.ts';
 

@@ -2,9 +2,9 @@
 
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { startRegistry, tarball, wheel } from '../../cri/v86/packages/testing/registry.ts';
 import { releaseOnly, skipIf } from '../../lib/testing/skip.ts';
 import { noImage } from '../../machine/testing/image.ts';
+import { startRegistry, tarball, wheel } from '../../package-managers/testing/registry.ts';
 import { imageWorkspace } from './testing/images.ts';
 import { writeFiles } from './testing/workspace.ts';
 

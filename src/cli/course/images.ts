@@ -1,7 +1,7 @@
 // Adds a course's images and packages to the site's image index. Each is built once and then read from a cache.
 
 import type { OutboundRouteOptions } from '../../bridge/outbound/route.ts';
-import { packEntries } from '../../cri/v86/build/file-tree.ts';
+import { packEntries } from '../../image-store/file-tree.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { buildImage } from './images/builder.ts';

@@ -7,12 +7,12 @@ import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts
 import { createNodeHost } from '../../cluster/in-process/node-host.ts';
 import { linuxMachine } from '../../cluster/processes/linux-node.ts';
 import { nodeProcess } from '../../cluster/processes/node.ts';
-import { outboundFetchVia } from '../../cri/v86/images/outbound-fetch.ts';
 import { sleep } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import { wallNow } from '../../env/scaled-clock.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { systemRandom } from '../../env/system-random.ts';
+import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { waitForNodes } from '../../lessons/runner/lifecycle.ts';
 import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';

@@ -1,5 +1,5 @@
 // Caches the site for offline use: the page's files in workers/service-worker.ts, and the node image here. Nodes cache
-// image layers themselves (src/cri/v86/images/blob-cache.ts).
+// image layers themselves (src/image-store/blob-cache.ts).
 
 import { download, downloadCurrentJson, fetchFrom } from '../../env/download.ts';
 import { reportDownload } from '../../env/download-status.ts';

@@ -1,8 +1,8 @@
 // The input of every process: the configuration, the credentials and the location of the node image.
 
 import { type Random, randomHex } from '../../env/random.ts';
-import type { DataDirectory } from '../kubeadm/data-directory.ts';
-import type { Settings } from '../kubeadm/flags/settings.ts';
+import type { DataDirectory } from '../static-control-plane/data-directory.ts';
+import type { Settings } from '../static-control-plane/flags/settings.ts';
 import type { ClusterConfig } from './config.ts';
 import { allNodes } from './config.ts';
 import type { ClusterPki } from './pki.ts';

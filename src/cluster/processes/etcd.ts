@@ -40,7 +40,7 @@ export const etcdProcess =
       ...settings?.etcd?.options,
     };
     const member = dataDirectory
-      ? await (await loadModule(() => import('../kubeadm/start-etcd.ts'))).startInDirectory(
+      ? await (await loadModule(() => import('../static-control-plane/start-etcd.ts'))).startInDirectory(
           start,
           env,
           config,

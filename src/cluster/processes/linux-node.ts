@@ -2,13 +2,13 @@
 
 import { hostedPrograms } from '../../addons/programs.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { outboundFetchVia } from '../../cri/v86/images/outbound-fetch.ts';
 import { createV86Node, type V86NodeOptions } from '../../cri/v86/index.ts';
 import { every } from '../../env/clock.ts';
 import { reportDownload } from '../../env/download-status.ts';
 import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
 import { allNodes, components } from '../config/config.ts';
 import { advertiseAddress, apiServerNames, type ClusterPki } from '../config/pki.ts';

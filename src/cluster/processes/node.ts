@@ -60,7 +60,7 @@ export function nodeProcess(
     if (!node) throw new Error(`${env.name} is not a node of this cluster`);
     const controlPlane =
       host.supervisor &&
-      new (await loadModule(() => import('../kubeadm/control-plane-node.ts'))).ControlPlaneNode(
+      new (await loadModule(() => import('../static-control-plane/control-plane-node.ts'))).ControlPlaneNode(
         env,
         plan,
         node,

@@ -8,7 +8,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { Underlay } from '../../network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
-import type { NodeSupervisor } from '../kubeadm/supervisor.ts';
+import type { NodeSupervisor } from '../static-control-plane/supervisor.ts';
 
 export interface ClusterProcess extends Running {
   /** Internal state, for the inspector. */

@@ -1,11 +1,11 @@
 // Imports image archives into browser storage, which nodes check before any registry.
 
 import { emulationName } from '../../api/emulation.ts';
-import { BlobCache } from '../../cri/v86/images/blob-cache.ts';
-import { BundledRegistry } from '../../cri/v86/images/bundled-registry.ts';
-import { platformUse, supersededNotice } from '../../cri/v86/images/platform.ts';
 import type { FetchFile } from '../../env/download.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { BlobCache } from '../../image-store/blob-cache.ts';
+import { BundledRegistry } from '../../image-store/bundled-registry.ts';
+import { platformUse, supersededNotice } from '../../image-store/platform.ts';
 import { imageDiskOf } from './names.ts';
 import { currentSandbox } from './sandboxes/list.ts';
 
@@ -25,7 +25,7 @@ export async function loadImage(
   openDisk = openIndexedDbDisk,
   fetchAsset: FetchFile = (path, init) => fetch(path, init),
 ): Promise<string> {
-  const { loadImageArchive, checkArchiveSize } = await import('../../cri/v86/images/image-archive.ts');
+  const { loadImageArchive, checkArchiveSize } = await import('../../image-store/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
     .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')

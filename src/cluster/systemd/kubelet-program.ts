@@ -2,12 +2,12 @@
 
 import type { Authority } from '../../controllers/certificates/authority.ts';
 import { readTextFile } from '../../cri/node-files.ts';
+import { installedVersion } from '../../kubeadm/versions.ts';
 import type { KubeletOptions, Log } from '../../kubelet/config.ts';
 import { loadConfiguration, optionsOf } from '../../kubelet/service/configuration.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';
 import { configurationFlags, parseFlags, parsePairs } from '../../kubelet/service/flags.ts';
 import { messageOf, wrapError } from '../../lib/errors.ts';
-import { installedVersion } from '../kubeadm/versions.ts';
 import { connect } from './kubelet-credentials.ts';
 import type { MainProcess, ServiceHost } from './node-services.ts';
 

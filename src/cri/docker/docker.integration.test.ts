@@ -10,8 +10,8 @@ import { skipIf } from '../../lib/testing/skip.ts';
 import type { ContainerRuntime, RuntimeError } from '../runtime.ts';
 import { exampleContainer, exampleSandbox } from '../testing/conformance-examples.ts';
 import { tarOf } from '../v86/testing/oci-layout.ts';
-import { Engine } from './engine/engine.ts';
-import { followProgress } from './engine/progress.ts';
+import { Engine } from './client/client.ts';
+import { followProgress } from './client/progress.ts';
 import { createDockerNode } from './index.ts';
 import { noEngine, startTestEngine, type TestEngine } from './testing/engine.ts';
 

@@ -3,7 +3,7 @@
 import type { Clock } from '../../env/clock.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
-import { type CommandLog, Engine } from './engine/engine.ts';
+import { type CommandLog, Engine } from './client/client.ts';
 import { DockerHost } from './host/host.ts';
 import { DockerOs } from './host/os.ts';
 import type { NodeServices } from './network/node-services.ts';

@@ -7,6 +7,11 @@ import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
+import { BlobCache, type BlobStore, sharedBlobCache } from '../../image-store/blob-cache.ts';
+import { BundledRegistry } from '../../image-store/bundled-registry.ts';
+import { ImageStore } from '../../image-store/image-store.ts';
+import type { LocalRegistries, NodeAccess } from '../../image-store/local-registry.ts';
+import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
@@ -20,11 +25,6 @@ import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
 import { PackageAccess, type PackageSources } from './containers/package-access.ts';
 import { PodSandboxes } from './containers/pod-sandboxes.ts';
-import { BlobCache, type BlobStore, sharedBlobCache } from './images/blob-cache.ts';
-import { BundledRegistry } from './images/bundled-registry.ts';
-import { ImageStore } from './images/image-store.ts';
-import type { LocalRegistries, NodeAccess } from './images/local-registry.ts';
-import { type OutboundFetch, outboundFetchVia } from './images/outbound-fetch.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
 import { V86Os } from './os.ts';
 import { V86Runtime } from './runtime.ts';
@@ -124,7 +124,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   const images = new ImageStore(machine, registry, image.manifest.preloaded, {
     async localRegistry(port) {
       if (!options.node) return undefined;
-      const module = await loadModule(() => import('./images/local-registry.ts'));
+      const module = await loadModule(() => import('../../image-store/local-registry.ts'));
       localRegistries ??= new module.LocalRegistries(machine.agent, env.clock, options.node);
       return localRegistries.find(port);
     },
@@ -156,7 +156,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   let started: Promise<Handler> | undefined;
   const engine: Handler = async (request) => {
     if (!blobCache) throw new Error('this node has no image storage');
-    const { startEngine } = await import('./engine/engine.ts');
+    const { startEngine } = await import('../../dockerd/daemon.ts');
     started ??= startEngine({
       env,
       agent: machine.agent,

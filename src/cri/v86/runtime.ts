@@ -1,6 +1,7 @@
 // The container runtime of a v86 node: real crun containers in an emulated Linux.
 
 import type { Env } from '../../env/env.ts';
+import { describeImage, type ImageStore } from '../../image-store/image-store.ts';
 import { elapsedSince, instantOf } from '../../lib/async/date-steps.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { Agent } from '../../machine/agent.ts';
@@ -28,7 +29,6 @@ import type { PackageAccess } from './containers/package-access.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { containerPortabilityWarnings } from './containers/portability.ts';
 import { asAttachment, asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
-import { describeImage, type ImageStore } from './images/image-store.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
 
 const { RuntimeError } = cri;

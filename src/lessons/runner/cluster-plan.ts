@@ -3,7 +3,7 @@
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { baseId } from '../../cluster/storage/learner/imported-id.ts';
 import { courseClusterMark } from '../../cluster/storage/sandboxes/kinds.ts';
-import { digestOf } from '../../cri/v86/images/bundled-registry.ts';
+import { digestOf } from '../../image-store/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';
 import { loginNode, scriptsOf } from '../killercoda/scenario.ts';

@@ -1,8 +1,8 @@
 // The bundled images, as completions.
 
-import type { Descriptor } from '../../cri/v86/images/bundled-registry.ts';
-import { repositoryOf, tagsOf } from '../../cri/v86/images/catalogue.ts';
 import { downloadCurrentJson } from '../../env/download.ts';
+import type { Descriptor } from '../../image-store/bundled-registry.ts';
+import { repositoryOf, tagsOf } from '../../image-store/catalogue.ts';
 import type { Suggestion } from './completion.ts';
 
 let cached: Suggestion[] | undefined;

@@ -1,6 +1,6 @@
 // The diagnostics of a Compose file, from the loader that `docker compose` uses.
 
-import { defaultFiles, loadProject, type Problem, type Read } from '../../compose/load.ts';
+import { defaultFiles, loadProject, type Problem, type Read } from '../../compose/loader/load.ts';
 import { dirname, pathOf } from '../../files/path.ts';
 import { originalName } from '../buffer-names.ts';
 import type { Diagnostic } from '../diagnostic.ts';

@@ -3,13 +3,18 @@
 import { portabilityHint } from '../../api/portability.ts';
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { controlPlaneNodes, nodeOfProcess } from '../../cluster/config/config.ts';
-import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from '../../cluster/kubeadm/etcd-listener.ts';
-import { componentImages } from '../../cluster/kubeadm/files/layout.ts';
 import { connectNode } from '../../cluster/node-client.ts';
+import {
+  etcdListener,
+  isLocalhost,
+  memberAt,
+  withNodeAddresses,
+} from '../../cluster/static-control-plane/etcd-listener.ts';
 import { CliError } from '../../command/errors.ts';
 import { isBadArgs } from '../../etcdctl/errors.ts';
 import type { EtcdctlIo } from '../../etcdctl/io.ts';
 import { commandTree, type Program, runEtcdctl } from '../../etcdctl/run.ts';
+import { componentImages } from '../../kubeadm/files/layout.ts';
 import { manualUrl } from '../../lib/manual.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';

@@ -1,10 +1,10 @@
 // Reads a course's image from the output of `docker save`, or from an OCI archive.
 
-import type { Bytes } from '../../../cri/v86/build/file-tree.ts';
 import { maxLayers } from '../../../cri/v86/containers/overlay.ts';
-import { familiarName, repositoryOf } from '../../../cri/v86/engine/api.ts';
-import { verifyImage } from '../../../cri/v86/engine/archive.ts';
-import { readImageArchive } from '../../../cri/v86/images/image-archive.ts';
+import { familiarName, repositoryOf } from '../../../dockerd/api.ts';
+import { verifyImage } from '../../../dockerd/archive.ts';
+import type { Bytes } from '../../../image-store/file-tree.ts';
+import { readImageArchive } from '../../../image-store/image-archive.ts';
 import { type ImageContent, readImage } from './cache.ts';
 
 /** The image with this full name, or else the archive's only image. */

@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../cri/v86/build/file-tree.ts';
-import { ignoreMatcher } from '../../../cri/v86/build/patterns.ts';
+import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../image-store/file-tree.ts';
+import { ignoreMatcher } from '../../../image-store/patterns.ts';
 import { findInside, isInside, normalizePath, readText, resolveInside } from '../folder.ts';
 
 export interface BuildContext {

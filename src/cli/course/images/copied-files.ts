@@ -1,9 +1,9 @@
 // Checks what a Dockerfile copies: each source must exist, and no secret may be published by accident.
 
-import { findSources } from '../../../cri/v86/build/copy.ts';
-import { DockerfileError } from '../../../cri/v86/build/dockerfile.ts';
-import { type Entry, FileTree } from '../../../cri/v86/build/file-tree.ts';
-import type { CopiedPath } from '../../../cri/v86/build/inputs.ts';
+import { findSources } from '../../../image-builder/copy.ts';
+import { DockerfileError } from '../../../image-builder/dockerfile.ts';
+import type { CopiedPath } from '../../../image-builder/inputs.ts';
+import { type Entry, FileTree } from '../../../image-store/file-tree.ts';
 import { attempt } from '../../../lib/errors.ts';
 
 const secretFolder = /^(.*\/)?\.(git|ssh|aws|kube|gnupg)(?=\/)/;

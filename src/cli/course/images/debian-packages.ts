@@ -1,13 +1,13 @@
 // Downloads and verifies a course's Debian packages with their dependencies, as files for the bundled packages' image.
 
-import { type Entry, fileEntry } from '../../../cri/v86/build/file-tree.ts';
-import { checkSizes, DebianArchive } from '../../../cri/v86/packages/debian/archive.ts';
-import { readPackage } from '../../../cri/v86/packages/debian/command.ts';
-import { field } from '../../../cri/v86/packages/debian/deb.ts';
-import { resolve } from '../../../cri/v86/packages/debian/install.ts';
-import { Upstream } from '../../../cri/v86/packages/upstream.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { type Entry, fileEntry } from '../../../image-store/file-tree.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { checkSizes, DebianArchive } from '../../../package-managers/apt/archive.ts';
+import { readPackage } from '../../../package-managers/apt/command.ts';
+import { field } from '../../../package-managers/apt/deb.ts';
+import { resolve } from '../../../package-managers/apt/install.ts';
+import { Upstream } from '../../../package-managers/upstream.ts';
 import { type BuilderOptions, outboundFetch } from './builder.ts';
 
 export async function downloadDebs(specs: string[], { outside, print }: BuilderOptions): Promise<Entry[]> {

@@ -1,19 +1,19 @@
 // Resolves a course's packages with the real pip and npm, or from Debian's index.
 // They become a further layer of the bundled packages' image.
 
-import { type Bytes, type Entry, fileEntry, packEntries, readEntries } from '../../../cri/v86/build/file-tree.ts';
-import { encodeJson } from '../../../cri/v86/engine/images.ts';
-import { BundledRegistry, digestOf } from '../../../cri/v86/images/bundled-registry.ts';
-import { PackageCache } from '../../../cri/v86/packages/cache.ts';
-import { npmName, tarballUrl } from '../../../cri/v86/packages/npm-registry.ts';
-import { readTarball } from '../../../cri/v86/packages/npm-tarball.ts';
-import { normalizeName } from '../../../cri/v86/packages/python-files.ts';
+import { encodeJson } from '../../../dockerd/images.ts';
 import { realNow } from '../../../env/scaled-clock.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { BundledRegistry, digestOf } from '../../../image-store/bundled-registry.ts';
+import { type Bytes, type Entry, fileEntry, packEntries, readEntries } from '../../../image-store/file-tree.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import type { LessonError } from '../../../lessons/format/lesson-error.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { PackageCache } from '../../../package-managers/cache.ts';
+import { npmName, tarballUrl } from '../../../package-managers/npm/registry.ts';
+import { readTarball } from '../../../package-managers/npm/tarball.ts';
+import { normalizeName } from '../../../package-managers/pip/files.ts';
 import { type BuilderOptions, buildImage } from './builder.ts';
 import { cachedImage, type ImageContent } from './cache.ts';
 import { downloadDebs } from './debian-packages.ts';

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { imageRepository, parseImageReference } from '../../../cri/image-reference.ts';
-import { blobFolder, blobParts } from '../../../cri/v86/images/blob-parts.ts';
-import type { Descriptor } from '../../../cri/v86/images/bundled-registry.ts';
-import { chooseImage, courseEntry, type ImageRequest } from '../../../cri/v86/images/catalogue.ts';
 import type { FetchFile } from '../../../env/download.ts';
+import { blobFolder, blobParts } from '../../../image-store/blob-parts.ts';
+import type { Descriptor } from '../../../image-store/bundled-registry.ts';
+import { chooseImage, courseEntry, type ImageRequest } from '../../../image-store/catalogue.ts';
 import { readSiteFile, type SiteFiles, siteFetch } from '../site-files.ts';
 
 export interface CourseImage {

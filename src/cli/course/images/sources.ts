@@ -1,10 +1,10 @@
 // Reads a course's Dockerfiles and archives, and finds the problems that need no build.
 
 import { readFileSync, statSync } from 'node:fs';
-import { DockerfileError } from '../../../cri/v86/build/dockerfile.ts';
-import { inputsOf } from '../../../cri/v86/build/inputs.ts';
-import { fullName } from '../../../cri/v86/engine/api.ts';
-import { checkArchiveSize } from '../../../cri/v86/images/image-archive.ts';
+import { fullName } from '../../../dockerd/api.ts';
+import { DockerfileError } from '../../../image-builder/dockerfile.ts';
+import { inputsOf } from '../../../image-builder/inputs.ts';
+import { checkArchiveSize } from '../../../image-store/image-archive.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import { LessonError } from '../../../lessons/format/lesson-error.ts';

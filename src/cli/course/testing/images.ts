@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import type { Mirror } from '../../../bridge/outbound/mirrors.ts';
-import { FileTree, readEntries } from '../../../cri/v86/build/file-tree.ts';
-import { BundledRegistry } from '../../../cri/v86/images/bundled-registry.ts';
-import { ImageStore } from '../../../cri/v86/images/image-store.ts';
+import { BundledRegistry } from '../../../image-store/bundled-registry.ts';
+import { FileTree, readEntries } from '../../../image-store/file-tree.ts';
+import { ImageStore } from '../../../image-store/image-store.ts';
 import { courseImages } from '../images.ts';
 import { Problems } from '../problems.ts';
 import { siteFetch } from '../site-files.ts';

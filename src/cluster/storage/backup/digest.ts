@@ -1,12 +1,12 @@
 // Digests that detect a damaged backup, and that tell whether two sandboxes hold the same work.
 
 import { canonicalJson } from '../../../client/equality.ts';
-import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import type { Version } from '../../../etcd/mvcc/store.ts';
 import { readBackup } from '../../../etcd/server/backup.ts';
 import { loadSnapshot } from '../../../etcd/server/snapshot.ts';
 import { State } from '../../../etcd/server/state.ts';
 import { standardDirectories } from '../../../files/path.ts';
+import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import { storedStates } from '../etcd/stored-states.ts';

@@ -6,7 +6,7 @@ import { backupOfState } from '../../../etcd/testing/backup.ts';
 import { startCluster } from '../../../etcd/testing/cluster.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
-import { filesBlob } from '../../kubeadm/installed.ts';
+import { filesBlob } from '../../static-control-plane/installed.ts';
 import { backupAtRevision, restoreMembers } from './etcd-backup.ts';
 
 test('a sandbox file of format 10 keeps removed members out until they are added, and a fork has all members', async () => {

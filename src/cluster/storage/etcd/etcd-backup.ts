@@ -6,7 +6,7 @@ import type { MemberInspection } from '../../../etcd/server/inspect.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { type ClusterConfig, nodeOfProcess, processes, withoutExternalHosts } from '../../config/config.ts';
-import { filesBlob, installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
+import { filesBlob, installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
 import type { EtcdAccess } from './migrate-etcd.ts';
 
 /** The contents of each node's own disk, by node name and blob. */

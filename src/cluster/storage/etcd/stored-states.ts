@@ -3,7 +3,7 @@
 import { mountImage } from '../../../env/disk-image.ts';
 import { readMemberState } from '../../../etcd/server/recovery.ts';
 import type { State } from '../../../etcd/server/state.ts';
-import { allData } from '../../kubeadm/data-directory.ts';
+import { allData } from '../../static-control-plane/data-directory.ts';
 import { isEtcdMember, type ProcessDisks } from '../sandbox-file/process-disks.ts';
 
 /** The state in each data directory of each member, except those that were never written to. */

@@ -5,7 +5,7 @@ import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
 import { historyUntil } from '../../../trace/history.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { controlPlaneNodes } from '../../config/config.ts';
-import { installedBlob, parseInstalled } from '../../kubeadm/installed.ts';
+import { installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
 import { backupAtRevision } from '../etcd/etcd-backup.ts';
 import { requireSandbox } from '../sandboxes/list.ts';
 import { readSettings, withFiles } from './export.ts';

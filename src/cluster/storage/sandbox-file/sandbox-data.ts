@@ -1,11 +1,11 @@
 // The binary data of a sandbox file: disks (volumes, snapshots, node directories) and imported images, read from this
 // browser's storage and written back to it.
 
-import { BlobCache, type LoadedImage } from '../../../cri/v86/images/blob-cache.ts';
-import { verifyDigest } from '../../../cri/v86/images/bundled-registry.ts';
 import { chunkSize } from '../../../env/block-store.ts';
 import { exportDisks, openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk, readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { BlobCache, type LoadedImage } from '../../../image-store/blob-cache.ts';
+import { verifyDigest } from '../../../image-store/bundled-registry.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { imageDiskOf, volumesOf } from '../names.ts';

@@ -5,16 +5,16 @@
 // Invariant: what one version writes every later one reads. A change that older ones could not read raises `format`;
 // each content is written in the oldest format that can hold it.
 
-import type { LoadedImage } from '../../../cri/v86/images/blob-cache.ts';
 import type { Extent } from '../../../env/block-store.ts';
 import type { FileEntry } from '../../../files/archive.ts';
 import type { TrashEntry } from '../../../files/trash-view.ts';
+import type { LoadedImage } from '../../../image-store/blob-cache.ts';
 import { StreamReader } from '../../../lib/async/stream-reader.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { installedBlob } from '../../kubeadm/installed.ts';
+import { installedBlob } from '../../static-control-plane/installed.ts';
 import { namedFilesOf } from '../files/legacy-files.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
 import { diskIndexOf, readDisks } from './disk-index.ts';

@@ -3,9 +3,9 @@
 //
 // Invariant: the old copy is deleted only after the new one was read back, and never while an old tab may use it.
 
-import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { deleteIndexedDbDisks } from '../../../env/worker/indexeddb-disk.ts';
+import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { sameBytes } from '../../../lib/encoding/bytes.ts';
 import { mergeProgress } from '../learner/progress.ts';
 import { firstId, volumeSetKey, volumesOf } from '../names.ts';

@@ -1,11 +1,11 @@
 // Writes sandboxes in storage format 1, with its literal names, and reads any sandbox back. Every part of a sandbox
 // holds the same marker text.
 
-import { BlobCache } from '../../../cri/v86/images/blob-cache.ts';
-import { digestOf } from '../../../cri/v86/images/bundled-registry.ts';
 import { openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { backupOf } from '../../../etcd/server/backup.ts';
+import { BlobCache } from '../../../image-store/blob-cache.ts';
+import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { defaultClusterConfig } from '../../config/config.ts';
 import { digestOfObjects } from '../backup/digest.ts';

@@ -5,8 +5,8 @@ import { gunzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
 import { RuntimeError } from '../../runtime.ts';
 import { programs } from '../agent/program.ts';
-import { type Engine, EngineError } from '../engine/engine.ts';
-import { followProgress } from '../engine/progress.ts';
+import { type Engine, EngineError } from '../client/client.ts';
+import { followProgress } from '../client/progress.ts';
 
 const repository = 'drydock/agent';
 const imageIds = new WeakMap<Engine, Promise<string>>();

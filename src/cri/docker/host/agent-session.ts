@@ -3,9 +3,9 @@
 import type { Socket } from 'node:net';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import { formatAgentOperation } from '../engine/command-log.ts';
-import type { CommandLog, Engine } from '../engine/engine.ts';
-import { outputFrames } from '../engine/streams.ts';
+import type { CommandLog, Engine } from '../client/client.ts';
+import { formatAgentOperation } from '../client/command-log.ts';
+import { outputFrames } from '../client/streams.ts';
 
 export interface AgentSession {
   agent: Agent;

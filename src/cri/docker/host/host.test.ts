@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
-import type { Engine } from '../engine/engine.ts';
+import type { Engine } from '../client/client.ts';
 import { DockerHost } from './host.ts';
 
 test('closing a host during startup leaves no agent that would block the next kubelet', async () => {

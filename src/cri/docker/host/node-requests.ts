@@ -1,7 +1,7 @@
 // Engine requests that create a node's volume, network and container, which share one name. The dry run prints them.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { clusterLabel, labelsOf } from '../engine/labels.ts';
+import { clusterLabel, labelsOf } from '../client/labels.ts';
 
 export interface NodeNames {
   nodeName: string;

@@ -1,9 +1,9 @@
 // The dry run: lists the changes that a node would make to a Docker host, using only read-only requests.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { formatRequest } from '../engine/command-log.ts';
-import { Engine, EngineError } from '../engine/engine.ts';
-import { filtersFor, nodeLabel } from '../engine/labels.ts';
+import { Engine, EngineError } from '../client/client.ts';
+import { formatRequest } from '../client/command-log.ts';
+import { filtersFor, nodeLabel } from '../client/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';
 import { agentImage } from './agent-image.ts';
 import { networkRequest, nodeRequest, volumeRequest } from './node-requests.ts';

@@ -10,8 +10,8 @@ import { packFrames, unpackFrames } from '../../../network/frames.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
 import { macAddress } from '../../v86/os.ts';
-import type { Engine } from '../engine/engine.ts';
-import { outputFrames } from '../engine/streams.ts';
+import type { Engine } from '../client/client.ts';
+import { outputFrames } from '../client/streams.ts';
 import type { AgentSession } from '../host/agent-session.ts';
 
 const device = 'cluster0';

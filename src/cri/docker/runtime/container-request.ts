@@ -1,7 +1,7 @@
 // Converts CRI configurations to the engine's create requests.
 
 import type { ContainerConfig, LinuxContainerResources, PodSandboxConfig, PortMapping } from '../../runtime.ts';
-import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../engine/labels.ts';
+import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../client/labels.ts';
 
 /** Logs are read through the engine, and rotated as the kubelet would. */
 const logs = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };

@@ -8,8 +8,8 @@ import {
   type PodSandboxStatus,
   RuntimeError,
 } from '../../runtime.ts';
-import { type Engine, EngineError } from '../engine/engine.ts';
-import { addressLabel, configLabel, kindLabel, nodeLabel, sandboxLabel } from '../engine/labels.ts';
+import { type Engine, EngineError } from '../client/client.ts';
+import { addressLabel, configLabel, kindLabel, nodeLabel, sandboxLabel } from '../client/labels.ts';
 
 interface Listed {
   Id: string;

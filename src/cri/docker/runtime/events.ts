@@ -3,8 +3,8 @@
 import { createInterface } from 'node:readline';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import type { ContainerEvent } from '../../runtime.ts';
-import type { Engine } from '../engine/engine.ts';
-import { filtersFor, kindLabel, sandboxLabel } from '../engine/labels.ts';
+import type { Engine } from '../client/client.ts';
+import { filtersFor, kindLabel, sandboxLabel } from '../client/labels.ts';
 import { type DockerContainers, podUidOf } from './containers.ts';
 
 interface EngineEvent {

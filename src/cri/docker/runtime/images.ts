@@ -3,8 +3,8 @@
 import { messageOf } from '../../../lib/errors.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
-import { type Engine, EngineError } from '../engine/engine.ts';
-import { followProgress } from '../engine/progress.ts';
+import { type Engine, EngineError } from '../client/client.ts';
+import { followProgress } from '../client/progress.ts';
 
 interface EngineImage {
   Id: string;

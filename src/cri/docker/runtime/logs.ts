@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import type { LogLine, LogOptions } from '../../runtime.ts';
-import { outputFrames } from '../engine/streams.ts';
+import { outputFrames } from '../client/streams.ts';
 
 const decoder = new TextDecoder();
 const space = 0x20;

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { collect } from '../../../lib/encoding/bytes.ts';
 import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
-import type { Engine } from '../engine/engine.ts';
-import { inputOf, splitOutput } from '../engine/streams.ts';
+import type { Engine } from '../client/client.ts';
+import { inputOf, splitOutput } from '../client/streams.ts';
 import type { DockerHost } from '../host/host.ts';
 
 interface ExecState {

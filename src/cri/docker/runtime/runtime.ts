@@ -7,7 +7,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
-import { type Engine, EngineError } from '../engine/engine.ts';
+import { type Engine, EngineError } from '../client/client.ts';
 import { type DockerHost, ignoreRemoved } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { needsEngineNetwork, PodNetwork } from '../network/pod-network.ts';

@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packTar } from 'modern-tar';
-import { Engine } from '../engine/engine.ts';
-import { followProgress } from '../engine/progress.ts';
+import { Engine } from '../client/client.ts';
+import { followProgress } from '../client/progress.ts';
 
 /** The reason to skip, or undefined if an engine can be started. */
 export const noEngine: string | undefined =

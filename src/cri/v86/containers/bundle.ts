@@ -1,8 +1,8 @@
 // Agent steps that create and remove a container's OCI bundle: an overlay root file system and the runtime spec.
 
 import { cleanPath } from '../../../files/path.ts';
-import type { ImageConfig } from '../images/bundled-registry.ts';
-import type { StoredImage } from '../images/image-store.ts';
+import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
+import type { StoredImage } from '../../../image-store/image-store.ts';
 import { mountOverlay } from './overlay.ts';
 import type { ContainerSpec } from './spec.ts';
 

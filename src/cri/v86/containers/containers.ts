@@ -4,6 +4,7 @@
 
 import type { Env, Json } from '../../../env/env.ts';
 import { randomHex } from '../../../env/random.ts';
+import { type ImageStore, imageUser, type StoredImage } from '../../../image-store/image-store.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
@@ -17,11 +18,10 @@ import {
   type LinuxContainerResources,
   RuntimeError,
 } from '../../runtime.ts';
-import { mountImages, unmountImages } from '../images/image-mounts.ts';
-import { type ImageStore, imageUser, type StoredImage } from '../images/image-store.ts';
 import { makeBundle, removeBundle } from './bundle.ts';
 import type { V86ContainerClock } from './container-clock.ts';
 import { Amd64Emulation } from './emulation.ts';
+import { mountImages, unmountImages } from './image-mounts.ts';
 import { cgroupFiles, launchKeys } from './launch.ts';
 import type { PackageAccess } from './package-access.ts';
 import type { PodSandboxRecord } from './pod-sandboxes.ts';

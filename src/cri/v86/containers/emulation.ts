@@ -2,10 +2,10 @@
 // The handler stays until the node restarts, because running containers need it for every exec.
 
 import { amd64Only, emulatorUnavailable } from '../../../api/emulation.ts';
+import type { ImageStore, StoredImage } from '../../../image-store/image-store.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { RuntimeError } from '../../runtime.ts';
-import type { ImageStore, StoredImage } from '../images/image-store.ts';
 import type { Container } from './containers.ts';
 import { findExecutable } from './inspect.ts';
 

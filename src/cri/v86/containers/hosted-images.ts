@@ -1,8 +1,8 @@
 // Decides whether a command line means the hosted program of an image.
 
+import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
 import { hostedContainerLabel } from '../../hosted-container.ts';
 import { executableName } from '../../hosted-exec.ts';
-import type { ImageConfig } from '../images/bundled-registry.ts';
 
 /** The entrypoint of the images in images/containers/hosted. It only sleeps. */
 export const placeholder = '/usr/local/bin/hosted-program';

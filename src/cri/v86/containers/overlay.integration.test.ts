@@ -2,14 +2,14 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { BlobCache } from '../../../image-store/blob-cache.ts';
+import { BundledRegistry } from '../../../image-store/bundled-registry.ts';
+import { chooseImage } from '../../../image-store/catalogue.ts';
+import { loadImageArchive } from '../../../image-store/image-archive.ts';
 import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import { fetchPublic, noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
-import { BlobCache } from '../images/blob-cache.ts';
-import { BundledRegistry } from '../images/bundled-registry.ts';
-import { chooseImage } from '../images/catalogue.ts';
-import { loadImageArchive } from '../images/image-archive.ts';
 import { startTestNodes } from '../testing/node.ts';
 import { OciLayout, tarOf } from '../testing/oci-layout.ts';
 import { sandboxConfig } from '../testing/pods.ts';

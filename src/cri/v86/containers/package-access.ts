@@ -3,17 +3,17 @@
 
 import type { Clock } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
+import type { BlobStore } from '../../../image-store/blob-cache.ts';
+import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
+import type { ImageStore } from '../../../image-store/image-store.ts';
+import type { OutboundFetch } from '../../../image-store/outbound-fetch.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { serveFetch } from '../../../lib/http/fetch-server.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import { sharedRoot } from '../../../machine/shared-files.ts';
+import type { PackageServer } from '../../../package-managers/server.ts';
 import type { Mount } from '../../runtime.ts';
-import type { BlobStore } from '../images/blob-cache.ts';
-import type { ImageConfig } from '../images/bundled-registry.ts';
-import type { ImageStore } from '../images/image-store.ts';
-import type { OutboundFetch } from '../images/outbound-fetch.ts';
 import { acceptConnections } from '../network/connections.ts';
-import type { PackageServer } from '../packages/server.ts';
 
 export interface PackageSources {
   /** If omitted, only bundled and cached packages are available. */
@@ -100,7 +100,7 @@ export class PackageAccess {
       void serveFetch(clock, connection, async (target, init) => {
         try {
           await this.openMirror();
-          const { createPackageServer } = await loadModule(() => import('../packages/server.ts'));
+          const { createPackageServer } = await loadModule(() => import('../../../package-managers/server.ts'));
           this.#server ??= createPackageServer(this.#host, toolsFolder);
           return await this.#server[service].respond(target, init, client);
         } catch (error) {

@@ -2,9 +2,9 @@
 // it.
 
 import type { Json } from '../../../env/env.ts';
+import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
 import { containerCapabilities } from '../../capabilities.ts';
 import type { ContainerConfig, LinuxContainerResources, Mount } from '../../runtime.ts';
-import type { ImageConfig } from '../images/bundled-registry.ts';
 import { namesHostedProgram, placeholder } from './hosted-images.ts';
 
 export interface SpecInput {

@@ -4,10 +4,10 @@
 // connection restarts it.
 
 import type { Env } from '../../../env/env.ts';
+import type { ImageStore } from '../../../image-store/image-store.ts';
 import { serveFetch } from '../../../lib/http/fetch-server.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { mountOverlay } from '../containers/overlay.ts';
-import type { ImageStore } from '../images/image-store.ts';
 import { acceptConnections, waitForFirstConnection } from './connections.ts';
 
 export interface ApiGatewayOptions {

@@ -1,8 +1,8 @@
 // apt, apt-get, apt-cache, apt-mark and dpkg on the nodes of a kubeadm-style cluster.
 
-import { minorOf } from '../../../cluster/kubeadm/versions.ts';
 import { debianVersion, repositoryOf, writePackages } from '../../../cluster/systemd/packages.ts';
 import { bool, flagList } from '../../../command/flags.ts';
+import { minorOf } from '../../../kubeadm/versions.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 import { out, type ShellCommand } from '../../command.ts';
 import { type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';

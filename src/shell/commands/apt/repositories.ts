@@ -1,9 +1,9 @@
 // The per-minor package repositories that a node's sources list. Nothing is fetched: `releases` is their content.
 
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
-import { initialVersion, minorOf, releases } from '../../../cluster/kubeadm/versions.ts';
 import { repositoryOf } from '../../../cluster/systemd/packages.ts';
 import type { NodeFiles } from '../../../cri/node-files.ts';
+import { initialVersion, minorOf, releases } from '../../../kubeadm/versions.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 

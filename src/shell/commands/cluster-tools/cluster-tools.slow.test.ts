@@ -5,8 +5,8 @@ import { openTerminal } from '../../../../test/addons/support/terminal.ts';
 import { type Time, virtualTime } from '../../../../test/addons/support/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
-import { fullName } from '../../../cri/v86/engine/api.ts';
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
+import { fullName } from '../../../dockerd/api.ts';
 
 const { cluster, pass } = useSimulatedCluster(singleControlPlane);
 let time: Time;

@@ -1,10 +1,10 @@
 // Loads images into the cluster. Nothing is copied, because nodes read the store of built, tagged and loaded images.
 
 import { localhostPortOf } from '../../../api/localhost-service.ts';
-import { familiarName, fullName } from '../../../cri/v86/engine/api.ts';
+import { EngineClient } from '../../../docker/client.ts';
+import { familiarName, fullName } from '../../../dockerd/api.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { type CommandContext, out } from '../../command.ts';
-import { EngineClient } from '../docker/client.ts';
 
 export const docker = (run: CommandContext, ...words: string[]): Promise<number> =>
   run.words(['/usr/bin/docker', ...words], run);

@@ -3,8 +3,8 @@
 import type { Service } from '../../../api/generated/types.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
-import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/kubeadm/etcd-listener.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
+import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/static-control-plane/etcd-listener.ts';
 import { socketPair } from '../../../cri/hollow/hosted/socket.ts';
 import { lookUpHost } from '../../../cri/pod-files.ts';
 import type { Clock } from '../../../env/clock.ts';

@@ -9,7 +9,7 @@ export async function sniffArchive(file: Blob): Promise<'image' | 'damaged' | 'o
   if (!isGzip(head) && !isZstd(head) && !isTar(head)) return 'other';
   const [{ createTarDecoder }, { maxImageSize, TooLargeError, unpackBytes, withEndBlocks }] = await Promise.all([
     import('modern-tar'),
-    import('../../../cri/v86/images/decompress.ts'),
+    import('../../../image-store/decompress.ts'),
   ]);
   if (file.size > maxImageSize) return 'other';
   const bytes = new Uint8Array(await file.arrayBuffer());

@@ -1,6 +1,6 @@
 import { strToU8, zipSync } from 'fflate';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { outboundFetchVia } from '../../../cri/v86/images/outbound-fetch.ts';
+import { outboundFetchVia } from '../../../image-store/outbound-fetch.ts';
 import { readImported } from '../../../lessons/format/imported.ts';
 import { downloadOnly } from '../../state/fetch-external.ts';
 import { fromFiles, fromUrl } from './sources.ts';

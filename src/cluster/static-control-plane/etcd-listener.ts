@@ -1,0 +1,90 @@
+// What etcdctl finds at an address in a kubeadm-style cluster, according to etcd's manifest and certificates on that
+// node.
+
+import type { NodeFiles } from '../../cri/node-files.ts';
+import type { Env } from '../../env/env.ts';
+import type { MemberChangeResponse } from '../../etcd/api/types.ts';
+import type { EtcdctlIo, Listener } from '../../etcdctl/io.ts';
+import { manifestsDir } from '../../kubeadm/files/layout.ts';
+import { bufferedResponse } from '../../lib/http/buffered-http.ts';
+import { type ClusterConfig, controlPlaneNodes, nodeOfProcess } from '../config/config.ts';
+
+export const isLocalhost = (host: string): boolean => ['localhost', '127.0.0.1', '::1', '0.0.0.0'].includes(host);
+
+/** The member at `host`, as seen from the node `from`. */
+export function memberAt(config: ClusterConfig, host: string, from: string | undefined) {
+  const nodes = controlPlaneNodes(config);
+  const node = nodes.find(({ name, ip }) => (isLocalhost(host) ? name === from : name === host || ip === host));
+  return (
+    node && {
+      node: node.name,
+      member: `etcd-${nodes.indexOf(node) + 1}`,
+      address: isLocalhost(host) ? '127.0.0.1' : node.ip,
+    }
+  );
+}
+
+/** Undefined if etcd does not listen on the address. */
+export async function etcdListener(
+  files: NodeFiles,
+  address: string,
+  fetch: Listener['fetch'],
+): Promise<Listener | undefined> {
+  const read = async (path: string | undefined) => (path ? new TextDecoder().decode(await files.read(path)) : '');
+  const manifest =
+    (await read(`${manifestsDir}/etcd.yaml`)) ||
+    (await Promise.all((await files.list(manifestsDir)).map(({ path }) => read(path)))).find((text) =>
+      text.includes('--listen-client-urls'),
+    );
+  const flag = (name: string) => new RegExp(`^[^#\\n]*--${name}=([^\\s"']+)`, 'm').exec(manifest ?? '')?.[1];
+  const urls = (flag('listen-client-urls') ?? 'http://localhost:2379').replaceAll('localhost', '127.0.0.1').split(',');
+  const url = urls.find((each) => each.includes(`//${address}:`) || each.includes('//0.0.0.0:'));
+  if (!manifest || !url) return undefined;
+  if (url.startsWith('http:')) return { fetch };
+  const [cert, key, ca] = await Promise.all([
+    read(flag('cert-file')),
+    read(flag('key-file')),
+    read(flag('trusted-ca-file')),
+  ]);
+  // A trusted CA makes etcd require client certificates, whatever --client-cert-auth says.
+  return { fetch, tls: { keyPair: { cert, key }, ca: flag('trusted-ca-file') && ca } };
+}
+
+/** Members know each other by process name. Clients on a node see their nodes' names and addresses. */
+export const withNodeAddresses =
+  (config: ClusterConfig, fetch: Listener['fetch']): Listener['fetch'] =>
+  async (path, init) => {
+    const response = await fetch(path, init);
+    if (!path.startsWith('/v3/cluster/member/') || !response.ok) return response;
+    const list: MemberChangeResponse = JSON.parse(await response.text());
+    const translate = (url: string) =>
+      url.replace(/^http:\/\/(etcd-\d+)(?=:)/, (origin, process: string) => {
+        const node = nodeOfProcess(config, process);
+        return node ? `https://${node.ip}` : origin;
+      });
+    const members = list.members?.map((member) => ({
+      ...member,
+      name: nodeOfProcess(config, member.name ?? '')?.name ?? member.name,
+      peerURLs: member.peerURLs?.map(translate),
+      clientURLs: member.clientURLs?.map(translate),
+    }));
+    return bufferedResponse(JSON.stringify({ ...list, members }), {
+      headers: { 'content-type': response.headers.get('content-type') ?? '' },
+    });
+  };
+
+/**
+ * For etcd's container. A node cannot read another's files, so its own settings stand in for those of other members.
+ */
+export const dialFromNode =
+  (env: Env, config: ClusterConfig, files: NodeFiles): EtcdctlIo['dial'] =>
+  async (host, port) => {
+    const target = memberAt(config, host, env.name);
+    if (!target || port !== 2379) return undefined;
+    const fetch = withNodeAddresses(config, (path, init) =>
+      env.network.fetch(`http://${target.member}:2379${path}`, init),
+    );
+    if (target.node === env.name) return etcdListener(files, target.address, fetch);
+    const listener = await etcdListener(files, '127.0.0.1', fetch);
+    return listener && { ...listener, serverName: env.name };
+  };

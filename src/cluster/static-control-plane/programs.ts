@@ -1,0 +1,162 @@
+// The hosted programs of the four control-plane images. Each checks its flags, has the supervisor start its process,
+// serves its port and relays its log until either of them ends.
+
+import type { Addon } from '../../addons/addon.ts';
+import { formatMicroTime } from '../../api/time.ts';
+import { klog } from '../../api/util/klog.ts';
+import { selfSigned } from '../../controllers/certificates/authority.ts';
+import type { ContainerHost } from '../../cri/hosted-container.ts';
+import type { NodeFiles } from '../../cri/node-files.ts';
+import { sleep } from '../../env/clock.ts';
+import { withCrypto } from '../../env/crypto.ts';
+import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { randomHex } from '../../env/random.ts';
+import { componentImages } from '../../kubeadm/files/layout.ts';
+import { releases } from '../../kubeadm/versions.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import { textResponse } from '../../lib/http/http-link.ts';
+import { type ClusterConfig, type Component, components, controlPlaneNodes } from '../config/config.ts';
+import { staticPodOnly } from '../processes/process.ts';
+import { type DataDirectory, idFile } from './data-directory.ts';
+import type { Endpoints } from './endpoints.ts';
+import { dialFromNode } from './etcd-listener.ts';
+import { CommandLine } from './flags/command-line.ts';
+import { readSettings } from './flags/index.ts';
+import type { Settings, StartContext } from './flags/settings.ts';
+import type { NodeSupervisor } from './supervisor.ts';
+
+interface Context {
+  env: Env;
+  config: ClusterConfig;
+  layout: Omit<StartContext, 'host' | 'clock'>;
+  supervisor: NodeSupervisor;
+  endpoints: Endpoints;
+  files(): NodeFiles;
+}
+
+/** A leader cannot release its Lease while the API server is down. */
+const drainTimeout = 2000;
+
+export const componentPrograms = (context: Context): NonNullable<Addon['programs']> =>
+  Object.fromEntries(
+    components.map((component) => [
+      component,
+      {
+        images: [componentImages[component]],
+        load: async () => async (_: Env, host: ContainerHost) => {
+          if (host.print && component === 'etcd') return execEtcdctl(context, host);
+          if (host.print) throw new Error(`${component} cannot be run with exec in Drydock`);
+          // Not awaited: the container is running while the program retries a wrong address.
+          run(context, component, host).catch((error: Error) => {
+            if (host.signal.aborted) return;
+            host.log(error.message);
+            host.exit(1);
+            void context.supervisor.endBoot(component);
+          });
+        },
+      },
+    ]),
+  );
+
+async function execEtcdctl({ env, config, files }: Context, host: ContainerHost): Promise<void> {
+  const { runInContainer } = await loadModule(() => import('../../etcdctl/container.ts'));
+  await runInContainer(host, files(), {
+    clock: env.clock,
+    image: componentImages.etcd,
+    membership: { members: controlPlaneNodes(config), local: host.pod.nodeName },
+    dial: dialFromNode(env, config, files()),
+  });
+}
+
+async function run(context: Context, component: Component, host: ContainerHost): Promise<void> {
+  const { env, layout, supervisor } = context;
+  if (!host.pod.name.endsWith(`-${env.name}`)) throw staticPodOnly(component);
+  // Hollow nodes start an image's program whatever the command is.
+  const [executable = '', ...args] = host.command;
+  if (!new RegExp(`(^|/)(${component}|hosted-program)(:|$)`).test(executable))
+    throw new Error(`exec: "${executable}": executable file not found in $PATH`);
+  const log = (level: 'info' | 'error', msg: string) =>
+    host.log(
+      component === 'etcd'
+        ? JSON.stringify({ level, ts: formatMicroTime(env.clock.now()), msg })
+        : klog(env.clock, level === 'info' ? 'I' : 'E', component, msg),
+    );
+
+  const settings = await readSettings(component, args, { ...layout, host, clock: env.clock });
+  const version = /:(v1\.\d+\.\d+)/.exec(host.image ?? '')?.[1];
+  if (version && !releases.includes(version))
+    host.log(klog(env.clock, 'W', component, `Drydock has no version ${version}. Every version runs the same code`));
+  if (component === 'kube-apiserver' && version) Object.assign(settings.options, { version });
+  await serve(context, component, host, settings.health);
+  const dataDirectory = 'dataDir' in settings ? await readDataDirectory(context, host, settings.dataDir) : undefined;
+  const audit = 'audit' in settings.options && settings.options.audit;
+  const writeAudit =
+    audit && (await (await loadModule(() => import('./audit-log.ts'))).openAuditLog(host, context.files(), audit));
+  if (host.signal.aborted) return;
+  log('info', `Starting ${component}${'dataDir' in settings ? ` with the data directory ${settings.dataDir}` : ''}`);
+  const id = await supervisor.start(component, { settings: { [component]: settings }, dataDirectory });
+  onAbort(host.signal, () => void supervisor.kill(id));
+  host.onTerminate(async () => {
+    log('info', 'Received SIGTERM, shutting down');
+    await Promise.race([supervisor.drain(id), sleep(env.clock, drainTimeout)]);
+  });
+  for (;;) {
+    const { lines, exitCode } = await supervisor.read(id);
+    if (host.signal.aborted) return;
+    for (const { severity, message } of lines)
+      if (severity !== 'audit') log(severity, message);
+      else if (writeAudit) await writeAudit(message);
+    if (exitCode !== undefined) return host.exit(exitCode);
+  }
+}
+
+async function serve(
+  { env, layout, endpoints }: Context,
+  component: Component,
+  host: ContainerHost,
+  { address, port }: Settings[Component]['health'],
+): Promise<void> {
+  const replica = layout.controlPlanes.findIndex(({ name }) => name === env.name) + 1;
+  const ports = { etcd: 2379, 'kube-apiserver': port, 'kube-controller-manager': 10257, 'kube-scheduler': 10259 };
+  const origin = `http://${component}-${replica}:${ports[component]}`;
+  // etcd is live without a leader, but not ready. Its client API is not served here.
+  const etcdPaths: Record<string, string> = { '/livez': '/version', '/readyz': '/health', '/health': '/health' };
+
+  async function keyPair() {
+    const flags = new CommandLine(component, host.command.slice(1));
+    const paths = [flags.string('tls-cert-file'), flags.string('tls-private-key-file')];
+    const [cert, key] = await Promise.all(paths.map((path) => path && host.read(path)));
+    if (cert && key) return { cert, key };
+    const own = await withCrypto(() => selfSigned(env.clock.now(), 'localhost', ['localhost'], ['127.0.0.1']));
+    return { cert: own.certificate, key: own.key };
+  }
+
+  await endpoints.serve(host, {
+    // The wildcard would include the API server's virtual address, where every node already listens.
+    addresses: address === '0.0.0.0' ? ['127.0.0.1', layout.node.ip] : [address],
+    port,
+    keyPair: component === 'etcd' ? undefined : keyPair,
+    async handle(target, init) {
+      const path = target.startsWith('/') && (component === 'etcd' ? etcdPaths[target.replace(/\?.*/, '')] : target);
+      return path ? env.network.fetch(origin + path, init) : textResponse(404, '404 page not found');
+    },
+  });
+}
+
+/** Gives the directory an ID if it has none. Outside a volume, it lasts only as long as the container. */
+async function readDataDirectory({ env, files }: Context, host: ContainerHost, path: string): Promise<DataDirectory> {
+  const directory = host.nodePath?.(
+    `/${path
+      .split('/')
+      .filter((part) => part && part !== '.')
+      .join('/')}`,
+  );
+  const newId = randomHex(env.random, 16);
+  if (!directory) return { id: newId };
+  const pathOf = (file: string) => `${directory}/${file}`.replace(/\/+/g, '/');
+  const read = async (file: string) => new TextDecoder().decode(await files().read(pathOf(file)));
+  const id = (await read(idFile)).trim().slice(0, 64);
+  if (!id) await files().write(pathOf(idFile), `${newId}\n`, 0o600);
+  return { id: id || newId, snapshot: (await read('member/snap/db')) || undefined };
+}

@@ -1,0 +1,196 @@
+// docker build: collects the build context and sends it to the engine.
+
+import { array, bool, text } from '../command/flags.ts';
+import type { ArchiveFormat, BuildOptions } from '../dockerd/api.ts';
+import { recordBuild } from '../explain/diagnose/pods/build-sources.ts';
+import { absolute } from '../files/path.ts';
+import { type DirectoryEntry, ignoreMissing } from '../files/shell-files.ts';
+import { checkContextSize, directoryEntry, type Entry, fileEntry, packEntries } from '../image-store/file-tree.ts';
+import { baseName, ignoreMatcher } from '../image-store/patterns.ts';
+import { collect, concat, streamOf, toBytes } from '../lib/encoding/bytes.ts';
+import { decodeText } from '../lib/encoding/text.ts';
+import { shellQuote } from '../lib/shell-quote.ts';
+import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from './client.ts';
+import { readLogins } from './logins.ts';
+import { checkPlatform, platformFlag } from './platform.ts';
+import { pushImages } from './transfer.ts';
+
+/** The first of these files that exists. */
+async function readFirst({ io }: Context, paths: string[]) {
+  for (const path of paths) {
+    const content = await io.files.read(path);
+    if (content !== undefined) return { path, ...decodeText(toBytes(content)) };
+  }
+  return undefined;
+}
+
+/** Earlier releases had no modes outside nodes, and made scripts and programs executable. Returns their names. */
+function makeExecutable(entries: Entry[]): string[] {
+  const programs = entries.filter(
+    ({ header, data }) =>
+      header.mode === 0o644 && /^(#!|\x7fELF)/.test(String.fromCharCode(...(data?.subarray(0, 4) ?? []))),
+  );
+  for (const { header } of programs) header.mode = 0o755;
+  return programs.map(({ header }) => header.name);
+}
+
+async function readEntry(context: Context, prefix: string, entry: DirectoryEntry): Promise<Entry> {
+  const { name, type, mode } = entry;
+  if (type === 'directory') return directoryEntry(name, { mode });
+  if (type === 'symlink')
+    return { header: { name, type, mode, size: 0, linkname: await context.io.files.readlink(prefix + name) } };
+  return fileEntry(name, await readFile(context, prefix + name), mode);
+}
+
+async function readContext(context: Context, directory: string, dockerfile = ''): Promise<Entry[]> {
+  const root = absolute(directory, context.shell.state.folder);
+  const prefix = root.replace(/\/?$/, '/');
+  const files = await context.io.files.readdir(root, { recursive: true }).catch(ignoreMissing);
+  if (!files) throw new Error(`unable to prepare context: path "${directory}" not found`);
+  const ignoreFile = await readFirst(context, [
+    ...(dockerfile ? [`${dockerfile}.dockerignore`] : []),
+    ...(context.podman ? [`${prefix}.containerignore`] : []),
+    `${prefix}.dockerignore`,
+  ]);
+  const isIgnored = ignoreMatcher(ignoreFile?.text.split('\n') ?? []);
+  const included = files.filter(({ name }) => !isIgnored(name));
+  const entries: Entry[] = [];
+  let size = 0;
+  for (const file of included) {
+    context.io.signal?.throwIfAborted();
+    const entry = await readEntry(context, prefix, file);
+    entries.push(entry);
+    size += entry.header.size;
+    checkContextSize(size, included.length);
+  }
+  return entries;
+}
+
+/** Manifests and notes often lie next to the code, and `COPY . .` takes them along. */
+const notSource = /\.(?:ya?ml|md|sh|log|tar|out)$|(?:^|\/)(?:\.git|node_modules)\//;
+
+/** Records the Dockerfile and the files that it copies, for `why`. */
+async function recordSources(
+  context: Context,
+  imageId: string,
+  dockerfile: { path: string; text: string },
+  entries: Entry[],
+) {
+  const { io, flags, shell, podman, args } = context;
+  const [root = '', path = ''] = [args[0] ?? '.', dockerfile.path].map((each) => absolute(each, shell.state.folder));
+  const sources = [...dockerfile.text.matchAll(/^\s*(?:COPY|ADD)\s+(?!.*--from)(.*)\s\S+\s*$/gim)].flatMap(
+    ([, words = '']) => words.replace(/(?<=^|\s)\.\/?(?=\s|$)/g, '*').match(/[^\s[\]",]+/g) ?? [],
+  );
+  const isCopied = ignoreMatcher(sources);
+  const files = new Map<string, Uint8Array>();
+  for (const { header, data } of entries)
+    if (data && isCopied(header.name) && (sources.includes(header.name) || !notSource.test(header.name)))
+      files.set(`${root}/${header.name}`, data);
+  const read = async (file: string) => {
+    const content = await io.files.read(file);
+    return content === undefined ? content : toBytes(content);
+  };
+  files.set(path, (await read(path)) ?? new Uint8Array());
+  const options = ['tag', 'build-arg', 'target'].flatMap((name) =>
+    flags.list(name).flatMap((value) => (value ? [`--${name}`, value] : [])),
+  );
+  const words = [
+    podman ? 'podman' : 'docker',
+    'build',
+    ...options,
+    ...(flags.changed('file') ? ['-f', path] : []),
+    root,
+  ];
+  const hasCredential = flags
+    .list('build-arg')
+    .some((arg) => /^\w*(?:pass|secret|token|key|auth|cred)|:\/\/.*@/i.test(arg));
+  const command = hasCredential ? undefined : words.map((word) => shellQuote(word)).join(' ');
+  await recordBuild(root, { imageId, command, files, read });
+}
+
+function parseOutput(value: string): {
+  output?: ArchiveFormat;
+  dest?: string;
+  push?: boolean;
+  name: string | undefined;
+} {
+  const { type, dest, name, push } = assignments((value || 'type=image').split(','));
+  if (type === 'oci' || (type === 'docker' && dest)) return { output: `${type}-archive`, dest: dest ?? '', name };
+  if (type === 'docker' || type === 'image' || type === 'registry')
+    return { name, ...((push === 'true' || type === 'registry') && { push: true }) };
+  throw new Error(`--output ${value} is not supported here: use type=docker or type=oci, with dest=FILE`);
+}
+
+export const build: DockerCommand = {
+  use: 'build PATH|-',
+  short: 'Build an image from a Dockerfile',
+  arity: [1, 1],
+  flags: [
+    array('tag', 'Name and optionally a tag (name:tag)', { short: 't' }),
+    text('file', 'Name of the Dockerfile (default PATH/Dockerfile)', { short: 'f' }),
+    array('build-arg', 'Set a build-time variable'),
+    array('label', 'Set metadata for the image'),
+    text('target', 'The build stage to build'),
+    text('output', 'Write an archive: type=docker|oci,dest=FILE', { short: 'o' }),
+    text('iidfile', 'Write the image ID to a file'),
+    text('progress', 'plain or quiet; other types print as plain'),
+    bool('no-cache', 'Do not use the build cache'),
+    bool('pull', 'Pull base images even if they are present'),
+    bool('quiet', 'Print only the image ID', { short: 'q' }),
+    bool('load', 'Store the image, which is the default'),
+    bool('push', 'Push the tags to their registry on localhost'),
+    bool('rm', 'Remove intermediate containers, which always happens'),
+    platformFlag,
+  ],
+  async action(context) {
+    const { io, flags, engine, podman, shell } = context;
+    const [directory = '.'] = context.args;
+    if (/^(\w+:\/\/|git@)/.test(directory))
+      throw new Error('a remote build context needs the internet: drop its folder on the editor instead');
+    checkPlatform(context);
+    const { output, dest = '', name, push = flags.bool('push') } = parseOutput(flags.string('output'));
+    const file = directory === '-' ? '-' : flags.string('file');
+    const names = podman ? ['Containerfile', 'Dockerfile'] : ['Dockerfile', 'dockerfile'];
+    const dockerfile =
+      file === '-'
+        ? { path: '', ...decodeText(io.stdin ? await collect(io.stdin) : new Uint8Array()) }
+        : await readFirst(context, file ? [file] : names.map((each) => `${directory}/${each}`));
+    const entries = directory === '-' ? [] : await readContext(context, directory, dockerfile?.path);
+    if (!dockerfile) throw new Error(`failed to read dockerfile: open ${file || names[0]}: no such file or directory`);
+    if (dockerfile.binary) throw new Error('failed to read dockerfile: it is not a text file');
+    const options: BuildOptions = {
+      dockerfile: dockerfile.text,
+      filename: baseName(dockerfile.path) || 'Dockerfile',
+      tags: flags
+        .list('tag')
+        .concat(name ?? [])
+        .map((tag) => newName(context, tag)),
+      args: assignments(flags.list('build-arg'), shell.state.environment()),
+      labels: assignments(flags.list('label')),
+      madeExecutable: io.node ? [] : makeExecutable(entries),
+      target: flags.string('target'),
+      noCache: flags.bool('no-cache'),
+      pull: flags.bool('pull'),
+      logins: await readLogins(context),
+      quiet: flags.bool('quiet') || flags.string('progress') === 'quiet',
+      podman,
+      output,
+    };
+    if (push && output) throw new Error('--push cannot be combined with an archive as --output');
+    if (push && options.tags.length === 0) throw new Error('tag is needed when pushing to registry');
+    const stdin = streamOf(
+      concat([toBytes(`${JSON.stringify(options)}\n`), await packEntries(entries, io.clock.now())]),
+    );
+    if (output) return writeArchive(context, dest, () => engine.open('build'), stdin);
+    const parts: Uint8Array[] = [];
+    const code = await relay(io, await engine.open('build'), { stdin, stdout: (data) => parts.push(data) });
+    if (code > 1) throw new Error('the connection to the node was lost during the build');
+    if (code !== 0) return code;
+    const id = new TextDecoder().decode(concat(parts));
+    if (dockerfile.path && !io.node) await recordSources(context, id, dockerfile, entries);
+    if (podman || options.quiet) io.stdout(`${podman ? id.replace('sha256:', '') : id}\n`);
+    if (flags.changed('iidfile')) await io.files.write(flags.string('iidfile'), id);
+    const pushed = push ? options.tags.map((name) => ({ id, name })) : [];
+    return pushed.length > 0 ? pushImages(context, pushed, options.quiet ? () => {} : io.stderr) : 0;
+  },
+};

@@ -1,0 +1,199 @@
+// The connection to the container engine of a Linux node, and the context in which subcommands run.
+
+import { connectNode, type NodeClient } from '../cluster/node-client.ts';
+import type { Flags } from '../command/flags.ts';
+import type { CommandNode } from '../command/tree.ts';
+import type { Process } from '../cri/runtime.ts';
+import { decodeValue, encodeValue } from '../cri/wire/calls.ts';
+import { chunksOf, pipe, remoteProcess } from '../cri/wire/processes.ts';
+import { type EngineCalls, type EngineProcesses, familiarName, fullName, type ImageRecord } from '../dockerd/api.ts';
+import { writeChunks } from '../dockerd/task.ts';
+import { checkArchiveSize } from '../image-store/image-archive.ts';
+import { onAbort } from '../lib/async/on-abort.ts';
+import { concat, toBytes } from '../lib/encoding/bytes.ts';
+import { messageOf } from '../lib/errors.ts';
+import type { Duplex } from '../lib/socket.ts';
+import { type CommandContext, type ShellIo, stdoutIsTty } from '../shell/command.ts';
+
+export interface Context {
+  engine: EngineClient;
+  io: ShellIo;
+  shell: CommandContext;
+  flags: Flags;
+  args: string[];
+  podman: boolean;
+}
+
+export interface DockerCommand extends CommandNode {
+  commands?: DockerCommand[];
+  /** The least and the most arguments. Default: none. */
+  arity?: [number, number?];
+  action?(context: Context): Promise<number | undefined>;
+}
+
+export class DaemonError extends Error {}
+
+/** In an ssh session its node, otherwise the first Linux node that is running. Never a Docker host. */
+function engineNode({ node, cluster }: Pick<ShellIo, 'node' | 'cluster'>): NodeClient {
+  const refuse = (reason: string) => new Error(`Cannot connect to the container engine: ${reason}`);
+  if (!cluster?.fetchNode) throw refuse('it needs the Linux nodes of a cluster that runs in this tab');
+  const nodes = cluster.processes().filter(({ role, name }) => role === 'node' && (!node || name === node.name));
+  const first = nodes.find(
+    ({ state, runtime }) => state === 'starting' || (state === 'running' && runtime === 'linux'),
+  );
+  if (!first)
+    throw refuse('it needs a running Linux node. Hollow nodes run no processes, and Docker hosts are never used');
+  if (first.state === 'starting') throw refuse(`${first.name} is still starting`);
+  return node ?? connectNode(cluster, first.name);
+}
+
+export class EngineClient {
+  private readonly node: NodeClient;
+  private readonly signal: AbortSignal | undefined;
+
+  constructor(io: Pick<ShellIo, 'node' | 'cluster' | 'signal'>) {
+    this.node = engineNode(io);
+    this.signal = io.signal;
+  }
+
+  async call<Name extends keyof EngineCalls>(name: Name, ...args: Parameters<EngineCalls[Name]>) {
+    return decodeValue(await (await this.post(name, args)).text()) as Awaited<ReturnType<EngineCalls[Name]>>;
+  }
+
+  async open<Name extends keyof EngineProcesses>(
+    name: Name,
+    ...args: Parameters<EngineProcesses[Name]>
+  ): Promise<Process> {
+    const { readable, writable } = await this.stream(name, args);
+    return remoteProcess(writable, readable);
+  }
+
+  async stream(name: keyof EngineProcesses | 'connect' | 'mount', args: unknown[]): Promise<Duplex> {
+    const { readable, writable } = pipe();
+    const { body } = await this.post(name, args, { body: readable, duplex: 'half' } as RequestInit);
+    return { readable: body as ReadableStream<Uint8Array>, writable };
+  }
+
+  private async post(name: string, args: unknown[], init?: RequestInit): Promise<Response> {
+    const path = `/docker/${name}?with=${encodeURIComponent(encodeValue(args))}`;
+    const response = await this.node.fetch(path, { method: 'POST', signal: this.signal ?? null, ...init });
+    if (!response.ok) throw new DaemonError((await response.json()).message);
+    return response;
+  }
+}
+
+interface Streams {
+  stdin?: ReadableStream<Uint8Array> | undefined;
+  stdout?(data: Uint8Array): void;
+  tty?: boolean | undefined;
+}
+
+/** Connects a process to the terminal and resolves with its exit code. Rejects after Ctrl-C. */
+export async function relay(
+  io: ShellIo,
+  process: Process,
+  { stdin, stdout = io.stdout, tty }: Streams = {},
+): Promise<number> {
+  const terminal = tty ? io.tty : undefined;
+  const reader = stdin?.getReader();
+  const cleanups = [io.signal && onAbort(io.signal, () => process.kill()), terminal?.onResize(process.resize)];
+  const send = async () => {
+    const writer = process.stdin.getWriter();
+    for (let part = await reader?.read(); part?.value; part = await reader?.read())
+      await writeChunks(writer, part.value);
+    await writer.close();
+  };
+  const receive = async (stream: ReadableStream<Uint8Array>, write: (data: Uint8Array) => void) => {
+    for await (const chunk of chunksOf(stream)) if (!io.signal?.aborted) write(chunk);
+  };
+  try {
+    if (terminal) process.resize(terminal.columns, terminal.rows);
+    if (reader) {
+      terminal?.setRaw?.(true);
+      send().catch(() => {}); // the process ended first
+    }
+    await Promise.all([receive(process.stdout, stdout), receive(process.stderr, io.stderr)]);
+    io.signal?.throwIfAborted();
+    return await process.exited;
+  } finally {
+    process.kill();
+    for (const cleanup of cleanups) cleanup?.();
+    reader?.releaseLock();
+    terminal?.setRaw?.(false);
+  }
+}
+
+export const errorText = (error: unknown, podman: boolean): string =>
+  `${podman ? 'Error: ' : error instanceof DaemonError ? 'Error response from daemon: ' : ''}${messageOf(error)}\n`;
+
+/** Continues after a failure, and resolves with the exit code. */
+export async function forEach(
+  { io, podman }: Context,
+  items: string[],
+  action: (item: string) => Promise<unknown>,
+): Promise<number> {
+  let code = 0;
+  for (const item of items)
+    await action(item).catch((error) => {
+      io.signal?.throwIfAborted();
+      io.stderr(errorText(error, podman));
+      code = 1;
+    });
+  return code;
+}
+
+export async function getImage({ engine, podman }: Context, reference: string): Promise<ImageRecord> {
+  const image = await engine.call('findImage', reference, podman);
+  if (image) return image;
+  throw new DaemonError(
+    podman ? `${reference}: image not known` : `No such image: ${familiarName(fullName(reference))}`,
+  );
+}
+
+/** The full name for a new tag. Podman puts names without a registry in localhost/. */
+export function newName({ podman }: Context, text: string): string {
+  const name = fullName(text);
+  if (name.includes('@')) throw new Error('refusing to create a tag with a digest reference');
+  return podman && !/^([^/]*[.:][^/]*|localhost)\//.test(text) ? fullName(`localhost/${text}`) : name;
+}
+
+export const displayName = ({ podman }: Context, name: string): string => (podman ? name : familiarName(name));
+
+/** NAME=VALUE pairs. A bare name takes its value from `defaults`, and is dropped if it has none there. */
+export function assignments(items: string[], defaults?: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(
+    items.flatMap((item) => {
+      const [name = '', ...value] = item.split('=');
+      if (value.length > 0 || !defaults) return [[name, value.join('=')]];
+      return Object.hasOwn(defaults, name) ? [[name, defaults[name] ?? '']] : [];
+    }),
+  );
+}
+
+export async function readFile({ io }: Context, path: string): Promise<Uint8Array> {
+  const content = await io.files.read(path);
+  if (content === undefined) throw new Error(`open ${path}: no such file or directory`);
+  return toBytes(content);
+}
+
+/** Writes the output of a process to a file, if it succeeds. "" and "-" mean standard output. */
+export async function writeArchive(
+  { io, shell }: Context,
+  path: string,
+  start: () => Promise<Process>,
+  stdin?: Streams['stdin'],
+) {
+  const toStdout = ['', '-'].includes(path);
+  if (toStdout && stdoutIsTty(shell))
+    throw new Error('cowardly refusing to save to a terminal. Use the -o flag or redirect');
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  const stdout = (data: Uint8Array) => {
+    size += data.length;
+    checkArchiveSize(size);
+    parts.push(data);
+  };
+  const code = await relay(io, await start(), { stdin, stdout });
+  if (code === 0) await (toStdout ? io.stdout(concat(parts)) : io.files.write(path, concat(parts)));
+  return code;
+}

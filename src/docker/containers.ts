@@ -1,0 +1,184 @@
+// The subcommands that list, observe, stop and remove containers.
+
+import { bool, int, text } from '../command/flags.ts';
+import { type ContainerRecord, fullName, isActive } from '../dockerd/api.ts';
+import { type Context, type DockerCommand, forEach, relay, writeArchive } from './client.ts';
+import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
+import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';
+
+const allFlag = bool('all', 'All containers (podman)', { short: 'a' });
+export const stopFlags = [
+  int('timeout', 'Seconds to wait before killing the container', { short: 't', default: '10' }),
+  int('time', 'The same as --timeout'),
+];
+export const stopTimeout = ({ flags }: Context): number => flags.int(flags.changed('time') ? 'time' : 'timeout');
+
+export const commandOf = ({ config }: ContainerRecord): string[] => [
+  ...(config.Entrypoint ?? []),
+  ...(config.Cmd ?? []),
+];
+export const openPorts = ({ status, options }: ContainerRecord) => (status.state === 'running' && options.ports) || [];
+
+export const stateOf = ({ status, restarting }: ContainerRecord): string => (restarting ? 'restarting' : status.state);
+
+function portsText(container: ContainerRecord): string {
+  const open = openPorts(container);
+  const exposed = Object.keys((container.status.state === 'running' && container.config.ExposedPorts) || {});
+  return [
+    ...exposed.filter((port) => !open.some((each) => port === `${each.container}/tcp`)),
+    ...open.map((each) => `0.0.0.0:${each.host}->${each.container}/tcp`),
+  ].join(', ');
+}
+
+function statusText(context: Context, { status, restarting, health }: ContainerRecord): string {
+  if (restarting) return `Restarting (${status.exitCode}) ${timeSince(context, status.finishedAt)} ago`;
+  const note = health ? ` (${health.status === 'starting' ? 'health: ' : ''}${health.status})` : '';
+  if (status.state === 'running') return `Up ${timeSince(context, status.startedAt)}${note}`;
+  return status.state === 'created'
+    ? 'Created'
+    : `Exited (${status.exitCode}) ${timeSince(context, status.finishedAt)} ago`;
+}
+
+const headers = {
+  ID: 'CONTAINER ID',
+  Image: 'IMAGE',
+  Command: 'COMMAND',
+  RunningFor: 'CREATED',
+  CreatedAt: 'CREATED AT',
+  Status: 'STATUS',
+  State: 'STATE',
+  Ports: 'PORTS',
+  Names: 'NAMES',
+  Labels: 'LABELS',
+  Networks: 'NETWORKS',
+};
+
+export const containerRow = (context: Context, container: ContainerRecord) => ({
+  ID: displayId(context, container.status.id),
+  Image: container.options.image,
+  Command: JSON.stringify(truncated(context, commandOf(container).join(' '), 20)),
+  RunningFor: `${timeSince(context, container.status.createdAt)} ago`,
+  CreatedAt: new Date(container.status.createdAt).toISOString(),
+  Status: statusText(context, container),
+  State: stateOf(container),
+  Ports: portsText(container),
+  Names: container.name,
+  Labels: labelText(container.config.Labels),
+  Networks: Object.keys(container.networks).join(),
+});
+
+export const ps: DockerCommand = {
+  use: 'ps',
+  short: 'List containers',
+  flags: [
+    ...listFlags,
+    filterFlag,
+    bool('all', 'Also show stopped containers', { short: 'a' }),
+    bool('latest', 'Show the newest container', { short: 'l' }),
+  ],
+  async action(context) {
+    const { flags, engine } = context;
+    const all =
+      flags.bool('all') || flags.bool('latest') || flags.list('filter').some((each) => each.startsWith('status='));
+    const rows = filtered(context, await engine.call('containers'), {
+      name: ({ name }, value) => [name, `/${name}`].some((each) => matchesPattern(value, each)),
+      id: ({ status }, value) => status.id.startsWith(value),
+      status: (container, value) => stateOf(container) === value,
+      health: ({ health }, value) => (health?.status ?? 'none') === value,
+      network: ({ networks }, value) => Object.hasOwn(networks, value),
+      label: ({ config }, value) => hasLabel(config.Labels, value),
+      ancestor: ({ options }, value) => fullName(options.image) === fullName(value),
+    })
+      .filter((container) => all || isActive(container))
+      .slice(0, flags.bool('latest') ? 1 : undefined)
+      .map((container) => containerRow(context, container));
+    return printRows(context, headers, ['ID', 'Image', 'Command', 'RunningFor', 'Status', 'Ports', 'Names'], rows);
+  },
+};
+
+export const logs: DockerCommand = {
+  use: 'logs CONTAINER',
+  short: 'Print the logs of a container',
+  arity: [1, 1],
+  flags: [
+    bool('follow', 'Follow log output', { short: 'f' }),
+    bool('timestamps', 'Show timestamps', { short: 't' }),
+    text('tail', 'Number of lines to show from the end', { short: 'n', default: 'all' }),
+  ],
+  async action({ engine, io, flags, args: [name = ''] }) {
+    const tail = flags.int('tail') >= 0 && { tailLines: flags.int('tail') };
+    return relay(
+      io,
+      await engine.open('logs', name, { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail }),
+    );
+  },
+};
+
+export const exportFiles: DockerCommand = {
+  use: 'export CONTAINER',
+  short: "Export a container's file system as a tar archive",
+  arity: [1, 1],
+  flags: [text('output', 'Write to a file instead of standard output', { short: 'o' })],
+  action: (context) =>
+    writeArchive(context, context.flags.string('output'), () => context.engine.open('export', context.args[0] ?? '')),
+};
+
+export const port: DockerCommand = {
+  use: 'port CONTAINER [PORT]',
+  short: 'List the published ports of a container',
+  arity: [1, 2],
+  async action({ engine, io, args: [name = '', wanted] }) {
+    const ports = openPorts(await engine.call('container', name)).filter(
+      ({ container }) => !wanted || container === Number.parseInt(wanted, 10),
+    );
+    if (wanted && ports.length === 0) throw new Error(`no public port '${wanted}' published for ${name}`);
+    for (const { host, container } of ports) io.stdout(`${wanted ? '' : `${container}/tcp -> `}0.0.0.0:${host}\n`);
+  },
+};
+
+/** Prints the action's result for each container, or else its name. */
+const perContainer = (
+  action: (context: Context, name: string) => Promise<unknown>,
+): Pick<DockerCommand, 'arity' | 'action'> => ({
+  arity: [1],
+  async action(context) {
+    const { flags, engine, args, io } = context;
+    const names = flags.bool('all') ? (await engine.call('containers')).map(({ status }) => status.id) : args;
+    return forEach(context, names, async (name) => io.stdout(`${(await action(context, name)) ?? name}\n`));
+  },
+});
+
+export const stop: DockerCommand = {
+  use: 'stop CONTAINER...',
+  short: 'Stop containers',
+  flags: [...stopFlags, allFlag],
+  ...perContainer((context, name) => context.engine.call('stop', name, stopTimeout(context))),
+};
+
+export const kill: DockerCommand = {
+  use: 'kill CONTAINER...',
+  short: 'Send a signal to containers',
+  flags: [text('signal', 'The signal to send', { short: 's', default: 'KILL' })],
+  ...perContainer(({ engine, flags }, name) => engine.call('kill', name, flags.string('signal'))),
+};
+
+export const wait: DockerCommand = {
+  use: 'wait CONTAINER...',
+  short: 'Wait until containers stop, and print their exit codes',
+  ...perContainer(({ engine }, name) => engine.call('wait', name)),
+};
+
+export const rm: DockerCommand = {
+  use: 'rm CONTAINER...',
+  short: 'Remove containers',
+  flags: [
+    bool('force', 'Kill a running container, and ignore a missing one', { short: 'f' }),
+    bool('volumes', "Also remove the container's anonymous volumes", { short: 'v' }),
+    allFlag,
+  ],
+  ...perContainer(({ engine, flags }, name) =>
+    engine.call('remove', name, flags.bool('force'), flags.bool('volumes')).catch((error: Error) => {
+      if (!flags.bool('force') || !error.message.startsWith('No such container')) throw error;
+    }),
+  ),
+};

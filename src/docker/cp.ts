@@ -1,0 +1,37 @@
+// docker cp. The node does the copying, with the terminal's files mounted for it alone.
+
+import { bool } from '../command/flags.ts';
+import { randomHex } from '../env/random.ts';
+import { systemRandom } from '../env/system-random.ts';
+import { serveBindMounts, serveFiles } from './bind-mounts.ts';
+import { type DockerCommand, relay } from './client.ts';
+
+/** A local path with a colon must begin with "/" or ".". The path keeps a final "/" or "/.", which has a meaning. */
+function parseOperand(operand: string, folder: string) {
+  const [, container = '', path = operand] = /^([^/.:][^:]*):(.*)$/s.exec(operand) ?? [];
+  if (operand === '-') throw new Error('tar streams are not supported here: use "docker exec" with tar');
+  if (!path) throw new Error('a path cannot be empty');
+  return { container, path: path.startsWith('/') ? path : `${container ? '' : folder}/${path}` };
+}
+
+export const cp: DockerCommand = {
+  use: 'cp SOURCE DESTINATION',
+  short: 'Copy files to or from CONTAINER:PATH',
+  arity: [2, 2],
+  flags: [bool('follow-link', 'Follow a symbolic link in SOURCE', { short: 'L' })],
+  async action(context) {
+    const { engine, io, shell, flags, args } = context;
+    const from = parseOperand(args[0] ?? '', shell.state.folder);
+    const to = parseOperand(args[1] ?? '', shell.state.folder);
+    if (from.container && to.container) throw new Error('copying between containers is not supported');
+    if (!from.container && !to.container) throw new Error('must specify at least one container source');
+    const container = await engine.call('container', from.container || to.container);
+    await serveBindMounts(context, container);
+    const terminal = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
+    if (terminal) await serveFiles(context, container, terminal, '/');
+    const options = { from: from.path, to: to.path, inward: !from.container, follow: flags.bool('follow-link') };
+    const code = await relay(io, await engine.open('copy', container.status.id, { ...options, terminal }));
+    await io.files.sync();
+    return code;
+  },
+};

@@ -1,0 +1,62 @@
+// Formats docker's output: tables, --format templates, and truncated IDs and text.
+
+import { bool, text } from '../command/flags.ts';
+import { alignTabs } from '../command/tabwriter.ts';
+import { shortId } from '../dockerd/api.ts';
+import type { Json } from '../env/env.ts';
+import { compileTemplate } from '../kubectl/print/go-template.ts';
+import { fn } from '../lib/go-template/function.ts';
+import { jsonOf } from '../lib/go-template/value.ts';
+import { timeAgo } from '../shell/commands/human-units.ts';
+import type { Context } from './client.ts';
+
+export const listFlags = [
+  text('format', "'json', a Go template, or 'table TEMPLATE'"),
+  bool('quiet', 'Only show IDs', { short: 'q' }),
+  bool('no-trunc', "Don't truncate output"),
+];
+
+const functions = {
+  json: fn('any', (value) => JSON.stringify(jsonOf(value))),
+  join: fn('list string', (items, separator) => items.join(separator)),
+  split: fn('string string', (value, separator) => value.split(separator)),
+  lower: fn('string', (value) => value.toLowerCase()),
+  upper: fn('string', (value) => value.toUpperCase()),
+  truncate: fn('string int', (value, length) => value.slice(0, length)),
+};
+
+export function formatter(template: string): (value: object) => string {
+  if (template === 'json') return (value) => JSON.stringify(value);
+  const render = compileTemplate(template, true, functions);
+  return (value) => render(JSON.parse(JSON.stringify(value)) as Json);
+}
+
+/** `headers` has the title of every field, and `columns` names those of the default table. */
+export function printRows<Field extends string>(
+  { io, flags }: Context,
+  headers: Record<Field, string>,
+  columns: NoInfer<Field>[],
+  rows: Record<NoInfer<Field>, string>[],
+): undefined {
+  const format = flags.bool('quiet') ? '{{.ID}}' : flags.string('format') || 'table';
+  const template = format.replace(/^table\s*/, '') || columns.map((name) => `{{.${name}}}`).join('\t');
+  const render = formatter(template.replaceAll('\\t', '\t').replaceAll('\\n', '\n'));
+  const lines = (values: object[]) => values.map((value) => `${render(value)}\n`).join('');
+  io.stdout(
+    format.startsWith('table') ? alignTabs(lines([headers, ...rows]), { minWidth: 10, padding: 3 }) : lines(rows),
+  );
+}
+
+export const displayId = ({ flags }: Context, id: string): string => (flags.bool('no-trunc') ? id : shortId(id));
+
+export const labelText = (labels: Record<string, string> = {}): string =>
+  Object.entries(labels)
+    .map((pair) => pair.join('='))
+    .join();
+
+export function truncated({ flags }: Context, value: string, width: number): string {
+  const line = value.replace(/\p{Cc}/gu, ' ');
+  return flags.bool('no-trunc') || line.length <= width ? line : `${line.slice(0, width - 1)}…`;
+}
+
+export const timeSince = ({ io }: Context, time: number): string => timeAgo(io.clock.now() - time).replace(/ ago$/, '');

@@ -1,0 +1,66 @@
+// Creates and starts containers, for `docker run` and Compose alike. Nothing here reads flags.
+
+import { type ContainerOptions, type ContainerRecord, familiarName, fullName } from '../dockerd/api.ts';
+import type { LocalPort } from '../kubectl/io.ts';
+import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
+import { type Context, DaemonError, EngineClient, getImage, relay } from './client.ts';
+import { pullImage } from './transfer.ts';
+
+/** Pulls the image if it is missing. */
+export async function createContainer(context: Context, options: ContainerOptions): Promise<ContainerRecord> {
+  const { engine, io, podman } = context;
+  if (!(await engine.call('findImage', options.image, podman))) {
+    io.stderr(`Unable to find image '${familiarName(fullName(options.image))}' locally\n`);
+    await pullImage(context, options.image, io.stderr);
+  }
+  const { id, matched } = await getImage(context, options.image);
+  const mounts = await prepareMounts(context, options);
+  return engine.call('create', id, { ...options, mounts, image: (podman && matched) || options.image });
+}
+
+/** Opens the published ports on the terminal's localhost until the container exits and is not restarted. */
+function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRecord): void {
+  const ports = (options.ports ?? []).map(({ host, container }) => {
+    const port: LocalPort = {
+      kind: 'container',
+      connect: (signal) => new EngineClient({ ...io, signal }).stream('connect', [id, container]),
+    };
+    io.ports?.set(host, port);
+    return { host, port };
+  });
+  const close = () => {
+    for (const { host, port } of ports) if (io.ports?.get(host) === port) io.ports.delete(host);
+  };
+  if (ports.length > 0) new EngineClient({ ...io, signal: undefined }).call('wait', id, true).then(close, close);
+}
+
+/** Runs `start`, and connects the container to the terminal for as long as it runs. */
+async function launch<T>(context: Context, container: ContainerRecord, start: () => Promise<T>): Promise<T> {
+  for (const { host } of container.options.ports ?? [])
+    if ((context.io.ports?.get(host)?.kind ?? 'container') !== 'container')
+      throw new DaemonError(`listen tcp4 0.0.0.0:${host}: bind: address already in use`);
+  await serveBindMounts(context, container);
+  const result = await start();
+  forwardPorts(context, container);
+  return result;
+}
+
+export async function startContainer(context: Context, container: ContainerRecord): Promise<void> {
+  await launch(context, container, () => context.engine.call('start', container.status.id));
+}
+
+/** Starts a container in the foreground, and resolves with its exit code. */
+export async function startAttached(context: Context, container: ContainerRecord, stdin: boolean): Promise<number> {
+  const { engine, io } = context;
+  const { options, status } = container;
+  try {
+    const process = await launch(context, container, () => engine.open('startAttached', status.id));
+    const code = await relay(io, process, { stdin: stdin ? io.stdin : undefined, tty: options.tty });
+    await engine.call('wait', status.id).catch(() => {}); // already removed
+    return code;
+  } catch (error) {
+    // Ctrl-C returns to the prompt at once, so a process that ignores the signal must not stay behind.
+    new EngineClient({ ...io, signal: undefined }).call('stop', status.id, 1).catch(() => {});
+    throw error;
+  }
+}

@@ -1,0 +1,15 @@
+// The flag --platform of build, pull and run.
+
+import { text } from '../command/flags.ts';
+import type { Context } from './client.ts';
+
+export const platformFlag = text(
+  'platform',
+  'No effect: linux/386 is used, or linux/amd64 under emulation if there is no such build',
+);
+
+export function checkPlatform({ flags, io }: Context): void {
+  const platform = flags.string('platform');
+  if (!/^((linux\/)?i?386)?$/.test(platform))
+    io.stderr(`WARNING: --platform=${platform} has no effect: the nodes are linux/386\n`);
+}

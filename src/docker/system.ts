@@ -1,0 +1,95 @@
+// The subcommands about the engine as a whole: version, info, builders and pruning.
+
+import { bool } from '../command/flags.ts';
+import { isActive } from '../dockerd/api.ts';
+import { onAbort } from '../lib/async/on-abort.ts';
+import { humanSize } from '../shell/commands/human-units.ts';
+import type { Context, DockerCommand } from './client.ts';
+import { printRows } from './format.ts';
+import { pruneNetworks } from './networks.ts';
+import { pruneVolumes } from './volumes.ts';
+
+export const implementation = "Drydock's own implementation of the Docker and Podman command lines";
+
+export const version: DockerCommand = {
+  use: 'version',
+  short: 'Show the client and the engine',
+  async action({ engine, io }) {
+    const { node, runtimeVersion } = await engine.call('version');
+    io.stdout(
+      `Client: ${implementation}\nServer:\n Name: ${node}\n OS/Arch: linux/386\n Runtime: crun ${runtimeVersion}\n`,
+    );
+  },
+};
+
+export const info: DockerCommand = {
+  use: 'info',
+  short: 'Show the engine and what it holds',
+  async action(context) {
+    const { engine, io } = context;
+    await version.action?.(context);
+    io.stdout(
+      ` Containers: ${(await engine.call('containers')).length}\n Images: ${(await engine.call('images')).length}\n`,
+    );
+  },
+};
+
+export const builders: DockerCommand = {
+  use: 'ls',
+  short: 'List builders',
+  async action(context) {
+    const row = { Name: 'default*', Node: (await context.engine.call('version')).node, Platforms: 'linux/386' };
+    return printRows(
+      context,
+      { Name: 'NAME', Node: 'NODE', Platforms: 'PLATFORMS' },
+      ['Name', 'Node', 'Platforms'],
+      [row],
+    );
+  },
+};
+
+/** Each resolves with the lines to print. */
+const pruners = {
+  async 'stopped containers'({ engine }: Context) {
+    const ids = (await engine.call('containers')).flatMap((each) => (isActive(each) ? [] : each.status.id));
+    for (const id of ids) await engine.call('remove', id, false);
+    return ids;
+  },
+  'unused networks': pruneNetworks,
+  'unused volumes': (context: Context) => pruneVolumes(context, context.flags.bool('all')),
+  'unused anonymous volumes': (context: Context) => pruneVolumes(context, false),
+  'dangling images': ({ engine, flags }: Context) => engine.call('pruneImages', flags.bool('all')),
+  'build cache': async ({ engine }: Context) => [
+    `Reclaimed build cache: ${humanSize(await engine.call('pruneCache'))}`,
+  ],
+};
+
+async function confirm({ io }: Context, warning: string): Promise<boolean> {
+  io.stdout(`WARNING! ${warning}\nAre you sure you want to continue? [y/N] `);
+  const reader = io.stdin?.getReader();
+  const unsubscribe = io.signal && onAbort(io.signal, () => reader?.releaseLock());
+  const answer = new TextDecoder().decode((await reader?.read())?.value);
+  unsubscribe?.();
+  reader?.releaseLock();
+  return /^y(es)?\s/i.test(`${answer}\n`);
+}
+
+export const prune = (...kinds: (keyof typeof pruners)[]): DockerCommand => ({
+  use: 'prune',
+  short: `Remove all ${kinds.join(', ')}`,
+  flags: [
+    bool('force', 'Do not prompt for confirmation', { short: 'f' }),
+    bool('all', 'Also remove unused images that have a tag, or in volume prune, named volumes', { short: 'a' }),
+    ...(kinds.length > 1 ? [bool('volumes', 'Also remove unused anonymous volumes')] : []),
+  ],
+  async action(context) {
+    const { flags, io } = context;
+    const chosen = kinds.length > 1 && flags.bool('volumes') ? [...kinds, 'unused anonymous volumes' as const] : kinds;
+    const what = chosen
+      .join(', ')
+      .replace('unused volumes', flags.bool('all') ? '$&' : 'unused anonymous volumes')
+      .replace('dangling images', flags.bool('all') ? 'images without a container (even if pods use them)' : '$&');
+    if (!flags.bool('force') && !(await confirm(context, `This will remove all ${what}.`))) return;
+    for (const kind of chosen) for (const line of await pruners[kind](context)) io.stdout(`${line}\n`);
+  },
+});

@@ -1,0 +1,271 @@
+// The interface between the terminal's `docker` and the container engine of a Linux node.
+// Each method is POST /docker/NAME on the node's console, encoded as in cri/wire.
+
+import { formatImageReference, parseImageReference } from '../cri/image-reference.ts';
+import type { ContainerStatus, Credentials, ExecOptions, Process } from '../cri/runtime.ts';
+import type { Descriptor, ImageConfig } from '../image-store/bundled-registry.ts';
+
+/** Durations are in nanoseconds. A missing or zero field takes the image's value, or else Docker's default. */
+export interface HealthConfig {
+  /** ["NONE"], ["CMD", ...words] or ["CMD-SHELL", command]. */
+  Test?: string[];
+  Interval?: number;
+  Timeout?: number;
+  StartPeriod?: number;
+  StartInterval?: number;
+  Retries?: number;
+}
+
+export interface DockerConfig extends ImageConfig {
+  ExposedPorts?: Record<string, object>;
+  Healthcheck?: HealthConfig;
+  Shell?: string[];
+  OnBuild?: string[];
+}
+
+export interface EngineImage {
+  /** The OCI image configuration. */
+  document: {
+    architecture?: string;
+    os?: string;
+    created?: string;
+    author?: string;
+    config?: DockerConfig;
+    rootfs: { type?: string; diff_ids: string[] };
+    history?: { created?: string | undefined; created_by?: string; comment?: string; empty_layer?: boolean }[];
+  };
+  layers: Descriptor[];
+}
+
+export interface ImageRecord extends EngineImage {
+  /** The digest of the configuration. */
+  id: string;
+  manifest: Descriptor;
+  /** Full names. */
+  names: string[];
+  /** REPOSITORY@DIGEST for each repository that it was pulled from or pushed to. */
+  repoDigests: string[];
+  /** The name by which it was found; undefined if it was found by ID. */
+  matched?: string | undefined;
+  /** Says what was pulled instead of the requested image. */
+  note?: string | undefined;
+}
+
+/** By registry host. */
+export type Logins = Record<string, Credentials>;
+
+/** `docker-archive` is an OCI layout plus manifest.json, as Docker writes since version 25. */
+export type ArchiveFormat = 'docker-archive' | 'oci-archive';
+
+export interface BuildOptions {
+  dockerfile: string;
+  filename: string;
+  tags: string[];
+  args: Record<string, string>;
+  labels: Record<string, string>;
+  /** Files of the context that have mode 755 only because they are scripts or programs. */
+  madeExecutable?: string[];
+  target?: string;
+  noCache?: boolean;
+  pull?: boolean;
+  logins?: Logins;
+  quiet?: boolean;
+  /** Short names also match images in localhost/. */
+  podman?: boolean;
+  /** Writes an archive to standard output instead of storing the image. */
+  output?: ArchiveFormat | undefined;
+}
+
+export interface PublishedPort {
+  /** 0 picks a free port. */
+  host: number;
+  container: number;
+}
+
+export interface MountOptions {
+  type: 'bind' | 'volume' | 'tmpfs';
+  /** An absolute path among the terminal's files, or a volume, which is created if missing. None: an anonymous volume. */
+  source?: string;
+  target: string;
+  readOnly?: boolean;
+  /** A missing bind source is an error, instead of being created as a directory. */
+  mustExist?: boolean;
+  /** The bind source is a path of the engine's node. */
+  onNode?: boolean;
+  /** The kernel caches this bind mount during each run, which is much faster but can miss the terminal's changes. */
+  cached?: boolean;
+  /** Set by the engine if it chose the volume's name. */
+  anonymous?: boolean;
+  /** An empty volume is not filled from the image. */
+  noCopy?: boolean;
+  /** Options of tmpfs(5), as in "size=16m,mode=700". */
+  tmpfs?: string;
+}
+
+export interface CopyOptions {
+  from: string;
+  to: string;
+  /** Into the container. */
+  inward: boolean;
+  follow: boolean;
+  /** The key of the mount that serves the terminal's files for this copy. None: the other path is the node's. */
+  terminal: string | undefined;
+}
+
+export interface ContainerOptions {
+  image: string;
+  name?: string;
+  entrypoint?: string[] | undefined;
+  args?: string[];
+  env: string[];
+  labels?: Record<string, string>;
+  user?: string;
+  workdir?: string;
+  hostname?: string;
+  ports?: PublishedPort[];
+  /** Also publishes every exposed TCP port on a free port. */
+  publishAll?: boolean;
+  stdin?: boolean;
+  tty?: boolean;
+  readOnly?: boolean;
+  autoRemove?: boolean;
+  /** Bytes. */
+  memory?: number;
+  cpus?: number;
+  /** Default: "bridge". "host" and "none" cannot be combined with others. */
+  networks?: { name: string; aliases?: string[] }[];
+  /** NAME:IP. */
+  extraHosts?: string[];
+  /** Ports that are exposed besides the image's, as in "80/tcp". */
+  expose?: string[];
+  restart?: { policy: 'no' | 'always' | 'unless-stopped' | 'on-failure'; maxRetries?: number };
+  healthcheck?: HealthConfig;
+  stopSignal?: string;
+  mounts?: MountOptions[];
+}
+
+export interface Health {
+  status: 'starting' | 'healthy' | 'unhealthy';
+  failingStreak: number;
+  log: { start: number; end: number; exitCode: number; output: string }[];
+}
+
+export interface ContainerRecord {
+  name: string;
+  imageId: string;
+  options: ContainerOptions;
+  config: DockerConfig;
+  status: ContainerStatus;
+  /** The address at which published ports reach it. */
+  ip: string;
+  /** By network name. The addresses are empty until the container starts. */
+  networks: Record<string, { ip: string; aliases: string[] }>;
+  user: { uid: number; gid: number };
+  restartCount: number;
+  /** It has exited, and its restart policy is about to start it again. */
+  restarting: boolean;
+  health?: Health;
+}
+
+export interface NetworkRecord {
+  name: string;
+  id: string;
+  driver: 'bridge' | 'host' | 'null';
+  /** Empty unless the driver is "bridge". */
+  subnet: string;
+  gateway: string;
+  labels: Record<string, string>;
+  createdAt: number;
+}
+
+export interface VolumeRecord {
+  name: string;
+  labels: Record<string, string>;
+  anonymous: boolean;
+  createdAt: number;
+}
+
+export interface EngineCalls {
+  version(): Promise<{ node: string; runtimeVersion: string }>;
+  images(): Promise<ImageRecord[]>;
+  findImage(reference: string, podman: boolean): Promise<ImageRecord | undefined>;
+  tag(reference: string, name: string): Promise<void>;
+  /** Rejects unless the registry accepts the credentials. */
+  login(host: string, credentials: Credentials): Promise<void>;
+  /** These two resolve with the lines to print. */
+  removeImage(reference: string, force: boolean): Promise<string[]>;
+  /** No lines unless the name is that of a damaged or incomplete image. */
+  removeUnusableImage(reference: string, podman: boolean): Promise<string[]>;
+  pruneImages(all: boolean): Promise<string[]>;
+  /** Resolves with the bytes freed. */
+  pruneCache(): Promise<number>;
+  containers(): Promise<ContainerRecord[]>;
+  container(reference: string): Promise<ContainerRecord>;
+  create(imageId: string, options: ContainerOptions): Promise<ContainerRecord>;
+  start(reference: string): Promise<void>;
+  stop(reference: string, seconds: number): Promise<void>;
+  kill(reference: string, signal: string): Promise<void>;
+  /** Resolves at the next exit, or with `final` at the first one that no restart follows. */
+  wait(reference: string, final?: boolean): Promise<number>;
+  remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
+  networks(): Promise<NetworkRecord[]>;
+  network(reference: string): Promise<NetworkRecord>;
+  createNetwork(name: string, options: { labels?: Record<string, string> }): Promise<NetworkRecord>;
+  removeNetwork(name: string): Promise<void>;
+  connectNetwork(network: string, container: string, aliases: string[]): Promise<void>;
+  disconnectNetwork(network: string, container: string): Promise<void>;
+  volumes(): Promise<VolumeRecord[]>;
+  /** An empty name creates an anonymous volume. */
+  createVolume(name: string, options: { labels?: Record<string, string> }): Promise<VolumeRecord>;
+  removeVolume(name: string): Promise<void>;
+}
+
+/** Operations with streams. Killing the process cancels the operation. */
+export interface EngineProcesses {
+  /** Reads `BuildOptions` as one line of JSON, then the context as a tar archive. Prints the image ID. */
+  build(): Promise<Process>;
+  pull(name: string, logins: Logins): Promise<Process>;
+  push(id: string, name: string, logins: Logins): Promise<Process>;
+  save(references: string[], format: ArchiveFormat): Promise<Process>;
+  load(): Promise<Process>;
+  export(reference: string): Promise<Process>;
+  copy(reference: string, options: CopyOptions): Promise<Process>;
+  startAttached(reference: string): Promise<Process>;
+  exec(reference: string, options: ExecOptions & Pick<ContainerOptions, 'env' | 'user' | 'workdir'>): Promise<Process>;
+  logs(reference: string, options: { follow: boolean; timestamps: boolean; tailLines?: number }): Promise<Process>;
+}
+
+/** "docker.io/library/nginx:latest" for "nginx". Throws for an invalid reference. */
+export function fullName(text: string): string {
+  const parsed = parseImageReference(text);
+  if ('error' in parsed) throw new Error(`invalid reference "${text}": ${parsed.error}`);
+  return formatImageReference(parsed);
+}
+
+export const familiarName = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
+
+export const repositoryOf = (name: string): string => name.replace(/(:[\w.-]+)?(@.*)?$/, '');
+
+/** The registry host of a full name. */
+export const hostOf = (name: string): string => name.replace(/\/.*/, '');
+
+export const credentialsFor = (logins: Logins, name: string): Credentials[] =>
+  Object.entries(logins).flatMap(([host, credentials]) => (host === hostOf(name) ? [credentials] : []));
+
+/** Running, or about to be restarted. */
+export const isActive = ({ status, restarting }: ContainerRecord): boolean => status.state === 'running' || restarting;
+
+export const isPredefined = (network: string): boolean => ['bridge', 'host', 'none'].includes(network);
+
+export const endpointOf = ({ networks }: ContainerRecord, network: string) =>
+  Object.hasOwn(networks, network) ? networks[network] : undefined;
+
+export const isTerminalMount = ({ type, onNode }: MountOptions): boolean => type === 'bind' && !onNode;
+
+export const usesVolume = ({ options: { mounts = [] } }: ContainerRecord, name: string): boolean =>
+  mounts.some(({ type, source }) => type === 'volume' && source === name);
+
+/** Where the node mounts a volume's disk. */
+export const volumeDirectory = (name: string): string => `/var/lib/docker/volumes/${name}`;
+
+export const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);

@@ -1,0 +1,152 @@
+// The volumes, bind mounts and tmpfs mounts of one container. The terminal serves its own files over 9P
+// (machine/file-server/tree-volume.ts), so a bind mount is a socket that is relayed to it.
+
+import type { Mount, Process } from '../cri/runtime.ts';
+import type { Container } from '../cri/v86/containers/containers.ts';
+import { asDuplex, asProcess } from '../cri/v86/containers/process.ts';
+import { acceptStreams } from '../cri/v86/network/connections.ts';
+import type { V86Os } from '../cri/v86/os.ts';
+import { sharedMountOptions } from '../cri/v86/storage/disks.ts';
+import { cleanPath } from '../files/path.ts';
+import { onAbort } from '../lib/async/on-abort.ts';
+import { Serial } from '../lib/async/serial.ts';
+import type { Duplex } from '../lib/socket.ts';
+import type { Agent, ExecRequest } from '../machine/agent.ts';
+import { type CopyOptions, type MountOptions, volumeDirectory } from './api.ts';
+import { copyCommand, fillCommand } from './container-files.ts';
+import type { EngineVolumes } from './volumes.ts';
+
+export interface MountNode {
+  agent: Agent;
+  /** Keeps running while the main agent is blocked on a mount. */
+  diskAgent: Agent;
+  os: V86Os;
+  volumes: EngineVolumes;
+}
+
+type Release = () => Promise<void>;
+
+/** Unmounting fails if the machine has stopped, or another node has taken a volume over. */
+const releaseAll = async (releases: Release[]) => void (await Promise.allSettled(releases.map((each) => each())));
+
+export class ContainerMounts {
+  private readonly node: MountNode;
+  private readonly mounts: MountOptions[];
+  private readonly directory: string;
+  private readonly changes = new Serial();
+  /** The terminal's connections, by the index of their mount, or by the key of a copy. */
+  private readonly links = new Map<string, { mounted: Promise<void>; closed: AbortController }>();
+  private readonly runReleases: Release[] = [];
+  private isFilled = false;
+
+  /** `directory` is the container's own on the node. */
+  constructor(node: MountNode, mounts: MountOptions[] | undefined, directory: string) {
+    this.node = node;
+    this.mounts = mounts ?? [];
+    this.directory = directory;
+  }
+
+  /** Creates missing volumes, names the anonymous ones in the options, and returns the mounts for the runtime. */
+  async create(): Promise<Mount[]> {
+    const targets = this.mounts.map(({ target }) => cleanPath(target));
+    for (const [index, target] of targets.entries()) {
+      if (!target.startsWith('/')) throw new Error(`invalid mount path: '${target}' mount path must be absolute`);
+      if (target === '/') throw new Error("invalid specification: destination can't be '/'");
+      if (targets.indexOf(target) < index) throw new Error(`Duplicate mount point: ${target}`);
+    }
+    for (const mount of this.mounts) {
+      if (mount.onNode) await this.node.os.hostPath(mount.source ?? '', '');
+      if (mount.type !== 'volume') continue;
+      mount.anonymous ||= !mount.source;
+      mount.source = (await this.node.volumes.create(mount.source ?? '')).name;
+    }
+    return this.runtimeMounts(() => true);
+  }
+
+  /** Call before the container starts, and `endRun` afterwards, even if this fails. */
+  async beginRun(container: Container): Promise<void> {
+    await this.open(container, this.runReleases);
+    for (const [index, { type, tmpfs = '', target, cached }] of this.mounts.entries()) {
+      if (cached) this.runReleases.push(this.disconnect(String(index)));
+      if (type !== 'tmpfs') continue;
+      const path = `${this.directory}/${index}`;
+      await this.node.agent.batch(['mkdir', path, '755', 'mount', 'tmpfs', path, 'tmpfs', tmpfs]).catch(() => {
+        throw new Error(`invalid tmpfs options for ${target}: ${tmpfs}`);
+      });
+      this.runReleases.push(() => this.node.agent.batch(['umount', path]));
+    }
+  }
+
+  endRun(): Promise<void> {
+    const releases = this.runReleases.splice(0);
+    return this.changes.run(() => releaseAll(releases));
+  }
+
+  /** Mounts the 9P server at the other end of `server`, unless that mount is connected already. */
+  connect(key: string, server: Duplex): void {
+    if (this.links.has(key)) return void server.writable.close();
+    const [path, socket] = [`${this.directory}/${key}`, `${this.directory}/${key}.s`];
+    const options = [...sharedMountOptions, ...(this.mounts[Number(key)]?.cached ? ['cache=loose', 'sync'] : [])];
+    const closed = new AbortController();
+    const mounted = this.changes.run(async () => {
+      await this.node.agent.batch(['remove', socket, 'mkdir', path, '755']);
+      await acceptStreams(this.node.diskAgent, ['path', socket], closed.signal, (stream) => {
+        stream.batchCredit = true;
+        onAbort(closed.signal, () => stream.close());
+        const { readable, writable } = asDuplex(stream);
+        const pipes = [readable.pipeTo(server.writable, closed), server.readable.pipeTo(writable, closed)];
+        for (const pipe of pipes) pipe.catch(() => {}).then(() => closed.abort());
+      });
+      await this.run({ command: ['/bin/mount', '-t', '9p', '-o', options.join(), socket, path] });
+    });
+    this.links.set(key, { mounted, closed });
+    mounted.catch(() => closed.abort());
+    onAbort(closed.signal, () => {
+      this.links.delete(key);
+      void this.changes.run(() => releaseAll([() => this.node.agent.batch(['umount', path])]));
+    });
+  }
+
+  async copy(container: Container, options: CopyOptions): Promise<Process> {
+    const releases = [this.disconnect(options.terminal ?? '')];
+    await this.open(container, releases).catch((error) => releaseAll(releases).then(() => Promise.reject(error)));
+    const mounts = this.runtimeMounts(({ type }) => type !== 'tmpfs');
+    const terminal = options.terminal && `${this.directory}/${options.terminal}`;
+    const process = asProcess(this.node.agent.exec(copyCommand(container, mounts, terminal, options)));
+    return { ...process, exited: process.exited.finally(() => releaseAll(releases)) };
+  }
+
+  /** Unmounts everything, so that `directory` can be removed. */
+  remove(): Promise<void> {
+    for (const { closed } of this.links.values()) closed.abort();
+    return this.endRun();
+  }
+
+  private readonly disconnect = (key: string) => async () => this.links.get(key)?.closed.abort();
+
+  /** Makes the sources available on the node, and adds to `releases` what undoes that. */
+  private async open(container: Container, releases: Release[]): Promise<void> {
+    await Promise.all([...this.links.values()].map(({ mounted }) => mounted));
+    for (const { source = '' } of this.mounts.filter(({ type }) => type === 'volume')) {
+      releases.push(await this.node.volumes.mount(source));
+      await this.node.agent.batch(['mkdir', `${volumeDirectory(source)}/_data`, '755']);
+    }
+    const unfilled = this.runtimeMounts(({ type, noCopy }) => type === 'volume' && !noCopy && !this.isFilled);
+    if (unfilled.length > 0) await this.run(fillCommand(container, unfilled));
+    this.isFilled = true;
+  }
+
+  private runtimeMounts(isWanted: (mount: MountOptions) => boolean): Mount[] {
+    return this.mounts.flatMap((mount, index) => {
+      const { type, source = '', target, readOnly = false, onNode } = mount;
+      const own = `${this.directory}/${index}`;
+      const paths = { volume: `${volumeDirectory(source)}/_data`, bind: onNode ? source : `${own}/source`, tmpfs: own };
+      return isWanted(mount) ? [{ containerPath: cleanPath(target), hostPath: paths[type], readonly: readOnly }] : [];
+    });
+  }
+
+  private async run(request: ExecRequest): Promise<void> {
+    const { exitCode, stderr } = await this.node.agent.run(request);
+    if (exitCode !== 0) throw new Error(new TextDecoder().decode(stderr).trim());
+  }
+}

@@ -1,0 +1,98 @@
+// Docker's volumes. Each is one of the cluster's disks, so it belongs to the sandbox and any node's engine finds it.
+// Their list is on a disk too: Docker volume list format 1 in docs/storage-formats.md.
+// Invariant: a volume is mounted only while it is in use, because mounting it fences any other node.
+
+import type { NodeOs } from '../cri/node-os.ts';
+import type { Env } from '../env/env.ts';
+import { randomHex } from '../env/random.ts';
+import { Serial } from '../lib/async/serial.ts';
+import { concat, wordBytes } from '../lib/encoding/bytes.ts';
+import { attempt } from '../lib/errors.ts';
+import { type VolumeRecord, volumeDirectory } from './api.ts';
+import { encodeJson } from './images.ts';
+
+type StoredVolume = VolumeRecord & { id: string };
+
+const listDisk = 'docker-volumes';
+const maxListSize = 1 << 20;
+const capacity = 4 * 2 ** 30;
+const isValidName = (name: unknown) => typeof name === 'string' && /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name);
+const diskOf = ({ id }: StoredVolume) => `docker-volume-${id}`;
+
+function parseList(bytes: Uint8Array): StoredVolume[] {
+  const { format, volumes } = attempt(() => JSON.parse(new TextDecoder().decode(bytes))) ?? {};
+  if (format === 1 && Array.isArray(volumes) && volumes.every((each) => isValidName(each?.name))) return volumes;
+  throw new Error('the list of volumes is damaged, or a newer version of Drydock wrote it');
+}
+
+export class EngineVolumes {
+  private readonly env: Pick<Env, 'blocks' | 'clock' | 'random'>;
+  private readonly os: Pick<NodeOs, 'stageDisk' | 'unstageDisk'>;
+  private readonly changes = new Serial();
+  /** The number of users of each mounted disk. */
+  private readonly users = new Map<string, number>();
+
+  constructor(env: EngineVolumes['env'], os: EngineVolumes['os']) {
+    this.env = env;
+    this.os = os;
+  }
+
+  list(): Promise<VolumeRecord[]> {
+    return this.withList(async (volumes) => volumes);
+  }
+
+  /** Returns an existing volume unchanged. An empty name creates an anonymous one. */
+  create(name: string, labels: Record<string, string> = {}): Promise<StoredVolume> {
+    return this.withList(async (volumes, save) => {
+      const existing = volumes.find((volume) => volume.name === name);
+      if (existing) return existing;
+      if (name && !isValidName(name))
+        throw new Error(
+          `create ${name}: "${name}" includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed. If you intended to pass a host directory, use absolute path`,
+        );
+      const id = randomHex(this.env.random, 64);
+      const volume = { id, name: name || id, labels, anonymous: !name, createdAt: this.env.clock.now() };
+      await save([...volumes, volume]);
+      return volume;
+    });
+  }
+
+  remove(name: string): Promise<void> {
+    return this.withList(async (volumes, save) => {
+      const volume = volumes.find((each) => each.name === name);
+      if (!volume) throw new Error(`get ${name}: no such volume`);
+      // The data goes first, which makes room for the list if storage is full.
+      await this.env.blocks.delete(diskOf(volume));
+      await save(volumes.filter((each) => each !== volume));
+    });
+  }
+
+  /** Mounts the volume at its `volumeDirectory`, until the result is called. */
+  async mount(name: string): Promise<() => Promise<void>> {
+    const disk = diskOf(await this.create(name));
+    const count = (change: number) => this.users.set(disk, (this.users.get(disk) ?? 0) + change).get(disk);
+    await this.changes.run(async () => {
+      await this.os.stageDisk({ name: disk, bytes: capacity, block: false, path: volumeDirectory(name) });
+      count(1);
+    });
+    return () => this.changes.run(async () => (count(-1) === 0 ? this.os.unstageDisk(disk) : undefined));
+  }
+
+  /** The list is read each time, because another node may have changed it. */
+  private withList<T>(work: (volumes: StoredVolume[], save: (next: StoredVolume[]) => Promise<void>) => Promise<T>) {
+    return this.changes.run(async () => {
+      const device = await this.env.blocks.open(listDisk);
+      try {
+        const size = Math.min(new DataView((await device.read(0, 4)).buffer).getUint32(0, true), maxListSize);
+        return await work(size ? parseList(await device.read(4, size)) : [], async (volumes) => {
+          const list = encodeJson({ format: 1, volumes });
+          if (list.length > maxListSize) throw new Error('there are too many volumes or labels: remove some');
+          await device.write(0, concat([wordBytes([list.length]), list]));
+          await device.flush();
+        });
+      } finally {
+        await device.close().catch(() => {}); // a change has been flushed or reported
+      }
+    });
+  }
+}

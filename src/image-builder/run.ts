@@ -1,0 +1,158 @@
+// Executes a RUN instruction in a container, and reads its changes from the upper directory of its overlay.
+
+import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
+import { chunksOf } from '../cri/wire/processes.ts';
+import type { EngineImage } from '../dockerd/api.ts';
+import type { EngineContainers, TemporaryMount } from '../dockerd/containers.ts';
+import { attemptedEgress } from '../dockerd/network.ts';
+import { every } from '../env/clock.ts';
+import type { Env } from '../env/env.ts';
+import {
+  type Entry,
+  type FileTree,
+  fileEntry,
+  isDirectory,
+  maxLayerSize,
+  readEntries,
+  whiteoutPrefix,
+} from '../image-store/file-tree.ts';
+import { baseName, cleanPath, parentOf } from '../image-store/patterns.ts';
+import { onAbort } from '../lib/async/on-abort.ts';
+import { bodyOf, formatMegabytes } from '../lib/encoding/bytes.ts';
+import { type Agent, exitCodeOf } from '../machine/agent.ts';
+import { hintFor, noInternet } from './hints.ts';
+
+export interface RunStep {
+  image: EngineImage;
+  tree: FileTree;
+  command: string[];
+  env: string[];
+  mounts: TemporaryMount[];
+  print(line: string): Promise<void>;
+  signal: AbortSignal;
+}
+
+interface StepHost {
+  env: Env;
+  containers: EngineContainers;
+  packages: PackageAccess;
+}
+
+/** Includes the files that the step writes, because the node's disk is in memory. */
+const memory = 384 * 2 ** 20;
+const maxOutput = { characters: 200_000, lines: 2000 };
+/** npm prints nothing until it is done, which can take minutes. */
+const progressIntervalMs = 20_000;
+/** The runtime creates these mount points. */
+const runtimePaths = ['proc', 'sys', 'dev', 'etc/hosts', 'etc/hostname', 'etc/resolv.conf'];
+
+/** Prints the size of the changes, then the current contents of every changed directory. */
+const listScript = `cd "$1/upper" && du -sb . && printf '\\0' && find . -type d -print0 |
+  { cd ../rootfs && xargs -0 sh -c 'for d; do printf "%s\\0" "$d"/* "$d"/.*; done' sh; }`;
+
+/** The layer with a stopped container's changes to `lower`. */
+async function changes(agent: Agent, bundle: string, { tree: lower, mounts, signal }: RunStep): Promise<Entry[]> {
+  const checkSize = (size: number) => {
+    if (size > maxLayerSize)
+      throw new Error(`the step wrote more than ${formatMegabytes(maxLayerSize)}, the limit for a layer`);
+  };
+  const output = async (command: string[]) => {
+    const stream = agent.exec({ command });
+    const unsubscribe = onAbort(signal, () => stream.close());
+    try {
+      const [bytes, errors] = await Promise.all([
+        bodyOf(new Response(stream.stdout), checkSize),
+        new Response(stream.stderr).text(),
+      ]);
+      if (exitCodeOf(await stream.result) !== 0) throw new Error(`failed to read the step's changes: ${errors}`);
+      return bytes;
+    } finally {
+      unsubscribe();
+      stream.close();
+    }
+  };
+  const [size = '', ...names] = new TextDecoder()
+    .decode(await output(['/bin/sh', '-c', listScript, 'sh', bundle]))
+    .split('\0');
+  checkSize(Number.parseInt(size, 10));
+  const present = new Set(names.map(cleanPath));
+  const mountPoints = new Set([...runtimePaths, ...mounts.map(({ target }) => lower.resolve(target))]);
+  const written = (await readEntries(await output(['/bin/tar', '-cf', '-', '-C', `${bundle}/upper`, '.']))).filter(
+    ({ header }) => header.name && present.has(header.name) && !mountPoints.has(header.name),
+  );
+  // Comparing listings finds both of overlayfs's ways to delete: whiteout devices and opaque directories.
+  const directories = new Set(['', ...written.filter(isDirectory).map(({ header }) => header.name)]);
+  const whiteouts = [...lower.entries.keys()]
+    .filter((path) => path && directories.has(parentOf(path)) && !present.has(path))
+    .map((path) => fileEntry(cleanPath(`${parentOf(path)}/${whiteoutPrefix}${baseName(path)}`), new Uint8Array()));
+  return [...written, ...whiteouts];
+}
+
+/** Resolves with the step's layer. The container is removed whatever happens. */
+export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
+  const { containers, packages } = host;
+  const { image, command, env, mounts, signal, print } = step;
+  // An earlier step may have installed pip.
+  await packages.openMirror();
+  const container = await containers.create(
+    image,
+    { image: '', entrypoint: command, env, hostname: 'buildkitsandbox', memory },
+    mounts,
+  );
+  const { status, bundle, podSandbox } = container.runtime;
+  const left = { ...maxOutput };
+  const isClipped = () => left.lines <= 0 || left.characters <= 0;
+  const hints = new Set<string>();
+  const notes = new Set<string>();
+  const printNotes = async () => {
+    for (const note of packages.takeNotes(podSandbox.status.ip)) {
+      if (notes.has(note)) continue;
+      notes.add(note);
+      await print(note);
+    }
+  };
+  let linesAtLastCheck = left.lines;
+  const stopProgress = every(host.env.clock, progressIntervalMs, () => {
+    // Printing fails once the client has disconnected.
+    if (left.lines === linesAtLastCheck) print('drydock: still running on the emulated CPU').catch(() => {});
+    linesAtLastCheck = left.lines;
+  });
+  const relay = async (stream: ReadableStream<Uint8Array>) => {
+    const decoder = new TextDecoder();
+    let partial = '';
+    for await (const chunk of chunksOf(stream)) {
+      if (isClipped()) continue;
+      const lines = (partial + decoder.decode(chunk, { stream: true })).split('\n');
+      partial = lines.pop() ?? '';
+      for (const hint of lines.map(hintFor)) if (hint) hints.add(hint);
+      for (const line of lines.slice(0, left.lines)) if (!notes.has(line)) await print(line);
+      await printNotes();
+      left.lines -= lines.length;
+      left.characters -= chunk.length;
+      if (isClipped()) await print('[output clipped, log limit reached]');
+    }
+    if (partial && !isClipped()) await print(partial);
+  };
+  let unsubscribe = () => {};
+  try {
+    const process = await containers.start(container, true);
+    unsubscribe = onAbort(signal, () => process.kill());
+    await Promise.all([relay(process.stdout), relay(process.stderr)]);
+    signal.throwIfAborted();
+    await container.exited;
+    await printNotes();
+    if (status.exitCode === 0) return await changes(containers.agent, bundle, step);
+    const causes = [
+      `process ${JSON.stringify(command.join(' '))} did not complete successfully: exit code: ${status.exitCode}`,
+    ];
+    if (status.reason === 'OOMKilled')
+      causes.push(`A step may use ${memory / 2 ** 20} MiB of memory, including the files that it writes.`);
+    else if (hints.size > 0) causes.push(...hints);
+    else if (await attemptedEgress(containers.agent, podSandbox.status.ip)) causes.push(noInternet);
+    throw new Error(causes.join('\n'));
+  } finally {
+    unsubscribe();
+    stopProgress();
+    await containers.remove(container);
+  }
+}

@@ -1,0 +1,216 @@
+// Resolves an image reference to a bundled image. Users paste names from documentation, courses and mirrors, so any tag
+// that exists or existed upstream maps to the closest bundled build, and the substitution is reported. Other tags are
+// not found, which lets lessons show failing rollouts. A course's image has exactly one name, under which it comes first.
+
+import type { ImageAdvice } from '../api/node-messages.ts';
+import { editDistance } from '../lib/edit-distance.ts';
+import type { Descriptor } from './bundled-registry.ts';
+
+export interface ImageChoice {
+  descriptor: Descriptor;
+  /** The substitute, if it differs from the requested image: "nginx 1.22.1". */
+  insteadOf?: string;
+}
+
+export interface ImageRequest {
+  /** "docker.io/library/nginx". */
+  repository: string;
+  /** Empty when there is only a digest. */
+  tag: string;
+  /** "sha256:...", or empty. */
+  digest: string;
+}
+
+/** Mirror prefixes, and the registries that they mirror. */
+const mirrors: readonly [RegExp, string][] = [
+  [/^(?:k8s\.gcr\.io|(?:[\w.-]+\/)+google[-_]containers)\//, 'registry.k8s.io/'],
+  [/^(?:us-docker\.pkg\.dev|gcr\.io)\/google[-_]samples\/(?:containers\/gke\/)?/, 'gcr.io/google-samples/'],
+  [/^(?:[\w.:-]+\/)+library\/(?=[^/]+$)/, 'docker.io/library/'],
+  [/^public\.ecr\.aws\/(?:nginx\/(?=nginx$)|(?:ubuntu|debian)\/(?=(?:ubuntu|debian)$))/, 'docker.io/library/'],
+  [/^(?:mirror\.gcr\.io|registry\.hub\.docker\.com|registry-1\.docker\.io)\//, 'docker.io/'],
+];
+
+/** Resolves a mirror: "public.ecr.aws/docker/library/nginx" becomes "docker.io/library/nginx". */
+export function originalRepository(repository: string): string {
+  for (const [pattern, original] of mirrors) if (pattern.test(repository)) return repository.replace(pattern, original);
+  return repository;
+}
+
+const annotation = ({ annotations }: Descriptor, name: string) => annotations?.[name] ?? '';
+const words = (text: string) => text.split(' ').filter(Boolean);
+
+export const repositoryOf = (entry: Descriptor) => annotation(entry, 'org.opencontainers.image.base.name');
+const versionOf = (entry: Descriptor) => annotation(entry, 'org.opencontainers.image.version');
+export const tagsOf = (entry: Descriptor) =>
+  words(`${annotation(entry, 'dev.drydock.tags')} ${annotation(entry, 'dev.drydock.aliases')}`);
+/**
+ * Other repositories that it substitutes for, with their own version range after an optional "@":
+ * "docker.io/library/ubuntu@12.04-26.10".
+ */
+const othersOf = (entry: Descriptor) => words(annotation(entry, 'dev.drydock.names')).map((each) => each.split('@'));
+export const namesOf = (entry: Descriptor) => [repositoryOf(entry), ...othersOf(entry).map(([name = '']) => name)];
+const isNamed = (entry: Descriptor, repository: string) => namesOf(entry).includes(repository);
+/** The version ranges published upstream for one of its repositories: "1.7-1.31". */
+const rangesOf = (entry: Descriptor, repository: string) =>
+  words(othersOf(entry).find(([name]) => name === repository)?.[1] ?? annotation(entry, 'dev.drydock.versions'));
+/** "nginx" of "docker.io/library/nginx". */
+const shortName = (repository: string) => repository.slice(repository.lastIndexOf('/') + 1);
+
+const numbers = (version: string) => version.split('.').map(Number);
+
+/** Tag suffixes for variants of the same program: base image, flavour or build date. */
+const variant =
+  /^(?:alpine|slim|perl|otel|debian|ubuntu|wheezy|jessie|stretch|buster|bullseye|bookworm|trixie|trusty|xenial|bionic|focal|jammy|noble|resolute|apache|cli|fpm|zts|php|glibc|musl|uclibc|stable|mainline|latest|lts|edge|current|oracle|oraclelinux|ubi|argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod|amd|blue|green|purple|linux|minimal|full|standard|g[\da-f]{7,}|[a-z]{0,2})[\d.]*$/;
+
+/**
+ * The version that a tag names ("1.18.0" of "1.18.0-alpine", "" of "alpine"), or undefined if the tag follows no known
+ * form. `own`: variants of this image alone.
+ */
+export function versionInTag(tag: string, own: string[] = []): string | undefined {
+  const parts = /^(?:v(?=\d))?(\d+(?:\.\d+)*)?(?:(?:^|[-_])(.*))?$/.exec(tag);
+  if (!parts) return undefined;
+  const [, version = '', rest = ''] = parts;
+  const isVariant = (word: string) => variant.test(word) || own.includes(word.replace(/[\d.]+$/, ''));
+  const known = rest === '' || rest.split(/[-_]/).every(isVariant);
+  return known ? version : undefined;
+}
+
+/** Compares two versions up to the length of the shorter. */
+function compare(a: number[], b: number[]): number {
+  for (let i = 0; i < Math.min(a.length, b.length); i++) if (a[i] !== b[i]) return (a[i] ?? 0) - (b[i] ?? 0);
+  return 0;
+}
+
+/** Whether the version is within one of `ranges`, such as "1.7-1.31". */
+function existed(version: string, ranges: string[]): boolean {
+  return ranges.some((range) => {
+    const [from = '', to = from] = range.split('-');
+    return compare(numbers(version), numbers(from)) >= 0 && compare(numbers(version), numbers(to)) <= 0;
+  });
+}
+
+function nearest(entries: Descriptor[], version: string): Descriptor {
+  const wanted = version === '' ? [] : numbers(version);
+  const distance = (entry: Descriptor) => {
+    const steps = wanted.map((value, i) => Math.abs(value - (numbers(versionOf(entry))[i] ?? 0)));
+    const first = steps.findIndex((step) => step > 0);
+    return first < 0 ? steps : steps.slice(0, first + 1);
+  };
+  return entries.reduce((best, entry) => {
+    const closer = compare(distance(entry), distance(best));
+    return closer < 0 || (closer === 0 && compare(numbers(versionOf(entry)), numbers(versionOf(best))) > 0)
+      ? entry
+      : best;
+  });
+}
+
+export const courseEntry = (manifest: Descriptor, { repository, tag }: ImageRequest): Descriptor => ({
+  ...manifest,
+  annotations: {
+    'org.opencontainers.image.base.name': repository,
+    'dev.drydock.tags': tag,
+    'dev.drydock.course': 'true',
+  },
+});
+
+export const isCourseImage = (entry: Descriptor): boolean => annotation(entry, 'dev.drydock.course') !== '';
+
+export const findCourseImage = (entries: readonly Descriptor[], { repository, tag, digest }: ImageRequest) =>
+  entries.find(
+    (entry) =>
+      isCourseImage(entry) &&
+      repositoryOf(entry) === repository &&
+      (digest ? entry.digest === digest : tagsOf(entry).includes(tag)),
+  );
+
+/** The image that a reference means, or undefined. */
+export function chooseImage(entries: readonly Descriptor[], wanted: ImageRequest): ImageChoice | undefined {
+  const descriptor = findCourseImage(entries, wanted);
+  return descriptor ? { descriptor } : chooseBundledImage(entries, wanted);
+}
+
+export function chooseBundledImage(
+  entries: readonly Descriptor[],
+  { repository, tag, digest }: ImageRequest,
+): ImageChoice | undefined {
+  const original = originalRepository(repository);
+  const candidates = entries.filter((entry) => !isCourseImage(entry) && isNamed(entry, original));
+  const exact = digest === '' ? undefined : candidates.find((entry) => entry.digest === digest);
+  if (exact) return { descriptor: exact };
+  if (candidates.length === 0) return undefined;
+  const version = versionAmong(candidates, tag);
+  const pool = matchingVariant(candidates, tag);
+  const tagged = (name: string) => pool.find((entry) => tagsOf(entry).includes(name));
+  const descriptor =
+    candidates.find((entry) => tagsOf(entry).includes(tag)) ??
+    (version === undefined ? undefined : tagged(version || 'latest')) ??
+    byVersion(pool, original, version);
+  if (!descriptor) return undefined;
+  if (annotation(descriptor, 'dev.drydock.stand-in'))
+    return { descriptor, insteadOf: "Drydock's own implementation, whose output differs" };
+  const same =
+    digest === '' &&
+    shortName(original) === shortName(repositoryOf(descriptor)) &&
+    (!version || compare(numbers(version), numbers(versionOf(descriptor))) === 0);
+  return same
+    ? { descriptor }
+    : { descriptor, insteadOf: `${shortName(repositoryOf(descriptor))} ${versionOf(descriptor)}` };
+}
+
+/**
+ * The version in a tag of these images. Each of their named tags also exists after a version: "plain-text" as
+ * "0.4-plain-text".
+ */
+function versionAmong(candidates: Descriptor[], tag: string): string | undefined {
+  const [, version, suffix = ''] = /^v?(\d+(?:\.\d+)*)-(.+)$/.exec(tag) ?? [];
+  if (candidates.some((entry) => tagsOf(entry).includes(suffix))) return version;
+  const variants = candidates.flatMap((entry) => words(annotation(entry, 'dev.drydock.variants')));
+  return versionInTag(tag, variants);
+}
+
+/** The candidates for the tag's variant, since php:8.2-apache differs from php:8.2. All of them if none matches. */
+function matchingVariant(candidates: Descriptor[], tag: string): Descriptor[] {
+  const uses = tag.split(/[-_]/).filter((word) => /^[a-z]+$/.test(word));
+  const matching = candidates.filter((entry) => uses.some((use) => tagsOf(entry).includes(use)));
+  return matching.length > 0 ? matching : candidates;
+}
+
+function byVersion(candidates: Descriptor[], repository: string, version: string | undefined): Descriptor | undefined {
+  if (version === undefined) return undefined;
+  const known = candidates.filter((entry) => version === '' || existed(version, rangesOf(entry, repository)));
+  return known.length > 0 ? nearest(known, version) : undefined;
+}
+
+const familiarName = (repository: string) => repository.replace(/^docker\.io\/(?:library\/)?/, '');
+
+/**
+ * Suggests alternatives for an unresolved reference. `absent` gives the reasons for unsupported images, by repository
+ * or its last path segment.
+ */
+export function suggestAlternatives(
+  entries: readonly Descriptor[],
+  { repository, tag }: ImageRequest,
+  absent: Readonly<Record<string, string>>,
+): ImageAdvice {
+  const original = originalRepository(repository);
+  const name = shortName(original);
+  const named = entries.filter((entry) => isNamed(entry, isCourseImage(entry) ? repository : original));
+  if (named.length > 0) {
+    const ranges = new Set(named.flatMap((entry) => rangesOf(entry, original)));
+    const tags = [...new Set(named.flatMap((entry) => words(annotation(entry, 'dev.drydock.tags'))))];
+    const versions = [...ranges].map((range) => range.replace('-', ' to ')).join(', ') || tags.join(', ');
+    return { kind: 'specific', text: `${name} has no tag "${tag}"; available versions: ${versions}` };
+  }
+  const why = absent[original.replace(/^docker\.io\//, '')] ?? absent[name];
+  if (why) return { kind: 'specific', text: why };
+  const names = [...new Set(entries.flatMap(namesOf))];
+  const close = names.find((each) => shortName(each) === name);
+  if (close) return { kind: 'renamed', image: familiarName(close) };
+  const typo = names
+    .map((each) => ({ each, steps: editDistance(shortName(each), name, { transpositions: true }) }))
+    .sort((a, b) => a.steps - b.steps)[0];
+  if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3)))
+    return { kind: 'typo', image: familiarName(typo.each) };
+  const official = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));
+  return { kind: 'list', images: `${official.map(shortName).join(', ')} and more` };
+}

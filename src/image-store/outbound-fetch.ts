@@ -1,0 +1,53 @@
+// Fetches external URLs through the local server (src/bridge/outbound/route.ts). On a static host the page fetches them
+// directly, which requires CORS.
+// Invariant: a host found not to be the local server receives no further requests, and so no registry credentials.
+
+import { egressRefusal } from '../lib/http/restricted-egress.ts';
+
+/** GETs a URL. Rejects if it is unreachable or not allowed, and with NoEgressError if there is no egress at all. */
+export type OutboundFetch = (
+  url: string,
+  headers?: Record<string, string>,
+  options?: { signal?: AbortSignal },
+) => Promise<Response>;
+
+export class NoEgressError extends Error {}
+
+/** Uses the proxy of the server at `base`, if it has one. `restricted` is for scenarios or the package mirror. */
+export function outboundFetchVia(
+  base: string,
+  restricted: boolean | 'packages' = false,
+  fetchServer = (url: URL, init: RequestInit) => fetch(url, init),
+): OutboundFetch {
+  let isStatic = false;
+  const scope = restricted === 'packages' ? '&packages' : restricted ? '&restricted' : '';
+  return async (url, headers = {}, { signal } = {}) => {
+    const refusal = restricted === true && egressRefusal(new URL(url));
+    if (refusal) throw new NoEgressError(refusal);
+    const init: RequestInit = { headers, signal, ...(restricted && { redirect: 'error' }) };
+    if (isStatic) return directly(url, init);
+    const response = await fetchServer(new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base), {
+      headers,
+      signal,
+    });
+    const outcome = response.headers.get('x-drydock-fetch');
+    if (outcome === 'answered') return response;
+    if (outcome === 'refused' || outcome === 'failed') throw new Error((await response.text()).trim());
+    await response.body?.cancel();
+    if (outcome === 'offline') throw new NoEgressError('its local server was started offline');
+    isStatic = true;
+    return directly(url, init);
+  };
+}
+
+async function directly(url: string, init: RequestInit): Promise<Response> {
+  try {
+    return await fetch(url, { ...init, cache: 'no-cache', credentials: 'omit', referrerPolicy: 'no-referrer' });
+  } catch {
+    init.signal?.throwIfAborted();
+    // Browsers do not distinguish CORS failures from network errors.
+    throw new NoEgressError(
+      `${new URL(url).host} blocks cross-origin requests (CORS) or is unreachable, and there is no local server (npm start or drydock) to proxy them`,
+    );
+  }
+}

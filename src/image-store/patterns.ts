@@ -1,0 +1,20 @@
+// Paths, and the wildcard patterns of COPY and .dockerignore. A clean path has no leading slash; the root is "".
+
+import { absolute } from '../files/path.ts';
+import { compileGlob } from '../lib/glob.ts';
+
+export const cleanPath = (path: string): string => absolute(path, '/').slice(1);
+
+export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+export const globMatcher = (pattern: string, orBelow = false) => compileGlob(cleanPath(pattern), 'docker', orBelow);
+
+/** Whether a path is excluded by the lines of a .dockerignore file. The last matching line decides. */
+export function ignoreMatcher(lines: readonly string[]): (path: string) => boolean {
+  const rules = lines
+    .map((line) => (line.startsWith('#') ? '' : line.trim()))
+    .filter(Boolean)
+    .map((line) => ({ excludes: !line.startsWith('!'), matches: globMatcher(line.replace(/^!\s*/, ''), true) }));
+  return (path) => rules.findLast(({ matches }) => matches(path))?.excludes ?? false;
+}

@@ -1,0 +1,46 @@
+// Chooses among an image's builds: linux/386 always wins, and linux/amd64 needs emulation.
+
+import { imageRepository, parseImageReference } from '../cri/image-reference.ts';
+import type { LoadedImage } from './blob-cache.ts';
+import type { BundledRegistry, ImageSource } from './bundled-registry.ts';
+import { chooseImage, isCourseImage } from './catalogue.ts';
+
+export interface Platform {
+  architecture?: string | undefined;
+  os?: string | undefined;
+  variant?: string | undefined;
+}
+
+export const nodePlatform = 'linux/386';
+export const emulatedPlatform = 'linux/amd64';
+
+export const platformName = ({ os = 'linux', architecture = 'unknown' }: Platform): string => `${os}/${architecture}`;
+
+/** Among amd64 builds, the baseline is preferred to those for newer processors, such as v3. */
+export function bestBuild<T>(builds: readonly T[], platformOf: (build: T) => Platform): T | undefined {
+  const named = (name: string) => builds.filter((build) => platformName(platformOf(build)) === name);
+  const level = (build: T) => platformOf(build).variant ?? 'v1';
+  return named(nodePlatform)[0] ?? named(emulatedPlatform).sort((a, b) => level(a).localeCompare(level(b)))[0];
+}
+
+/**
+ * How pods run an image that was imported, built or tagged. 'superseded': its name gets them a bundled 386 build
+ * instead.
+ */
+export async function platformUse(
+  { name, descriptor }: LoadedImage,
+  source: ImageSource,
+  bundled: Pick<BundledRegistry, 'manifests'>,
+): Promise<'native' | 'emulated' | 'superseded'> {
+  const { architecture } = await source.config((await source.manifest(descriptor.digest)).config.digest);
+  if (architecture !== 'amd64') return 'native';
+  const parsed = parseImageReference(name);
+  // Without the index, no bundled image can be pulled.
+  const entries = await bundled.manifests().catch(() => []);
+  const choice = !('error' in parsed) && chooseImage(entries, { ...parsed, repository: imageRepository(parsed) });
+  return choice && !isCourseImage(choice.descriptor) ? 'superseded' : 'emulated';
+}
+
+/** `name` is the short form of a superseded image's name. No bundled image matches the suggested tag. */
+export const supersededNotice = (name: string): string =>
+  `Pods that use ${name} run the bundled 386 image, not this amd64 one. To run it, give it another tag: docker tag ${name} ${name.replace(/(:[^:/@]*)?(@.*)?$/, '')}:imported`;

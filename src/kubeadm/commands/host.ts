@@ -1,0 +1,97 @@
+// The cluster and the node that kubeadm works on.
+
+import type { Manifest } from '../../addons/addon.ts';
+import { resourceOf } from '../../addons/manager/objects.ts';
+import { collectionPath, objectPath } from '../../api/paths.ts';
+import { controlPlaneNodes } from '../../cluster/config/config.ts';
+import { advertiseAddress } from '../../cluster/config/pki.ts';
+import type { NodeClient } from '../../cluster/node-client.ts';
+import { dialError, isLoopback, parseUrl } from '../../cluster/static-control-plane/flags/checks.ts';
+import { text } from '../../command/flags.ts';
+import { lookUpHost } from '../../cri/pod-files.ts';
+import type { CommandContext } from '../../kubectl/cli/command.ts';
+import { isReason } from '../../kubectl/cli/errors.ts';
+import type { Kube } from '../../kubectl/kube.ts';
+import { type ApiClient, linesOf } from '../../kubectl/rest/client.ts';
+import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';
+import type { ShellIo } from '../../shell/command.ts';
+import { connect } from '../../shell/commands/cluster-cli.ts';
+import { kubernetesDir } from '../files/layout.ts';
+
+export function requirePreset(io: Omit<ShellIo, 'files'>) {
+  if (io.cluster?.config.kubeadm) return io.cluster;
+  if (io.tty) io.offerPreset?.();
+  throw new Error('this cluster was not set up by kubeadm. For one that is, choose Menu > kubeadm cluster');
+}
+
+/** `example` is a node on which the command makes sense. */
+export function requireNode(io: Omit<ShellIo, 'files'>, example: string): NodeClient {
+  requirePreset(io);
+  if (!io.node) throw new Error(`this command runs on a node. Log in first: ssh ${example}`);
+  return io.node;
+}
+
+export function requireControlPlane(io: Omit<ShellIo, 'files'>): NodeClient {
+  const node = requireNode(io, 'controlplane');
+  const names = controlPlaneNodes(requirePreset(io).config).map(({ name }) => name);
+  if (names.includes(node.name)) return node;
+  throw new Error(
+    `${node.name} is not a control-plane node. In Drydock, only these can be: ${names.join(', ')}. To get three, choose Menu > kubeadm cluster`,
+  );
+}
+
+/** The client of --kubeconfig, or else of one of the node's kubeconfigs. */
+export async function adminClient({ kube: { io }, flags }: CommandContext, name = 'admin.conf'): Promise<ApiClient> {
+  const kubeconfig = flags.string('kubeconfig') || `${kubernetesDir}/${name}`;
+  if ((await io.files.read(kubeconfig)) === undefined)
+    throw new Error(`failed to load admin kubeconfig: open ${kubeconfig}: no such file or directory`);
+  return (await connect({ ...io, kubeconfig }, flags)).client;
+}
+
+export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Promise<void> {
+  for (const body of objects) {
+    const { resource: plural, ...rest } = resourceOf(body);
+    const [resource, { namespace, name }] = [{ plural, ...rest }, body.metadata];
+    await client.json(collectionPath(resource, namespace), { method: 'POST', body }).catch((error) => {
+      if (!isReason(error, 'AlreadyExists')) throw error;
+      return client.json(objectPath(resource, namespace, name), { method: 'PUT', body });
+    });
+  }
+}
+
+/** Why the node cannot connect to an API server at HOST:PORT, if it cannot. HOST may be a name in its /etc/hosts. */
+export async function endpointError(io: Omit<ShellIo, 'files'>, node: NodeClient, endpoint: string) {
+  const url = parseUrl(endpoint);
+  url.hostname =
+    lookUpHost(new TextDecoder().decode(await node.files.read('/etc/hosts')), url.hostname) ?? url.hostname;
+  const host = isLoopback(url.hostname) ? node.name : url.hostname;
+  const server = controlPlaneNodes(requirePreset(io).config).find(({ name, ip }) => [name, ip].includes(host));
+  const exists = server !== undefined || host === advertiseAddress.address;
+  return dialError(url, exists, advertiseAddress.port) ?? node.unreachable(server?.name);
+}
+
+export const isKubeletRunning = (node: NodeClient): Promise<boolean> =>
+  node.fetch('/health/kubelet').then(
+    async (response) => Boolean(await response.text()) && response.ok,
+    () => false,
+  );
+
+export async function confirm(kube: Kube, action: string): Promise<boolean> {
+  kube.out(`[${action}] Are you sure you want to proceed? [y/N]: `);
+  for await (const line of linesOf(new Response(kube.io.stdin), kube.signal)) return /^y(es)?$/i.test(line.trim());
+  return false;
+}
+
+export async function controlKubelet(node: NodeClient, action: 'stop' | 'restart'): Promise<void> {
+  for (const path of ['daemon-reload', `kubelet/${action}`]) {
+    const response = await node.fetch(`/units/${path}`, { method: 'POST' });
+    const body = await response.text();
+    if (!response.ok) throw new Error(`failed to ${action} the kubelet: ${body}`);
+  }
+}
+
+export const criSocketFlag = text('cri-socket', "The container runtime's socket", { default: runtimeEndpoint });
+
+export function checkCriSocket(endpoint = runtimeEndpoint): void {
+  if (!isRuntimeEndpoint(endpoint)) throw new Error(runtimeValidationError(endpoint));
+}

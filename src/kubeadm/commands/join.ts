@@ -1,0 +1,196 @@
+// `kubeadm join`: verifies the cluster, gives the kubelet a bootstrap token, and waits until it has registered. A
+// control-plane node also gets its certificates and static pods, and joins etcd as a learner.
+
+import type { Node } from '../../api/generated/types.ts';
+import { apiPath } from '../../api/paths.ts';
+import { components } from '../../cluster/config/config.ts';
+import { maxKubeletSkew } from '../../explain/diagnose/version-skew.ts';
+import type { CommandContext } from '../../kubectl/cli/command.ts';
+import { isNotFound } from '../../kubectl/cli/errors.ts';
+import { versionOf } from '../../kubectl/commands/version.ts';
+import { ApiClient } from '../../kubectl/rest/client.ts';
+import { caFile, kubeconfigFile, kubeletConfigFiles } from '../../kubelet/service/files.ts';
+import { messageOf, wrapError } from '../../lib/errors.ts';
+import { kubeconfigText, managedCertificates } from '../files/certificates.ts';
+import { type ControlPlaneNode, kubernetesDir, pkiDir } from '../files/layout.ts';
+import { fetchConfiguration } from './config.ts';
+import { discover } from './discovery.ts';
+import { connectEtcd } from './etcd.ts';
+import { adminClient, controlKubelet, endpointError } from './host.ts';
+import { markControlPlane, poll, waitForControlPlane, writeCertificates, writeManifests } from './init-phases.ts';
+import { joinFlags, readJoinOptions } from './join-options.ts';
+import { fetchKubeletConfig } from './kubelet-config.ts';
+import { type Phase, phasedCommand } from './phase.ts';
+import { checkControlPlaneNode, runChecks } from './preflight.ts';
+import { downloadCerts, sharedFiles } from './upload-certs.ts';
+import { checkControlPlaneVersion } from './version-policy.ts';
+
+const bootstrapConf = `${kubernetesDir}/bootstrap-kubelet.conf`;
+
+async function load(context: CommandContext, phase?: string) {
+  const { kube } = context;
+  const options = await readJoinOptions(context, phase);
+  const { node, ip, endpoint, discoveryToken, token, pins } = options;
+  async function trust() {
+    const error = await endpointError(kube.io, node, endpoint);
+    if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
+    const { server, ca } = await discover(kube.io, endpoint, discoveryToken, pins);
+    const headers = async () => ({ Authorization: `Bearer ${token}` });
+    return { server, ca, client: new ApiClient(kube.io, headers, server, 10_000) };
+  }
+  async function connect() {
+    const found = endpoint
+      ? await trust().catch(wrapError("couldn't validate the identity of the API Server"))
+      : { server: '', ca: '', client: await adminClient(context) };
+    kube.out('[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...\n');
+    const failed = wrapError('unable to fetch the kubeadm-config ConfigMap');
+    const configuration = await fetchConfiguration(context, found.client).catch(failed);
+    const { gitVersion } = await versionOf(kube.io, 'kubeadm');
+    checkControlPlaneVersion(gitVersion, configuration.kubernetesVersion, context);
+    return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
+  }
+  let cluster: ReturnType<typeof connect> | undefined;
+  return { ...options, context, kube, cluster: () => (cluster ??= connect()) };
+}
+
+type Data = Awaited<ReturnType<typeof load>>;
+
+async function preflight({ context, kube, node, cluster, isControlPlane, certificateKey, nodeRegistration }: Data) {
+  kube.out('[preflight] Running pre-flight checks\n');
+  const problems = new Map<string, string>();
+  for (const path of [kubeconfigFile, bootstrapConf, ...(isControlPlane ? [] : [caFile])])
+    if (await node.files.stat(path))
+      problems.set(`FileAvailable-${path.replaceAll('/', '-')}`, `${path} already exists`);
+  await node.runtime
+    .listPodSandboxes()
+    .catch((error) => problems.set('CRI', `container runtime is not running: ${messageOf(error)}`));
+  const [kubeadm, kubelet] = [await versionOf(kube.io, 'kubeadm'), await versionOf(kube.io, 'kubelet')];
+  const tooOld = `Kubelet version "${kubelet.gitVersion}" is lower than kubeadm can support. Please upgrade kubelet`;
+  if (Number(kubeadm.minor) - Number(kubelet.minor) > maxKubeletSkew) problems.set('KubeletVersion', tooOld);
+  runChecks(context, problems, nodeRegistration.ignorePreflightErrors);
+  const { layout } = await cluster();
+  if (!isControlPlane) return;
+  let problem = layout.configuration.controlPlaneEndpoint
+    ? ''
+    : "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address\n";
+  for (const path of certificateKey ? [] : sharedFiles.map((file) => `${pkiDir}/${file}`))
+    if (!(await node.files.stat(path))) problem += `failure loading ${path}: no such file or directory\n`;
+  if (problem)
+    throw new Error(
+      `\nOne or more conditions for hosting a new control plane instance is not satisfied.\n\n${problem}\nPlease ensure that:\n* The cluster has a stable controlPlaneEndpoint address.\n* The certificates that must be shared among control plane instances are provided.`,
+    );
+  await checkControlPlaneNode(context, layout, nodeRegistration, ' before initializing the new control plane instance');
+}
+
+const getNode = async ({ node, cluster }: Data) =>
+  (await cluster()).client
+    .json<Node>(apiPath`/api/v1/nodes/${node.name}`)
+    .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+
+async function startKubelet(data: Data): Promise<void> {
+  const { kube, node, token, nodeRegistration } = data;
+  const { server, ca, client } = await data.cluster();
+  // An interrupted join may have registered the Node before it joined etcd.
+  const isResumed = data.isControlPlane && (await node.files.stat(kubeconfigFile));
+  const { conditions = [] } = (await getNode(data))?.status ?? {};
+  if (!isResumed && conditions.some(({ type, status }) => type === 'Ready' && status === 'True'))
+    throw new Error(
+      `a Node with name "${node.name}" and status "Ready" already exists in the cluster. You must delete the existing Node or change the name of this new joining Node`,
+    );
+  // Clusters of earlier releases have neither the ConfigMap nor its role.
+  const configuration = await fetchKubeletConfig(client).catch((error) => {
+    kube.out(`[kubelet-start] WARNING: using the default kubelet configuration: ${messageOf(error)}\n`);
+    return undefined;
+  });
+  const args = nodeRegistration.kubeletExtraArgs?.map(({ name, value = '' }) => `--${name}=${value}`);
+  const kubeconfig = kubeconfigText(server, ca, 'tls-bootstrap-token-user', { token });
+  const files = { [caFile]: ca, [bootstrapConf]: kubeconfig, ...kubeletConfigFiles(configuration, args) };
+  await controlKubelet(node, 'stop');
+  for (const [path, content] of Object.entries(files)) {
+    kube.out(`[kubelet-start] Writing "${path}"\n`);
+    await node.files.write(path, content, path === bootstrapConf ? 0o600 : 0o644);
+  }
+  kube.out('[kubelet-start] Starting the kubelet\n');
+  await controlKubelet(node, 'restart');
+}
+
+async function waitForKubelet(data: Data): Promise<void> {
+  const { kube, node } = data;
+  kube.out('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n');
+  const isRegistered = async () => (await node.files.stat(kubeconfigFile)) && getNode(data);
+  if (!(await poll(kube, 40, isRegistered).finally(() => node.files.remove(bootstrapConf))))
+    throw new Error("timed out waiting for the kubelet. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
+}
+
+async function joinEtcd({ context, kube }: Data, layout: ControlPlaneNode): Promise<void> {
+  const etcd = await connectEtcd(context);
+  const etcdMembers = await etcd.addLearner();
+  kube.out('[etcd] Announced new etcd member joining to the existing etcd cluster\n');
+  await writeManifests(context, { ...layout, etcdMembers, joinsEtcd: true }, ['etcd']);
+  kube.out('[etcd] Waiting for the learner to catch up, to promote it to a voting member. This can take up to 2m0s\n');
+  await etcd.promote();
+}
+
+/** A phase that a worker skips. */
+const controlPlane = (name: string, short: string, run: typeof joinEtcd): Phase<Data> => ({
+  name,
+  short,
+  run: async (data) => (data.isControlPlane ? run(data, (await data.cluster()).layout) : undefined),
+});
+
+const credentials = (name: string, short: string, pattern: RegExp) => {
+  const names = Object.keys(managedCertificates).filter((each) => pattern.test(each));
+  return controlPlane(name, short, ({ context }, layout) => writeCertificates(context, layout, names));
+};
+
+export const join = phasedCommand<Data>({
+  use: 'join [api-server-endpoint]',
+  short: 'Join this machine to the cluster, as a worker or a control-plane node',
+  examples: ['ssh node01 "$(kubeadm token create --print-join-command)"'],
+  flags: joinFlags,
+  load,
+  skipped: ({ skipPhases }) => skipPhases,
+  phases: [
+    { name: 'preflight', short: 'Check the machine, and verify the cluster', run: preflight },
+    {
+      name: 'control-plane-prepare',
+      short: "Write a control-plane node's files",
+      phases: [
+        controlPlane(
+          'download-certs',
+          'Decrypt the Secret kubeadm-certs',
+          async ({ kube, cluster, certificateKey }) => {
+            if (certificateKey) await downloadCerts(kube, (await cluster()).client, certificateKey);
+          },
+        ),
+        credentials('certs', "Issue this node's certificates", /^[^.]+$/),
+        credentials('kubeconfig', 'Generate the kubeconfigs', /^(?!super-admin).*\.conf$/),
+        controlPlane('control-plane', "Write the static pods, except etcd's", ({ context }, layout) =>
+          writeManifests(context, layout, components.slice(1)),
+        ),
+      ],
+    },
+    controlPlane('check-etcd', "Check that etcd's members respond", async ({ context, kube }) => {
+      kube.out('[check-etcd] Checking that the etcd cluster is healthy\n');
+      await (await connectEtcd(context)).checkHealth();
+    }),
+    { name: 'kubelet-start', short: 'Configure and restart the kubelet', run: startKubelet },
+    controlPlane('etcd-join', 'Add an etcd learner, start it and promote it', joinEtcd),
+    { name: 'kubelet-wait-bootstrap', short: 'Wait until the kubelet has registered', run: waitForKubelet },
+    {
+      name: 'control-plane-join',
+      short: 'Finish joining the control plane',
+      phases: [
+        controlPlane('mark-control-plane', 'Label and taint the Node', async ({ context, node, nodeRegistration }) =>
+          markControlPlane(context, await adminClient(context), node, nodeRegistration.taints),
+        ),
+      ],
+    },
+    controlPlane('wait-control-plane', 'Wait for the static pods', ({ context }) => waitForControlPlane(context)),
+  ],
+  done({ kube, isControlPlane }) {
+    const also = isControlPlane ? ' and a new control plane instance was created' : '';
+    kube.out(`\nThis node has joined the cluster${also}.\n\n`);
+    kube.out("Run 'kubectl get nodes' on the control-plane to see this node join the cluster.\n");
+  },
+});

@@ -1,0 +1,60 @@
+// `kubeadm`: its command tree, and the commands that need neither a node nor the cluster.
+
+import { int, text } from '../../command/flags.ts';
+import type { Command } from '../../kubectl/cli/command.ts';
+import { versionOf } from '../../kubectl/commands/version.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { type CommandTree, treeCommand } from '../../shell/commands/command-tree.ts';
+import { certs } from './certs.ts';
+import { config } from './config-command.ts';
+import { init } from './init.ts';
+import { join } from './join.ts';
+import { reset } from './reset.ts';
+import { token } from './token.ts';
+import { upgrade } from './upgrade.ts';
+
+const version: Command = {
+  use: 'version',
+  short: 'Print the version of kubeadm',
+  flags: [text('output', 'One of yaml, json and short', { short: 'o' })],
+  async run({ kube, flags }) {
+    const clientVersion = await versionOf(kube.io, 'kubeadm');
+    const fields = Object.entries(clientVersion).map(
+      ([name, value]) => `${name[0]?.toUpperCase()}${name.slice(1)}:"${value}"`,
+    );
+    const printed = new Map([
+      ['', `kubeadm version: &version.Info{${fields.join(', ')}}`],
+      ['short', clientVersion.gitVersion],
+      ['json', JSON.stringify({ clientVersion }, null, 2)],
+      ['yaml', toYaml({ clientVersion })],
+    ]).get(flags.string('output'));
+    if (!printed) throw new Error(`invalid output format: ${flags.string('output')}`);
+    kube.out(`${printed}\n`);
+    return 0;
+  },
+};
+
+const tree: CommandTree = {
+  root: {
+    use: 'kubeadm',
+    short: "Build and administer a cluster. This is Drydock's own implementation of kubeadm",
+    globalFlags: [
+      text('kubeconfig', 'The kubeconfig file to use'),
+      int('v', 'Log verbosity (no effect)', { short: 'v' }),
+    ],
+    commands: [certs, config, init, join, reset, token, upgrade, version],
+  },
+  manual: 'kubeadm.md#the-kubeadm-command',
+  errorPrefix: 'error',
+  unsupported: [
+    [/^join phase control-plane-join etcd$/, "It is now 'join phase etcd-join'"],
+    [/^config (migrate|print \S+)$/, "See 'kubeadm config print init-defaults'"],
+    [/^(kubeconfig|certs generate-csr)$/, "Use 'openssl req' and a CertificateSigningRequest"],
+    [
+      /^(alpha|completion|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,
+      'The --help of each command lists what it supports',
+    ],
+  ],
+};
+
+export const kubeadm = treeCommand(tree);

@@ -1,0 +1,88 @@
+// The Secret kubeadm-certs, which carries the files that all control-plane nodes share, encrypted with AES-GCM.
+// Upstream: cmd/kubeadm/app/phases/copycerts.
+
+import { manifest } from '../../addons/shared/manifests.ts';
+import type { Secret } from '../../api/generated/types.ts';
+import { secrets } from '../../client/resources.ts';
+import { withCrypto } from '../../env/crypto.ts';
+import { randomHex } from '../../env/random.ts';
+import { systemRandom } from '../../env/system-random.ts';
+import { ExplainedError } from '../../explain/request/explained-error.ts';
+import { isNotFound, isReason } from '../../kubectl/cli/errors.ts';
+import type { Kube } from '../../kubectl/kube.ts';
+import type { ApiClient } from '../../kubectl/rest/client.ts';
+import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
+import { concat } from '../../lib/encoding/bytes.ts';
+import { authorityNames } from '../files/certificates.ts';
+import { pkiDir } from '../files/layout.ts';
+import { nodeTokenGroup, readerRole } from '../files/objects.ts';
+import { createOrUpdate, requireNode } from './host.ts';
+import { createToken } from './token.ts';
+
+const metadata = { namespace: 'kube-system', name: 'kubeadm-certs' };
+const where = 'in Secret "kubeadm-certs" in the "kube-system" Namespace';
+const nonceLength = 12;
+const bytesOfHex = (hex: string) => Uint8Array.from(hex.match(/../g)!, (byte) => Number.parseInt(byte, 16));
+
+/** In the PKI directory. */
+export const sharedFiles = [...authorityNames.flatMap((name) => [`${name}.crt`, `${name}.key`]), 'sa.key', 'sa.pub'];
+
+export const newCertificateKey = () => randomHex(systemRandom, 64);
+
+export function parseCertificateKey(key: string) {
+  if (!/^[\da-f]{64}$/i.test(key))
+    throw new Error(`certificateKey: Invalid value: "${key}": the key must be a hex encoded AES key of 32 bytes`);
+  return bytesOfHex(key);
+}
+
+const aesGcm = (use: 'encrypt' | 'decrypt', key: BufferSource, iv: BufferSource, data: Uint8Array) =>
+  withCrypto(async (subtle) => {
+    const imported = await subtle.importKey('raw', key, 'AES-GCM', false, [use]);
+    return new Uint8Array(await subtle[use]({ name: 'AES-GCM', iv }, imported, data.slice()));
+  });
+
+/** The Secret's owner is a token without usages, so the garbage collector deletes it when that expires. */
+export async function uploadCerts(kube: Kube, client: ApiClient, keyText: string): Promise<void> {
+  const [key, { files }] = [parseCertificateKey(keyText), requireNode(kube.io, 'controlplane')];
+  kube.out(`[upload-certs] Storing the certificates ${where}\n`);
+  const data: Record<string, string> = {};
+  for (const file of sharedFiles) {
+    const content = await files.read(`${pkiDir}/${file}`);
+    const nonce = bytesOfHex(randomHex(systemRandom, 2 * nonceLength));
+    const sealed = content ? [nonce, await aesGcm('encrypt', key, nonce, content)] : [];
+    data[file.replace('/', '-')] = base64OfBytes(concat(sealed));
+  }
+  const description = 'Proxy for managing TTL for the kubeadm-certs secret';
+  const { name, uid = '' } = await createToken(kube, client, { description, ttl: 7_200_000, usages: [], groups: [] });
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid, controller: true, blockOwnerDeletion: true }];
+  await createOrUpdate(client, [
+    manifest(secrets, { metadata: { ...metadata, ownerReferences }, data }),
+    ...readerRole('secrets', metadata, 'kubeadm:kubeadm-certs', 'Group', [nodeTokenGroup]),
+  ]);
+}
+
+export async function downloadCerts(kube: Kube, client: ApiClient, keyText: string): Promise<void> {
+  const [key, { files }] = [parseCertificateKey(keyText), requireNode(kube.io, 'controlplane')];
+  kube.out(`[download-certs] Downloading the certificates ${where}\n`);
+  const command = 'kubeadm init phase upload-certs --upload-certs';
+  const fix = { text: 'On a working control-plane node, upload the certificates. Join with the new key.', command };
+  const { data } = await client.json<Secret>('/api/v1/namespaces/kube-system/secrets/kubeadm-certs').catch((error) => {
+    // Until the first upload, the token may not read it either.
+    if (!isNotFound(error) && !isReason(error, 'Forbidden')) throw error;
+    throw new ExplainedError(
+      'error downloading certs: error downloading the secret: Secret "kubeadm-certs" was not found in the "kube-system" Namespace. This Secret might have expired. Please, run `kubeadm init phase upload-certs --upload-certs` on a control plane to generate a new one',
+      () => ({ sentence: 'The certificates were never uploaded, or they and their key expired after two hours.', fix }),
+    );
+  });
+  for (const file of sharedFiles) {
+    const sealed = bytesOfBase64(data?.[file.replace('/', '-')] ?? '');
+    if (sealed.length === 0) continue;
+    const content = await aesGcm('decrypt', key, sealed.slice(0, nonceLength), sealed.slice(nonceLength)).catch(() => {
+      const message = 'error decoding secret data with provided key: cipher: message authentication failed';
+      const sentence = 'The key does not decrypt the certificates. It is mistyped, or a later upload replaced it.';
+      throw new ExplainedError(message, () => ({ sentence, fix }));
+    });
+    await files.write(`${pkiDir}/${file}`, content, file.endsWith('.crt') ? 0o644 : 0o600);
+  }
+  kube.out(`[download-certs] Saving the certificates to the folder: "${pkiDir}"\n`);
+}

@@ -1,0 +1,176 @@
+// The certificates and kubeconfigs that kubeadm manages. Upstream: cmd/kubeadm/app/phases/{certs,kubeconfig}.
+
+import { parseIp } from '../../api/util/ip.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import '../../lib/reflect-metadata.ts';
+import {
+  ExtendedKeyUsage,
+  ExtendedKeyUsageExtension,
+  SubjectAlternativeNameExtension,
+  X509Certificate,
+} from '@peculiar/x509';
+import { apiServerNames, type ClusterPki } from '../../cluster/config/pki.ts';
+import {
+  type Authority,
+  type CertificateProfile,
+  type KeyPairPem,
+  openAuthority,
+} from '../../controllers/certificates/authority.ts';
+import { withCrypto } from '../../env/crypto.ts';
+import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { attempt } from '../../lib/errors.ts';
+import { endpointOf } from './configuration.ts';
+import { type ControlPlaneNode, kubernetesDir, pkiDir } from './layout.ts';
+
+export const authorityNames = ['ca', 'etcd/ca', 'front-proxy-ca'] as const;
+type AuthorityName = (typeof authorityNames)[number];
+
+const client = (ca: AuthorityName, commonName: string, ...organizations: string[]) => ({
+  ca,
+  profile: (): CertificateProfile => ({ commonName, organizations, usages: ['clientAuth'] }),
+});
+
+const etcdMember = ({ node }: ControlPlaneNode): CertificateProfile => ({
+  commonName: node.name,
+  usages: ['serverAuth', 'clientAuth'],
+  dnsNames: [node.name, 'localhost'],
+  ipAddresses: [node.ip, '127.0.0.1'],
+});
+
+function apiServer({ node, configuration }: ControlPlaneNode): CertificateProfile {
+  const { networking, apiServer } = configuration;
+  const { dnsNames, ipAddresses } = apiServerNames(networking);
+  const names = new Set([
+    node.name,
+    ...dnsNames.map((name) => name.replace('cluster.local', networking.dnsDomain)),
+    ...ipAddresses,
+    node.ip,
+    endpointOf(configuration, node.ip).replace(/:\d+$/, ''),
+    ...(apiServer?.certSANs ?? []),
+  ]);
+  return {
+    commonName: 'kube-apiserver',
+    usages: ['serverAuth'],
+    dnsNames: [...names].filter((name) => !parseIp(name)),
+    ipAddresses: [...names].filter((name) => parseIp(name)),
+  };
+}
+
+/** By the name of a kubeconfig, or the path of a key pair in the PKI directory without its extension. */
+export const managedCertificates: Record<
+  string,
+  { ca: AuthorityName; profile(node: ControlPlaneNode): CertificateProfile }
+> = {
+  'admin.conf': client('ca', 'kubernetes-admin', 'kubeadm:cluster-admins'),
+  apiserver: { ca: 'ca', profile: apiServer },
+  'apiserver-etcd-client': client('etcd/ca', 'kube-apiserver-etcd-client'),
+  'apiserver-kubelet-client': client('ca', 'kube-apiserver-kubelet-client', 'kubeadm:cluster-admins'),
+  'controller-manager.conf': client('ca', 'system:kube-controller-manager'),
+  'etcd/healthcheck-client': client('etcd/ca', 'kube-etcd-healthcheck-client'),
+  'etcd/peer': { ca: 'etcd/ca', profile: etcdMember },
+  'etcd/server': { ca: 'etcd/ca', profile: etcdMember },
+  'front-proxy-client': client('front-proxy-ca', 'front-proxy-client'),
+  'scheduler.conf': client('ca', 'system:kube-scheduler'),
+  'super-admin.conf': client('ca', 'kubernetes-super-admin', 'system:masters'),
+};
+
+/** The kubelet renews its own certificate, so `kubeadm certs` leaves it out. */
+export const issuedCertificates: typeof managedCertificates = {
+  ...managedCertificates,
+  'kubelet.conf': {
+    ca: 'ca',
+    profile: ({ node }) => client('ca', `system:node:${node.name}`, 'system:nodes').profile(),
+  },
+};
+
+const encode = (text: string) => base64OfBytes(toBytes(text));
+
+export const kubeconfigText = (server: string, ca: string, name: string, user: object): string =>
+  toYaml({
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: 'kubernetes', cluster: { server, 'certificate-authority-data': encode(ca) } }],
+    contexts: [{ name: `${name}@kubernetes`, context: { cluster: 'kubernetes', user: name } }],
+    'current-context': `${name}@kubernetes`,
+    users: [{ name, user }],
+  });
+
+export const embeddedPair = ({ certificate, key }: KeyPairPem) => ({
+  'client-certificate-data': encode(certificate),
+  'client-key-data': encode(key),
+});
+
+/** A kubeconfig, or the public and the private half of a key pair. */
+export const pathsOf = (name: string): [string, ...string[]] =>
+  name.endsWith('.conf')
+    ? [`${kubernetesDir}/${name}`]
+    : [`${pkiDir}/${name}.${name === 'sa' ? 'pub' : 'crt'}`, `${pkiDir}/${name}.key`];
+
+const pairFiles = (name: string, { certificate, key }: KeyPairPem) =>
+  Object.fromEntries(pathsOf(name).map((path, i) => [path, i === 0 ? certificate : key]));
+
+function authorityOf(name: string, { authority, kubeadm }: ClusterPki): KeyPairPem {
+  if (!kubeadm) throw new Error("the cluster's PKI was not generated for kubeadm");
+  const { etcd, frontProxy, serviceAccount } = kubeadm;
+  if (name !== 'sa') return { 'etcd/ca': etcd, 'front-proxy-ca': frontProxy }[name] ?? authority;
+  return {
+    ...serviceAccount,
+    certificate: `${new X509Certificate(serviceAccount.certificate).publicKey.toString('pem')}\n`,
+  };
+}
+
+/** One of the `authorityNames`, or "sa". They are fixed when the cluster is created. */
+export const authorityFiles = (name: string, pki: ClusterPki) => pairFiles(name, authorityOf(name, pki));
+
+/** Issues one of the `issuedCertificates`. */
+export async function issuedFiles(
+  name: string,
+  authority: Authority,
+  layout: ControlPlaneNode,
+): Promise<Record<string, string>> {
+  const profile = issuedCertificates[name]!.profile(layout);
+  const pair = await withCrypto(() => authority.issue(profile));
+  if (!name.endsWith('.conf')) return pairFiles(name, pair);
+  const { configuration, node } = layout;
+  const server = `https://${name.endsWith('admin.conf') ? endpointOf(configuration, node.ip) : `${node.ip}:6443`}`;
+  return {
+    [`${kubernetesDir}/${name}`]: kubeconfigText(server, authority.certificate, profile.commonName, embeddedPair(pair)),
+  };
+}
+
+/** Contents by absolute path. `now`: cluster ms. */
+export async function certificateFiles(layout: ControlPlaneNode, pki: ClusterPki, now: number) {
+  const files = authorityFiles('sa', pki);
+  for (const ca of authorityNames) {
+    Object.assign(files, authorityFiles(ca, pki));
+    const authority = await withCrypto(() => openAuthority(now, authorityOf(ca, pki)));
+    for (const [name, entry] of Object.entries(managedCertificates))
+      if (entry.ca === ca) Object.assign(files, await issuedFiles(name, authority, layout));
+  }
+  return files;
+}
+
+/** Undefined unless the text has a valid PEM certificate. */
+export function parseCertificate(pem: string): X509Certificate | undefined {
+  return attempt(() => (pem.includes('-----BEGIN CERTIFICATE-----') ? new X509Certificate(pem) : undefined));
+}
+
+export function profileOf(certificate: X509Certificate): CertificateProfile {
+  const names = certificate.getExtension(SubjectAlternativeNameExtension)?.names.items ?? [];
+  const namesOf = (type: string) => names.filter((name) => name.type === type).map(({ value }) => value);
+  const usages = certificate.getExtension(ExtendedKeyUsageExtension)?.usages;
+  return {
+    commonName: certificate.subjectName.getField('CN')[0] ?? '',
+    organizations: certificate.subjectName.getField('O'),
+    usages: (['serverAuth', 'clientAuth'] as const).filter(
+      (usage) => usages?.includes(ExtendedKeyUsage[usage]) ?? true,
+    ),
+    dnsNames: namesOf('dns'),
+    ipAddresses: namesOf('ip'),
+  };
+}
+
+/** Whether a PEM bundle contains a certificate. */
+export const includesCertificate = (bundle: string, certificate: string): boolean =>
+  bundle.replace(/\s/g, '').includes(certificate.replace(/\s/g, ''));

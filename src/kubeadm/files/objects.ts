@@ -1,0 +1,110 @@
+// The objects that `kubeadm init` creates: its configuration, and what administrators and joining nodes need.
+// Also the StorageClass `local-path`, which labs on such clusters expect.
+
+import type { Manifest } from '../../addons/addon.ts';
+import { manifest, rule } from '../../addons/shared/manifests.ts';
+import { localPathProvisioner } from '../../client/component-helpers/disk-driver.ts';
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  configMaps,
+  roleBindings,
+  roles,
+  storageClasses,
+} from '../../client/resources.ts';
+import { decodeDefaults } from '../../kubelet/service/configuration.ts';
+import { toYaml } from '../../lib/encoding/yaml.ts';
+import { type ClusterConfiguration, endpointOf } from './configuration.ts';
+import type { ControlPlaneNode } from './layout.ts';
+
+export const nodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
+
+const roleKey = 'node-role.kubernetes.io/control-plane';
+export const controlPlaneLabels = { [roleKey]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
+export const controlPlaneTaint = { key: roleKey, effect: 'NoSchedule' };
+
+const apiGroup = 'rbac.authorization.k8s.io';
+
+const bind = (name: string, role: string, group: string) =>
+  manifest(clusterRoleBindings, {
+    metadata: { name },
+    roleRef: { apiGroup, kind: 'ClusterRole', name: role },
+    subjects: [{ apiGroup, kind: 'Group', name: group }],
+  });
+
+/** A role that lets `readers` get one object, and its binding. */
+export function readerRole(
+  resource: string,
+  object: { namespace: string; name: string },
+  role: string,
+  kind: 'User' | 'Group',
+  readers: string[],
+) {
+  const metadata = { namespace: object.namespace, name: role };
+  return [
+    manifest(roles, { metadata, rules: [{ ...rule('', [resource], ['get']), resourceNames: [object.name] }] }),
+    manifest(roleBindings, {
+      metadata,
+      roleRef: { apiGroup, kind: 'Role', name: role },
+      subjects: readers.map((reader) => ({ apiGroup, kind, name: reader })),
+    }),
+  ];
+}
+
+/** A ConfigMap with one YAML document, and its readers' role. */
+function sharedConfig(path: string, document: object, role: string, kind: 'User' | 'Group', readers: string[]) {
+  const [namespace = '', name = '', key = ''] = path.split('/');
+  return [
+    manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
+    ...readerRole('configmaps', { namespace, name }, role, kind, readers),
+  ];
+}
+
+const nodeGroups = [nodeTokenGroup, 'system:nodes'];
+
+/** What gives admin.conf its rights. */
+export const adminBinding = bind('kubeadm:cluster-admins', 'cluster-admin', 'kubeadm:cluster-admins');
+
+export const configurationObjects = (configuration: ClusterConfiguration): Manifest[] =>
+  sharedConfig(
+    'kube-system/kubeadm-config/ClusterConfiguration',
+    configuration,
+    'kubeadm:nodes-kubeadm-config',
+    'Group',
+    nodeGroups,
+  );
+
+export const kubeletConfigObjects = (kubelet: object): Manifest[] =>
+  sharedConfig('kube-system/kubelet-config/kubelet', kubelet, 'kubeadm:kubelet-config', 'Group', nodeGroups);
+
+/** What joining nodes need. `ca`: the cluster's CA certificate, in PEM. */
+export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: string): Manifest[] {
+  const cluster = { server: `https://${endpointOf(configuration, node.ip)}`, 'certificate-authority-data': btoa(ca) };
+  const info = { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }] };
+  const approval = 'system:certificates.k8s.io:certificatesigningrequests';
+  return [
+    manifest(clusterRoles, { metadata: { name: 'kubeadm:get-nodes' }, rules: [rule('', ['nodes'], ['get'])] }),
+    bind('kubeadm:get-nodes', 'kubeadm:get-nodes', nodeTokenGroup),
+    bind('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', nodeTokenGroup),
+    bind('kubeadm:node-autoapprove-bootstrap', `${approval}:nodeclient`, nodeTokenGroup),
+    bind('kubeadm:node-autoapprove-certificate-rotation', `${approval}:selfnodeclient`, 'system:nodes'),
+    ...sharedConfig('kube-public/cluster-info/kubeconfig', info, 'kubeadm:bootstrap-signer-clusterinfo', 'User', [
+      'system:anonymous',
+    ]),
+  ];
+}
+
+/** All of them, for a cluster that the page initializes itself. */
+export function kubeadmObjects(layout: ControlPlaneNode, ca: string): Manifest[] {
+  return [
+    adminBinding,
+    ...bootstrapObjects(layout, ca),
+    ...configurationObjects(layout.configuration),
+    ...kubeletConfigObjects(decodeDefaults()),
+    manifest(storageClasses, {
+      metadata: { name: 'local-path' },
+      provisioner: localPathProvisioner,
+      volumeBindingMode: 'WaitForFirstConsumer',
+    }),
+  ];
+}

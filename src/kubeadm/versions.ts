@@ -1,0 +1,32 @@
+// The Kubernetes releases that exist in Drydock, and which of them a node has installed. Every release is the same code.
+
+import type { ClusterConfig } from '../cluster/config/config.ts';
+import type { NodeFiles } from '../cri/node-files.ts';
+import { kubeletVersion } from '../kubelet/config.ts';
+
+/** In ascending order. They reach back far enough for a kubelet to be too old. */
+export const releases = [32, 33, 34, 35, 36].flatMap((minor) => [`v1.${minor}.0`, `v1.${minor}.1`]);
+
+export const minorOf = (version: string): number => Number(version.split('.')[1]);
+
+/** The version with which the cluster's machines were set up. */
+export const initialVersion = (config: ClusterConfig): string => config.kubeadm?.version ?? kubeletVersion;
+
+export const dpkgStatusFile = '/var/lib/dpkg/status';
+
+/** A package's entry in dpkg's database, or the initial one if the node has none. */
+export async function installedPackage(files: NodeFiles, config: ClusterConfig, name: string) {
+  const status = config.kubeadm ? new TextDecoder().decode(await files.read(dpkgStatusFile)) : '';
+  const entry = status.split('\n\n').find((each) => each.startsWith(`Package: ${name}\n`)) ?? '';
+  const version = `v${/^Version: (.*)-/m.exec(entry)?.[1]}`;
+  return {
+    version: releases.includes(version) ? version : initialVersion(config),
+    held: !/^Status: install/m.test(entry),
+  };
+}
+
+export const installedVersion = async (
+  files: NodeFiles,
+  config: ClusterConfig,
+  name: 'kubeadm' | 'kubelet' | 'kubectl',
+): Promise<string> => (await installedPackage(files, config, name)).version;

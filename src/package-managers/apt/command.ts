@@ -1,0 +1,93 @@
+// Runs apt-get, apt and apk for the images' script (images/containers/apt). The response is a line of shell code, and
+// then the archive that it extracts. Invariant: nothing is sent until every package has been verified and unpacked.
+
+import { type Bytes, packEntries } from '../../image-store/file-tree.ts';
+import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/shell-quote.ts';
+import type { Client } from '../upstream.ts';
+import { needsScript } from './configure.ts';
+import { install, type Sources, type Wanted } from './install.ts';
+import { debianName } from './names.ts';
+import { place, recordDirectory } from './placement.ts';
+
+const withValue = /^(-[qy]*[otcX]|--(option|target-release|config-file|virtual|repository))$/;
+const unsupported = /^(-[qy]*[sd][qy]*|--(simulate|dry-run|just-print|download-only|print-uris|root))$/;
+/** There are no package lists, downloads or upgrades in the container for these to act on. */
+const withoutEffect = /^(update|(dist-|full-)?upgrade|(auto|dist-?)?clean|check|fix|cache)$/;
+/** Debian's web servers expect this user, which comes with base-passwd. */
+const addWebUser = `grep -q ^www-data: /etc/passwd || { echo www-data:x:33:33::/var/www:/bin/false >> /etc/passwd; echo www-data:x:33: >> /etc/group; }`;
+
+const print = (lines: string[]) =>
+  lines.length === 0 ? ':' : `printf '%s\\n' ${lines.flatMap((line) => line.split('\n').map(shellQuote)).join(' ')}`;
+
+function readOperands(args: string[]): string[] {
+  const refused = args.find((arg) => unsupported.test(arg));
+  if (refused) throw new Error(`Drydock does not support the option ${refused}`);
+  return args.filter((arg, i) => /^[^-]/.test(arg) && !withValue.test(args[i - 1] ?? ''));
+}
+
+export function readPackage(operand: string, isAlpine: boolean): Wanted {
+  const [, name, version] = /^([a-z\d][a-z\d+._-]*)(?::i386)?(?:=(\S+))?$/.exec(operand) ?? [];
+  if (!name)
+    throw new Error(`Unable to locate package ${operand}\nDrydock installs packages only by their exact names.`);
+  return { name: debianName(name, isAlpine), version };
+}
+
+/** The paths that the script lists: the links to BusyBox, "applets", all files, and "end". */
+function readListing(listing: string): Set<string> {
+  const [applets = [], all = []] = listing.split(/^applets\n/m).map((part) => part.split('\n'));
+  if (all.at(-2) !== 'end') throw new Error('The container has too many files in /usr, /var and /opt');
+  const replaceable = new Set(applets);
+  return new Set(all.filter((path) => !replaceable.has(path)).map((path) => path.slice(1)));
+}
+
+/** `report` has the tool, the user's ID, the arguments and the listing, separated by NUL. */
+export async function runPackageCommand(report: string, sources: Sources, signal: AbortSignal): Promise<Bytes> {
+  const [tool, user, ...args] = report.split('\0');
+  const listing = args.pop() ?? '';
+  const isAlpine = tool === 'apk';
+  const notes = new Set<string>();
+  const client: Client = { signal, note: (text) => notes.add(`drydock: ${text}`) };
+  const respond = (code: string[], archive = new Uint8Array()) =>
+    concat([toBytes(`${[`${print([...notes])} >&2`, ...code].join('; ')}\n`), archive]);
+
+  async function add(wanted: Wanted[]): Promise<Bytes> {
+    const existing = readListing(listing);
+    const { present, packages } = await install(wanted, existing, sources, client);
+    const lines = present.map(({ name }) => `${name} is already the newest version.`);
+    if (packages.length === 0) return respond([print(lines)]);
+    if (user !== '0') throw new Error('Unable to install packages: Permission denied, are you root?');
+    const names = packages.map(({ name }) => name);
+    if (names.some((name) => /^(gcc|clang|golang-go|rustc)$/.test(name)))
+      client.note('compilers are slow on the emulated CPU: seconds for a small file, and hours for a large project');
+    const incomplete = packages.filter(needsScript).map(({ name }) => name);
+    if (incomplete.length > 0)
+      client.note(`maintainer scripts do not run, so users and services are not set up for ${incomplete.join(', ')}`);
+    const code = [
+      print([...lines, 'The following NEW packages will be installed:', `  ${names.toSorted().join(' ')}`]),
+      `tar -x -C / || { uninstall ${names.map(shellQuote).join(' ')}; exit 100; }`,
+      ...(names.some((name) => /^(nginx|apache2|lighttpd)$/.test(name)) ? [addWebUser] : []),
+      print(packages.map(({ name, version }) => `Setting up ${name} (${version}) ...`)),
+    ];
+    return respond(code, await packEntries(place(packages, existing)));
+  }
+
+  try {
+    const [operation = '', ...operands] = readOperands(args);
+    if (withoutEffect.test(operation)) return respond([print(['Reading package lists... Done'])]);
+    if (/^(install|reinstall|add)$/.test(operation))
+      return await add(operands.map((each) => readPackage(each, isAlpine)));
+    if (/^((auto)?(remove|purge)|del)$/.test(operation)) {
+      const names = operands.filter((each) => /^\w[\w+.-]*$/.test(each)).map((each) => debianName(each, isAlpine));
+      return respond([`uninstall ${names.map(shellQuote).join(' ')}`]);
+    }
+    if (/^(list|info)$/.test(operation)) return respond(['echo busybox', `ls /${recordDirectory} 2> /dev/null || :`]);
+    throw new Error(`Invalid operation ${operation}\nDrydock's ${tool} can install, remove and list packages.`);
+  } catch (error) {
+    return respond([
+      `${print([`${isAlpine ? 'ERROR' : 'E'}: ${messageOf(error)}`])} >&2`,
+      `exit ${isAlpine ? 1 : 100}`,
+    ]);
+  }
+}

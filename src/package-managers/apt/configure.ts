@@ -1,0 +1,69 @@
+// Maintainer scripts do not run. This creates the files that the common ones would, mainly their alternatives.
+
+import { directoryEntry, type Entry, fileEntry } from '../../image-store/file-tree.ts';
+import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import type { Unpacked } from './archive.ts';
+
+export const linkEntry = (name: string, linkname: string): Entry => ({
+  header: { name, type: 'symlink', size: 0, mode: 0o777, linkname },
+});
+
+/** The package mirror, as in the python image. */
+const pipSettings = `[global]
+index-url = http://192.0.2.100:10300/_pypi/simple/
+trusted-host = 192.0.2.100
+timeout = 300
+prefer-binary = true
+`;
+
+const editors = (program: string, names: string[]) => names.map((name) => linkEntry(`usr/bin/${name}`, program));
+
+/** Debian's own script would take a minute for the links by hash, which programs do not need beside this file. */
+const updateCertificates = `#!/bin/sh
+rm -f /etc/ssl/certs/ca-certificates.crt
+find /usr/share/ca-certificates /usr/local/share/ca-certificates -name '*.crt' -exec awk 1 {} + > /etc/ssl/certs/ca-certificates.crt
+`;
+
+function certificates(entries: Entry[]): Entry[] {
+  const files = entries.filter(({ header }) => header.name.endsWith('.crt'));
+  return [
+    fileEntry('etc/ssl/certs/ca-certificates.crt', concat(files.flatMap(({ data }) => data ?? []))),
+    fileEntry('usr/sbin/update-ca-certificates', toBytes(updateCertificates), 0o755),
+    directoryEntry('usr/local/share/ca-certificates'),
+  ];
+}
+
+/** For scripts that do more than call update-alternatives with literal paths. */
+const generated = new Map<string, (entries: Entry[]) => Entry[]>([
+  ['ca-certificates', certificates],
+  ['python3-pip', () => [fileEntry('etc/pip.conf', toBytes(pipSettings))]],
+  ['vim', () => editors('vim.basic', ['vim', 'vi', 'view', 'vimdiff', 'editor'])],
+  ['vim-nox', () => editors('vim.nox', ['vim', 'vi', 'view', 'vimdiff', 'editor'])],
+  ['vim-tiny', () => editors('vim.tiny', ['vi', 'view', 'editor'])],
+  [
+    'nginx-common',
+    () => [
+      linkEntry('etc/nginx/sites-enabled/default', '/etc/nginx/sites-available/default'),
+      linkEntry('var/www/html/index.nginx-debian.html', '/usr/share/nginx/html/index.html'),
+    ],
+  ],
+]);
+
+/** Some scripts name their programs in /bin, which on Debian is /usr/bin. */
+const merged = (path: string) => path.replace(/^(s?bin|lib)\//, 'usr/$1/');
+
+export function configure({ name, entries, postinst }: Unpacked): Entry[] {
+  const alternatives = postinst
+    .replaceAll('\\\n', ' ')
+    .matchAll(/--(?:install|slave)\s+\/([\w./+-]+)\s+\S+\s+\/([\w./+-]+)\s/g);
+  const links = [...alternatives].map(([, link = '', target = '']) => linkEntry(merged(link), `/${merged(target)}`));
+  const runtime = entries.flatMap(({ header }) => {
+    const program = /^usr\/lib\/jvm\/[^/]+\/bin\/(\w+)$/.exec(header.name)?.[1];
+    return program ? linkEntry(`usr/bin/${program}`, `/${header.name}`) : [];
+  });
+  return [...links, ...runtime, ...(generated.get(name)?.(entries) ?? [])];
+}
+
+/** Whether the package relies on a script that creates a user or starts a service. */
+export const needsScript = ({ name, postinst }: Unpacked): boolean =>
+  !/^(lib|nginx)/.test(name) && /\b(adduser|useradd|systemd-sysusers|invoke-rc\.d)\b/.test(postinst);

@@ -1,0 +1,44 @@
+// Fits packages into a container. The images are parts of Debian 13: BusyBox in /bin, and libraries directly in /lib.
+// Invariant: no file of the container is replaced, except a link to BusyBox outside /bin.
+
+import { type Entry, FileTree, fileEntry, isDirectory } from '../../image-store/file-tree.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import type { Unpacked } from './archive.ts';
+import { configure, linkEntry } from './configure.ts';
+import { stubbedLibrary } from './names.ts';
+
+/** Has a file for each installed package, which lists what removing it deletes. The images' script knows it too. */
+export const recordDirectory = 'var/lib/drydock/installed';
+
+const libraries = 'usr/lib/i386-linux-gnu';
+/** What slim images leave out, the marker that would turn pip off, and a debugging tool of GCC that takes 38 MB. */
+const unwanted = /^usr\/share\/(doc\/(?![^/]+\/copyright$)|(man|info|locale|lintian)\/)|\/EXTERNALLY-MANAGED$|lto-dump/;
+
+/** `existing` has the container's paths, without the links that may be replaced. */
+export function place(packages: Unpacked[], existing: ReadonlySet<string>): Entry[] {
+  const placed = new Map<string, Entry>();
+  const records: Entry[] = [];
+  for (const each of packages) {
+    const removable: string[] = [];
+    const add = (entry: Entry) => {
+      const { name } = entry.header;
+      if (!name || existing.has(name) || placed.has(name) || unwanted.test(name)) return;
+      placed.set(name, entry);
+      // Bundled packages share their libraries in /lib, and the terminal descriptions.
+      if (!isDirectory(entry) && !/^(etc|lib|usr\/share\/terminfo)\//.test(name)) removable.push(`/${name}\0`);
+    };
+    for (const entry of new FileTree().apply([...each.entries, ...configure(each)]).entries.values()) {
+      const { name } = entry.header;
+      const library = name.startsWith(`${libraries}/`) ? name.slice(libraries.length + 1) : '';
+      // The loader prefers this directory to /lib, and the image's programs must keep their C library.
+      const isInImage = library && existing.has(`lib/${library}`) && !stubbedLibrary.test(library);
+      add(isInImage ? linkEntry(name, `/lib/${library}`) : entry);
+      // On Debian, /bin, /sbin and /lib are links into /usr.
+      const isProgram = /^usr\/s?bin\/[^/]+$/.test(name);
+      if (isProgram || name === libraries) add(linkEntry(name.slice('usr/'.length), `/${name}`));
+    }
+    records.push(fileEntry(`${recordDirectory}/${each.name}`, toBytes(removable.join(''))));
+  }
+  // The records come first, so that an extraction that fails can be undone.
+  return [...records, ...placed.values()];
+}

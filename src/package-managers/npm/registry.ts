@@ -1,0 +1,129 @@
+// The npm registry that npm sees: the bundled packages and the public registry's.
+// Tarball URLs name the public registry, so that lock files work elsewhere. npm sends those requests here too.
+
+import valid from 'semver/functions/valid.js';
+import maxSatisfying from 'semver/ranges/max-satisfying.js';
+import type { Bytes } from '../../image-store/file-tree.ts';
+import { packageRegistries } from '../../lib/http/package-registries.ts';
+import type { Bundle } from '../pip/package-index.ts';
+import { type Client, MirrorError, type Upstream } from '../upstream.ts';
+import { hasInstallScript, type PackageJson } from './invocation.ts';
+import { type Hashes, matchesHash, readTarball } from './tarball.ts';
+
+export interface Manifest extends PackageJson {
+  name: string;
+  version: string;
+  dist: Hashes;
+  deprecated?: string;
+  bundleDependencies?: string[];
+  bundledDependencies?: string[];
+  acceptDependencies?: object;
+  _hasShrinkwrap?: boolean;
+}
+
+export interface Packument {
+  name: string;
+  'dist-tags': Record<string, string | undefined>;
+  versions: Record<string, Manifest>;
+}
+
+interface Release {
+  url: string;
+  tags: string[];
+  manifest: Manifest;
+}
+
+export const npmName = String.raw`(?:@[\w-][\w.-]{0,99}/)?[a-zA-Z\d][\w.-]{0,213}`;
+
+/** What an installation needs. An emulated npm would spend most of its time parsing the rest. */
+const installFields = new Set(
+  `name version deprecated bin engines os cpu libc hasInstallScript _hasShrinkwrap dependencies optionalDependencies
+  peerDependencies peerDependenciesMeta bundleDependencies bundledDependencies acceptDependencies`.split(/\s+/),
+);
+
+export const tarballUrl = (name: string, version: string): string =>
+  `${packageRegistries.npm}/${name}/-/${name.replace(/.*\//, '')}-${version}.tgz`;
+
+/** Public mirrors of the registry, which lock files name if their authors use one. */
+export const mirrorUrl =
+  /https?:\/\/(registry\.(yarnpkg\.com|npmmirror\.com|npm\.taobao\.org|nlark\.com)|r2?\.cnpmjs\.org|mirrors\.(cloud\.)?tencent\.com\/npm|(repo|mirrors)\.huaweicloud\.com\/repository\/npm)\//;
+
+const tarballPath = new RegExp(
+  // When npm replaces the host, it appends the query without its "?".
+  String.raw`^/(?:(?:repository/)?npm/)?(${npmName})/(?:-|download)/(?:@[\w.-]+/)?([^/]+?)\.tgz(?:\w+=.*)?$`,
+);
+
+/** The release at a path of the registry or of one of those mirrors. */
+export function parseTarballPath(path: string): { name: string; version: string } | undefined {
+  const [, name, stem = ''] = tarballPath.exec(path) ?? [];
+  return name ? { name, version: stem.slice(name.replace(/.*\//, '').length + 1) } : undefined;
+}
+
+function releaseOf(name: string, full: Manifest, tags: string[] = []): Release {
+  const { version } = full;
+  const url = tarballUrl(name, version);
+  const dist = { tarball: url, integrity: full.dist.integrity, shasum: full.dist.shasum };
+  const fields = Object.fromEntries(Object.entries(full).filter(([key]) => installFields.has(key)));
+  // Only abbreviated listings have this field, and a mirror may send full ones.
+  if (hasInstallScript(full)) fields.hasInstallScript = true;
+  return { url, tags, manifest: { ...fields, name, version, dist } };
+}
+
+function parsePackument(name: string, text: string): Release[] {
+  const { versions, 'dist-tags': tags = {} } = JSON.parse(text);
+  const tagsOf = ({ version }: Manifest) => Object.keys(tags).filter((tag) => tags[tag] === version);
+  return Object.values<Manifest>(versions).flatMap((each) =>
+    valid(each.version) ? releaseOf(name, each, tagsOf(each)) : [],
+  );
+}
+
+export class NpmRegistry {
+  readonly #upstream: Upstream;
+  readonly #bundle: Bundle;
+
+  constructor(upstream: Upstream, bundle: Bundle) {
+    this.#upstream = upstream;
+    this.#bundle = bundle;
+  }
+
+  async packument(name: string, client: Client): Promise<Packument> {
+    const { items, failure } = await this.#listing(name, client);
+    // A course's packages each have their own list of manifests.
+    const bundled = [...(await this.#bundle(client))]
+      .filter(([file]) => file === 'index.json' || (file.startsWith(`${name}@`) && file.endsWith('.json')))
+      .flatMap(([, list]): Manifest[] => JSON.parse(new TextDecoder().decode(list)));
+    const releases = [...bundled.filter((each) => each.name === name).map((each) => releaseOf(name, each)), ...items];
+    if (releases.length === 0) throw failure ?? new MirrorError(404, 'Not found');
+    const versions = Object.fromEntries(releases.map(({ manifest }) => [manifest.version, manifest]));
+    const tags = Object.fromEntries(
+      releases.flatMap(({ tags, manifest }) => tags.map((tag) => [tag, manifest.version])),
+    );
+    return { name, 'dist-tags': { latest: maxSatisfying(Object.keys(versions), '*') ?? undefined, ...tags }, versions };
+  }
+
+  /** A download is verified against `locked`, or else against the hash that the registry lists. */
+  async tarball(name: string, version: string, client: Client, locked?: Hashes): Promise<Bytes> {
+    const url = tarballUrl(name, version);
+    const bundled = (await this.#bundle(client)).get(`${name}@${version}.tgz`);
+    if (bundled && (!locked || (await matchesHash(bundled, locked)))) return bundled;
+    const listing = locked ? undefined : await this.#listing(name, client);
+    const hashes = locked ?? listing?.items.find((release) => release.url === url)?.manifest.dist;
+    if (!hashes) {
+      // The shortcut caches tarballs without their listings.
+      const cached = listing?.failure && (await this.#upstream.cachedFile(url));
+      if (cached) return cached;
+      throw listing?.failure ?? new MirrorError(404, 'Not found');
+    }
+    const verify = async (bytes: Bytes) => {
+      if (!(await matchesHash(bytes, hashes))) throw new Error('its hash is not the expected one');
+      await readTarball(bytes);
+    };
+    return this.#upstream.file(url, verify, client);
+  }
+
+  #listing(name: string, client: Client) {
+    const url = `${packageRegistries.npm}/${name.replace('/', '%2f')}`;
+    const accept = 'application/vnd.npm.install-v1+json, application/json;q=0.8';
+    return this.#upstream.listing(url, accept, (text) => parsePackument(name, text), client);
+  }
+}

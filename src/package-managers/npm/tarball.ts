@@ -1,0 +1,41 @@
+// Verifies and reads the tarball of an npm package.
+
+import { TooLargeError } from '../../image-store/decompress.ts';
+import { type Bytes, type Entry, readEntries } from '../../image-store/file-tree.ts';
+import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import { formatMegabytes, hexOf } from '../../lib/encoding/bytes.ts';
+
+export interface Hashes {
+  /** Subresource Integrity: "sha512-...". */
+  integrity?: string | undefined;
+  /** SHA-1 in hex, which is all that old packages have. */
+  shasum?: string | undefined;
+}
+
+const maxUnpackedBytes = 160e6;
+
+/** Checks the strongest hash that is given. */
+export async function matchesHash(tarball: Bytes, { integrity = '', shasum }: Hashes): Promise<boolean> {
+  const hash = async (bits: number) => new Uint8Array(await crypto.subtle.digest(`SHA-${bits}`, tarball));
+  const bits = [512, 384, 256, 1].find((each) => integrity.includes(`sha${each}-`));
+  if (!bits) return hexOf(await hash(1)) === shasum;
+  return integrity.split(/\s+/).includes(`sha${bits}-${base64OfBytes(await hash(bits))}`);
+}
+
+function linksOutside({ header: { type, name, linkname = '' } }: Entry): boolean {
+  if (type !== 'symlink') return false;
+  const levelsUp = linkname.split('/').filter((part) => part === '..').length;
+  return linkname.startsWith('/') || levelsUp > name.split('/').length - 2;
+}
+
+/** The regular files, which are all that npm extracts, without the top folder. Rejects if a path leaves that folder. */
+export async function readTarball(tarball: Bytes): Promise<Entry[]> {
+  const entries = await readEntries(tarball, maxUnpackedBytes).catch((error) => {
+    throw error instanceof TooLargeError ? new Error(`it unpacks to over ${formatMegabytes(maxUnpackedBytes)}`) : error;
+  });
+  const link = entries.find(linksOutside);
+  if (link) throw new Error(`the link ${link.header.name} leaves the package`);
+  return entries
+    .filter(({ header }) => header.type === 'file' && header.name.includes('/'))
+    .map(({ header, data }) => ({ header: { ...header, name: header.name.replace(/^[^/]*\//, '') }, data }));
+}

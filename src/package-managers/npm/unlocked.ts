@@ -1,0 +1,164 @@
+// The shortcuts for `npm install` without a lock file and for `npm install --global`: they resolve, then install.
+
+import subset from 'semver/ranges/subset.js';
+import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
+import { baseName } from '../../image-store/patterns.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import {
+  assumeNoScripts,
+  type Download,
+  installLocked,
+  isForOtherPlatform,
+  isSupportedFlag,
+  summarize,
+  unpack,
+} from './install.ts';
+import { assume, assumeNone, type Invocation, type PackageJson } from './invocation.ts';
+import { reachable, readLockFile } from './lock.ts';
+import { formatLockFile, formatManifest } from './lock-writer.ts';
+import type { Resolver } from './resolve.ts';
+import { compareNames, type Package } from './tree.ts';
+import { parseSpec, splitName } from './versions.ts';
+
+export interface Installation {
+  /** "lock": the entries are only a lock file, from which the real npm installs without resolving. */
+  outcome: 'local' | 'global' | 'lock';
+  entries: Entry[];
+  summary: string;
+}
+
+const options = {
+  save: /^(-S|--save)$/,
+  dev: /^(-D|--save-dev)$/,
+  exact: /^(-E|--save-exact)$/,
+  global: /^(-g|--global|--location=global)$/,
+  lockOnly: /^--package-lock-only$/,
+};
+const sections = ['dependencies', 'optionalDependencies', 'devDependencies', 'peerDependencies'] as const;
+
+/** The npm script copies this file over package.json, which preserves the owner and mode. */
+const newManifest = '.npm-package.json';
+
+export function readArguments([, ...args]: string[]) {
+  const isOption = (arg: string) => Object.values(options).some((pattern) => pattern.test(arg));
+  const flags = args.filter((arg) => arg.startsWith('-') && !isOption(arg));
+  const requests = args.filter((arg) => !arg.startsWith('-')).map(splitName);
+  const names = requests.map(([name]) => name);
+  for (const flag of flags) assume(isSupportedFlag(flag), `no ${flag}`);
+  assume(!names.some((name) => /^(true|false|null)$/.test(name)), 'flags without values');
+  assume(new Set(names).size === names.length, 'each package once');
+  return {
+    flags,
+    requests,
+    names,
+    has: (option: keyof typeof options) => args.some((arg) => options[option].test(arg)),
+  };
+}
+
+/** package.json with the packages on the command line. npm adds those with a tag last. */
+async function withRequests({ args, manifest }: Invocation, resolver: Resolver): Promise<PackageJson> {
+  const { requests, has } = readArguments(args);
+  const project = structuredClone(manifest);
+  const isTag = (request: [string, string]) => Number(parseSpec(...request).type === 'tag');
+  for (const [name, specifier] of requests.sort((a, b) => isTag(a) - isTag(b))) {
+    assume(!specifier.startsWith('npm:'), 'no new alias');
+    assumeNone({ ...manifest.optionalDependencies, ...manifest.peerDependencies }, name);
+    const spec = parseSpec(name, specifier);
+    const section = has('dev') || project.devDependencies?.[name] !== undefined ? 'devDependencies' : 'dependencies';
+    if (section === 'devDependencies') delete project.dependencies?.[name];
+    const listed = project[section]?.[name];
+    const range = spec.type === 'tag' ? (await resolver.pick(spec)).version : specifier;
+    project[section] = { ...project[section], [name]: range === '*' ? (listed ?? range) : range };
+  }
+  return project;
+}
+
+/** Gives each new package the range that npm saves: "^VERSION", unless that allows more than was requested. */
+function withSavedRanges(project: PackageJson, root: Package, names: string[], prefix: string): PackageJson {
+  const saved = structuredClone(project);
+  for (const name of names) {
+    const { spec, section, to } = root.dependencies.get(name) ?? {};
+    assume(spec?.name === name && to, 'no alias');
+    const range = prefix + to.version;
+    if (spec.type !== 'range' || spec.value === '*' || subset(range, spec.value, { loose: true }))
+      Object.assign(saved[section === 'dev' ? 'devDependencies' : 'dependencies'] ?? {}, { [name]: range });
+  }
+  return saved;
+}
+
+function withSortedSections(project: PackageJson, original: PackageJson): PackageJson {
+  const sorted = { ...original };
+  for (const section of sections) {
+    const listed = Object.entries(project[section] ?? {}).sort(([a], [b]) => compareNames(a, b));
+    sorted[section] = listed.length > 0 ? Object.fromEntries(listed) : undefined;
+  }
+  return sorted;
+}
+
+export async function installUnlocked(
+  invocation: Invocation,
+  resolver: Resolver,
+  download: Download,
+): Promise<Installation> {
+  const { args, directory, files, manifest, manifestText } = invocation;
+  const { flags, names, has } = readArguments(args);
+  assume(files.length === 0, `no ${files[0]}`);
+  assume(manifestText !== undefined || names.length > 0, 'something to install');
+  // npm fails in the root directory, and takes a parent that starts with "@" for a scope.
+  assume(!/^\/$|\/@[^/]*\/[^/]*$/.test(directory), 'an ordinary directory');
+  assumeNone(manifest, 'overrides libc');
+  assumeNone(manifest.directories, 'bin');
+  for (const name of Object.keys(manifest.optionalDependencies ?? {})) assumeNone(manifest.dependencies, name);
+
+  const requested = await withRequests(invocation, resolver);
+  const root = await resolver.resolve(requested, names);
+  const project = withSavedRanges(requested, root, names, has('exact') ? '' : '^');
+  const lockFile = formatLockFile(root, project, baseName(directory), manifestText);
+  const lock = fileEntry('package-lock.json', toBytes(lockFile));
+  const text = formatManifest(withSortedSections(project, manifest), manifestText);
+  const isChanged = names.length > 0 && text.trim() !== manifestText?.trim();
+  const saved = isChanged ? [lock, fileEntry(newManifest, toBytes(text))] : [lock];
+  try {
+    assumeNoScripts(project);
+    const { entries, summary } = has('lockOnly')
+      ? { entries: [], summary: summarize(0) }
+      : await installLocked(
+          { ...invocation, args: ['install', ...flags], manifest: project, manifestText: text, lockFile },
+          download,
+        );
+    return { outcome: 'local', entries: [...entries, ...saved], summary };
+  } catch {
+    return { outcome: 'lock', entries: [lock], summary: '' };
+  }
+}
+
+/** The entries are relative to /usr/local. A global package shares none of its dependencies. */
+export async function installGlobal(
+  { args, listing }: Invocation,
+  resolver: Resolver,
+  download: Download,
+): Promise<Installation> {
+  const { requests, has } = readArguments(args);
+  assume(requests.length > 0 && listing.length > 0 && !has('lockOnly') && !has('dev'), 'a plain global installation');
+  const all: Entry[] = [];
+  let count = 0;
+  for (const [name, specifier] of requests) {
+    const manifest = await resolver.pick(parseSpec(name, specifier));
+    assume(!manifest.peerDependencies, 'no peer dependencies');
+    const project = { dependencies: { [name]: specifier } };
+    const root = await resolver.resolveNested(project, name, manifest);
+    const { tree } = readLockFile(formatLockFile(root, project, 'lib'));
+    const wanted = reachable(tree, project, false, isForOtherPlatform);
+    count += wanted.size;
+    all.push(...(await unpack(tree, wanted, download)));
+  }
+  for (const { header } of all) {
+    const program = /^node_modules\/\.bin\/(.*)/.exec(header.name)?.[1];
+    if (program) header.linkname = header.linkname?.replace('../', '../lib/node_modules/');
+    header.name = program ? `bin/${program}` : `lib/${header.name}`;
+  }
+  const paths = all.map(({ header }) => `/usr/local/${header.name}/`);
+  assume(new Set(paths).size === paths.length, 'distinct programs');
+  for (const taken of listing) assume(!paths.some((path) => path.startsWith(`${taken}/`)), `no ${taken}`);
+  return { outcome: 'global', entries: all, summary: summarize(count) };
+}

@@ -1,0 +1,57 @@
+// What a dependency's specifier means, and which version npm chooses for it.
+
+import rcompare from 'semver/functions/rcompare.js';
+import satisfies from 'semver/functions/satisfies.js';
+import valid from 'semver/functions/valid.js';
+import validRange from 'semver/ranges/valid.js';
+import { assume, type PackageJson } from './invocation.ts';
+import { type Manifest, npmName, type Packument } from './registry.ts';
+
+/** The versions in the node and npm images. */
+export const runtime = { node: '20.19.2', npm: '10.9.11' };
+
+export interface Spec {
+  /** The name in the registry. An alias, "npm:NAME@RANGE", installs it under another one. */
+  name: string;
+  type: 'version' | 'range' | 'tag';
+  value: string;
+}
+
+const namePattern = new RegExp(`^${npmName}$`);
+
+/** Splits "NAME@SPECIFIER". */
+export function splitName(text: string): [name: string, specifier: string] {
+  const at = text.indexOf('@', 1);
+  return at < 0 ? [text, '*'] : [text.slice(0, at), text.slice(at + 1) || '*'];
+}
+
+/** Throws for files, URLs and Git repositories. */
+export function parseSpec(key: string, specifier: string): Spec {
+  const [name, text] = specifier.startsWith('npm:') ? splitName(specifier.slice(4)) : [key, specifier];
+  const value = text.trim() || '*';
+  const type = valid(value, true) ? 'version' : validRange(value, true) ? 'range' : 'tag';
+  const isPlain = type === 'tag' ? /^\w[\w.-]*$/.test(value) : !/^\.|[/:]/.test(value);
+  const isArchive = [key, value].some((each) => /\.(tgz|tar|tar\.gz)$/i.test(each));
+  assume(namePattern.test(key) && namePattern.test(name) && isPlain && !isArchive, `${key} from the registry`);
+  return { name, type, value };
+}
+
+/** Whether npm keeps an installed version. It does not look a tag up again. */
+export const accepts = ({ type, value }: Spec, version: string): boolean =>
+  type === 'tag' || value === '*' || satisfies(version, value, true);
+
+export const fitsEngines = ({ engines }: PackageJson): boolean =>
+  Object.entries(runtime).every(([name, version]) => satisfies(version, engines?.[name] || '*'));
+
+/** In a range, npm prefers versions that support the runtime, then those that are not deprecated, then "latest". */
+export function pickVersion({ versions, 'dist-tags': tags }: Packument, spec: Spec): Manifest | undefined {
+  const all = Object.values(versions);
+  const find = (version: unknown) => all.find((each) => each.version === version);
+  if (spec.type !== 'range') return find(spec.type === 'tag' ? tags[spec.value] : valid(spec.value, true));
+  const rank = (manifest: Manifest) => (fitsEngines(manifest) ? 0 : 2) + (manifest.deprecated ? 1 : 0);
+  const latest = find(tags.latest);
+  if (latest && accepts(spec, latest.version) && rank(latest) === 0) return latest;
+  return all
+    .filter(({ version }) => satisfies(version, spec.value, true))
+    .sort((a, b) => rank(a) - rank(b) || rcompare(a.version, b.version))[0];
+}

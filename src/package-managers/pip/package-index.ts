@@ -1,0 +1,192 @@
+// The Python index that pip sees: the bundled wheels, and the registry's files for this platform.
+
+import { digestOf } from '../../image-store/bundled-registry.ts';
+import type { Bytes } from '../../image-store/file-tree.ts';
+import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { type Client, MirrorError, type Upstream } from '../upstream.ts';
+import {
+  fitsPlatform,
+  isUsableWheel,
+  isWheel,
+  normalizeName,
+  type PythonFile,
+  parseProjectPage,
+  pythonTarget,
+  versionOf,
+} from './files.ts';
+import { alwaysCompiled, hasCompilingBackend } from './sources.ts';
+
+/** The files of a bundled set of packages, by name. */
+export type Bundle = (client: Client) => Promise<Map<string, Bytes>>;
+
+export const simpleJson = 'application/vnd.pypi.simple.v1+json';
+
+/** The projects in the second bundle, which a node downloads only for them. */
+export const extraProjects = [
+  'bcrypt',
+  'cffi',
+  'cryptography',
+  'flask-sqlalchemy',
+  'gevent',
+  'greenlet',
+  'pycparser',
+  'sqlalchemy',
+  'zope-event',
+  'zope-interface',
+];
+
+/** A registry's file, a bundled one with its content, or one that is built on request. */
+type IndexFile = PythonFile & { bytes?: Bytes; build?(): Promise<Bytes> };
+
+type FindNative = (project: string, client: Client) => Promise<IndexFile | undefined>;
+
+const compareVersions = new Intl.Collator('en', { numeric: true }).compare;
+
+/** `==1.0` also matches 1, 1.00 and 1.0+local. */
+const canonical = (version: string) => version.replace(/(\.0+)*(\+.*)?$/, '').replace(/\b0+(?=\d)/g, '');
+
+const sha256 = async (bytes: Bytes) => (await digestOf(bytes)).slice('sha256:'.length);
+
+/** The versions of the final releases among these files, in ascending order. */
+const releases = (files: PythonFile[]) =>
+  files
+    .flatMap((file) => (!file.yanked && /^[\d.]+$/.test(versionOf(file)) ? versionOf(file) : []))
+    .sort(compareVersions);
+
+/** Why none of these wheels can be used. */
+const mismatch = (wheels: PythonFile[]) =>
+  wheels.some(fitsPlatform)
+    ? `has wheels only for other versions of Python, and this image runs ${pythonTarget} whichever tag you named`
+    : 'has wheels only for other architectures than linux/386';
+
+const withoutWheel = (name: string) =>
+  `remove ${name} if the application can do without it, or else build the image on a Docker host`;
+
+/** The edit that avoids `version`: a bundled version, or else the nearest one that has a wheel. */
+function remedy(name: string, version: string, files: IndexFile[], alternative = ''): string {
+  const usable = releases(files.filter(isUsableWheel));
+  const other =
+    releases(files.filter(({ bytes }) => bytes)).at(-1) ??
+    usable.find((each) => compareVersions(each, version) > 0) ??
+    usable.at(-1);
+  return other ? `change ${name}==${version} to ${name}==${other}${alternative}` : withoutWheel(name);
+}
+
+/** Tells if the platform kept pip from a newer wheel than this one. */
+function explainWheel(name: string, file: PythonFile, files: PythonFile[]): string | undefined {
+  const version = versionOf(file);
+  const all = releases(files);
+  const next = all.includes(version) && all[all.lastIndexOf(version) + 1];
+  return next && !releases(files.filter(isUsableWheel)).includes(next)
+    ? `using ${name} ${version}; the next version, ${next}, has no wheel for ${pythonTarget}`
+    : undefined;
+}
+
+const pageOf = (name: string, files: IndexFile[], fragment = (_: PythonFile) => '') => ({
+  meta: { 'api-version': '1.0' },
+  name,
+  files: files.map(({ bytes: _, ...file }) => ({ ...file, url: file.filename + fragment(file) })),
+});
+
+export class PythonIndex {
+  readonly #upstream: Upstream;
+  readonly #bundle: Bundle;
+  readonly #extras: Bundle;
+  readonly #native: FindNative | undefined;
+
+  constructor(upstream: Upstream, bundle: Bundle, extras: Bundle, native?: FindNative) {
+    this.#native = native;
+    this.#upstream = upstream;
+    this.#bundle = bundle;
+    this.#extras = extras;
+  }
+
+  /** Wheels for other platforms are left out, because an emulated pip takes minutes to reject thousands of them. */
+  async page(project: string, client: Client): Promise<object> {
+    const name = normalizeName(project);
+    const all = await this.#files(name, client);
+    const files = all.filter((file) => !isWheel(file) || isUsableWheel(file));
+    if (all.length > 0 && files.length === 0) client.note(`${name} ${mismatch(all)}: ${withoutWheel(name)}`);
+    return pageOf(name, files);
+  }
+
+  /** Only the bundled wheels, which the image's pip tries first (images/containers/pip). Each names the newer releases. */
+  async bundledPage(project: string, client: Client): Promise<object> {
+    const name = normalizeName(project);
+    const all = await this.#files(name, client);
+    const usable = [...new Set(releases(all.filter(isUsableWheel)))];
+    return pageOf(
+      name,
+      all.filter(({ bytes }) => bytes),
+      (file) => `#newer=${usable.filter((each) => compareVersions(each, versionOf(file)) > 0)}`,
+    );
+  }
+
+  /** For each pin (`name==1.0`) that cannot be installed, the cause and the edit that helps. */
+  async checkPins(pins: string[], client: Client): Promise<Record<string, string | undefined>> {
+    return Object.fromEntries(await Promise.all(pins.map(async (pin) => [pin, await this.#checkPin(pin, client)])));
+  }
+
+  async #checkPin(pin: string, client: Client): Promise<string | undefined> {
+    const [project = '', version = ''] = pin.split('==');
+    const name = normalizeName(project);
+    const files = await this.#files(name, client);
+    if (files.length === 0)
+      return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
+    const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
+    const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
+    if (pinned.some(mayInstall)) return undefined;
+    // Only a source could replace it, and pip lists those.
+    if (files.some(mayInstall) && releases(files.filter(isUsableWheel)).length === 0) return undefined;
+    const problem = pinned.every(isWheel) ? 'is not available here' : 'needs a compiler, which this image lacks';
+    return `${project} ${version} ${problem}: ${remedy(project, version, files)}`;
+  }
+
+  async file(project: string, filename: string, client: Client): Promise<Bytes> {
+    const name = normalizeName(project);
+    const files = await this.#files(name, client);
+    const file = files.find((each) => each.filename === filename);
+    if (!file) throw new MirrorError(404, `${filename} is not available`);
+    if (!isWheel(file)) return this.#source(name, file, files, client);
+    const explanation = explainWheel(name, file, files);
+    if (explanation) client.note(explanation);
+    return this.#download(file, client);
+  }
+
+  /** Refuses a source that cannot be built, because pip would find that out only minutes later. */
+  async #source(name: string, file: IndexFile, files: IndexFile[], client: Client): Promise<Bytes> {
+    const version = versionOf(file);
+    const wheels = files.filter((each) => isWheel(each) && versionOf(each) === version);
+    if (wheels.some(isUsableWheel)) return this.#download(file, client);
+    const problem = `${name} ${version} ${wheels.length > 0 ? mismatch(wheels) : 'has no wheel'}`;
+    const advice = remedy(name, version, files, ', or update the package that requires it');
+    const refusal = new MirrorError(403, `${problem}. Its source needs a compiler, which this image lacks: ${advice}`);
+    if (alwaysCompiled.has(name)) throw refusal;
+    const bytes = await this.#download(file, client);
+    if (wheels.length === 0) return bytes;
+    if (await hasCompilingBackend(bytes)) throw refusal;
+    client.note(`${problem}. If its source turns out to need a compiler: ${advice}`);
+    return bytes;
+  }
+
+  async #download({ bytes: bundled, build, url, hashes }: IndexFile, client: Client): Promise<Bytes> {
+    const listed = hashes.sha256?.toLowerCase();
+    const verify = async (bytes: Bytes) => {
+      if (listed !== (await sha256(bytes))) throw new Error('its hash is not the one in the index');
+    };
+    return bundled ?? build?.() ?? this.#upstream.file(url, listed ? verify : undefined, client);
+  }
+
+  async #files(name: string, client: Client): Promise<IndexFile[]> {
+    const url = `${packageRegistries.pypi}/${name}/`;
+    const { items } = await this.#upstream.listing(url, `${simpleJson}, text/html;q=0.1`, parseProjectPage, client);
+    const extras = extraProjects.includes(name) ? await this.#extras(client) : [];
+    const bundle = new Map([...(await this.#bundle(client)), ...extras]);
+    const files: IndexFile[] = items.filter(({ filename }) => !bundle.has(filename));
+    for (const [filename, bytes] of bundle)
+      if (normalizeName(filename.replace(/-.*/, '')) === name)
+        files.push({ filename, url: '', hashes: { sha256: await sha256(bytes) }, bytes });
+    const native = await this.#native?.(name, client);
+    return native && !bundle.has(native.filename) ? [...files, native] : files;
+  }
+}
