@@ -29,7 +29,7 @@ async function onCluster(
 ): Promise<void> {
   if (!linux) return simulateExam(exam, seed, work, templates);
   const { startLinuxCluster } = await import('../src/cli/course/linux-cluster.ts');
-  const { realTime } = await import('../test/addons/support/time.ts');
+  const { realTime } = await import('../test/integration/support/time.ts');
   const cluster = await startLinuxCluster(clusterFor(exam, templates), fetchPublic);
   await work(createHost(cluster, realTime.clock)).finally(() => cluster.stop());
 }

@@ -1,7 +1,7 @@
 import type { HTTPRoute } from '../../src/addons/gateway-api/api.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { gatewayApiPath, routesTo } from '../gateway-queries.ts';
-import { podsOf } from '../queries.ts';
+import { gatewayApiPath, routesTo } from '../_helpers/gateway.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   serving: (look) => routesTo(look, 'intranet', 'http://wiki.example/', 'wiki'),

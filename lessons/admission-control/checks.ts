@@ -6,7 +6,7 @@ import type {
   ValidatingWebhookConfiguration,
 } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { all, podNamed, podsOf } from '../queries.ts';
+import { all, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const registrations = '/apis/admissionregistration.k8s.io/v1';
 const deployments = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/deployments`;

@@ -1,5 +1,5 @@
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { podsOf } from '../queries.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   'anti-affinity': async (look) => {

@@ -1,7 +1,7 @@
 import type { V2HorizontalPodAutoscaler } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { criterion, must, same } from '../exam-tasks/queries-common.ts';
-import { podsOf } from '../queries.ts';
+import { criterion, must, same } from '../_helpers/criteria.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 const hpaNamed = (look: Look, name: string) =>
   look.get<V2HorizontalPodAutoscaler>(`/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/${name}`);

@@ -5,7 +5,7 @@ import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { attempt } from '../../src/lib/errors.ts';
 import { subnetOf } from '../../src/network/subnet.ts';
-import { running } from '../queries.ts';
+import { running } from '../_helpers/queries.ts';
 
 const pods = '10.244.0.0/16';
 const privateRanges = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];

@@ -1,8 +1,8 @@
 // Revisions are identified by their TARGET, because each additional update shifts their numbers.
 
 import type { Check, Verdict } from '../../src/lessons/check.ts';
-import { checkService, type ServiceState } from '../knative-queries.ts';
-import { has } from '../queries.ts';
+import { checkService, type ServiceState } from '../_helpers/knative.ts';
+import { has } from '../_helpers/queries.ts';
 
 /** The traffic targets that are in effect. */
 const targetsOf = ({ service, revisions }: ServiceState) =>

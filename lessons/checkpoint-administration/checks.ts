@@ -2,10 +2,10 @@ import type { Pod } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { isYours, type TraceEvent } from '../../src/trace/event.ts';
 import { intentOf } from '../../src/trace/intents.ts';
-import { containerWith, goal, hasLabels, labelsOf } from '../checkpoint-queries.ts';
-import { budgetOf, clusterObject, isEmpty, nodeIsReady, snapshotAt } from '../exam-tasks/queries-cka.ts';
-import { all, must, probesHttp, read, rolledOut } from '../exam-tasks/queries-common.ts';
-import { count } from '../queries.ts';
+import { containerWith, goal, hasLabels, labelsOf } from '../_helpers/checkpoint.ts';
+import { budgetOf, clusterObject, isEmpty, nodeIsReady, snapshotAt } from '../_helpers/control-plane.ts';
+import { all, must, probesHttp, read, rolledOut } from '../_helpers/criteria.ts';
+import { count } from '../_helpers/queries.ts';
 
 const namespace = 'bookshop';
 const components = ['storefront', 'catalog'];

@@ -2,11 +2,11 @@ import type { CustomResourceDefinition, Lease, ObjectMeta } from '../../src/api/
 import type { Check, Look } from '../../src/lessons/check.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
 import { intentOf, isElected } from '../../src/trace/intents.ts';
-import { goal } from '../checkpoint-queries.ts';
-import { validates } from '../crd-queries.ts';
-import { must, read, same } from '../exam-tasks/queries-common.ts';
-import { accountUser, allow, grantsExactly, readBindings } from '../exam-tasks/queries-rbac.ts';
-import { has } from '../queries.ts';
+import { goal } from '../_helpers/checkpoint.ts';
+import { validates } from '../_helpers/crd.ts';
+import { must, read, same } from '../_helpers/criteria.ts';
+import { has } from '../_helpers/queries.ts';
+import { accountUser, allow, grantsExactly, readBindings } from '../_helpers/rbac.ts';
 
 interface Book {
   metadata: ObjectMeta;

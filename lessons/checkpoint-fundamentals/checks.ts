@@ -1,7 +1,7 @@
 import { compareQuantity } from '../../src/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { deployed, exposes, goal, serves } from '../checkpoint-queries.ts';
-import { all, must, requestsOf } from '../exam-tasks/queries-common.ts';
+import { deployed, exposes, goal, serves } from '../_helpers/checkpoint.ts';
+import { all, must, requestsOf } from '../_helpers/criteria.ts';
 
 export const checks: Record<string, Check> = {
   storefront: goal(async (look) => serves(look, (await deployed(look, 'storefront', 3)).pods)),

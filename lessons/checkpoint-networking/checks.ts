@@ -1,14 +1,14 @@
 import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
 import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Service } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { deployed, exposes, goal, labelsOf, selectsComponent } from '../checkpoint-queries.ts';
-import { commandLine, staysUp } from '../command-queries.ts';
-import { all, must, portNumber, read } from '../exam-tasks/queries-common.ts';
-import { allowed } from '../exam-tasks/queries-network.ts';
-import { nameLabel, policyDifference } from '../exam-tasks/queries-policy.ts';
-import { hasIngressClass, ingressSends } from '../exam-tasks/queries-routes.ts';
+import { deployed, exposes, goal, labelsOf, selectsComponent } from '../_helpers/checkpoint.ts';
+import { commandLine, staysUp } from '../_helpers/command.ts';
+import { all, must, portNumber, read } from '../_helpers/criteria.ts';
+import { allowed } from '../_helpers/network.ts';
+import { nameLabel, policyDifference } from '../_helpers/network-policy.ts';
+import { isHollow } from '../_helpers/queries.ts';
+import { hasIngressClass, ingressSends } from '../_helpers/routes.ts';
 import { request } from '../project/observe.ts';
-import { isHollow } from '../queries.ts';
 
 const host = 'bookshop.example';
 const storefrontPods = { podSelector: { matchLabels: labelsOf('storefront') } };

@@ -2,10 +2,10 @@ import type { Container, PodSpec } from '../../src/api/generated/types.ts';
 import { argvOf } from '../../src/explain/diagnose/pods/command-line.ts';
 import { cleanPath } from '../../src/files/path.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { deployed, goal, hasImage, hasLabels, labelsOf, serves } from '../checkpoint-queries.ts';
-import { canFinish, commandLine, effectsOf, isWellSplit, keepsRunning, staysUp } from '../command-queries.ts';
-import { locate, must, read, sameQuantity, sharedVolume } from '../exam-tasks/queries-common.ts';
-import { isHollow, logOf } from '../queries.ts';
+import { deployed, goal, hasImage, hasLabels, labelsOf, serves } from '../_helpers/checkpoint.ts';
+import { canFinish, commandLine, effectsOf, isWellSplit, keepsRunning, staysUp } from '../_helpers/command.ts';
+import { locate, must, read, sameQuantity, sharedVolume } from '../_helpers/criteria.ts';
+import { isHollow, logOf } from '../_helpers/queries.ts';
 
 const site = '/usr/share/nginx/html';
 const greeting = 'Welcome to the bookshop';

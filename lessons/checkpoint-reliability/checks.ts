@@ -1,20 +1,10 @@
 import type { LabelSelector, PodAffinityTerm, PodSpec } from '../../src/api/generated/types.ts';
 import { matches } from '../../src/api/selection/requirement.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { deployed, goal, selectsComponent, serves } from '../checkpoint-queries.ts';
-import { budgetOf } from '../exam-tasks/queries-cka.ts';
-import {
-  all,
-  fileAt,
-  keyIn,
-  must,
-  portNumber,
-  probesHttp,
-  read,
-  same,
-  sameQuantity,
-} from '../exam-tasks/queries-common.ts';
-import { count } from '../queries.ts';
+import { deployed, goal, selectsComponent, serves } from '../_helpers/checkpoint.ts';
+import { budgetOf } from '../_helpers/control-plane.ts';
+import { all, fileAt, keyIn, must, portNumber, probesHttp, read, same, sameQuantity } from '../_helpers/criteria.ts';
+import { count } from '../_helpers/queries.ts';
 
 type Labels = Record<string, string>;
 

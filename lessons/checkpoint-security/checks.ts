@@ -2,10 +2,10 @@ import type { ClusterRole, Namespace } from '../../src/api/generated/types.ts';
 import { compareQuantity } from '../../src/api/quantity.ts';
 import { violations } from '../../src/apiserver/admission/plugins/pod-security-checks.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { containerWith, goal, hasLabels } from '../checkpoint-queries.ts';
-import { all, locate, must, read, rolledOut, sameQuantity } from '../exam-tasks/queries-common.ts';
-import { forwards, selectsDeployments } from '../exam-tasks/queries-network.ts';
-import { accountUser, allow, grantsExactly, readBindings, tokenVolume } from '../exam-tasks/queries-rbac.ts';
+import { containerWith, goal, hasLabels } from '../_helpers/checkpoint.ts';
+import { all, locate, must, read, rolledOut, sameQuantity } from '../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../_helpers/network.ts';
+import { accountUser, allow, grantsExactly, readBindings, tokenVolume } from '../_helpers/rbac.ts';
 
 const namespace = 'bookshop';
 const publisher = accountUser(namespace, 'publisher');

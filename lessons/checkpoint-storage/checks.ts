@@ -1,10 +1,10 @@
 import type { Container, PodSpec } from '../../src/api/generated/types.ts';
 import { isControlledBy } from '../../src/client/controller/owner-references.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { containerWith, deployed, exposes, goal, labelsOf, serverOf, serves } from '../checkpoint-queries.ts';
-import { commandLine, scriptOf, staysUp } from '../command-queries.ts';
-import { all, fileAt, locate, must, read, referenceOf, same, sameQuantity } from '../exam-tasks/queries-common.ts';
-import { volumeOf } from '../exam-tasks/queries-storage.ts';
+import { containerWith, deployed, exposes, goal, labelsOf, serverOf, serves } from '../_helpers/checkpoint.ts';
+import { commandLine, scriptOf, staysUp } from '../_helpers/command.ts';
+import { all, fileAt, locate, must, read, referenceOf, same, sameQuantity } from '../_helpers/criteria.ts';
+import { volumeOf } from '../_helpers/storage.ts';
 
 const site = '/usr/share/nginx/html';
 const password = 'paperback-42';

@@ -6,11 +6,11 @@ import { cleanPath } from '../../src/files/path.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { deepEqual } from '../../src/lib/deep-equal.ts';
 import { isYours } from '../../src/trace/event.ts';
-import { containerWith, deployed, goal, hasLabels, selectsComponent, serves } from '../checkpoint-queries.ts';
-import { canFinish, isWellSplit, keepsRunning, staysUp } from '../command-queries.ts';
-import { all, locate, must, read, same, sameImage } from '../exam-tasks/queries-common.ts';
-import { runsAt } from '../exam-tasks/queries-schedule.ts';
-import { count, has, logOf } from '../queries.ts';
+import { containerWith, deployed, goal, hasLabels, selectsComponent, serves } from '../_helpers/checkpoint.ts';
+import { canFinish, isWellSplit, keepsRunning, staysUp } from '../_helpers/command.ts';
+import { all, locate, must, read, same, sameImage } from '../_helpers/criteria.ts';
+import { runsAt } from '../_helpers/cron-schedule.ts';
+import { count, has, logOf } from '../_helpers/queries.ts';
 
 function keepsCapacity(subject: string, { strategy, replicas = 1 }: Deployment['spec']): void {
   must(strategy?.type === 'RollingUpdate', `${subject} stop all pods before starting new ones.`);

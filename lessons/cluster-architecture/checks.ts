@@ -1,6 +1,6 @@
 import type { Deployment, Node } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { podNamed, running, wasKilled } from '../queries.ts';
+import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 
 const deployment = (look: Look) => look.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/hello-app');
 

@@ -3,7 +3,7 @@
 import type { Deployment, Node, PersistentVolumeClaim } from '../../src/api/generated/types.ts';
 import { EngineClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, ownWrites } from '../../src/lessons/check.ts';
-import { all, forwards, isHollow, onLinux, podsOf, running } from '../queries.ts';
+import { all, forwards, isHollow, onLinux, podsOf, running } from '../_helpers/queries.ts';
 
 const inDefault = '/api/v1/namespaces/default';
 const readyPods = async (look: Look, app: string) => (await podsOf(look, app)).filter(isReady);

@@ -1,8 +1,8 @@
 import type { ConfigMap, Pod, Secret } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { fileAt, keyIn, must, read, rolledOut, same, sourceOf } from '../exam-tasks/queries-common.ts';
-import { logOf, podNamed, podsOf } from '../queries.ts';
-import { asserting } from '../troubleshooting-queries.ts';
+import { fileAt, keyIn, must, read, rolledOut, same, sourceOf } from '../_helpers/criteria.ts';
+import { logOf, podNamed, podsOf } from '../_helpers/queries.ts';
+import { asserting } from '../_helpers/troubleshooting.ts';
 
 const bannerConfig = (look: Look) => look.get<ConfigMap>('/api/v1/namespaces/default/configmaps/banner-config');
 const noConfigMap = 'There is no ConfigMap named banner-config. Apply banner-config.yaml.';

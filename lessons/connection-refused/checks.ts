@@ -1,8 +1,8 @@
 import type { Check } from '../../src/lessons/check.ts';
-import { must } from '../exam-tasks/queries-common.ts';
-import { forwards, selectsDeployments } from '../exam-tasks/queries-network.ts';
-import { readyEndpoints } from '../queries.ts';
-import { asserting } from '../troubleshooting-queries.ts';
+import { must } from '../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../_helpers/network.ts';
+import { readyEndpoints } from '../_helpers/queries.ts';
+import { asserting } from '../_helpers/troubleshooting.ts';
 
 export const checks: Record<string, Check> = {
   served: asserting(async (look) => {

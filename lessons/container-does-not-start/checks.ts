@@ -1,7 +1,7 @@
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { literalOf, must, rolledOut, same, templateOf } from '../exam-tasks/queries-common.ts';
-import { podsOf } from '../queries.ts';
-import { asserting, configuredValue } from '../troubleshooting-queries.ts';
+import { literalOf, must, rolledOut, same, templateOf } from '../_helpers/criteria.ts';
+import { podsOf } from '../_helpers/queries.ts';
+import { asserting, configuredValue } from '../_helpers/troubleshooting.ts';
 
 export const checks: Record<string, Check> = {
   cooking: asserting(async (look) => {

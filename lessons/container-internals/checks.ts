@@ -1,7 +1,7 @@
 import type { Node } from '../../src/api/generated/types.ts';
 import { parseQuantity } from '../../src/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { podNamed } from '../queries.ts';
+import { podNamed } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   kernel: async (look) => {

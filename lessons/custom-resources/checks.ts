@@ -1,8 +1,8 @@
 import type { CustomResourceDefinition, ObjectMeta, Pod } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { validates } from '../crd-queries.ts';
-import { criterion, must } from '../exam-tasks/queries-common.ts';
-import { count, has } from '../queries.ts';
+import { validates } from '../_helpers/crd.ts';
+import { criterion, must } from '../_helpers/criteria.ts';
+import { count, has } from '../_helpers/queries.ts';
 
 interface WorkerPool {
   metadata: ObjectMeta;

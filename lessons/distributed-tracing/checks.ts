@@ -2,8 +2,8 @@
 
 import { parseDuration } from '../../src/api/time.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { proxyConfigOf, recordsOf, routeFor } from '../mesh-queries.ts';
-import { podsOf } from '../queries.ts';
+import { proxyConfigOf, recordsOf, routeFor } from '../_helpers/mesh.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 const namespace = 'shop-tracing';
 

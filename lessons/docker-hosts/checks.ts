@@ -1,7 +1,7 @@
 import type { Deployment, Node } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled } from '../../src/lessons/check.ts';
-import { requiresLabel } from '../exam-tasks/queries-common.ts';
-import { podsOf } from '../queries.ts';
+import { requiresLabel } from '../_helpers/criteria.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 /** "docker" for "docker://20.10.24". */
 const runtimeName = (version = '') => version.toLowerCase().split(/[:\s]/)[0];

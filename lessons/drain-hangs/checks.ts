@@ -1,7 +1,7 @@
 import type { Node, PodDisruptionBudget } from '../../src/api/generated/types.ts';
 import { matches } from '../../src/api/selection/requirement.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { count, podsOf, running } from '../queries.ts';
+import { count, podsOf, running } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   resting: async (look) => {

@@ -1,6 +1,6 @@
 import type { Deployment, Pod, ResourceV1ResourceClaim } from '../../src/api/generated/types.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { all, podNamed, podsOf } from '../queries.ts';
+import { all, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const resources = '/apis/resource.k8s.io/v1/namespaces/default';
 

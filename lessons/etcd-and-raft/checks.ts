@@ -1,6 +1,6 @@
 import { type Check, isKill, type Look } from '../../src/lessons/check.ts';
 import { intentOf, isElected } from '../../src/trace/intents.ts';
-import { lostQuorum } from '../queries.ts';
+import { lostQuorum } from '../_helpers/queries.ts';
 
 const members = (look: Look) => look.cluster.processes().filter(({ role }) => role === 'etcd');
 const stopped = (look: Look) => members(look).flatMap(({ name, state }) => (state === 'running' ? [] : [name]));

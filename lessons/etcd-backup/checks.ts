@@ -2,7 +2,7 @@ import type { Deployment } from '../../src/api/generated/types.ts';
 import { components } from '../../src/cluster/config/config.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { running } from '../queries.ts';
+import { running } from '../_helpers/queries.ts';
 
 const backup = '/opt/etcd-backup.db';
 const files = (look: Look) => connectNode(look.cluster, 'controlplane').files;

@@ -1,6 +1,6 @@
 import type { Node, PersistentVolumeClaim, Pod } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { count, eventsOf, podsOf, readyEndpoints, running } from '../queries.ts';
+import { count, eventsOf, podsOf, readyEndpoints, running } from '../_helpers/queries.ts';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 const nodes = (look: Look) => look.list<Node>('/api/v1/nodes');

@@ -1,7 +1,7 @@
 import type { Deployment, Pod, Service } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { hasImage } from '../checkpoint-queries.ts';
-import { forwards, isHollow, ownPodWrites, podsOf } from '../queries.ts';
+import { hasImage } from '../_helpers/checkpoint.ts';
+import { forwards, isHollow, ownPodWrites, podsOf } from '../_helpers/queries.ts';
 
 const services = '/api/v1/namespaces/default/services';
 

@@ -1,6 +1,6 @@
 import type { Deployment, Pod, ReplicaSet } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { count, eventsOf } from '../queries.ts';
+import { count, eventsOf } from '../_helpers/queries.ts';
 
 const deploymentPath = '/apis/apps/v1/namespaces/default/deployments/greeter';
 const noDeployment =

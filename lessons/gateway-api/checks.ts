@@ -1,6 +1,6 @@
 import type { Gateway, HTTPRoute, HTTPRouteRule } from '../../src/addons/gateway-api/api.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
-import { gatewayApiPath, routesTo } from '../gateway-queries.ts';
+import { gatewayApiPath, routesTo } from '../_helpers/gateway.ts';
 
 type Expectation = [url: string, backend: string, headers?: Record<string, string>];
 

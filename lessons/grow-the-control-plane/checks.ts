@@ -1,7 +1,7 @@
 import type { Check } from '../../src/lessons/check.ts';
-import { etcdMembers, isControlPlaneNode } from '../exam-tasks/queries-cka.ts';
-import { criterion, must } from '../exam-tasks/queries-common.ts';
-import { running } from '../queries.ts';
+import { etcdMembers, isControlPlaneNode } from '../_helpers/control-plane.ts';
+import { criterion, must } from '../_helpers/criteria.ts';
+import { running } from '../_helpers/queries.ts';
 
 const nodes = ['controlplane', 'controlplane02', 'controlplane03'];
 

@@ -1,7 +1,7 @@
 import type { Pod } from '../../src/api/generated/types.ts';
 import { compareQuantity } from '../../src/api/quantity.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { all, eventsOf, podNamed } from '../queries.ts';
+import { all, eventsOf, podNamed } from '../_helpers/queries.ts';
 
 async function podOf(look: Look, name: string): Promise<Pod> {
   const pod = await podNamed(look, name);

@@ -10,7 +10,7 @@ import type {
 } from '../../src/api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
-import { podNamed } from '../queries.ts';
+import { podNamed } from '../_helpers/queries.ts';
 
 /** The Service that receives this path of the host, with the port if that is not 80. */
 async function backendFor(look: Look, path: string, host = 'store.example'): Promise<string | undefined> {

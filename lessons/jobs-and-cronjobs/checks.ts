@@ -1,10 +1,10 @@
 import type { CronJob, Deployment, Job } from '../../src/api/generated/types.ts';
 import { parseCron } from '../../src/api/validation/workloads/cron-schedule.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { must, read, runs } from '../exam-tasks/queries-common.ts';
-import { runsAt } from '../exam-tasks/queries-schedule.ts';
-import { count, has } from '../queries.ts';
-import { asserting } from '../troubleshooting-queries.ts';
+import { must, read, runs } from '../_helpers/criteria.ts';
+import { runsAt } from '../_helpers/cron-schedule.ts';
+import { count, has } from '../_helpers/queries.ts';
+import { asserting } from '../_helpers/troubleshooting.ts';
 
 const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const job = (look: Look, name: string) => look.get<Job>(`${jobs}/${name}`);

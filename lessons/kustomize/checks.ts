@@ -1,8 +1,8 @@
 import type { ConfigMap, Deployment, ObjectMeta } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { goal } from '../checkpoint-queries.ts';
-import { must, rolledOut, sameImage, sameQuantity } from '../exam-tasks/queries-common.ts';
-import { all, count } from '../queries.ts';
+import { goal } from '../_helpers/checkpoint.ts';
+import { must, rolledOut, sameImage, sameQuantity } from '../_helpers/criteria.ts';
+import { all, count } from '../_helpers/queries.ts';
 
 /** The object as it was last applied, so that a change with kubectl scale or edit does not count. */
 function asApplied<T extends { metadata: ObjectMeta }>(object: T): T {

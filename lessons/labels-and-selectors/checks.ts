@@ -1,8 +1,8 @@
 import type { Deployment, Service } from '../../src/api/generated/types.ts';
 import { matches } from '../../src/api/selection/requirement.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
-import { hasImage } from '../checkpoint-queries.ts';
-import { count, ownPodWrites, podsOf, readyEndpoints } from '../queries.ts';
+import { hasImage } from '../_helpers/checkpoint.ts';
+import { count, ownPodWrites, podsOf, readyEndpoints } from '../_helpers/queries.ts';
 
 const services = '/api/v1/namespaces/default/services';
 

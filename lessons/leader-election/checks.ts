@@ -1,7 +1,7 @@
 import type { Lease } from '../../src/api/generated/types.ts';
 import { type Check, isKill, type Look } from '../../src/lessons/check.ts';
 import { intentOf } from '../../src/trace/intents.ts';
-import { running } from '../queries.ts';
+import { running } from '../_helpers/queries.ts';
 
 /** Removes the unique suffix from an identity such as "kube-scheduler-1_5f3a". */
 const processOf = (identity = '') => identity.replace(/_.*/, '');

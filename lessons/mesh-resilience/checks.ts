@@ -1,6 +1,6 @@
 import type { MeshRecord } from '../../src/addons/istio/api/records.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { proxyConfigOf, recordsOf, routeFor } from '../mesh-queries.ts';
+import { proxyConfigOf, recordsOf, routeFor } from '../_helpers/mesh.ts';
 
 const namespace = 'shop-resilience';
 

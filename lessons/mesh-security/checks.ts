@@ -2,7 +2,7 @@
 
 import { authorize } from '../../src/addons/istio/api/security/authorize.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
-import { hasSidecars, proxyConfigOf } from '../mesh-queries.ts';
+import { hasSidecars, proxyConfigOf } from '../_helpers/mesh.ts';
 
 const namespace = 'shop-security';
 const workloads = ['frontend', 'checkout', 'inventory', 'payments', 'billing'];

@@ -2,7 +2,7 @@
 
 import type { Deployment, Pod, ReplicaSet, Service } from '../../src/api/generated/types.ts';
 import { type Check, hasOnlyHollowNodes, isReady, type Look, labelled } from '../../src/lessons/check.ts';
-import { count, podsOf } from '../queries.ts';
+import { count, podsOf } from '../_helpers/queries.ts';
 
 const namespace = 'shop-metrics';
 const apps = `/apis/apps/v1/namespaces/${namespace}`;

@@ -1,6 +1,6 @@
 import type { ConfigMap, Job } from '../../src/api/generated/types.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { has, logOf, podNamed } from '../queries.ts';
+import { has, logOf, podNamed } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   served: async (look) => {

@@ -1,7 +1,7 @@
 import type { LimitRange, LimitRangeItem, ResourceQuota } from '../../src/api/generated/types.ts';
 import { quantityMilliValue, quantityValue } from '../../src/api/quantity.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { count } from '../queries.ts';
+import { count } from '../_helpers/queries.ts';
 
 const teamC = '/api/v1/namespaces/team-c';
 

@@ -1,7 +1,7 @@
 import type { CoreV1Event, Deployment, Node, PodDisruptionBudget } from '../../src/api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { podsOf } from '../queries.ts';
+import { podsOf } from '../_helpers/queries.ts';
 
 const isDown = (look: Look) =>
   look.cluster.processes().some(({ name, state }) => name === 'node-2' && state === 'killed');

@@ -2,7 +2,7 @@ import type { Node } from '../../src/api/generated/types.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { podNamed, podsOf } from '../queries.ts';
+import { podNamed, podsOf } from '../_helpers/queries.ts';
 
 const isRunning = ({ cluster }: Look, process: string) =>
   cluster.processes().some(({ name, state }) => name === process && state === 'running');

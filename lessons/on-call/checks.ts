@@ -1,11 +1,11 @@
 import type { Deployment, Node } from '../../src/api/generated/types.ts';
 import { requiredNodeAffinityMatches } from '../../src/client/component-helpers/node-affinity.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { must, same, templateOf } from '../exam-tasks/queries-common.ts';
-import { forwards, selectsDeployments } from '../exam-tasks/queries-network.ts';
-import { mountsClaim } from '../exam-tasks/queries-storage.ts';
-import { podsOf, readyEndpoints } from '../queries.ts';
-import { asserting, configuredValue } from '../troubleshooting-queries.ts';
+import { must, same, templateOf } from '../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../_helpers/network.ts';
+import { podsOf, readyEndpoints } from '../_helpers/queries.ts';
+import { mountsClaim } from '../_helpers/storage.ts';
+import { asserting, configuredValue } from '../_helpers/troubleshooting.ts';
 
 const desiredReplicas = { booking: 3, receipts: 1, 'fraud-check': 2, reminders: 2, documents: 1, forecast: 2 };
 

@@ -1,8 +1,8 @@
 import { leaseOf } from '../../src/addons/flannel/lease.ts';
 import type { DaemonSet, Node } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { flannelDaemons, flannelPods, flannelRunsWith } from '../flannel-queries.ts';
-import { count, podNamed } from '../queries.ts';
+import { flannelDaemons, flannelPods, flannelRunsWith } from '../_helpers/flannel.ts';
+import { count, podNamed } from '../_helpers/queries.ts';
 
 const daemonSet = (look: Look) =>
   look.get<DaemonSet>('/apis/apps/v1/namespaces/kube-flannel/daemonsets/kube-flannel-ds');

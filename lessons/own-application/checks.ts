@@ -3,7 +3,7 @@
 import type { Deployment, Pod } from '../../src/api/generated/types.ts';
 import { EngineClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { all, forwards, logOf, onLinux, podsOf } from '../queries.ts';
+import { all, forwards, logOf, onLinux, podsOf } from '../_helpers/queries.ts';
 
 const inDefault = '/api/v1/namespaces/default';
 const notDeployed = 'There is no Deployment named counter. Apply counter-app.yaml.';

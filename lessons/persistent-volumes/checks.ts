@@ -1,7 +1,7 @@
 import type { PersistentVolume, PersistentVolumeClaim, PodSpec, ReplicaSet } from '../../src/api/generated/types.ts';
 import { parseQuantity } from '../../src/api/quantity.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { count, eventsOf, podsOf } from '../queries.ts';
+import { count, eventsOf, podsOf } from '../_helpers/queries.ts';
 
 const pvcNamed = (look: Look, name: string) =>
   look.get<PersistentVolumeClaim>(`/api/v1/namespaces/default/persistentvolumeclaims/${name}`);

@@ -1,6 +1,6 @@
 import type { Node, Pod } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Verdict } from '../../src/lessons/check.ts';
-import { podNamed } from '../queries.ts';
+import { podNamed } from '../_helpers/queries.ts';
 
 const normalize = (answer = '') => answer.toLowerCase().replace(/^nodes?\//, '');
 

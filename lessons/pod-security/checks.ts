@@ -1,6 +1,6 @@
 import type { Deployment, Namespace, PodSpec, SecurityContext } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { has, podsOf } from '../queries.ts';
+import { has, podsOf } from '../_helpers/queries.ts';
 
 type Rule = (context: SecurityContext) => Verdict;
 

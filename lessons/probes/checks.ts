@@ -1,6 +1,6 @@
 import type { Container, Deployment } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { podNamed, podsOf, readyEndpoints } from '../queries.ts';
+import { podNamed, podsOf, readyEndpoints } from '../_helpers/queries.ts';
 
 async function backendContainer(look: Look): Promise<Container | undefined> {
   const deployment = await look.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/backend');

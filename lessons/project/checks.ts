@@ -6,7 +6,7 @@ import { matches } from '../../src/api/selection/requirement.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
 import { dateAfter, dateBefore, elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
 import { isYours } from '../../src/trace/event.ts';
-import { count, isHollow, running } from '../queries.ts';
+import { count, isHollow, running } from '../_helpers/queries.ts';
 import {
   createdAt,
   databasesAt,

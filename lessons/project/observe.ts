@@ -3,7 +3,7 @@
 import type { HTTPRoute } from '../../src/addons/gateway-api/api.ts';
 import type { Ingress, Pod, Service } from '../../src/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { count, has } from '../queries.ts';
+import { count, has } from '../_helpers/queries.ts';
 
 export const inDefault = (resource: string): string => `/api/v1/namespaces/default/${resource}`;
 export const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? '');

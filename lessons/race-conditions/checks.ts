@@ -1,6 +1,6 @@
 import type { ConfigMap, ResourceQuota, Secret } from '../../src/api/generated/types.ts';
 import { type Check, type Look, labelled } from '../../src/lessons/check.ts';
-import { count } from '../queries.ts';
+import { count } from '../_helpers/queries.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const valueIn = (configMap: ConfigMap | undefined) => Number(configMap?.data?.['value'] ?? 0);

@@ -1,7 +1,7 @@
 import type { ResourceAttributes, SubjectAccessReview } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { criterion } from '../exam-tasks/queries-common.ts';
-import { allow, grantsAtLeast, grantsAtMost, readBindings } from '../exam-tasks/queries-rbac.ts';
+import { criterion } from '../_helpers/criteria.ts';
+import { allow, grantsAtLeast, grantsAtMost, readBindings } from '../_helpers/rbac.ts';
 
 const deployer = {
   user: 'system:serviceaccount:qa:deployer',

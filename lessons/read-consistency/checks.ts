@@ -1,6 +1,6 @@
 import type { ConfigMap } from '../../src/api/generated/types.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { lostQuorum, running } from '../queries.ts';
+import { lostQuorum, running } from '../_helpers/queries.ts';
 
 export const checks: Record<string, Check> = {
   high: async (look) => {

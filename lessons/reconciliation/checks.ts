@@ -1,7 +1,7 @@
 import type { ReplicaSet } from '../../src/api/generated/types.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
 import { intentOf } from '../../src/trace/intents.ts';
-import { count, eventsOf, podNamed, podsOf, running } from '../queries.ts';
+import { count, eventsOf, podNamed, podsOf, running } from '../_helpers/queries.ts';
 
 const replicaSet = (look: Look) => look.get<ReplicaSet>('/apis/apps/v1/namespaces/default/replicasets/worker');
 const noReplicaSet = 'There is no ReplicaSet named worker. Press Reset to restore it.';

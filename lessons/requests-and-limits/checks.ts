@@ -1,7 +1,7 @@
 import type { Pod } from '../../src/api/generated/types.ts';
 import { quantityMilliValue } from '../../src/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { podNamed, podsOf } from '../queries.ts';
+import { podNamed, podsOf } from '../_helpers/queries.ts';
 
 /** In millicores. */
 const cpuRequest = ({ spec }: Pod): number =>

@@ -1,8 +1,8 @@
 // The checks judge the daemons' settings against the faults of start/steps.txt, so clearing the faults solves nothing.
 
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { flannelDaemons, flannelRunsWith, type Settings } from '../flannel-queries.ts';
-import { podNamed, podsOf, readyEndpoints } from '../queries.ts';
+import { flannelDaemons, flannelRunsWith, type Settings } from '../_helpers/flannel.ts';
+import { podNamed, podsOf, readyEndpoints } from '../_helpers/queries.ts';
 
 const blockedPort = 8472;
 const routerMtu = 1400;

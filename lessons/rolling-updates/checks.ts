@@ -1,6 +1,6 @@
 import type { Deployment, Pod, ReplicaSet } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled, ownWrites } from '../../src/lessons/check.ts';
-import { count, podNamed } from '../queries.ts';
+import { count, podNamed } from '../_helpers/queries.ts';
 
 const shop = '/apis/apps/v1/namespaces/default/deployments/shop';
 

@@ -1,7 +1,7 @@
 import { type AutoscalerReport, autoscalerReportPath } from '../../src/addons/knative-serving/api/autoscaler-report.ts';
 import { type Check, isReady, type Verdict } from '../../src/lessons/check.ts';
-import { checkService } from '../knative-queries.ts';
-import { count } from '../queries.ts';
+import { checkService } from '../_helpers/knative.ts';
+import { count } from '../_helpers/queries.ts';
 
 /** Checks the autoscaler's decisions for the latest ready Revision. They outlast the pods of a short burst. */
 const checkReport = (check: (report: AutoscalerReport) => Verdict): Check =>

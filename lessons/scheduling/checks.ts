@@ -1,6 +1,6 @@
 import type { Node } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { count, podNamed, podsOf } from '../queries.ts';
+import { count, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const ssdNode = (look: Look) => look.get<Node>('/api/v1/nodes/node-2');
 

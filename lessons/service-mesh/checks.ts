@@ -1,6 +1,6 @@
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
-import { hasSidecars, proxyConfigOf, routeFor } from '../mesh-queries.ts';
-import { logOf, podsOf } from '../queries.ts';
+import { hasSidecars, proxyConfigOf, routeFor } from '../_helpers/mesh.ts';
+import { logOf, podsOf } from '../_helpers/queries.ts';
 
 const namespace = 'shop-routing';
 

@@ -1,7 +1,7 @@
 import type { ConfigMap, Pod, Service } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { modeIn, type ProxyMode } from '../../src/proxy/backend.ts';
-import { count, podNamed, podsOf } from '../queries.ts';
+import { count, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const clusterIp = async (look: Look) =>
   (await look.get<Service>('/api/v1/namespaces/default/services/api'))?.spec?.clusterIP;

@@ -1,6 +1,6 @@
 import type { Service } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { count, podNamed, readyEndpoints } from '../queries.ts';
+import { count, podNamed, readyEndpoints } from '../_helpers/queries.ts';
 
 const serviceNamed = (look: Look, name: string) => look.get<Service>(`/api/v1/namespaces/default/services/${name}`);
 

@@ -1,7 +1,7 @@
 import type { PersistentVolumeClaim, Pod, Service, StatefulSet } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled, type Verdict } from '../../src/lessons/check.ts';
-import { criterion, must, same, sameQuantity } from '../exam-tasks/queries-common.ts';
-import { count, eventsOf, podNamed, podsOf } from '../queries.ts';
+import { criterion, must, same, sameQuantity } from '../_helpers/criteria.ts';
+import { count, eventsOf, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const statefulSet = (look: Look) => look.get<StatefulSet>('/apis/apps/v1/namespaces/default/statefulsets/kv');
 const noStatefulSet = 'There is no StatefulSet named kv. Apply statefulset-kv.yaml.';

@@ -3,8 +3,8 @@ import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
 import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { attempt } from '../../src/lib/errors.ts';
-import { all } from '../queries.ts';
-import { controlPlaneRuns, hasPackage, nodeRuns, wasDrained } from '../upgrade-queries.ts';
+import { all } from '../_helpers/queries.ts';
+import { controlPlaneRuns, hasPackage, nodeRuns, wasDrained } from '../_helpers/upgrade.ts';
 
 const version = 'v1.36';
 

@@ -1,7 +1,7 @@
 import type { ConfigMap } from '../../src/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
-import { podNamed, running, wasKilled } from '../queries.ts';
+import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const release = (look: Look) => look.get<ConfigMap>(`${configMaps}/release`);

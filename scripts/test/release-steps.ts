@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { examNames } from '../../src/lessons/exams/curricula.ts';
-import { snippetFiles } from '../../test/corpus/snippets.ts';
+import { snippetFiles } from '../../test/fixtures/corpus/snippets.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../lib/lesson-folders.ts';
 import { root } from '../lib/run.mjs';
 import { readSources } from './imports.ts';
@@ -39,8 +39,8 @@ const spec = (name: string) => `test/e2e/${name}.spec.ts`;
 const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const dockerSpecs = ['docker-hosts', 'own-kubectl'].map(spec);
 const imageTests = 'src/image-store/image-set.integration.test.ts';
-const prometheusTests = 'test/addons/prometheus/linux.integration.test.ts';
-const windowsTests = 'test/windows/wine.integration.test.ts';
+const prometheusTests = 'test/integration/addons/prometheus/linux.integration.test.ts';
+const windowsTests = 'test/integration/windows/wine.integration.test.ts';
 const corpusTitle = 'pasted snippets of';
 const examsCheck = 'scripts/exams-check.ts';
 
@@ -50,7 +50,7 @@ function releaseOnlySteps(): Step[] {
   const sources = readSources();
   // lessons-check runs the lessons' scenarios
   const files = releaseOnlyFiles(sources).filter(
-    (file) => !covered.includes(file) && !file.startsWith('lessons/scenarios/'),
+    (file) => !covered.includes(file) && !file.startsWith('test/course/lessons/scenarios/'),
   );
   const ending = (suffix: string) => files.filter((file) => file.endsWith(suffix));
   const specStep = (file: string) => {
@@ -59,7 +59,7 @@ function releaseOnlySteps(): Step[] {
   };
   const vitestStep = (file: string) => ({
     ...inPage('vitest', 'run', file),
-    deterministic: /^(lessons|test\/simulation)\//.test(file),
+    deterministic: /^test\/(course\/lessons|simulation)\//.test(file),
   });
   const label = (file: string) => file.replace(/^(src|test)\/|(\.integration)?\.test\.ts$/g, '').replaceAll('/', '-');
   return [
@@ -80,7 +80,7 @@ export function releaseSteps(seed?: number): Step[] {
   const lessons = lessonFolders();
   const assignments = lessons.flatMap((id) => /^assignment-(.+)/.exec(id)?.[1] ?? []);
   const walkable = lessons.filter((id) => !id.startsWith('assignment-'));
-  const behaviours = readdirSync(join(root, 'test/nodes/behaviours'));
+  const behaviours = readdirSync(join(root, 'test/suites/nodes/behaviours'));
   const some = (count: number, steps: Step[]) => {
     const drawn = sample(
       steps.map(({ name }) => name),
@@ -103,15 +103,15 @@ export function releaseSteps(seed?: number): Step[] {
     inPage(...vitest('conformance', 'test/conformance/docker/')),
     playwright(...dockerSpecs),
   ];
-  const walks = suite('lessons-walk', chunks(walkable, 4), (ids) => longSuite('lessons/walk', ...ids));
+  const walks = suite('lessons-walk', chunks(walkable, 4), (ids) => longSuite('course/walk/walk', ...ids));
   const lessonChecks = suite('lessons-check', chunks(lessons, 6), (ids) =>
     simulated('scripts/lessons-check.ts', '--jobs=1', ...lessonSeeds, ...ids),
   );
   const exams = suite('exams', chunks(taskIds(false), 9), (ids) => simulated(examsCheck, ...ids));
-  const programs = suite('assignments', assignments, (id) => simulated('test/assignments/check.ts', id), String);
+  const programs = suite('assignments', assignments, (id) => simulated('test/course/assignments/check.ts', id), String);
   // One at a time: each part keeps two cores busy, and the first builds the suite.
   const upstream = suite('upstream', parts(8), (part) => ({
-    ...inPage('test/upstream/run.ts', `--part=${part}`),
+    ...inPage('test/suites/upstream/run.ts', `--part=${part}`),
     lock: 'upstream',
   }));
   const paper = (exam: string) => [examsCheck, '--papers=1', `--exam=${exam}`];
@@ -121,7 +121,7 @@ export function releaseSteps(seed?: number): Step[] {
     ...some(1, upgrades(lastRelease)),
     ...suite('docker', docker, (definition) => ({ ...definition, lock: 'docker' })),
     ...some(1, upstream),
-    step('database', longSuite('nodes/database')),
+    step('database', longSuite('suites/nodes/database')),
     step('prometheus', onLinux(...vitest('integration', '--bail=1', prometheusTests))),
     step('windows', { command: vitest('integration', windowsTests), after: ['build'] }),
     step('newest-node', inPage('scripts/test/newest-node.ts', '--port={port}')),
@@ -129,8 +129,8 @@ export function releaseSteps(seed?: number): Step[] {
       playwright(spec('paste'), `--grep=${corpusTitle} (${files.join('|')})`),
     ),
     ...releaseOnly,
-    ...suite('nodes', behaviours, (file) => longSuite('nodes/behaviours', file), stem),
-    ...suite('docs', parts(10), (part) => longSuite('docs/docs', `--part=${part}`)),
+    ...suite('nodes', behaviours, (file) => longSuite('suites/nodes/behaviours', file), stem),
+    ...suite('docs', parts(10), (part) => longSuite('suites/docs/docs', `--part=${part}`)),
     ...suite('images', parts(4), (part) => ({
       ...onLinux(...vitest('integration', imageTests)),
       env: { IMAGES_PART: part },
@@ -142,7 +142,7 @@ export function releaseSteps(seed?: number): Step[] {
     ...some(3, exams),
     ...some(2, programs),
     ...suite('papers', examNames, (exam) => simulated(...paper(exam)), String),
-    step('busy', { ...inPage('test/busy/run.ts', ...(seed === undefined ? [] : ['0', '4'])), exclusive: true }),
+    step('busy', { ...inPage('test/suites/busy/run.ts', ...(seed === undefined ? [] : ['0', '4'])), exclusive: true }),
   ];
   if (seed === undefined) return steps;
   // `busy` draws its lesson from it, and Vitest files skip by it: see src/lib/testing/skip.ts

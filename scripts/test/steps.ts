@@ -41,7 +41,7 @@ const steps: Step[] = [
     name: 'lessons',
     suite: 'simulation',
     tiers: ['full'],
-    command: vitest('simulation', 'lessons/'),
+    command: vitest('simulation', 'test/course/lessons/'),
     deterministic: true,
   },
   { name: 'conformance', tiers: ['full'], command: vitest('conformance'), after: ['image', 'build'] },

@@ -4,10 +4,12 @@ import { globSync } from 'tinyglobby';
 import { root } from '../lib/run.mjs';
 
 export const testPatterns = {
-  unit: ['{src,scripts,test/assignments,test/compatibility,test/lessons,test/support,test/upstream}/**/*.test.ts'],
+  unit: [
+    '{src,scripts,test/course/assignments,test/compatibility,test/course/walk,test/support,test/suites/upstream}/**/*.test.ts',
+  ],
   slow: ['{src,scripts}/**/*.slow.test.ts'],
-  integration: ['{src,scripts,test/addons,test/killercoda,test/windows}/**/*.integration.test.ts'],
-  lessons: ['lessons/**/*.test.ts'],
+  integration: ['{src,scripts,test/integration,test/course/killercoda}/**/*.integration.test.ts'],
+  lessons: ['test/course/lessons/**/*.test.ts'],
   simulation: ['test/simulation/**/*.test.ts'],
   conformance: ['test/conformance/**/*.test.ts'],
   browser: ['src/**/*.browser.test.ts', 'test/browser/**/*.test.ts'],

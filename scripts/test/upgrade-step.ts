@@ -1,7 +1,7 @@
 // The step that opens a release's browser profile with the current build.
 
 import { spawnSync } from 'node:child_process';
-import { releases } from '../../test/upgrade/releases.ts';
+import { releases } from '../../test/compatibility/upgrade/releases.ts';
 import { firefoxPath } from '../lib/browsers.ts';
 import { root } from '../lib/run.mjs';
 import type { Step } from './step.ts';
@@ -10,7 +10,13 @@ export const releasedCommits: string[] = releases.map(({ commit }) => commit);
 export const lastRelease = releasedCommits.at(-1)!;
 
 export const upgradeStep = (release: string, browser: string, ...flags: string[]): Omit<Step, 'name' | 'tiers'> => ({
-  command: ['test/upgrade/run.ts', `--from=${release}`, `--browser=${browser}`, '--port={port}', ...flags],
+  command: [
+    'test/compatibility/upgrade/run.ts',
+    `--from=${release}`,
+    `--browser=${browser}`,
+    '--port={port}',
+    ...flags,
+  ],
   after: ['build'],
   // the first step builds the release into the cache
   lock: release,

@@ -11,7 +11,7 @@ import { parseYaml } from './serializer/yaml-text.ts';
 import { columnsFor } from './tables/index.ts';
 import { validateCreate, validateUpdate } from './validation/index.ts';
 
-const directory = 'test/corpus/manifests';
+const directory = 'test/fixtures/corpus/manifests';
 const documents = readdirSync(directory).flatMap((file) =>
   parseYaml(readFileSync(join(directory, file), 'utf8')).map((document): [string, ManagedObject] => {
     const value = document.value as ManagedObject;

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { programsOf, reasonOf } from '../../test/assignments/programs.ts';
+import { programsOf, reasonOf } from '../../test/course/assignments/programs.ts';
 import { describeIntents } from '../trace/intent-text.ts';
 import { assignments } from './registry.ts';
 import { createRunner } from './runner.ts';

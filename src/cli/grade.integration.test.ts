@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { programsOf } from '../../test/assignments/programs.ts';
+import { programsOf } from '../../test/course/assignments/programs.ts';
 import { assignments } from '../assignments/registry.ts';
 import { createRunner } from '../assignments/runner.ts';
 import { readEntries } from '../lessons/grading/entries.ts';

@@ -1,8 +1,8 @@
 // docker and podman in the terminal's shell, against two Linux nodes.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { why } from '../../test/addons/support/diagnoses.ts';
-import { type AddonCluster, startAddonCluster } from '../../test/addons/support/index.ts';
+import { why } from '../../test/integration/support/diagnoses.ts';
+import { type AddonCluster, startAddonCluster } from '../../test/integration/support/index.ts';
 import { defaultClusterConfig } from '../cluster/config/config.ts';
 import { connectNode } from '../cluster/node-client.ts';
 import { skipIf } from '../lib/testing/skip.ts';

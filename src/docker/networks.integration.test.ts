@@ -1,7 +1,7 @@
 // Networks, health checks and restart policies of the terminal's docker, on a Linux node.
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../test/addons/support/index.ts';
+import { type AddonCluster, startAddonCluster } from '../../test/integration/support/index.ts';
 import { skipIf } from '../lib/testing/skip.ts';
 import { noImage } from '../machine/testing/image.ts';
 

@@ -5,9 +5,9 @@ import { chromium } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { createRunner } from '../../src/assignments/runner.ts';
 import type {} from '../../src/ui/app/automation.ts';
-import { programsOf } from '../assignments/programs.ts';
+import { programsOf } from '../course/assignments/programs.ts';
 import { withoutLinux } from '../e2e/options.ts';
-import { serve } from '../editor/serve.ts';
+import { serve } from '../suites/editor/serve.ts';
 
 const [dist = 'dist', assignment = 'replicaset'] = process.argv.slice(2);
 const [program] = programsOf(assignment, 'correct');

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { startAddonCluster } from '../addons/support/index.ts';
+import { startAddonCluster } from '../integration/support/index.ts';
 
 const idleSeconds = 20;
 const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';

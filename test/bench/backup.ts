@@ -10,10 +10,10 @@ import { parseArgs } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import { copyTree } from '../../scripts/lib/copy.mjs';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
-import { backUp, restore } from '../upgrade/backup.ts';
-import { browsing, serving } from '../upgrade/processes.ts';
-import { click, expect, openTab, phone, shell, showSandboxes, textsOf } from '../upgrade/tab.ts';
-import { writeWork } from '../upgrade/work.ts';
+import { backUp, restore } from '../compatibility/upgrade/backup.ts';
+import { browsing, serving } from '../compatibility/upgrade/processes.ts';
+import { click, expect, openTab, phone, shell, showSandboxes, textsOf } from '../compatibility/upgrade/tab.ts';
+import { writeWork } from '../compatibility/upgrade/work.ts';
 import { totalUsage } from './browser-usage.ts';
 
 const { browser: name = 'chromium', directory = 'dist', profile: profilePath } = parseArgs({ strict: false }).values;

@@ -12,7 +12,7 @@ import { root } from '../../scripts/build-node-image/context.mjs';
 import type { CoreV1Event, Pod } from '../../src/api/generated/types.ts';
 import { openSite } from '../../src/bridge/site/site.ts';
 import { freePort } from '../../src/lib/testing/free-port.ts';
-import { type AddonCluster, startAddonCluster } from '../addons/support/index.ts';
+import { type AddonCluster, startAddonCluster } from '../integration/support/index.ts';
 import { type Architecture, assembleImage, type ServerName, servers } from './emulation/images.ts';
 import { median } from './median.ts';
 

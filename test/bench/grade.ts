@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { writeSubmission } from '../../src/lessons/grading/submission-file.ts';
-import { programsOf } from '../assignments/programs.ts';
+import { programsOf } from '../course/assignments/programs.ts';
 import { measureCommand } from './measure-command.ts';
 
 const { values, positionals } = parseArgs({

@@ -14,9 +14,9 @@ import type { Page } from 'puppeteer-core';
 import { lessonFolders, loadFolder, selectLessons } from '../../scripts/lib/lesson-folders.ts';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import type { Lesson } from '../../src/lessons/format/format.ts';
-import { backUp, restore } from '../upgrade/backup.ts';
-import { browsing, serving } from '../upgrade/processes.ts';
-import { click, desktop, expect, openTab, phone, shell, textOf, textsOf, visit } from '../upgrade/tab.ts';
+import { backUp, restore } from '../compatibility/upgrade/backup.ts';
+import { browsing, serving } from '../compatibility/upgrade/processes.ts';
+import { click, desktop, expect, openTab, phone, shell, textOf, textsOf, visit } from '../compatibility/upgrade/tab.ts';
 
 const { values, positionals } = parseArgs({ strict: false, allowPositionals: true });
 const ids = positionals.length > 0 ? selectLessons(positionals) : lessonFolders();

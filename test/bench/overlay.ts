@@ -3,7 +3,7 @@
 
 import { loadavg } from 'node:os';
 import { type ClusterConfig, defaultClusterConfig, racksConfig } from '../../src/cluster/config/config.ts';
-import { startAddonCluster } from '../addons/support/index.ts';
+import { startAddonCluster } from '../integration/support/index.ts';
 import { alternate, median, runOnNode } from './addons/section.ts';
 
 async function start(config: ClusterConfig) {

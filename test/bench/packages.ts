@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { root } from '../../scripts/lib/run.mjs';
 import { openSite } from '../../src/bridge/site/site.ts';
 import { startRegistry } from '../../src/package-managers/testing/registry.ts';
-import { startAddonCluster } from '../addons/support/index.ts';
+import { startAddonCluster } from '../integration/support/index.ts';
 import { countGuestInstructions } from './guest-instructions.ts';
 import { median } from './median.ts';
 import { addCurrentReleases } from './python-releases.ts';

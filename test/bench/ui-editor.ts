@@ -7,7 +7,7 @@ import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
 import type {} from '../../src/ui/app/automation.ts';
-import { serve } from '../editor/serve.ts';
+import { serve } from '../suites/editor/serve.ts';
 import { median } from './median.ts';
 
 const application = (name: string) => `apiVersion: apps/v1

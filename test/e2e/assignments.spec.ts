@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
-import { programsOf } from '../assignments/programs.ts';
+import { programsOf } from '../course/assignments/programs.ts';
 import { test } from './fixtures.ts';
 import { enterLesson, resetLesson } from './lessons.ts';
 import { withoutLinux } from './options.ts';

@@ -1,7 +1,7 @@
 // The service mesh in the page: the graph, a trace, the explanation of a denial, and a reload.
 
 import type { Page } from '@playwright/test';
-import { shopService } from '../addons/istio/support.ts';
+import { shopService } from '../integration/addons/istio/support.ts';
 import { apply, patiently as expect, ok, openPage, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { linuxInRelease } from './options.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { unzipSync } from 'fflate';
 import { blobParts } from '../../src/image-store/blob-parts.ts';
-import { programsOf } from '../assignments/programs.ts';
+import { programsOf } from '../course/assignments/programs.ts';
 import { test } from './fixtures.ts';
 import { withoutLinux } from './options.ts';
 import { isReleaseTier } from './tier.ts';

@@ -2,7 +2,7 @@
 // lines and the editor's files. `npm run test:corpus` pastes the whole corpus.
 
 import type { Page } from '@playwright/test';
-import { readSnippets, type Snippet, snippetFiles, unseen } from '../corpus/snippets.ts';
+import { readSnippets, type Snippet, snippetFiles, unseen } from '../fixtures/corpus/snippets.ts';
 import { patiently as expect, ok, openPage, screenOf, seeOnScreen } from './drydock.ts';
 import { test } from './fixtures.ts';
 

@@ -10,9 +10,9 @@ import { clusterAdvice, podNetworkAdvice } from '../../src/explain/testing/clust
 import { fixingCommands, fixingCommandsIn, isFixing } from '../../src/explain/testing/suggested-commands.ts';
 import { workloadAdvice } from '../../src/explain/testing/workload-advice.ts';
 import { poll } from '../../src/lib/testing/poll.ts';
-import { readerOf } from '../addons/support/diagnoses.ts';
-import { type AddonCluster, startAddonCluster } from '../addons/support/index.ts';
-import { openTerminal } from '../addons/support/terminal.ts';
+import { readerOf } from '../integration/support/diagnoses.ts';
+import { type AddonCluster, startAddonCluster } from '../integration/support/index.ts';
+import { openTerminal } from '../integration/support/terminal.ts';
 
 const others = [...workloadAdvice, ...clusterAdvice];
 const cases = [podNetworkAdvice, ...others];
@@ -96,12 +96,12 @@ test.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => {
 
 /** Commands that need an add-on or a request: by the test file that runs them, how many each source has. */
 const runElsewhere: Record<string, Record<string, number>> = {
-  'test/addons/amd64-emulation/emulation': { 'diagnose/pods/emulation.ts': 1 },
+  'test/integration/addons/amd64-emulation/emulation': { 'diagnose/pods/emulation.ts': 1 },
   'src/docker/docker': { 'addons/image-registry/index.ts': 1, 'diagnose/pods/local-registry.ts': 3 },
-  'test/addons/kubeadm-etcd-members': { 'diagnose/node.ts': 1 },
-  'test/addons/flannel/linux': { 'addons/flannel/overlay.ts': 1 },
-  'test/addons/why-request': { 'request/forbidden.ts': 1, 'request/outside.ts': 2 },
-  'test/addons/gateway-api/controller': {
+  'test/integration/addons/kubeadm-etcd-members': { 'diagnose/node.ts': 1 },
+  'test/integration/addons/flannel/linux': { 'addons/flannel/overlay.ts': 1 },
+  'test/integration/addons/why-request': { 'request/forbidden.ts': 1, 'request/outside.ts': 2 },
+  'test/integration/addons/gateway-api/controller': {
     'addons/common.ts': 1,
     'addons/gateway-api/common.ts': 1,
     'addons/gateway-api/gateway.ts': 1,
@@ -111,14 +111,14 @@ const runElsewhere: Record<string, Record<string, number>> = {
     'addons/ingress-nginx/routing.ts': 2,
   },
   'src/explain/addons/ingress-nginx/requests': { 'addons/ingress-nginx/requests.ts': 1 },
-  'test/addons/istio/istioctl': {
+  'test/integration/addons/istio/istioctl': {
     'addons/istio/analyzers.ts': 1,
     'addons/istio/gateways.ts': 1,
     'addons/istio/injection.ts': 3,
     'addons/istio/requests.ts': 1,
     'addons/istio/route-scope.ts': 1,
   },
-  'test/addons/knative-serving/diagnoses': { 'addons/knative-serving/components.ts': 1 },
+  'test/integration/addons/knative-serving/diagnoses': { 'addons/knative-serving/components.ts': 1 },
 };
 
 test('every fixing command in src/explain/ is run by a case or by a listed test', () => {

@@ -3,8 +3,8 @@
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { startCluster } from '../../src/etcd/testing/cluster.ts';
-import { openTerminal } from '../addons/support/terminal.ts';
-import { virtualTime } from '../addons/support/time.ts';
+import { openTerminal } from '../integration/support/terminal.ts';
+import { virtualTime } from '../integration/support/time.ts';
 
 export async function startEtcdTerminal(count: number) {
   const etcd = await startCluster({ count });

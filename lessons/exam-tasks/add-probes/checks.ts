@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, portNumber, probesHttp, runs, same, templateOf } from '../queries-common.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import { criterion, must, portNumber, probesHttp, runs, same, templateOf } from '../../_helpers/criteria.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   readiness: criterion(async (look, { app, period }) => {

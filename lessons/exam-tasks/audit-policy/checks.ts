@@ -7,8 +7,8 @@ import type { RequestInfo } from '../../../src/apiserver/request/request-info.ts
 import { CommandLine } from '../../../src/cluster/static-control-plane/flags/command-line.ts';
 import { cleanPath } from '../../../src/files/path.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
-import { componentsRun, nodeFile } from '../queries-cka.ts';
-import { criterion, locate, must, same, saved } from '../queries-common.ts';
+import { componentsRun, nodeFile } from '../../_helpers/control-plane.ts';
+import { criterion, locate, must, same, saved } from '../../_helpers/criteria.ts';
 
 const policyFile = '/etc/kubernetes/audit-policy.yaml';
 const writes = ['create', 'update', 'patch', 'delete'];

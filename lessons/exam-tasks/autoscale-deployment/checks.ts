@@ -1,4 +1,4 @@
-import { criterion, must, read, requestsOf, same, sameQuantity, templateOf } from '../queries-common.ts';
+import { criterion, must, read, requestsOf, same, sameQuantity, templateOf } from '../../_helpers/criteria.ts';
 
 export const checks = {
   request: criterion(async (look, { app, cpu }) => {

@@ -1,7 +1,7 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, original, rolledOut, sameImage, templateOf } from '../queries-common.ts';
-import { forwards, selectsDeployments } from '../queries-network.ts';
-import { unchanged } from '../queries-unchanged.ts';
+import { criterion, original, rolledOut, sameImage, templateOf } from '../../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../../_helpers/network.ts';
+import { unchanged } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   green: criterion(async (look, { app, replicas }) => {

@@ -4,9 +4,9 @@ import { connectNode } from '../../../src/cluster/node-client.ts';
 import { parseDocuments } from '../../../src/kubectl/resource/documents.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { attempt } from '../../../src/lib/errors.ts';
-import { nodeFile, review } from '../queries-cka.ts';
-import { criterion, must, read, same } from '../queries-common.ts';
-import { accountUser, allow, grantsAtLeast, readBindings } from '../queries-rbac.ts';
+import { nodeFile, review } from '../../_helpers/control-plane.ts';
+import { criterion, must, read, same } from '../../_helpers/criteria.ts';
+import { accountUser, allow, grantsAtLeast, readBindings } from '../../_helpers/rbac.ts';
 
 type Fields = Record<string, string | undefined>;
 type Entry = 'cluster' | 'context' | 'user';

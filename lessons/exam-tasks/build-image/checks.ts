@@ -1,6 +1,6 @@
 import { EngineClient } from '../../../src/docker/client.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, same, saved } from '../queries-common.ts';
+import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 
 async function built({ cluster, values }: Look) {
   const name = `${values.ns}/${values.app}:${values.version}`;

@@ -1,7 +1,7 @@
 import { parseCorefile, zoneOf } from '../../../src/addons/coredns/corefile.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { all, criterion, must, read, rolledOut, same, saved } from '../queries-common.ts';
-import { selectsOnly } from '../queries-network.ts';
+import { all, criterion, must, read, rolledOut, same, saved } from '../../_helpers/criteria.ts';
+import { selectsOnly } from '../../_helpers/network.ts';
 
 const domain = 'cluster.local';
 

@@ -1,6 +1,6 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { logOf } from '../../queries.ts';
-import { criterion, must, original, same, sameImage, saved } from '../queries-common.ts';
+import { criterion, must, original, same, sameImage, saved } from '../../_helpers/criteria.ts';
+import { logOf } from '../../_helpers/queries.ts';
 
 /** Asserts that a file has the log's lines with this text. They may have a prefix, such as a timestamp. */
 async function hasLines(look: Look, file: string, text: string) {

@@ -1,5 +1,5 @@
-import { beforeRestores, componentsRun } from '../queries-cka.ts';
-import { criterion, must, rolledOut, saved, templateOf } from '../queries-common.ts';
+import { beforeRestores, componentsRun } from '../../_helpers/control-plane.ts';
+import { criterion, must, rolledOut, saved, templateOf } from '../../_helpers/criteria.ts';
 
 const bare = (name = '') => name.toLowerCase().replace(/^\S*\/|kube|-controlplane$|\.yaml$|[\s-]/g, '');
 

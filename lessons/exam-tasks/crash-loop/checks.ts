@@ -1,6 +1,6 @@
 import type { Container } from '../../../src/api/generated/types.ts';
-import { criterion, fileAt, must, saved, templateOf } from '../queries-common.ts';
-import { givenContainer, sameFields, stillRuns } from '../queries-unchanged.ts';
+import { criterion, fileAt, must, saved, templateOf } from '../../_helpers/criteria.ts';
+import { givenContainer, sameFields, stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks = {
   log: criterion(async (look) => {

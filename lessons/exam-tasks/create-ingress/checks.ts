@@ -1,7 +1,7 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, read, same, saved } from '../queries-common.ts';
-import { forwards } from '../queries-network.ts';
-import { hasIngressClass, ingressSends, ingressServesOnly } from '../queries-routes.ts';
+import { criterion, must, read, same, saved } from '../../_helpers/criteria.ts';
+import { forwards } from '../../_helpers/network.ts';
+import { hasIngressClass, ingressSends, ingressServesOnly } from '../../_helpers/routes.ts';
 
 export const checks: Record<string, Check> = {
   api: criterion(async (look, { ns, app, path = '', port }) => {

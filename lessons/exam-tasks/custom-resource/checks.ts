@@ -1,7 +1,7 @@
 import type { ObjectMeta } from '../../../src/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { criterion, must, notRecreated, same, saved } from '../queries-common.ts';
-import { sameFields } from '../queries-unchanged.ts';
+import { criterion, must, notRecreated, same, saved } from '../../_helpers/criteria.ts';
+import { sameFields } from '../../_helpers/unchanged.ts';
 
 interface Plan {
   metadata: ObjectMeta;

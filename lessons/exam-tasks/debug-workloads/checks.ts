@@ -11,8 +11,8 @@ import {
   saved,
   sourceOf,
   templateOf,
-} from '../queries-common.ts';
-import { givenContainer, sameProgram, unchanged } from '../queries-unchanged.ts';
+} from '../../_helpers/criteria.ts';
+import { givenContainer, sameProgram, unchanged } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   named: criterion(async (look, { 'names.broken': broken }) => {

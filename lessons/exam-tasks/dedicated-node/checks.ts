@@ -1,7 +1,7 @@
 import type { Node } from '../../../src/api/generated/types.ts';
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
-import { scheduledOnlyOn } from '../queries-cka.ts';
-import { criterion, must, templateOf } from '../queries-common.ts';
+import { scheduledOnlyOn } from '../../_helpers/control-plane.ts';
+import { criterion, must, templateOf } from '../../_helpers/criteria.ts';
 
 export const checks = {
   node: criterion(async (look, { ns, node2 }) => {

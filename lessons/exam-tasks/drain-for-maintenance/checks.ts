@@ -1,7 +1,7 @@
 import type { PodDisruptionBudget } from '../../../src/api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
-import { isEmpty } from '../queries-cka.ts';
-import { criterion, must, read, rolledOut } from '../queries-common.ts';
+import { isEmpty } from '../../_helpers/control-plane.ts';
+import { criterion, must, read, rolledOut } from '../../_helpers/criteria.ts';
 
 export const checks = {
   budget: criterion(async (look, { ns, app }) => {

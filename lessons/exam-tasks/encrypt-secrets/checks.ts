@@ -6,8 +6,8 @@ import { CommandLine } from '../../../src/cluster/static-control-plane/flags/com
 import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { attempt } from '../../../src/lib/errors.ts';
-import { componentsRun, nodeFile } from '../queries-cka.ts';
-import { criterion, locate, must, same } from '../queries-common.ts';
+import { componentsRun, nodeFile } from '../../_helpers/control-plane.ts';
+import { criterion, locate, must, same } from '../../_helpers/criteria.ts';
 
 const file = '/etc/kubernetes/enc/enc.yaml';
 const secrets = '/registry/secrets/';

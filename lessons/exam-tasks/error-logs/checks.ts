@@ -1,6 +1,6 @@
 import type { Pod } from '../../../src/api/generated/types.ts';
-import { criterion, given, must, original, same, saved } from '../queries-common.ts';
-import { sameFields } from '../queries-unchanged.ts';
+import { criterion, given, must, original, same, saved } from '../../_helpers/criteria.ts';
+import { sameFields } from '../../_helpers/unchanged.ts';
 
 export const checks = {
   errors: criterion(async (look, { every }) => {

@@ -1,5 +1,5 @@
-import { componentsRun, etcdDataDirectory, snapshotAt } from '../queries-cka.ts';
-import { criterion, must, original, rolledOut, same } from '../queries-common.ts';
+import { componentsRun, etcdDataDirectory, snapshotAt } from '../../_helpers/control-plane.ts';
+import { criterion, must, original, rolledOut, same } from '../../_helpers/criteria.ts';
 
 export const checks = {
   saved: criterion(async (look, { ns }) => {

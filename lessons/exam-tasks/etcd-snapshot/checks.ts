@@ -1,6 +1,6 @@
 import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
-import { beforeRestores, etcdDataDirectory, nodeFile, snapshotAt } from '../queries-cka.ts';
-import { criterion, must, same, saved } from '../queries-common.ts';
+import { beforeRestores, etcdDataDirectory, nodeFile, snapshotAt } from '../../_helpers/control-plane.ts';
+import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 
 export const checks = {
   snapshot: criterion(async (look, { ns, file }) => {

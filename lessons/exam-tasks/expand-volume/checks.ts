@@ -1,5 +1,5 @@
-import { criterion, must, original, read, same, sameQuantity } from '../queries-common.ts';
-import { volumeOf, volumes } from '../queries-storage.ts';
+import { criterion, must, original, read, same, sameQuantity } from '../../_helpers/criteria.ts';
+import { volumeOf, volumes } from '../../_helpers/storage.ts';
 
 export const checks = {
   expanded: criterion(async (look, { size, 'claim.used': used }) => {

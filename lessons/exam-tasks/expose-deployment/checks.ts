@@ -1,7 +1,7 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, original, read, rolledOut, same } from '../queries-common.ts';
-import { forwards, selectsDeployments } from '../queries-network.ts';
-import { keepsLabels } from '../queries-unchanged.ts';
+import { criterion, must, original, read, rolledOut, same } from '../../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../../_helpers/network.ts';
+import { keepsLabels } from '../../_helpers/unchanged.ts';
 
 async function selectsApp(look: Look, service: string | undefined) {
   const { app = '' } = look.values;

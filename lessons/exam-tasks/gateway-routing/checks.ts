@@ -1,6 +1,6 @@
-import { routesTo } from '../../gateway-queries.ts';
-import { criterion, must } from '../queries-common.ts';
-import { httpRouteSends, isBelow } from '../queries-routes.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
+import { routesTo } from '../../_helpers/gateway.ts';
+import { httpRouteSends, isBelow } from '../../_helpers/routes.ts';
 
 /** Evaluates the rules for all requests of one kind, then sends one of them through the proxy. */
 const reaches = (kind: 'path' | 'header' | 'default', service: string) =>

@@ -1,8 +1,8 @@
 import { group, type ReferenceGrant } from '../../../src/addons/gateway-api/api.ts';
 import { groupKind } from '../../../src/addons/gateway-api/model/references.ts';
-import { criterion, must, same } from '../queries-common.ts';
-import { isOnlyService } from '../queries-network.ts';
-import { describeShares, httpRouteSends } from '../queries-routes.ts';
+import { criterion, must, same } from '../../_helpers/criteria.ts';
+import { isOnlyService } from '../../_helpers/network.ts';
+import { describeShares, httpRouteSends } from '../../_helpers/routes.ts';
 
 export const checks = {
   weights: criterion(async (look, { ns, app, 'share.new': share }) => {

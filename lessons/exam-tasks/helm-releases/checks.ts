@@ -4,8 +4,18 @@ import { at } from '../../../src/kubectl/object.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { deepEqual } from '../../../src/lib/deep-equal.ts';
 import { bytesOfBase64, textOfBase64 } from '../../../src/lib/encoding/base64.ts';
-import { all, criterion, must, objectsIn, original, read, rolledOut, same, taskFiles } from '../queries-common.ts';
-import { filesUnchanged, sameFields } from '../queries-unchanged.ts';
+import {
+  all,
+  criterion,
+  must,
+  objectsIn,
+  original,
+  read,
+  rolledOut,
+  same,
+  taskFiles,
+} from '../../_helpers/criteria.ts';
+import { filesUnchanged, sameFields } from '../../_helpers/unchanged.ts';
 
 /** The deployed revision of a release, from Helm's Secret. */
 async function deployed(look: Look, name = ''): Promise<Release> {

@@ -1,7 +1,7 @@
 import type { Deployment } from '../../../src/api/generated/types.ts';
 import { parseCertificate, profileOf } from '../../../src/kubeadm/files/certificates.ts';
-import { nodeFile, nodeIsReady } from '../queries-cka.ts';
-import { criterion, must } from '../queries-common.ts';
+import { nodeFile, nodeIsReady } from '../../_helpers/control-plane.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
 
 export const checks = {
   certificate: criterion(async (look, { name = '' }) => {

@@ -1,6 +1,6 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, mountsReadOnly, must, runs, sameImage, sharedVolume, templateOf } from '../queries-common.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import { criterion, mountsReadOnly, must, runs, sameImage, sharedVolume, templateOf } from '../../_helpers/criteria.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 const html = '/usr/share/nginx/html';
 

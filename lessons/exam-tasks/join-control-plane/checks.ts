@@ -1,5 +1,5 @@
-import { etcdMembers, isControlPlaneNode } from '../queries-cka.ts';
-import { criterion, must } from '../queries-common.ts';
+import { etcdMembers, isControlPlaneNode } from '../../_helpers/control-plane.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
 
 export const checks = {
   removed: criterion(async (look, { host }) => {

@@ -1,6 +1,6 @@
 import type { Secret } from '../../../src/api/generated/types.ts';
-import { clusterObject, nodeIsReady } from '../queries-cka.ts';
-import { criterion, must } from '../queries-common.ts';
+import { clusterObject, nodeIsReady } from '../../_helpers/control-plane.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
 
 function isWellFormed({ metadata, data }: Secret): boolean {
   const [id, secret] = ['token-id', 'token-secret'].map((key) => atob(data?.[key] ?? ''));

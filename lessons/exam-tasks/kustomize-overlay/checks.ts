@@ -3,9 +3,9 @@ import type { KubectlIo } from '../../../src/kubectl/io.ts';
 import { buildKustomization } from '../../../src/kubectl/kustomize/build.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
-import { criterion, must, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
-import { selectsOnly } from '../queries-network.ts';
-import { filesUnchanged } from '../queries-unchanged.ts';
+import { criterion, must, rolledOut, same, sameImage, templateOf } from '../../_helpers/criteria.ts';
+import { selectsOnly } from '../../_helpers/network.ts';
+import { filesUnchanged } from '../../_helpers/unchanged.ts';
 
 /** Builds one of the task's directories, and lists the files that were read. */
 async function build(look: Look, directory: string) {

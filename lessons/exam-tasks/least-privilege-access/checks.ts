@@ -1,4 +1,4 @@
-import { criterion, read, rolledOut } from '../queries-common.ts';
+import { criterion, read, rolledOut } from '../../_helpers/criteria.ts';
 import {
   accountUser,
   allow,
@@ -8,7 +8,7 @@ import {
   grantsToNoOther,
   haveTokens,
   readBindings,
-} from '../queries-rbac.ts';
+} from '../../_helpers/rbac.ts';
 
 type Values = Record<string, string>;
 

@@ -1,9 +1,9 @@
 import type { Node } from '../../../src/api/generated/types.ts';
 import { nodeSelectorMatches } from '../../../src/client/component-helpers/node-affinity.ts';
 import { cleanPath } from '../../../src/files/path.ts';
-import { clusterObject } from '../queries-cka.ts';
-import { criterion, must, same, sameQuantity } from '../queries-common.ts';
-import { mountsClaim } from '../queries-storage.ts';
+import { clusterObject } from '../../_helpers/control-plane.ts';
+import { criterion, must, same, sameQuantity } from '../../_helpers/criteria.ts';
+import { mountsClaim } from '../../_helpers/storage.ts';
 
 const labels: Record<string, string> = { 'kubernetes.io/hostname': 'new', 'kubernetes.io/os': 'linux' };
 const newNode = { metadata: { name: 'any new node', labels } } as Node;

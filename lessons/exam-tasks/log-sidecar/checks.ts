@@ -1,6 +1,15 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, rolledOut, runs, same, sameImage, sharedVolume, templateOf } from '../queries-common.ts';
-import { givenContainer, sameProgram } from '../queries-unchanged.ts';
+import {
+  criterion,
+  must,
+  rolledOut,
+  runs,
+  same,
+  sameImage,
+  sharedVolume,
+  templateOf,
+} from '../../_helpers/criteria.ts';
+import { givenContainer, sameProgram } from '../../_helpers/unchanged.ts';
 
 async function containers(look: Look) {
   const { app, sidecar: name } = look.values;

@@ -1,4 +1,4 @@
-import { criterion, same, saved } from '../queries-common.ts';
+import { criterion, same, saved } from '../../_helpers/criteria.ts';
 
 export const checks = {
   largest: criterion(async (look, values) =>

@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, read, sameQuantity, templateOf } from '../queries-common.ts';
-import { sameFields, stillRuns } from '../queries-unchanged.ts';
+import { criterion, must, read, sameQuantity, templateOf } from '../../_helpers/criteria.ts';
+import { sameFields, stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   range: criterion(async (look, { request, limit }) => {

@@ -3,7 +3,7 @@ import { requiredNodeAffinityMatches } from '../../../src/client/component-helpe
 import { tolerates } from '../../../src/client/component-helpers/taints.ts';
 import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../queries-common.ts';
+import { criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../../_helpers/criteria.ts';
 
 const template = async (look: Look) => (await read(look, 'DaemonSet', look.values.app)).spec!.template.spec!;
 

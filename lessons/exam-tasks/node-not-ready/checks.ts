@@ -1,5 +1,5 @@
-import { clusterObject, nodeIsReady, unitsOf } from '../queries-cka.ts';
-import { criterion, must } from '../queries-common.ts';
+import { clusterObject, nodeIsReady, unitsOf } from '../../_helpers/control-plane.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
 
 export const checks = {
   ready: criterion((look, { node2 }) => nodeIsReady(look, node2)),

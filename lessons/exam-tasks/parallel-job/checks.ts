@@ -1,5 +1,5 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, read, runs, same, sameImage } from '../queries-common.ts';
+import { criterion, must, read, runs, same, sameImage } from '../../_helpers/criteria.ts';
 
 export const checks: Record<string, Check> = {
   limits: criterion(async (look, { app }) => {

@@ -1,7 +1,7 @@
 import type { Service } from '../../../src/api/generated/types.ts';
-import { all, criterion, must, rolledOut, same, saved, templateOf } from '../queries-common.ts';
-import { forwards, selectsNewPods, selectsOnly } from '../queries-network.ts';
-import { unchanged } from '../queries-unchanged.ts';
+import { all, criterion, must, rolledOut, same, saved, templateOf } from '../../_helpers/criteria.ts';
+import { forwards, selectsNewPods, selectsOnly } from '../../_helpers/network.ts';
+import { unchanged } from '../../_helpers/unchanged.ts';
 
 const relative = (name: string) => name.toLowerCase().replace(/\.$/, '');
 

@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, read, same, sameImage, sameQuantity } from '../queries-common.ts';
-import { writableAt } from '../queries-storage.ts';
+import { criterion, read, same, sameImage, sameQuantity } from '../../_helpers/criteria.ts';
+import { writableAt } from '../../_helpers/storage.ts';
 
 export const checks: Record<string, Check> = {
   claim: criterion(async (look, { app, 'size.text': size }) => {

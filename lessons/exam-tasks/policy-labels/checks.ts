@@ -1,7 +1,7 @@
 import { type Check, isReady, type Look } from '../../../src/lessons/check.ts';
-import { all, criterion, given, must, read, rolledOut, same } from '../queries-common.ts';
-import { allowed, denied, podLike } from '../queries-network.ts';
-import { fromSetUp, keepsLabels, sameProgram, unchanged } from '../queries-unchanged.ts';
+import { all, criterion, given, must, read, rolledOut, same } from '../../_helpers/criteria.ts';
+import { allowed, denied, podLike } from '../../_helpers/network.ts';
+import { fromSetUp, keepsLabels, sameProgram, unchanged } from '../../_helpers/unchanged.ts';
 
 /** The Deployment's current pods and a future one, provided that the policies and the target are as they were. */
 async function pods(look: Look, name = '') {

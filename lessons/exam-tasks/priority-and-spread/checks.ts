@@ -1,6 +1,6 @@
 import type { PriorityClass } from '../../../src/api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
-import { criterion, must, read, rolledOut, same } from '../queries-common.ts';
+import { criterion, must, read, rolledOut, same } from '../../_helpers/criteria.ts';
 
 export const checks = {
   priority: criterion(async (look, { ns, app }) => {

@@ -1,7 +1,7 @@
 import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { criterion, same } from '../queries-common.ts';
-import { mountsClaim, volumeOf } from '../queries-storage.ts';
+import { criterion, same } from '../../_helpers/criteria.ts';
+import { mountsClaim, volumeOf } from '../../_helpers/storage.ts';
 
 const bound = async (look: Look, { ns, app, 'volume.data': letter }: Record<string, string>) => {
   const { spec } = await volumeOf(look, `${app}-data`);

@@ -1,8 +1,8 @@
 import type { CronJob, Deployment, PodDisruptionBudget } from '../../../src/api/generated/types.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { criterion, must, objectsIn, read, rolledOut, same, saved, taskFiles } from '../queries-common.ts';
-import { sameFields } from '../queries-unchanged.ts';
+import { criterion, must, objectsIn, read, rolledOut, same, saved, taskFiles } from '../../_helpers/criteria.ts';
+import { sameFields } from '../../_helpers/unchanged.ts';
 
 const versions = { Deployment: 'apps/v1', CronJob: 'batch/v1', PodDisruptionBudget: 'policy/v1' };
 type Kind = keyof typeof versions;

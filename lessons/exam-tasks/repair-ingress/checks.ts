@@ -1,9 +1,9 @@
 import type { IngressClass } from '../../../src/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must } from '../queries-common.ts';
-import { forwards, isOnlyService, selectsDeployments } from '../queries-network.ts';
-import { hasIngressClass, ingressSends, ingressServesOnly } from '../queries-routes.ts';
-import { unchanged } from '../queries-unchanged.ts';
+import { criterion, must } from '../../_helpers/criteria.ts';
+import { forwards, isOnlyService, selectsDeployments } from '../../_helpers/network.ts';
+import { hasIngressClass, ingressSends, ingressServesOnly } from '../../_helpers/routes.ts';
+import { unchanged } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   class: criterion(async (look, { app }) => {

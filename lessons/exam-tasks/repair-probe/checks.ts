@@ -1,7 +1,18 @@
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { deepEqual } from '../../../src/lib/deep-equal.ts';
-import { criterion, fileAt, given, keyIn, must, probesHttp, read, same, saved, templateOf } from '../queries-common.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import {
+  criterion,
+  fileAt,
+  given,
+  keyIn,
+  must,
+  probesHttp,
+  read,
+  same,
+  saved,
+  templateOf,
+} from '../../_helpers/criteria.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 async function probesFixed(look: Look, app: string | undefined): Promise<void> {
   const { container } = await templateOf(look, app);

@@ -1,7 +1,7 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, original, rolledOut } from '../queries-common.ts';
-import { forwards, selectsDeployments } from '../queries-network.ts';
-import { keepsLabels, unchanged } from '../queries-unchanged.ts';
+import { criterion, original, rolledOut } from '../../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../../_helpers/network.ts';
+import { keepsLabels, unchanged } from '../../_helpers/unchanged.ts';
 
 const repaired = (variable: string) =>
   criterion(async (look, { [variable]: name = '' }) => {

@@ -1,8 +1,8 @@
 import type { Namespace, NetworkPolicy } from '../../../src/api/generated/types.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { all, criterion, must, read } from '../queries-common.ts';
-import { allowed, podLike } from '../queries-network.ts';
-import { nameLabel, podOutside, policyDifference } from '../queries-policy.ts';
+import { all, criterion, must, read } from '../../_helpers/criteria.ts';
+import { allowed, podLike } from '../../_helpers/network.ts';
+import { nameLabel, podOutside, policyDifference } from '../../_helpers/network-policy.ts';
 
 const selector = (app = '') => ({ matchLabels: { app } });
 const pod = ({ values }: Look, app = '') => podLike(`app=${app}`, values.ns, { app });

@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, given, literalOf, original, rolledOut, same, saved, templateOf } from '../queries-common.ts';
-import { sameFields } from '../queries-unchanged.ts';
+import { criterion, given, literalOf, original, rolledOut, same, saved, templateOf } from '../../_helpers/criteria.ts';
+import { sameFields } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   image: criterion(async (look, { broken }) => {

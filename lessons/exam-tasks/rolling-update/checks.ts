@@ -1,5 +1,15 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { all, criterion, must, original, read, rolledOut, same, sameImage, templateOf } from '../queries-common.ts';
+import {
+  all,
+  criterion,
+  must,
+  original,
+  read,
+  rolledOut,
+  same,
+  sameImage,
+  templateOf,
+} from '../../_helpers/criteria.ts';
 
 export const checks: Record<string, Check> = {
   strategy: criterion(async (look, { app, surge }) => {

@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, must, read, runs, same, sameImage } from '../queries-common.ts';
-import { runsAt } from '../queries-schedule.ts';
+import { criterion, must, read, runs, same, sameImage } from '../../_helpers/criteria.ts';
+import { runsAt } from '../../_helpers/cron-schedule.ts';
 
 export const checks: Record<string, Check> = {
   schedule: criterion(async (look, { app, 'when.cron': cron = '' }) => {

@@ -1,6 +1,16 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, fileAt, keyIn, must, read, rolledOut, same, sourceOf, templateOf } from '../queries-common.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import {
+  criterion,
+  fileAt,
+  keyIn,
+  must,
+  read,
+  rolledOut,
+  same,
+  sourceOf,
+  templateOf,
+} from '../../_helpers/criteria.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   secret: criterion(async (look, { app, password }) => {

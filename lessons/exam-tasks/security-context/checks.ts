@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { criterion, mountAt, must, same, templateOf } from '../queries-common.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import { criterion, mountAt, must, same, templateOf } from '../../_helpers/criteria.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   identity: criterion(async (look, { app, user, group }) => {

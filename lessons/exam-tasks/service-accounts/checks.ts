@@ -1,7 +1,14 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { all, criterion, given, must, rolledOut } from '../queries-common.ts';
-import { accountUser, grantsAtLeast, grantsAtMost, haveTokens, readBindings, tokenVolume } from '../queries-rbac.ts';
-import { stillRuns } from '../queries-unchanged.ts';
+import { all, criterion, given, must, rolledOut } from '../../_helpers/criteria.ts';
+import {
+  accountUser,
+  grantsAtLeast,
+  grantsAtMost,
+  haveTokens,
+  readBindings,
+  tokenVolume,
+} from '../../_helpers/rbac.ts';
+import { stillRuns } from '../../_helpers/unchanged.ts';
 
 export const checks: Record<string, Check> = {
   watcher: criterion(async (look, { ns }) => {

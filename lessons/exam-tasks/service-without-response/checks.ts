@@ -1,5 +1,5 @@
-import { criterion, must, portNumber, rolledOut, templateOf } from '../queries-common.ts';
-import { forwards, selectsDeployments } from '../queries-network.ts';
+import { criterion, must, portNumber, rolledOut, templateOf } from '../../_helpers/criteria.ts';
+import { forwards, selectsDeployments } from '../../_helpers/network.ts';
 
 export const checks = {
   endpoints: criterion(async (look, { app }) => {

@@ -1,5 +1,5 @@
 import { connectNode } from '../../../src/cluster/node-client.ts';
-import { all, criterion, must, read, same, sameImage, sameQuantity } from '../queries-common.ts';
+import { all, criterion, must, read, same, sameImage, sameQuantity } from '../../_helpers/criteria.ts';
 
 export const checks = {
   running: criterion(async (look, { app, node1 }) => {

@@ -1,6 +1,6 @@
 import { classOf } from '../../../src/client/component-helpers/volumes.ts';
-import { criterion, read, same, sameQuantity } from '../queries-common.ts';
-import { mountsClaim, volumes } from '../queries-storage.ts';
+import { criterion, read, same, sameQuantity } from '../../_helpers/criteria.ts';
+import { mountsClaim, volumes } from '../../_helpers/storage.ts';
 
 export const checks = {
   // A volume keeps the policy that its class had when it was provisioned.

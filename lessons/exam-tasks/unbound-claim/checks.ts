@@ -1,6 +1,6 @@
-import { criterion, must, same, sameQuantity } from '../queries-common.ts';
-import { mountsClaim, volumeOf } from '../queries-storage.ts';
-import { fromSetUp } from '../queries-unchanged.ts';
+import { criterion, must, same, sameQuantity } from '../../_helpers/criteria.ts';
+import { mountsClaim, volumeOf } from '../../_helpers/storage.ts';
+import { fromSetUp } from '../../_helpers/unchanged.ts';
 
 export const checks = {
   bound: criterion(async (look, { ns, app }) => {

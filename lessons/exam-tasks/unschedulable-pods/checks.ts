@@ -1,5 +1,5 @@
-import { scheduledOnlyOn } from '../queries-cka.ts';
-import { criterion, must, requestsOf, sameQuantity, templateOf } from '../queries-common.ts';
+import { scheduledOnlyOn } from '../../_helpers/control-plane.ts';
+import { criterion, must, requestsOf, sameQuantity, templateOf } from '../../_helpers/criteria.ts';
 
 const fixed = (key: string) =>
   criterion(async (look, { [key]: name, node1 }) => {

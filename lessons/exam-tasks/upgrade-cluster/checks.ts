@@ -1,6 +1,6 @@
 import type { Check } from '../../../src/lessons/check.ts';
-import { all } from '../../queries.ts';
-import { controlPlaneRuns, hasPackage, nodeRuns, wasDrained } from '../../upgrade-queries.ts';
+import { all } from '../../_helpers/queries.ts';
+import { controlPlaneRuns, hasPackage, nodeRuns, wasDrained } from '../../_helpers/upgrade.ts';
 
 export const checks: Record<string, Check> = {
   components: (look) => controlPlaneRuns(`v${look.values.version}`)(look),

@@ -2,9 +2,9 @@ import type { CertificateSigningRequest } from '../../../src/api/generated/types
 import { proofOf } from '../../../src/controllers/certificates/client-proof.ts';
 import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { nodeFile } from '../queries-cka.ts';
-import { criterion, must, same, saved } from '../queries-common.ts';
-import { allow, grantsAtLeast, grantsAtMost, grantsToNoOther, readBindings } from '../queries-rbac.ts';
+import { nodeFile } from '../../_helpers/control-plane.ts';
+import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
+import { allow, grantsAtLeast, grantsAtMost, grantsToNoOther, readBindings } from '../../_helpers/rbac.ts';
 
 const hour = 3_600_000;
 

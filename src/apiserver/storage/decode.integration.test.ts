@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../../test/addons/support/index.ts';
+import { type AddonCluster, startAddonCluster } from '../../../test/integration/support/index.ts';
 import { etcdApi } from '../../cluster/etcd-api.ts';
 import { mustDecodeEntry } from './decode.ts';
 

@@ -1,7 +1,7 @@
 // docker compose in the terminal's shell, against a Linux node.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../../test/addons/support/index.ts';
+import { type AddonCluster, startAddonCluster } from '../../../test/integration/support/index.ts';
 import { skipIf } from '../../lib/testing/skip.ts';
 import { noImage } from '../../machine/testing/image.ts';
 

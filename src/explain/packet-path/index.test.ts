@@ -1,4 +1,4 @@
-// How a trace refuses, queues and cleans up. test/addons/trace.integration.test.ts checks the hops on real kernels.
+// How a trace refuses, queues and cleans up. test/integration/terminal/trace.integration.test.ts checks the hops on real kernels.
 
 import { expect, test, vi } from 'vitest';
 import { tracePacketPath } from './index.ts';

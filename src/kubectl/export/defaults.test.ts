@@ -10,7 +10,7 @@ import { stripDefaults } from './defaults.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of all kinds
 type Any = any;
-const directory = 'test/corpus/manifests';
+const directory = 'test/fixtures/corpus/manifests';
 const objects = readdirSync(directory).flatMap((file) =>
   parseYaml(readFileSync(join(directory, file), 'utf8')).map(({ value }): [string, KubeObject] => [
     `${file}: ${(value as KubeObject).kind}`,

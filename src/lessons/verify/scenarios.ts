@@ -47,7 +47,7 @@ export function planScenarios(
   };
 
   const tasks = lesson.steps.flatMap((step) => step.tasks);
-  // Its stages are tested with the reference programs in test/assignments/.
+  // Its stages are tested with the reference programs in test/course/assignments/.
   if (lesson.assignment) {
     const starter = `${lesson.assignment}.ts`;
     if (!lesson.files.some(({ name }) => name === starter)) fail(`files/${starter}`, 1, 'is missing');

@@ -1,4 +1,4 @@
-// When the shortcuts decline. test/addons/packages.integration.test.ts compares their results with the real npm's.
+// When the shortcuts decline. test/integration/images/packages.integration.test.ts compares their results with the real npm's.
 
 import { expect, test } from 'vitest';
 import { hintFor } from '../../image-builder/hints.ts';

@@ -1,7 +1,7 @@
-// Pastes the snippets of test/corpus/snippets at the page's prompt, against a cluster with hollow nodes.
+// Pastes the snippets of test/fixtures/corpus/snippets at the page's prompt, against a cluster with hollow nodes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readSnippets, snippetFiles, unseen } from '../../../test/corpus/snippets.ts';
+import { readSnippets, snippetFiles, unseen } from '../../../test/fixtures/corpus/snippets.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';

@@ -1,7 +1,7 @@
 // The start-up time and memory of Bookinfo's six pods, with and without sidecars.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bookinfo } from '../../addons/istio/support.ts';
+import { bookinfo } from '../../integration/addons/istio/support.ts';
 import type { BareBrowser } from '../bare-browser.ts';
 import { compareIdleUsage } from './memory.ts';
 import { alternate, apply, run, type Section, until } from './section.ts';

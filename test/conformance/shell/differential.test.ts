@@ -1,12 +1,12 @@
-// Whole workflows (test/differential/scripts/) do the same in the terminal as with real bash and tools.
+// Whole workflows (test/suites/differential/scripts/) do the same in the terminal as with real bash and tools.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { compareScript } from '../../differential/compare.ts';
-import { missingTool } from '../../differential/real-shell.ts';
+import { compareScript } from '../../suites/differential/compare.ts';
+import { missingTool } from '../../suites/differential/real-shell.ts';
 
-const folder = new URL('../../differential/scripts/', import.meta.url);
+const folder = new URL('../../suites/differential/scripts/', import.meta.url);
 
 skipIf(missingTool).describe('beside the real tools', { timeout: 150_000 }, () => {
   test.each(readdirSync(folder))('%s', async (name) => {

@@ -1,4 +1,4 @@
-// Compares the output and exit codes of our shell and real bash on test/corpus/scripts.txt.
+// Compares the output and exit codes of our shell and real bash on test/fixtures/corpus/scripts.txt.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { memoryFiles } from '../../../src/files/memory-files.ts';
 import { createKubeconfig } from '../../../src/kubectl/index.ts';
 import { openShell } from '../../../src/shell/index.ts';
 
-const scripts = readFileSync(new URL('../../corpus/scripts.txt', import.meta.url), 'utf8')
+const scripts = readFileSync(new URL('../../fixtures/corpus/scripts.txt', import.meta.url), 'utf8')
   .split(/^%%\n/m)
   .filter((script) => script.trim() !== '');
 

@@ -3,7 +3,7 @@
 
 import { controlPlaneNodes } from '../../../src/cluster/config/config.ts';
 import { type Random, randomInt } from '../../../src/env/random.ts';
-import type { AddonCluster } from '../../addons/support/index.ts';
+import type { AddonCluster } from '../../integration/support/index.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';

@@ -3,7 +3,7 @@
 import { controlPlaneNodes } from '../../../src/cluster/config/config.ts';
 import type { MemberInspection } from '../../../src/etcd/server/inspect.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
-import type { AddonCluster } from '../../addons/support/index.ts';
+import type { AddonCluster } from '../../integration/support/index.ts';
 
 /** Cluster ms in which the static pods start and etcd elects a leader, if they can. */
 const bootTime = 12_000;

@@ -15,7 +15,7 @@ import type { Disk } from '../../../src/env/disk.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
 import { checksum } from '../../../src/lib/encoding/checksum.ts';
-import { type AddonCluster, startHollow } from '../../addons/support/index.ts';
+import { type AddonCluster, startHollow } from '../../integration/support/index.ts';
 
 const copiers = {
   async file({ id }: Sandbox) {

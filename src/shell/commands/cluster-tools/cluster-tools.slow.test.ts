@@ -1,8 +1,8 @@
 // Runs on a simulated cluster. The container engine and the node pool, which need Linux and a page, are fakes.
 
 import { beforeAll, expect, test, vi } from 'vitest';
-import { openTerminal } from '../../../../test/addons/support/terminal.ts';
-import { type Time, virtualTime } from '../../../../test/addons/support/time.ts';
+import { openTerminal } from '../../../../test/integration/support/terminal.ts';
+import { type Time, virtualTime } from '../../../../test/integration/support/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';

@@ -1,8 +1,8 @@
 // Runs on hollow nodes, or on Linux nodes with ADDON_NODES=linux.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../../../test/addons/support/index.ts';
-import { openTerminal } from '../../../../test/addons/support/terminal.ts';
+import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
+import { openTerminal } from '../../../../test/integration/support/terminal.ts';
 import { consoleTokenHeader } from '../../../cluster/config/plan.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 

@@ -1,7 +1,7 @@
 // systemctl, journalctl, crictl and the kubelet's files. The node is hollow, except in the release tier.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../../../test/addons/support/index.ts';
+import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
 import type { Node } from '../../../api/generated/types.ts';
 import { quantityMilliValue, quantityValue } from '../../../api/quantity.ts';
 import { releaseOnly, skipIf } from '../../../lib/testing/skip.ts';

@@ -6,7 +6,7 @@ import { Recording } from './recording.ts';
 import { yamlAround } from './recording-yaml.ts';
 
 test('a replay has a lifeline for each replica, and the objects of each step', async () => {
-  const source = readFileSync('test/assignments/replicaset/correct/live-reads.ts', 'utf8');
+  const source = readFileSync('test/course/assignments/replicaset/correct/live-reads.ts', 'utf8');
   const replay = await createRunner().replay({ assignment: 'replicaset', stage: 'two-replicas', source }, 1);
   const recording = new Recording(replay, 'main');
   const { rows, participants } = recording.sequence;
@@ -23,7 +23,7 @@ test('a replay has a lifeline for each replica, and the objects of each step', a
 });
 
 async function replayOf(assignment: string, program: string, stage: string) {
-  const source = readFileSync(`test/assignments/${assignment}/correct/${program}.ts`, 'utf8');
+  const source = readFileSync(`test/course/assignments/${assignment}/correct/${program}.ts`, 'utf8');
   return createRunner().replay({ assignment, stage, source }, 1);
 }
 

@@ -1,0 +1,90 @@
+// Assertions about what a container's command does, for use inside `criterion`. They run it in the interpreter of
+// hollow nodes, and give the benefit of the doubt to a command that it does not know.
+
+import type { Container, CoreV1Event, Pod } from '../../src/api/generated/types.ts';
+import { simulate, waitsForInput } from '../../src/cri/hollow/behaviour.ts';
+import { unknownProgramEvents } from '../../src/cri/hollow/unknown-programs.ts';
+import { argvOf, isShell } from '../../src/explain/diagnose/pods/command-line.ts';
+import { expand } from '../../src/kubelet/containers/expansion.ts';
+import type { Look } from '../../src/lessons/check.ts';
+import { since } from '../../src/lib/async/date-steps.ts';
+import { all, must } from './criteria.ts';
+
+const hour = 3_600_000;
+
+export const commandLine = (container: Container): string => argvOf(container).join(' ');
+
+/** The script that a container passes to a shell with `-c`, and the words after it. Empty if there is none. */
+export function scriptOf(container: Container): string[] {
+  const words = argvOf(container);
+  const flag = words.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
+  const script = words.findIndex((word, at) => at > flag && !/^-[a-z-]+$/.test(word));
+  return flag > 0 && script > 0 && words.slice(0, flag).some(isShell) ? words.slice(script) : [];
+}
+
+/** Asserts that a command is split into the right words. A hollow node reports it as running in any case. */
+export function isWellSplit(container: Container): void {
+  const [script, ...ignored] = scriptOf(container);
+  if (script === undefined) {
+    const program = argvOf(container).find((word) => !isShell(word)) ?? '';
+    const isOption = program.startsWith('-') && program !== container.command?.[0];
+    must(isOption || !/^-|\s/.test(program), `The container ${container.name} has no program named "${program}".`);
+  } else
+    must(
+      ignored.length === 0 || /\$\{?[\d@*]/.test(script),
+      `The shell of the container ${container.name} runs only "${script}", and ignores "${ignored.join(' ')}".`,
+    );
+}
+
+/**
+ * What the command of a BusyBox container does in its first hour. `exits` is undefined if the interpreter stopped at
+ * something that it does not know.
+ */
+export function effectsOf(container: Container) {
+  const { env = [], stdin } = container;
+  const envs = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
+  const words = argvOf(container).map((word) => expand(word, (name) => envs[name]));
+  const argv = words.length > 0 ? words : ['sh'];
+  // The caller checks the volumes of the files that are written.
+  const isWritable = (path: string) => path.startsWith('/');
+  const run = simulate(argv, { envs, hostname: '', now: () => 0, readFile: () => undefined, isWritable });
+  const writes: { file: string; content: string }[] = [];
+  if (stdin && waitsForInput(argv)) return { writes, exits: false };
+  for (let elapsed = 0, steps = 0; elapsed < hour && steps < 1000; steps++) {
+    const step = run.next();
+    if (step.done) return { writes, exits: step.value !== undefined || undefined, code: step.value };
+    if ('file' in step.value) writes.push(step.value);
+    if ('sleepMilliseconds' in step.value) elapsed += step.value.sleepMilliseconds;
+  }
+  return { writes, exits: false };
+}
+
+/** Asserts that a container has run for a few seconds in each pod. One that crashes is also ready for a moment. */
+export function staysUp(look: Look, pods: readonly Pod[], container: string): void {
+  for (const { metadata, status: { containerStatuses = [], initContainerStatuses = [] } = {} } of pods) {
+    const { state } = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container) ?? {};
+    const subject = `The container ${container} of ${metadata.name}`;
+    const reason = (state?.waiting ?? state?.terminated)?.reason;
+    must(state?.running?.startedAt, `${subject} is not running${reason ? `: ${reason}` : ''}.`);
+    const uptime = since(look.cluster.clock, Date.parse(state.running.startedAt));
+    must(uptime >= 4000, `${subject} has only just started.`);
+  }
+}
+
+/** Asserts that no pod with these labels waits forever for a command that its hollow node cannot simulate. */
+export async function canFinish(look: Look, matchLabels: Record<string, string>): Promise<void> {
+  const [reason] = unknownProgramEvents.wait;
+  const events = await look.list<CoreV1Event>(`/api/v1/events?fieldSelector=reason%3D${reason}`);
+  for (const { metadata } of await all(look, 'Pod', { matchLabels }))
+    must(
+      !events.some(({ involvedObject }) => involvedObject.uid === metadata.uid),
+      `The pod ${metadata.name} is on a hollow node, which cannot finish its command. It simulates only simple ones, such as echo.`,
+    );
+}
+
+/** Asserts that a BusyBox container's command runs for at least an hour. */
+export function keepsRunning(container: Container): void {
+  isWellSplit(container);
+  const line = commandLine(container) || 'sh';
+  must(!effectsOf(container).exits, `The container ${container.name} runs "${line}", which exits within an hour.`);
+}

@@ -1,0 +1,56 @@
+// What Flannel's daemons are running with. They read their ConfigMap only at startup, so it may say something else.
+
+import { type NetConf, parseNetConf, vxlanOverhead } from '../../src/addons/flannel/net-conf.ts';
+import type { ConfigMap, Node, Pod } from '../../src/api/generated/types.ts';
+import { connectNode } from '../../src/cluster/node-client.ts';
+import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
+import { messageOf } from '../../src/lib/errors.ts';
+import { logOf, podsOf } from './queries.ts';
+
+const namespace = 'kube-flannel';
+
+/** A daemon's settings. `mtu` is that of the underlay. */
+export type Settings = Pick<NetConf, 'backend' | 'port' | 'directRouting' | 'mtu'>;
+
+export const flannelPods = (look: Look): Promise<Pod[]> => podsOf(look, 'flannel', namespace);
+
+/** Undefined until the daemon has programmed its node. */
+async function settingsOf(look: Look, { metadata, spec }: Pod): Promise<Settings | undefined> {
+  const log = await logOf(look, metadata.name ?? '', 'kube-flannel', namespace);
+  if (!log.includes('Running backend')) return undefined;
+  const [, port, direct] = /VXLAN config: .*Port=(\d+) .*DirectRouting=(\w+)/.exec(log) ?? [];
+  if (!port) return { backend: 'host-gw', port: 0, directRouting: false, mtu: undefined };
+  const file = await connectNode(look.cluster, spec.nodeName ?? '').files.read('/run/flannel/subnet.env');
+  const [, podMtu] = /FLANNEL_MTU=(\d+)/.exec(new TextDecoder().decode(file)) ?? [];
+  return {
+    backend: 'vxlan',
+    port: Number(port),
+    directRouting: direct === 'true',
+    mtu: Number(podMtu) + vxlanOverhead,
+  };
+}
+
+/** The settings of the daemons that are up, and the number of nodes without one. */
+export async function flannelDaemons(look: Look): Promise<{ running: Settings[]; missing: number }> {
+  const pods = (await flannelPods(look)).filter(isReady);
+  const running = (await Promise.all(pods.map((pod) => settingsOf(look, pod)))).flatMap((each) => each ?? []);
+  return { running, missing: (await look.list<Node>('/api/v1/nodes')).length - running.length };
+}
+
+/** Passes if `judge` accepts the ConfigMap, and every node's daemon runs with settings that it accepts too. */
+export async function flannelRunsWith(look: Look, judge: (settings: Settings) => Verdict): Promise<Verdict> {
+  const configMap = await look.get<ConfigMap>(`/api/v1/namespaces/${namespace}/configmaps/kube-flannel-cfg`);
+  if (!configMap) return 'Flannel is not installed. Run addons enable flannel.';
+  let configured: Settings;
+  try {
+    configured = parseNetConf(configMap.data?.['net-conf.json'] ?? '');
+  } catch (error) {
+    return `Flannel's configuration is invalid: ${messageOf(error)}`;
+  }
+  const verdict = judge(configured);
+  if (verdict !== true) return verdict;
+  const { running, missing } = await flannelDaemons(look);
+  if (running.some((each) => judge(each) !== true))
+    return 'Some daemons still use the previous configuration. They read it only when they start.';
+  return missing === 0 || 'Flannel is not running on every node yet.';
+}

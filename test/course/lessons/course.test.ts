@@ -1,0 +1,91 @@
+// What every bundled lesson must have, beyond working tasks.
+
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { maxRowLength } from '../../../src/bridge/classroom/board.ts';
+import { matches } from '../../../src/lessons/course.ts';
+import { bundledCourse } from '../../../src/lessons/courses/bundled.ts';
+import { questionsOf } from '../../../src/lessons/format/step-text.ts';
+import { tellsOf } from '../../../src/lessons/format/tells.ts';
+import { lessonCatalog, loadLesson } from '../../../src/lessons/index.ts';
+import { lessonText } from '../../../src/lessons/library.ts';
+import { writeProgress } from '../../../src/lessons/progress/progress-file.ts';
+import { readProgress } from '../../../src/lessons/render/view.ts';
+
+const course = await lessonCatalog.list();
+const ids = bundledCourse.sections.flatMap(({ lessons }) => lessons);
+
+test('the overview follows course.yaml, whose sections are the parts that the lessons name', () => {
+  const listed = course.filter(({ id }) => ids.includes(id));
+  expect(listed.map(({ id, part }) => [id, part])).toEqual(ids.map((id) => [id, lessonText(id).part]));
+});
+
+test.each(ids)('%s builds on earlier lessons, ends with a recap, and is in the curriculum map', async (id) => {
+  const { lesson } = await loadLesson(id);
+  expect(ids.slice(0, ids.indexOf(id))).toEqual(expect.arrayContaining(lesson.after));
+  const recap = lesson.steps.at(-1);
+  expect(recap?.title).toBe('Recap');
+  expect(JSON.stringify(recap?.blocks)).toContain('https://kubernetes.io/docs/');
+  expect(course.find((each) => each.id === id)?.terms.length).toBeGreaterThan(1);
+  expect(readFileSync('docs/teaching.md', 'utf8')).toContain(`lessons/${id}/lesson.md`);
+});
+
+test.each([
+  ['systems', 'A distributed systems lecture'],
+  ['exam', 'Certification exams'],
+] as const)('the path %s has the lessons that the manual assigns', (path, heading) => {
+  const sections = readFileSync('docs/teaching.md', 'utf8').split(/^## /m);
+  const assigned = sections.find((text) => text.startsWith(heading))?.match(/(?<=lessons\/)[\w-]+(?=\/lesson\.md)/g);
+  expect(course.filter(({ paths }) => paths.includes(path)).map(({ id }) => id)).toEqual(
+    expect.arrayContaining(assigned ?? ['']),
+  );
+});
+
+test.each(['quiz', 'predict'])('the wording of the choices does not give away the answer to a %s question', (kind) => {
+  const questions = questionsOf(course.flatMap(({ id }) => lessonText(id).steps));
+  expect(tellsOf(questions.filter((question) => question.kind === kind))).toEqual([]);
+});
+
+test.each(ids)('the recap of %s asks two or three questions', (id) => {
+  const questions = questionsOf(lessonText(id).steps.slice(-1));
+  expect(questions.map(({ kind }) => kind).join(' ')).toMatch(/^quiz( quiz){1,2}$/);
+  expect(questions.filter(({ answer }) => !answer)).toEqual([]);
+});
+
+test('the progress of the whole course fits in a row of the live board', () => {
+  const text = writeProgress('n'.repeat(80), new Date(0), course, (id) => {
+    const { tasks = [], questions = [] } = course.find((each) => each.id === id) ?? {};
+    const answers = Object.fromEntries(questions.map((question) => [question.id, [0, 1]]));
+    return readProgress({ passed: tasks.flat(), helped: tasks.flat(), began: 2e12, ended: 2e12, answers });
+  });
+  expect(text.length).toBeLessThan(maxRowLength);
+});
+
+test('each path includes the prerequisites of its lessons', () => {
+  for (const { after, paths } of course)
+    for (const id of after)
+      expect(course.find((each) => each.id === id)?.paths, id).toEqual(expect.arrayContaining([...paths]));
+});
+
+test.each([
+  ['desired state', 'first-deployment'],
+  ['declarative', 'first-deployment'],
+  ['reconcile', 'reconciliation'],
+  ['quorum', 'etcd-and-raft'],
+  ['leader election', 'leader-election'],
+  ['veth', 'pod-networking'],
+  ['liveness', 'probes'],
+  ['PVC', 'persistent-volumes'],
+  ['HPA', 'autoscaling'],
+  ['data plane', 'add-ons'],
+  ['HTTPRoute', 'gateway-api'],
+  ['cold start', 'scale-to-zero'],
+  ['blue-green', 'canary-releases'],
+  ['VirtualService', 'service-mesh'],
+  ['circuit breaker', 'mesh-resilience'],
+  ['mTLS', 'mesh-security'],
+  ['span', 'distributed-tracing'],
+  ['Borg', 'cluster-architecture'],
+])('a search for "%s" finds %s', (term, id) => {
+  expect(course.filter((lesson) => matches(lesson, term)).map((lesson) => lesson.id)).toContain(id);
+});

@@ -1,0 +1,28 @@
+// Runs every lesson with one seed, on copies of a bootstrapped cluster. `npm run lessons:check` uses many seeds.
+// The lessons are spread over several test files, so that shards can divide them.
+
+import { describe } from 'vitest';
+import { lessonFolders, loadFolder } from '../../../../scripts/lib/lesson-folders.ts';
+import { shard } from '../../../../scripts/lib/shard.ts';
+import { simulateScenario } from '../../../../src/lessons/testing/simulated.ts';
+import { planScenarios } from '../../../../src/lessons/verify/scenarios.ts';
+import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
+
+/** Defines the tests of every sixth lesson, starting with the `first` (1 to 6). */
+export async function defineScenarios(first: number): Promise<void> {
+  for (const id of shard(lessonFolders(), `${first}/6`)) {
+    const loaded = await loadFolder(id);
+    const { scenarios } = planScenarios(loaded.lesson, loaded.checks);
+    if (scenarios.length === 0) continue;
+    describe(id, { timeout: 600_000 }, () => {
+      for (const scenario of scenarios) {
+        const index = scenarios.filter(({ kind }) => kind === scenario.kind).indexOf(scenario);
+        // Any "show me" scenario runs the solution of every step.
+        const inFullTier = index === 0 && scenario.kind !== 'solution';
+        skipIf(!inFullTier && releaseOnly).test(`${scenario.kind} ${index + 1}`, () =>
+          simulateScenario(loaded, scenario, 7, true),
+        );
+      }
+    });
+  }
+}

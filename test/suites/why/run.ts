@@ -1,0 +1,30 @@
+// Runs scripts in the terminal's shell, one after another in one cluster, and prints their output for scoring `why`.
+//
+//   npm run test:why -- [--hollow] [--addons=A,B] [--router=JSON] SCRIPT...
+//
+// --router starts a cluster with racks, and sets the faults of its router: '{"mtu":1400}'.
+
+import { readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { racksConfig } from '../../../src/cluster/config/config.ts';
+import { startAddonCluster } from '../../integration/support/index.ts';
+
+const timeoutMs = 10 * 60_000;
+
+const { values, positionals } = parseArgs({
+  options: { hollow: { type: 'boolean' }, addons: { type: 'string' }, router: { type: 'string' } },
+  allowPositionals: true,
+});
+const cluster = await startAddonCluster({
+  addons: values.addons?.split(',') ?? [],
+  nodes: values.hollow ? 'hollow' : 'linux',
+  ...(values.router && { config: racksConfig() }),
+});
+if (values.router) cluster.cluster.faults.setRouter(JSON.parse(values.router));
+for (const file of positionals) {
+  const script = `(\n${readFileSync(file, 'utf8')}\n) 2>&1`;
+  const { code, stdout, stderr, hints } = await cluster.sh(script, undefined, AbortSignal.timeout(timeoutMs));
+  console.log(`=== ${file}: exit ${code}\n${stdout}${stderr}${hints.map((hint) => `→ ${hint}\n`).join('')}`);
+}
+await cluster.stop();
+process.exit();
