@@ -6,9 +6,12 @@ const layers = [
   ['ui', 'cli'],
   ['lessons', 'bridge'],
   ['shell', 'assignments', 'manifests'],
-  ['cluster', 'kubectl', 'helm', 'compose', 'etcdctl', 'explain'],
+  ['docker', 'compose', 'kubeadm', 'yq'],
+  ['cluster', 'kubectl', 'helm', 'etcdctl', 'explain'],
   ['controllers', 'scheduler', 'kubelet', 'proxy', 'addons'],
-  ['client', 'cri', 'network', 'machine'],
+  ['dockerd'],
+  ['image-builder'],
+  ['client', 'cri', 'image-store', 'package-managers', 'network', 'machine'],
   ['apiserver'],
   ['etcd'],
   ['command'],
@@ -18,15 +21,25 @@ const layers = [
   ['lib'],
 ];
 
-// Allowed imports within a layer: cri/v86 drives a machine, which is attached to the network, and the trace
-// selects events by kind. Helm uses kubectl's client and printers.
-// etcd's container runs etcdctl.
+// The files directly in src/cri/: the interface, without any runtime.
+const criInterface = 'cri/[^/]+$';
+
+// What else a module may import, as patterns for the path in src/.
 const exceptions = {
-  cri: ['machine', 'network'],
-  machine: ['network'],
-  trace: ['api'],
-  cluster: ['etcdctl'],
-  helm: ['kubectl'],
+  // The v86 runtime drives a machine, and gives its containers images and a package mirror.
+  cri: ['machine/', 'network/', 'image-store/', 'package-managers/'],
+  'package-managers': ['image-store/'],
+  // It implements the CRI's image service, and unpacks layers for a machine.
+  'image-store': [criInterface, 'machine/'],
+  machine: ['network/'],
+  // The trace selects events by kind.
+  trace: ['api/'],
+  // etcd's container runs etcdctl, and the kubeadm preset starts from the files that `kubeadm init` would write.
+  cluster: ['etcdctl/', 'kubeadm/files/'],
+  // Helm uses kubectl's client and printers.
+  helm: ['kubectl/'],
+  // Compose uses Docker's client.
+  compose: ['docker/'],
 };
 
 // Tests and their helpers may import from any layer, because no shipped code imports them.
@@ -34,13 +47,14 @@ const testCode = '\\.test\\.ts$|/testing/';
 
 const rules = layers.flatMap((modules, index) =>
   modules.map((name) => {
-    const allowed = [name, ...(exceptions[name] ?? []), ...layers.slice(index + 1).flat()];
+    const lowerModules = layers.slice(index + 1).flat();
+    const allowed = [name, ...lowerModules].map((module) => `${module}/`).concat(exceptions[name] ?? []);
     return {
       name: `layers-${name}`,
       severity: 'error',
       comment: `${name} may import only from lower layers`,
       from: { path: `^src/${name}/`, pathNot: testCode },
-      to: { path: '^(src|scripts|test)/', pathNot: `^src/(${allowed.join('|')})/` },
+      to: { path: '^(src|scripts|test)/', pathNot: `^src/(${allowed.join('|')})` },
     };
   }),
 );
