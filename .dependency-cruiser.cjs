@@ -145,16 +145,41 @@ const addonRules = addons.map((name) => ({
   to: { path: `${addonsFolder}/${name}/` },
 }));
 
+const lessonRules = [
+  {
+    name: 'layers-course',
+    severity: 'error',
+    comment: "the course's checks run in the lesson engine, both in the page and under Node",
+    from: { path: '^lessons/' },
+    to: { path: '^src/(ui|cli|bridge|env/(worker|simulated|node))/' },
+  },
+  {
+    name: 'lessons-share-only-helpers',
+    severity: 'error',
+    comment: 'move code that two lessons or exam tasks need to lessons/_helpers/',
+    from: { path: '^lessons/(exam-tasks/[^/]+|[^/]+)' },
+    to: { path: '^lessons/', pathNot: ['^lessons/$1/', '^lessons/_helpers/'] },
+  },
+  {
+    name: 'engine-imports-no-lesson-code',
+    severity: 'error',
+    comment: "the lesson engine finds checks by pattern; only the assignments' starter files are imported, as text",
+    from: { path: '^(src|workers)/', pathNot: testCode },
+    to: { path: '^lessons/.*\\.ts$', pathNot: '^lessons/[^/]+/files/' },
+  },
+];
+
 module.exports = {
   forbidden: [
     ...rules,
     ...folderRules,
     ...addonRules,
+    ...lessonRules,
     {
       name: 'shipped-code-imports-no-test-code',
       severity: 'error',
       comment: 'move what the product needs out of testing/',
-      from: { path: '^(src|workers)/', pathNot: testCode },
+      from: { path: '^(src|workers|lessons)/', pathNot: testCode },
       to: { path: [testCode, '^(scripts|test)/'] },
     },
     {

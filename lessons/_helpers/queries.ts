@@ -113,3 +113,14 @@ export const forwards =
       `The Service ${name} forwards to port ${exposed.targetPort}. Set its targetPort to ${targetPort}.`
     );
   };
+
+/** Sends a GET request to port 80 of a Service, through the API server's proxy. */
+export async function requestService(
+  look: Look,
+  { namespace = 'default', name }: Service['metadata'],
+  path: string,
+  headers: Record<string, string>,
+): Promise<{ status: number; text: string }> {
+  const response = await look.fetch(`/api/v1/namespaces/${namespace}/services/${name}:80/proxy${path}`, { headers });
+  return { status: response.status, text: (await response.text()).trim() };
+}

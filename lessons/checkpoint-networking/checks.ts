@@ -6,9 +6,8 @@ import { commandLine, staysUp } from '../_helpers/command.ts';
 import { all, must, portNumber, read } from '../_helpers/criteria.ts';
 import { allowed } from '../_helpers/network.ts';
 import { nameLabel, policyDifference } from '../_helpers/network-policy.ts';
-import { isHollow } from '../_helpers/queries.ts';
+import { isHollow, requestService } from '../_helpers/queries.ts';
 import { hasIngressClass, ingressSends } from '../_helpers/routes.ts';
-import { request } from '../project/observe.ts';
 
 const host = 'bookshop.example';
 const storefrontPods = { podSelector: { matchLabels: labelsOf('storefront') } };
@@ -71,7 +70,7 @@ export const checks: Record<string, Check> = {
     const proxy = proxies.find((each) => each.spec.type === 'LoadBalancer');
     must(proxy, 'The ingress controller has not started yet.');
     for (const path of ['/', '/api/books']) {
-      const { status } = await request(look, path, { [visitorHeader]: wrap([['host', host]]) }, proxy);
+      const { status } = await requestService(look, proxy.metadata, path, { [visitorHeader]: wrap([['host', host]]) });
       must(status === 200, `http://${host}${path} returns ${status}. The ingress controller may still be starting.`);
     }
   }),

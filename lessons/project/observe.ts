@@ -3,7 +3,7 @@
 import type { HTTPRoute } from '../../src/addons/gateway-api/api.ts';
 import type { Ingress, Pod, Service } from '../../src/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { count, has } from '../_helpers/queries.ts';
+import { count, has, requestService } from '../_helpers/queries.ts';
 
 export const inDefault = (resource: string): string => `/api/v1/namespaces/default/${resource}`;
 export const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? '');
@@ -45,13 +45,8 @@ export async function valuesUsedBy(look: Look, pods: Pod[], resource: 'configmap
     .filter(Boolean);
 }
 
-export async function request(look: Look, path: string, headers: Record<string, string> = {}, service?: Service) {
-  const { namespace = 'default', name = 'guestbook' } = service?.metadata ?? {};
-  const response = await look.fetch(`/api/v1/namespaces/${namespace}/services/${name}:80/proxy${path}`, {
-    headers,
-  });
-  return { status: response.status, text: (await response.text()).trim() };
-}
+export const request = (look: Look, path: string, headers: Record<string, string> = {}, service?: Service) =>
+  requestService(look, service?.metadata ?? { name: 'guestbook' }, path, headers);
 
 /** The Services with a port to which an Ingress or an accepted HTTPRoute sends the path / of a host. */
 export async function routedServices(look: Look, host: string): Promise<Service[]> {

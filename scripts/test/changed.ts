@@ -56,8 +56,8 @@ export function limitToChanges(steps: Step[], changed: string[]): Step[] {
       case 'layers':
         // it follows their imports, and so finds any cycle through them
         return on(
-          files.filter((path) => /^\.\/(src|workers)\/.*\.(ts|svelte)$/.test(path)),
-          ...without('src', 'workers'),
+          files.filter((path) => /^\.\/(src|workers|lessons)\/.*\.(ts|svelte)$/.test(path)),
+          ...without('src', 'workers', 'lessons'),
         );
       default:
         return step;

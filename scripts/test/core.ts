@@ -34,7 +34,7 @@ const areas: Record<string, string[]> = {
   'building images': [spec('build-image')],
   kubectl: [conformance('kubectl/our-kubectl')],
   Helm: [conformance('helm/releases')],
-  kubeadm: [integration('test/integration/addons/kubeadm-command')],
+  kubeadm: [integration('test/integration/kubeadm/command')],
   'Gateway API': [integration('test/integration/addons/gateway-api/controller')],
   Knative: [integration('test/integration/addons/knative-serving/conformance')],
   mesh: [integration('test/integration/addons/istio/traffic')],

@@ -56,7 +56,11 @@ const steps: Step[] = [
     env: allCores,
     deterministic: true,
   },
-  { name: 'layers', tiers: ['quick'], command: ['depcruise', '--config', '.dependency-cruiser.cjs', 'src', 'workers'] },
+  {
+    name: 'layers',
+    tiers: ['quick'],
+    command: ['depcruise', '--config', '.dependency-cruiser.cjs', 'src', 'workers', 'lessons'],
+  },
   { name: 'knip', tiers: ['quick'], command: ['knip'] },
   { name: 'size', tiers: ['quick'], command: ['size-limit'], after: ['build'] },
 ];
