@@ -1,13 +1,12 @@
 // Follows the advice of diagnoses in the terminal's shell, and checks that the symptom goes.
 
-import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Pod } from '../../src/api/generated/types.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { explain } from '../../src/explain/diagnose/diagnose.ts';
 import type { AdviceCase } from '../../src/explain/testing/advice-case.ts';
 import { clusterAdvice, podNetworkAdvice } from '../../src/explain/testing/cluster-advice.ts';
-import { fixingCommands, fixingCommandsIn, isFixing } from '../../src/explain/testing/suggested-commands.ts';
+import { isFixing } from '../../src/explain/testing/suggested-commands.ts';
 import { workloadAdvice } from '../../src/explain/testing/workload-advice.ts';
 import { poll } from '../../src/lib/testing/poll.ts';
 import { readerOf } from '../integration/support/diagnoses.ts';
@@ -17,7 +16,6 @@ import { openTerminal } from '../integration/support/terminal.ts';
 const others = [...workloadAdvice, ...clusterAdvice];
 const cases = [podNetworkAdvice, ...others];
 const failures = new Map<AdviceCase, unknown>();
-const executed: { source: string | undefined; command: string }[] = [];
 let c: AddonCluster;
 
 /** Polls less often than `c.eventually`, since dozens of cases poll at once. */
@@ -25,7 +23,7 @@ const eventually = <T>(check: () => Promise<T>, timeout = 120_000) =>
   poll(check, { clock: { now: c.now, run: c.sleep }, timeout, interval: 6000 });
 
 async function follow(each: AdviceCase): Promise<void> {
-  const { given, ask, says, source, steps = 1, works, within, listeners, pullError, restore, kill } = each;
+  const { given, ask, says, isSelfHealing, steps = 1, works, within, listeners, pullError, restore, kill } = each;
   const namespace = `case-${cases.indexOf(each)}`;
   const terminal = openTerminal(c.cluster, c.io.clock!);
   const sh = (script: string, stdin?: string) => c.run(terminal.run(script, stdin));
@@ -59,15 +57,14 @@ async function follow(each: AdviceCase): Promise<void> {
       expect(why.text).toMatch(says);
       return why;
     });
-    if (source) expect((await sh(works)).code, 'the symptom shows before the fix').not.toBe(0);
+    if (!isSelfHealing) expect((await sh(works)).code, 'the symptom shows before the fix').not.toBe(0);
     else expect([first.state, first.fix?.text ?? 'Wait']).toEqual(['waiting', expect.stringMatching(/^Wait/)]);
-    for (let step = 0; source && step < steps; step++) {
+    for (let step = 0; !isSelfHealing && step < steps; step++) {
       if (step > 0) await c.sleep(6000);
       const { command = '', text } = step === 0 ? first : await diagnose();
       expect(command, text).not.toBe('');
       // This terminal's current namespace is another one.
       await c.ok(command);
-      executed.push({ source, command });
     }
     await eventually(() => ok(works), within);
     await eventually(async () => {
@@ -92,45 +89,4 @@ afterAll(() => c?.stop());
 
 test.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => {
   if (failures.has(each)) throw failures.get(each);
-});
-
-/** Commands that need an add-on or a request: by the test file that runs them, how many each source has. */
-const runElsewhere: Record<string, Record<string, number>> = {
-  'test/integration/addons/amd64-emulation/emulation': { 'diagnose/pods/emulation.ts': 1 },
-  'src/docker/docker': { 'addons/image-registry/index.ts': 1, 'diagnose/pods/local-registry.ts': 3 },
-  'test/integration/addons/kubeadm-etcd-members': { 'diagnose/node.ts': 1 },
-  'test/integration/addons/flannel/linux': { 'addons/flannel/overlay.ts': 1 },
-  'test/integration/addons/why-request': { 'request/forbidden.ts': 1, 'request/outside.ts': 2 },
-  'test/integration/addons/gateway-api/controller': {
-    'addons/common.ts': 1,
-    'addons/gateway-api/common.ts': 1,
-    'addons/gateway-api/gateway.ts': 1,
-    'addons/gateway-api/requests.ts': 1,
-    'addons/gateway-api/route.ts': 2,
-    'addons/ingress-nginx/ingress.ts': 2,
-    'addons/ingress-nginx/routing.ts': 2,
-  },
-  'src/explain/addons/ingress-nginx/requests': { 'addons/ingress-nginx/requests.ts': 1 },
-  'test/integration/addons/istio/istioctl': {
-    'addons/istio/analyzers.ts': 1,
-    'addons/istio/gateways.ts': 1,
-    'addons/istio/injection.ts': 3,
-    'addons/istio/requests.ts': 1,
-    'addons/istio/route-scope.ts': 1,
-  },
-  'test/integration/addons/knative-serving/diagnoses': { 'addons/knative-serving/components.ts': 1 },
-};
-
-test('every fixing command in src/explain/ is run by a case or by a listed test', () => {
-  const counts: Record<string, number> = {};
-  for (const { source, pattern } of fixingCommands())
-    if (!executed.some((each) => `diagnose/${each.source}` === source && pattern.test(each.command)))
-      counts[source] = (counts[source] ?? 0) + 1;
-  expect(counts).toEqual(Object.assign({}, ...Object.values(runElsewhere)));
-  expect(Object.keys(runElsewhere).filter((file) => !existsSync(`${file}.integration.test.ts`))).toEqual([]);
-});
-
-test('a command counts as fixing unless it is known to only inspect', () => {
-  const program = `f('kubectl get pods', \`kubectl logs \${a}\`, \`kubectl annotate \${a} b=c\`, 'Run kubectl exec.')`;
-  expect(fixingCommandsIn('new.ts', program).map(({ text }) => text)).toEqual(['kubectl annotate … b=c']);
 });

@@ -11,8 +11,8 @@ export interface AdviceCase {
   /** "Kind name"; @ is the case's namespace. */
   ask: string;
   says: RegExp;
-  /** The file in `src/explain/diagnose/` with the fixing command. Without it, the symptom must go by itself. */
-  source?: string;
+  /** The advice is to wait, and the symptom must go by itself. */
+  isSelfHealing?: boolean;
   /** How many commands in a row it takes. Default: 1. */
   steps?: number;
   /** A script that fails while the symptom lasts. */

@@ -3,7 +3,6 @@
 import { type AdviceCase, has, isReady, resource, workload } from './advice-case.ts';
 import { claim, pod, service, shellCommand } from './stuck-state.ts';
 
-const scheduling = 'scheduling/pod-scheduling.ts';
 const uncordon = 'kubectl uncordon node-1 node-2';
 const endpointPorts = (ports: string) => has('endpointslices', '.items[*].ports[*].port', ports);
 
@@ -17,7 +16,7 @@ const denied = (verb: string, what: string, group: string, scope: string) =>
   });
 const inNamespace = 'in the namespace \\"$NS\\"';
 const can = (request: string) => `kubectl auth can-i ${request} --as=system:serviceaccount:$NS:default`;
-const rbac = { ask: 'Pod app', says: /was not allowed to/, source: 'rbac.ts' };
+const rbac = { ask: 'Pod app', says: /was not allowed to/ };
 
 const held = { metadata: { name: 'kept', finalizers: ['example.com/cleanup'] } };
 
@@ -27,7 +26,6 @@ export const podNetworkAdvice: AdviceCase = {
   given: [pod('app')],
   ask: 'Pod app',
   says: /has no network add-on/,
-  source: 'network/pod-network.ts',
   works: isReady('app'),
 };
 
@@ -37,7 +35,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: [workload('Deployment'), service('app', { app: 'apq', tier: 'web' })],
     ask: 'Service app',
     says: /the nearest/,
-    source: 'network/service-selector.ts',
     works: has('endpointslices', '.items[*].endpoints[*].conditions.ready', 'true'),
   },
   {
@@ -46,7 +43,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     listeners: [{ protocol: 'TCP', address: '0.0.0.0', port: 8080 }],
     ask: 'Service app',
     says: /Set targetPort to 8080/,
-    source: 'network/service-ports.ts',
     works: endpointPorts('8080'),
   },
   {
@@ -69,7 +65,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     ],
     ask: 'Service app',
     says: /Set targetPort to 2053/,
-    source: 'network/service-ports.ts',
     works: endpointPorts('1053 2053'),
   },
   {
@@ -82,7 +77,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /`deny` has no effect/,
-    source: 'network/missed-policy.ts',
     works: has('networkpolicy deny', '.spec.podSelector.matchLabels.app', 'app'),
   },
   {
@@ -113,7 +107,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: [resource('v1', 'ConfigMap', 'kept', held), 'kubectl delete configmap kept --wait=false'],
     ask: 'ConfigMap kept',
     says: /blocked until the finalizer/,
-    source: 'deletion.ts',
     works: '! kubectl get configmap kept',
   },
   {
@@ -121,7 +114,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: [resource('v1', 'ConfigMap', 'kept', held), 'kubectl delete namespace $NS --wait=false'],
     ask: 'Namespace @',
     says: /blocked by objects in it/,
-    source: 'deletion.ts',
     works: '! kubectl get namespace $NS',
   },
   {
@@ -141,7 +133,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     ],
     ask: 'PersistentVolume released',
     says: /^It is Released/,
-    source: 'other-kinds.ts',
     works: has('pvc second', '.status.phase', 'Bound'),
   },
   {
@@ -149,7 +140,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: [pod('app', {}, { schedulingGates: [{ name: 'example.com/quota' }] })],
     ask: 'Pod app',
     says: /SchedulingGated/,
-    source: scheduling,
     works: isReady('app'),
   },
   {
@@ -157,7 +147,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: ['kubectl label nodes --all disk=hdd', pod('app', {}, { nodeSelector: { disk: 'ssd', gpu: 'yes' } })],
     ask: 'Pod app',
     says: /no node has it/,
-    source: 'scheduling/node-labels.ts',
     works: isReady('app'),
   },
   {
@@ -165,7 +154,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: ['kubectl cordon node-1', pod('app', {}, { nodeSelector: { zone: 'a' } })],
     ask: 'Pod app',
     says: /no node has it/,
-    source: 'scheduling/node-labels.ts',
     works: isReady('app'),
     restore: uncordon,
   },
@@ -174,7 +162,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: ['kubectl cordon node-1 node-2', pod('app', {}, { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } })],
     ask: 'Pod app',
     says: /cordoned/,
-    source: scheduling,
     works: isReady('app'),
     restore: uncordon,
   },
@@ -186,7 +173,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     ],
     ask: 'Pod app',
     says: /the taint `team=a:NoSchedule`/,
-    source: scheduling,
     works: isReady('app'),
     restore: 'kubectl taint nodes node-1 team-',
   },
@@ -195,7 +181,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     given: ['kubectl cordon node-1', pod('app', {}, { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } })],
     ask: 'Node node-1',
     says: /cordoned/,
-    source: 'node.ts',
     works: isReady('app'),
     restore: uncordon,
   },
@@ -205,7 +190,6 @@ export const clusterAdvice: readonly AdviceCase[] = [
     kill: 'node-2',
     ask: 'Pod app',
     says: /no kubelet has confirmed/,
-    source: 'pods/pod.ts',
     works: '! kubectl get pod app',
     restore: 'true',
   },

@@ -3,7 +3,6 @@
 import { type AdviceCase, has, isReady, resource, workload } from './advice-case.ts';
 import { busybox, claim, type Json, pod, shellCommand } from './stuck-state.ts';
 
-const replacement = 'workloads/pod-replacement.ts';
 const badImage = { image: 'busybox:does-not-exist' };
 const onDelete = { updateStrategy: { type: 'OnDelete' } };
 const fixImage = (kind: string) => `sleep 10; kubectl set image ${kind}/app main=busybox`;
@@ -53,7 +52,6 @@ const outdatedPods: AdviceCase[] = [
     ],
     ask: 'StatefulSet app',
     says: /has since changed in image \(now `busybox`\)\. A rolling update .* Delete the pod/,
-    source: replacement,
     works: ready('sts'),
   },
   {
@@ -64,7 +62,6 @@ const outdatedPods: AdviceCase[] = [
     ],
     ask: 'Pod app-0',
     says: /Lower the partition to 0/,
-    source: replacement,
     steps: 2,
     works: ready('sts'),
   },
@@ -76,7 +73,6 @@ const outdatedPods: AdviceCase[] = [
     ],
     ask: 'DaemonSet app',
     says: /OnDelete, existing pods are not updated/,
-    source: replacement,
     works: has('ds app', '.status.numberReady', 1),
   },
   {
@@ -84,7 +80,6 @@ const outdatedPods: AdviceCase[] = [
     given: [workload('StatefulSet', {}, onDelete), 'sleep 10; kubectl set env sts/app A=1'],
     ask: 'StatefulSet app',
     says: /^Its pod is ready\. app-0: .* changed in env/,
-    source: replacement,
     works: podsHave('.spec.containers[0].env[0].name', 'A'),
   },
   {
@@ -92,7 +87,6 @@ const outdatedPods: AdviceCase[] = [
     given: [workload('ReplicaSet', badImage), fixImage('rs')],
     ask: 'ReplicaSet app',
     says: /A ReplicaSet does not update existing pods/,
-    source: replacement,
     works: ready('rs'),
   },
   {
@@ -100,7 +94,6 @@ const outdatedPods: AdviceCase[] = [
     given: [workload('Deployment', badImage), 'sleep 5; kubectl rollout pause deploy/app', fixImage('deploy')],
     ask: 'Deployment app',
     says: /paused/,
-    source: replacement,
     works: ready('deploy'),
   },
   {
@@ -112,7 +105,6 @@ const outdatedPods: AdviceCase[] = [
     ],
     ask: 'CronJob app',
     says: /applies only to new Jobs/,
-    source: replacement,
     works: aJobSucceeded,
   },
   {
@@ -124,7 +116,6 @@ const outdatedPods: AdviceCase[] = [
     ],
     ask: 'CronJob app',
     says: /has since changed in command/,
-    source: 'workloads/job.ts',
     works: aJobSucceeded,
   },
 ];
@@ -141,7 +132,6 @@ const changedConfiguration: AdviceCase[] = [
     given: [settings, ...given, `sleep 15; ${newSettings}`],
     ask: 'ConfigMap settings',
     says: /changed values have not reached it/,
-    source: replacement,
     works: logsNewMode,
   })),
   {
@@ -153,7 +143,6 @@ const changedConfiguration: AdviceCase[] = [
     ],
     ask: 'StatefulSet app',
     says: /ConfigMap `settings` has changed since the container started, and it still has the old values/,
-    source: replacement,
     works: ready('sts'),
   },
 ];
@@ -164,6 +153,7 @@ const selfHealing: AdviceCase[] = [
     given: [settings, pod('app', needsNewMode), `sleep 50; ${newSettings}`],
     ask: 'Pod app',
     says: /the next restart uses the new values/,
+    isSelfHealing: true,
     works: isReady('app'),
   },
   {
@@ -171,6 +161,7 @@ const selfHealing: AdviceCase[] = [
     given: [mountsSettings(), `sleep 20; ${settings}`],
     ask: 'Pod app',
     says: /the ConfigMap `settings` exists now/,
+    isSelfHealing: true,
     works: isReady('app'),
   },
   {
@@ -182,6 +173,7 @@ const selfHealing: AdviceCase[] = [
     ],
     ask: 'Pod app',
     says: /the key `late` exists now/,
+    isSelfHealing: true,
     works: isReady('app'),
   },
   {
@@ -189,6 +181,7 @@ const selfHealing: AdviceCase[] = [
     given: [workload('Deployment', {}, {}, { serviceAccountName: 'robot' }), 'sleep 25; kubectl create sa robot'],
     ask: 'Deployment app',
     says: /the ServiceAccount `robot` exists now/,
+    isSelfHealing: true,
     works: ready('deploy'),
   },
   {
@@ -200,6 +193,7 @@ const selfHealing: AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /the quota `few` has been raised/,
+    isSelfHealing: true,
     works: ready('deploy'),
   },
   {
@@ -211,6 +205,7 @@ const selfHealing: AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /no longer enforces the level restricted/,
+    isSelfHealing: true,
     works: ready('deploy'),
   },
   {
@@ -218,6 +213,7 @@ const selfHealing: AdviceCase[] = [
     given: [workload('Deployment'), `${autoscale}; sleep 50; kubectl set resources deploy app --requests=cpu=20m`],
     ask: 'HorizontalPodAutoscaler app',
     says: /has cpu requests now/,
+    isSelfHealing: true,
     works: scalingActive,
   },
   {
@@ -235,7 +231,6 @@ const selfHealing: AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /The pod app-\S+ uses the PVC `data` on node-1.* revision 1 in nodeSelector.* Recreate/,
-    source: 'storage/contention.ts',
     works: rolledOut,
   },
   {
@@ -246,7 +241,6 @@ const selfHealing: AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /fit in place of app-\S+, but with maxUnavailable 25%/,
-    source: 'workloads/rollout-deadlock.ts',
     works: rolledOut,
   },
 ];
@@ -258,7 +252,6 @@ const skippedBackoff: AdviceCase[] = [
     given: [settings, pod('app', needsNewMode), `sleep 90; ${newSettings}`],
     ask: 'Pod app',
     says: /replace the pod to retry at once/,
-    source: replacement,
     works: isReady('app'),
     within: 12_000,
   },
@@ -267,7 +260,6 @@ const skippedBackoff: AdviceCase[] = [
     given: [workload('Deployment', {}, {}, { serviceAccountName: 'robot' }), 'sleep 90; kubectl create sa robot'],
     ask: 'Deployment app',
     says: /make it retry at once/,
-    source: 'workloads/pod-refusal.ts',
     works: ready('deploy'),
     within: 12_000,
   },
@@ -284,7 +276,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     pullError: 'failed to resolve reference "busybxo": not found (did you mean busybox?)',
     ask: 'Deployment app',
     says: /Did you mean `busybox`/,
-    source: replacement,
     works: ready('deploy'),
   },
   {
@@ -295,7 +286,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     ],
     ask: 'Deployment app',
     says: /alpine:does-not-exist` cannot be pulled.*To roll back/,
-    source: 'workloads/workload.ts',
     works: `${podsHave('.spec.containers[0].image', 'busybox')} && ${ready('deploy')}`,
   },
   {
@@ -303,7 +293,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     given: [workload('Deployment', {}, {}, { serviceAccountName: 'robot' })],
     ask: 'Deployment app',
     says: /there is no ServiceAccount `robot`/,
-    source: 'workloads/pod-refusal.ts',
     works: ready('deploy'),
   },
   {
@@ -311,7 +300,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     given: [job(shellCommand('exit 1'))],
     ask: 'Job app',
     says: /^It has failed/,
-    source: 'workloads/job.ts',
     works: 'kubectl create job app --image=busybox --dry-run=server -- true',
   },
   {
@@ -319,7 +307,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     given: [job(succeeds, { suspend: true })],
     ask: 'Job app',
     says: /^It is suspended/,
-    source: 'workloads/job.ts',
     works: aJobSucceeded,
   },
   {
@@ -327,7 +314,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     given: [cronJob(succeeds, { schedule: '* * * * *', suspend: true })],
     ask: 'CronJob app',
     says: /^It is suspended/,
-    source: 'workloads/job.ts',
     works: aJobSucceeded,
   },
   {
@@ -348,7 +334,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     ],
     ask: 'HorizontalPodAutoscaler app',
     says: /has no such request/,
-    source: 'workloads/autoscaler.ts',
     works: scalingActive,
   },
   {
@@ -356,7 +341,6 @@ export const workloadAdvice: readonly AdviceCase[] = [
     given: [workload('Deployment', requests, { replicas: 0 }), autoscale],
     ask: 'HorizontalPodAutoscaler app',
     says: /is scaled to 0/,
-    source: 'workloads/autoscaler.ts',
     works: scalingActive,
   },
 ];

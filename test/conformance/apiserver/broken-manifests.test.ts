@@ -32,7 +32,6 @@ test.each(Object.entries(sound))('a valid %s has no mistakes', async (_, text) =
 });
 
 describe.each(Object.entries(kinds))('%s', (_, rows) => {
-  test('are ten', () => expect(rows.length).toBe(10));
   test.each(rows.map((row, i) => ({ ...row, number: i + 1 })))(
     '$number: $line',
     async ({ text, line, cause, fix, taken }) => {

@@ -17,6 +17,26 @@ const kubectl = useKubectl(binary);
 walkThrough(kubectl, chapters, found.missing);
 
 skipIf(found.missing).describe('multi-step commands', { timeout: 90_000 }, () => {
+  test('creates, applies, gets, patches and deletes', async () => {
+    const outputOf = async (...args: string[]) => (await kubectl.run(args)).output;
+    expect(await outputOf('version')).toMatch(/Server Version:.*v?1\.?.*36/);
+    expect(await outputOf('create', 'configmap', 'old', '--from-literal=a=b')).toContain('configmap/old created');
+    const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: older}\ndata: {a: b}\n';
+    expect((await kubectl.run(['apply', '-f', '-'], { stdin: manifest })).output).toContain('configmap/older created');
+    expect((await kubectl.run(['apply', '-f', '-'], { stdin: manifest.replace('a: b', 'a: c') })).output).toContain(
+      'configmap/older configured',
+    );
+    expect(await outputOf('get', 'configmap', 'older', '-o', 'jsonpath={.data.a}')).toBe('c');
+    expect(await outputOf('patch', 'configmap', 'older', '-p', '{"data":{"x":"y"}}')).toContain('patched');
+    expect(await outputOf('label', 'configmap', 'older', 'tier=back')).toContain('labeled');
+    expect(await outputOf('get', 'nodes')).toMatch(/^node-1 +Ready/m);
+    expect(await outputOf('describe', 'node', 'node-1')).toContain('Kubelet Version');
+    expect(await outputOf('explain', 'pod.spec')).toContain('containers');
+    expect(await outputOf('create', 'deployment', 'old', '--image=nginx')).toContain('deployment.apps/old created');
+    expect(await outputOf('rollout', 'status', 'deployment/old', '--timeout=60s')).toContain('successfully rolled out');
+    expect(await outputOf('delete', 'deployment/old', 'configmap/old', 'configmap/older')).toContain('deleted');
+  });
+
   test('edit', async () => {
     await kubectl.run(['create', 'configmap', 'edited', '--from-literal=colour=red']);
     const edit = (editor: string) => kubectl.run(['edit', 'cm', 'edited'], { env: { KUBE_EDITOR: editor } });

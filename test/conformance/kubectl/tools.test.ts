@@ -1,5 +1,4 @@
 // The real kubectl's multi-step features: editors, proxies, streams, port forwarding, CSRs, kustomizations and plugins.
-// Also runs other installed versions.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -163,40 +162,6 @@ spec:
     expect((await run(['port-forward', 'nobody', ':80'], { env })).output).toContain('pods "nobody" not found');
   });
 });
-
-// Whatever other kubectl is on this machine.
-const others = ['/usr/bin/kubectl', '/usr/local/bin/kubectl'].filter((path) => existsSync(path));
-
-skipIf(found.missing ?? (others.length === 0 && 'not applicable: no second kubectl is installed')).describe(
-  'another kubectl',
-  { timeout: 90_000 },
-  () => {
-    for (const program of others)
-      test(`${program} creates, applies, gets, patches and deletes`, async () => {
-        const outputOf = async (...args: string[]) => (await run(args, { program })).output;
-        expect(await outputOf('version')).toMatch(/Server Version:.*v?1\.?.*36/);
-        expect(await outputOf('create', 'configmap', 'old', '--from-literal=a=b')).toContain('configmap/old created');
-        const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: older}\ndata: {a: b}\n';
-        expect((await run(['apply', '-f', '-'], { program, stdin: manifest })).output).toContain(
-          'configmap/older created',
-        );
-        expect(
-          (await run(['apply', '-f', '-'], { program, stdin: manifest.replace('a: b', 'a: c') })).output,
-        ).toContain('configmap/older configured');
-        expect(await outputOf('get', 'configmap', 'older', '-o', 'jsonpath={.data.a}')).toBe('c');
-        expect(await outputOf('patch', 'configmap', 'older', '-p', '{"data":{"x":"y"}}')).toContain('patched');
-        expect(await outputOf('label', 'configmap', 'older', 'tier=back')).toContain('labeled');
-        expect(await outputOf('get', 'nodes')).toMatch(/^node-1 +Ready/m);
-        expect(await outputOf('describe', 'node', 'node-1')).toContain('Kubelet Version');
-        expect(await outputOf('explain', 'pod.spec')).toContain('containers');
-        expect(await outputOf('create', 'deployment', 'old', '--image=nginx')).toContain('deployment.apps/old created');
-        expect(await outputOf('rollout', 'status', 'deployment/old', '--timeout=60s')).toContain(
-          'successfully rolled out',
-        );
-        expect(await outputOf('delete', 'deployment/old', 'configmap/old', 'configmap/older')).toContain('deleted');
-      });
-  },
-);
 
 skipIf(found.missing).test('the generated kubeconfig points to the cluster', () => {
   expect(readFileSync(join(kubectl.home, 'config'), 'utf8')).toContain(`server: ${kubectl.cluster.url}`);

@@ -3,8 +3,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { controlPlaneNodes, kubeadmConfig } from '../../../src/cluster/config/config.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
+import { tierNodes } from '../support/tier.ts';
 
-const config = kubeadmConfig({ controlPlanes: process.env.ADDON_NODES === 'linux' ? 1 : 3, workers: 1 });
+const config = kubeadmConfig({ controlPlanes: tierNodes === 'linux' ? 1 : 3, workers: 1 });
 const nodes = controlPlaneNodes(config);
 const pki = '/etc/kubernetes/pki';
 const tls = (ca = 'etcd/ca', cert = 'etcd/server', key = cert) =>
@@ -13,7 +14,7 @@ const exec = 'kubectl -n kube-system exec etcd-controlplane';
 
 let c: AddonCluster;
 beforeAll(async () => {
-  c = await startAddonCluster({ addons: [], workers: 1, config });
+  c = await startAddonCluster({ addons: [], workers: 1, config, nodes: tierNodes });
   await c.eventually(() => c.ok(`${exec} -- etcdctl version`));
 }, 300_000);
 afterAll(() => c.stop());

@@ -1,14 +1,15 @@
-// Runs on hollow nodes, or on Linux nodes with ADDON_NODES=linux.
+// Runs on hollow nodes, or on Linux nodes in the release tier.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
 import { openTerminal } from '../../../../test/integration/support/terminal.ts';
+import { tierNodes } from '../../../../test/integration/support/tier.ts';
 import { consoleTokenHeader } from '../../../cluster/config/plan.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 
 let lab: AddonCluster;
 beforeAll(async () => {
-  lab = await startAddonCluster({ addons: [] });
+  lab = await startAddonCluster({ addons: [], nodes: tierNodes });
 }, 300_000);
 afterAll(() => lab.stop());
 

@@ -2,9 +2,10 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
+import { needsLinux, tierNodes } from '../../../../test/integration/support/tier.ts';
 import type { Node } from '../../../api/generated/types.ts';
 import { quantityMilliValue, quantityValue } from '../../../api/quantity.ts';
-import { releaseOnly, skipIf } from '../../../lib/testing/skip.ts';
+import { skipIf } from '../../../lib/testing/skip.ts';
 
 const config = '/var/lib/kubelet/config.yaml';
 const kubeconfig = '/etc/kubernetes/kubelet.conf';
@@ -22,7 +23,7 @@ const until = (script: string, text: string | RegExp) =>
   }, 90_000);
 
 beforeAll(async () => {
-  lab = await startAddonCluster({ addons: [], workers: 1, nodes: releaseOnly ? 'hollow' : 'linux' });
+  lab = await startAddonCluster({ addons: [], workers: 1, nodes: tierNodes });
   await lab.ok('kubectl run web --image=nginx; kubectl wait pod/web --for=condition=Ready --timeout=5m');
   containerId = await onNode(`echo ${web}`);
 }, 300_000);
@@ -183,8 +184,7 @@ systemctl start kubelet`);
   });
 }, 180_000);
 
-const noProcesses = process.env.ADDON_NODES ? process.env.ADDON_NODES !== 'linux' && 'needs Linux nodes' : releaseOnly;
-skipIf(noProcesses).test(
+skipIf(needsLinux).test(
   'those DNS settings reach a new pod',
   async () => {
     await lab.ok('kubectl run dns --image=nginx');

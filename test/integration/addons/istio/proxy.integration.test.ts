@@ -1,13 +1,14 @@
-// The proxy's policies, from Istio's resources to what a client sees. ADDON_NODES=linux runs it on a Linux node.
+// The proxy's policies, from Istio's resources to what a client sees. The release tier runs it on a Linux node.
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
+import { tierNodes } from '../../support/tier.ts';
 import { curlClient, curlFrom, deploy, fortio, httpbin, shopService } from './support.ts';
 
 let cluster: AddonCluster;
 
 beforeAll(async () => {
-  cluster = await startAddonCluster({ addons: ['coredns', 'istio'], workers: 1 });
+  cluster = await startAddonCluster({ addons: ['coredns', 'istio'], workers: 1, nodes: tierNodes });
   await cluster.ok('kubectl label namespace default istio-injection=enabled');
   await deploy(cluster, httpbin(), httpbin({ name: 'shadow' }), curlClient(), fortio());
   await expectStatus('/get', 200);

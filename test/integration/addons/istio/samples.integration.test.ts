@@ -1,8 +1,9 @@
-// The sample applications without a mesh. ADDON_NODES=linux runs the same tests on Linux nodes.
+// The sample applications without a mesh. The release tier runs the same tests on Linux nodes.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { collect, toBytes } from '../../../../src/lib/encoding/bytes.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
+import { tierNodes } from '../../support/tier.ts';
 import {
   bookinfo,
   curlClient,
@@ -26,7 +27,7 @@ const eventuallyBody = (args: string, text: string | RegExp) =>
   c.eventually(async () => expect((await curl(args)).body).toMatch(text));
 
 beforeAll(async () => {
-  c = await startAddonCluster({ addons: [] });
+  c = await startAddonCluster({ addons: [], nodes: tierNodes });
   await deploy(c, curlClient(), httpbin(), fortio(), bookinfo(), helloworld({ versions: ['v2'] }), tcpEcho(), shop());
   await eventuallyBody('-X POST frontend:8080/checkout', 'payments v1');
 }, 600_000);
