@@ -6,7 +6,7 @@ import type { CommandNode } from '../command/tree.ts';
 import type { Process } from '../cri/runtime.ts';
 import { decodeValue, encodeValue } from '../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../cri/wire/processes.ts';
-import { type EngineCalls, type EngineProcesses, familiarName, fullName, type ImageRecord } from '../dockerd/api.ts';
+import { type DockerdCalls, type DockerdProcesses, familiarName, fullName, type ImageRecord } from '../dockerd/api.ts';
 import { writeChunks } from '../dockerd/task.ts';
 import { checkArchiveSize } from '../image-store/image-archive.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
@@ -56,19 +56,19 @@ export class EngineClient {
     this.signal = io.signal;
   }
 
-  async call<Name extends keyof EngineCalls>(name: Name, ...args: Parameters<EngineCalls[Name]>) {
-    return decodeValue(await (await this.post(name, args)).text()) as Awaited<ReturnType<EngineCalls[Name]>>;
+  async call<Name extends keyof DockerdCalls>(name: Name, ...args: Parameters<DockerdCalls[Name]>) {
+    return decodeValue(await (await this.post(name, args)).text()) as Awaited<ReturnType<DockerdCalls[Name]>>;
   }
 
-  async open<Name extends keyof EngineProcesses>(
+  async open<Name extends keyof DockerdProcesses>(
     name: Name,
-    ...args: Parameters<EngineProcesses[Name]>
+    ...args: Parameters<DockerdProcesses[Name]>
   ): Promise<Process> {
     const { readable, writable } = await this.stream(name, args);
     return remoteProcess(writable, readable);
   }
 
-  async stream(name: keyof EngineProcesses | 'connect' | 'mount', args: unknown[]): Promise<Duplex> {
+  async stream(name: keyof DockerdProcesses | 'connect' | 'mount', args: unknown[]): Promise<Duplex> {
     const { readable, writable } = pipe();
     const { body } = await this.post(name, args, { body: readable, duplex: 'half' } as RequestInit);
     return { readable: body as ReadableStream<Uint8Array>, writable };

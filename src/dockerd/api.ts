@@ -1,4 +1,4 @@
-// The interface between the terminal's `docker` and the container engine of a Linux node.
+// The interface between the terminal's `docker` and the Docker daemon of a Linux node.
 // Each method is POST /docker/NAME on the node's console, encoded as in cri/wire.
 
 import { formatImageReference, parseImageReference } from '../cri/image-reference.ts';
@@ -23,7 +23,7 @@ export interface DockerConfig extends ImageConfig {
   OnBuild?: string[];
 }
 
-export interface EngineImage {
+export interface OciImage {
   /** The OCI image configuration. */
   document: {
     architecture?: string;
@@ -37,7 +37,7 @@ export interface EngineImage {
   layers: Descriptor[];
 }
 
-export interface ImageRecord extends EngineImage {
+export interface ImageRecord extends OciImage {
   /** The digest of the configuration. */
   id: string;
   manifest: Descriptor;
@@ -90,11 +90,11 @@ export interface MountOptions {
   readOnly?: boolean;
   /** A missing bind source is an error, instead of being created as a directory. */
   mustExist?: boolean;
-  /** The bind source is a path of the engine's node. */
+  /** The bind source is a path of the daemon's node. */
   onNode?: boolean;
   /** The kernel caches this bind mount during each run, which is much faster but can miss the terminal's changes. */
   cached?: boolean;
-  /** Set by the engine if it chose the volume's name. */
+  /** Set by the daemon if it chose the volume's name. */
   anonymous?: boolean;
   /** An empty volume is not filled from the image. */
   noCopy?: boolean;
@@ -185,7 +185,7 @@ export interface VolumeRecord {
   createdAt: number;
 }
 
-export interface EngineCalls {
+export interface DockerdCalls {
   version(): Promise<{ node: string; runtimeVersion: string }>;
   images(): Promise<ImageRecord[]>;
   findImage(reference: string, podman: boolean): Promise<ImageRecord | undefined>;
@@ -221,7 +221,7 @@ export interface EngineCalls {
 }
 
 /** Operations with streams. Killing the process cancels the operation. */
-export interface EngineProcesses {
+export interface DockerdProcesses {
   /** Reads `BuildOptions` as one line of JSON, then the context as a tar archive. Prints the image ID. */
   build(): Promise<Process>;
   pull(name: string, logins: Logins): Promise<Process>;

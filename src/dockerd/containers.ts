@@ -24,15 +24,15 @@ import {
   type ContainerOptions,
   type ContainerRecord,
   type DockerConfig,
-  type EngineImage,
-  type EngineProcesses,
+  type DockerdProcesses,
   isActive,
   isTerminalMount,
+  type OciImage,
   usesVolume,
 } from './api.ts';
 import { monitorHealth } from './health.ts';
 import { ContainerMounts, type MountNode } from './mounts.ts';
-import { defaultGateway, dns, type EngineNetworks } from './network.ts';
+import { type DockerdNetworks, defaultGateway, dns } from './network.ts';
 
 /** Mounts the entry named "source" for the lifetime of a container. */
 export interface TemporaryMount {
@@ -41,7 +41,7 @@ export interface TemporaryMount {
   readonly: boolean;
 }
 
-interface EngineContainer {
+interface DockerdContainer {
   record: ContainerRecord;
   runtime: Container;
   storage: ContainerMounts;
@@ -59,7 +59,7 @@ export interface ContainerNode extends MountNode {
   store: ImageStore;
   source: ImageSource;
   runtime: V86Runtime;
-  networks: EngineNetworks;
+  networks: DockerdNetworks;
 }
 
 const maxContainers = 100;
@@ -72,10 +72,10 @@ const pollingEnvironment = ['CHOKIDAR_USEPOLLING=1', 'CHOKIDAR_INTERVAL=1000', '
 const adjectives = 'brave calm eager gentle happy keen lucid modest quirky serene'.split(' ');
 const surnames = 'babbage curie dijkstra hamilton hopper knuth lamport liskov noether ritchie'.split(' ');
 
-export class EngineContainers {
+export class DockerdContainers {
   readonly agent: Agent;
   private readonly node: ContainerNode;
-  private readonly all = new Set<EngineContainer>();
+  private readonly all = new Set<DockerdContainer>();
   /** Orders the changes to containers and networks. */
   readonly changes = new Serial();
   /** The layers of the last removed container stay unpacked, because the next one usually needs them. */
@@ -87,11 +87,11 @@ export class EngineContainers {
   }
 
   /** Newest first, without the containers of build steps. */
-  list(): EngineContainer[] {
+  list(): DockerdContainer[] {
     return [...this.all].filter(({ record }) => record.imageId).reverse();
   }
 
-  find(reference: string): EngineContainer {
+  find(reference: string): DockerdContainer {
     const byId = this.list().filter(({ record }) => reference && record.status.id.startsWith(reference));
     const named = this.list().find(({ record }) => record.name === reference);
     if (!named && byId.length > 1) throw new Error(`multiple IDs found with provided prefix: ${reference}`);
@@ -108,8 +108,8 @@ export class EngineContainers {
     return runtime;
   }
 
-  create(image: EngineImage & { id?: string }, options: ContainerOptions, mounts: TemporaryMount[] = []) {
-    return this.changes.run(async (): Promise<EngineContainer> => {
+  create(image: OciImage & { id?: string }, options: ContainerOptions, mounts: TemporaryMount[] = []) {
+    return this.changes.run(async (): Promise<DockerdContainer> => {
       const { env, agent, store, source, runtime, networks } = this.node;
       if (this.all.size >= maxContainers) throw new Error(`a node may have ${maxContainers} containers: remove some`);
       const name = this.chooseName(options.name);
@@ -200,9 +200,9 @@ export class EngineContainers {
   }
 
   /** Starts a new or stopped container, which keeps its files and log. */
-  start(container: EngineContainer, attach: true): Promise<Process>;
-  start(container: EngineContainer): Promise<unknown>;
-  start(container: EngineContainer, attach = false): Promise<Process | undefined> {
+  start(container: DockerdContainer, attach: true): Promise<Process>;
+  start(container: DockerdContainer): Promise<unknown>;
+  start(container: DockerdContainer, attach = false): Promise<Process | undefined> {
     const { record } = container;
     const { status, options } = record;
     const open = () =>
@@ -237,7 +237,7 @@ export class EngineContainers {
   }
 
   /** Starts the process and its health check. `open` is called directly after the start request. */
-  private async launch({ record, runtime: container }: EngineContainer, open?: () => Process | undefined) {
+  private async launch({ record, runtime: container }: DockerdContainer, open?: () => Process | undefined) {
     const { runtime, env } = this.node;
     const { status } = record;
     await this.agent.batch(['remove', `/run/crun/${status.id}`]);
@@ -258,7 +258,7 @@ export class EngineContainers {
   }
 
   /** Applies the restart policy. Resolves at the exit that no restart follows. */
-  private async supervise(container: EngineContainer, halted: AbortSignal): Promise<void> {
+  private async supervise(container: DockerdContainer, halted: AbortSignal): Promise<void> {
     const { record } = container;
     const { clock } = this.node.env;
     const { policy = 'no', maxRetries } = record.options.restart ?? {};
@@ -286,7 +286,7 @@ export class EngineContainers {
     }
   }
 
-  async stop(container: EngineContainer, seconds: number): Promise<void> {
+  async stop(container: DockerdContainer, seconds: number): Promise<void> {
     const { record } = container;
     container.halt?.abort();
     await container.resumed;
@@ -304,7 +304,7 @@ export class EngineContainers {
     if (number === 9) await container.exited;
   }
 
-  readonly exec: EngineProcesses['exec'] = async (reference, { command, tty, stdin, env, user, workdir }) => {
+  readonly exec: DockerdProcesses['exec'] = async (reference, { command, tty, stdin, env, user, workdir }) => {
     const container = this.findRunning(reference);
     const request = this.node.runtime.containers.execRequest(container, command, tty);
     const stream = this.agent.exec({
@@ -319,7 +319,7 @@ export class EngineContainers {
     return asProcess(stream);
   };
 
-  remove(container: EngineContainer, anonymousVolumes = false): Promise<void> {
+  remove(container: DockerdContainer, anonymousVolumes = false): Promise<void> {
     const wasListed = this.all.delete(container);
     container.halt?.abort();
     return this.changes.run(async () => {

@@ -1,4 +1,4 @@
-// The container engine behind the terminal's `docker` and `podman`. A Linux node loads it on first use.
+// The Docker daemon behind the terminal's `docker` and `podman`. A Linux node loads it on first use.
 
 import { amd64Only } from '../api/emulation.ts';
 import type { ImageMap } from '../cri/image-map.ts';
@@ -22,35 +22,35 @@ import { onAbort } from '../lib/async/on-abort.ts';
 import { concat, streamOf, toBytes } from '../lib/encoding/bytes.ts';
 import {
   type BuildOptions,
-  type EngineCalls,
-  type EngineProcesses,
+  type DockerdCalls,
+  type DockerdProcesses,
   familiarName,
   fullName,
   isActive,
   shortId,
 } from './api.ts';
 import { saveArchive, verifyImage } from './archive.ts';
-import { type ContainerNode, EngineContainers } from './containers.ts';
-import { EngineImages, encodeJson } from './images.ts';
-import { EngineNetworks } from './network.ts';
+import { type ContainerNode, DockerdContainers } from './containers.ts';
+import { DockerdImages, encodeJson } from './images.ts';
+import { DockerdNetworks } from './network.ts';
 import { login, pullFailure, push } from './push.ts';
 import { type TaskIo, task } from './task.ts';
-import { EngineVolumes } from './volumes.ts';
+import { DockerdVolumes } from './volumes.ts';
 
-interface EngineNode extends Pick<ContainerNode, 'env' | 'agent' | 'diskAgent' | 'os' | 'store'> {
+interface DockerdNode extends Pick<ContainerNode, 'env' | 'agent' | 'diskAgent' | 'os' | 'store'> {
   blobs: BlobCache;
   imageMap: ImageMap | undefined;
   packages: PackageAccess;
   createRuntime(sandboxes: PodSandboxes): V86Runtime;
 }
 
-interface Engine {
+interface Daemon {
   env: Env;
-  images: EngineImages;
+  images: DockerdImages;
   registries: ImageStore;
-  containers: EngineContainers;
-  networks: EngineNetworks;
-  volumes: EngineVolumes;
+  containers: DockerdContainers;
+  networks: DockerdNetworks;
+  volumes: DockerdVolumes;
   runtime: V86Runtime;
   packages: PackageAccess;
   /** Cancels the timer that frees the last build's base layers. */
@@ -59,7 +59,7 @@ interface Engine {
 
 const baseLayerLifetimeMs = 600_000;
 
-function callsOf({ env, images, registries, containers, networks, volumes, runtime, packages }: Engine): EngineCalls {
+function callsOf({ env, images, registries, containers, networks, volumes, runtime, packages }: Daemon): DockerdCalls {
   const records = () => containers.list().map(({ record }) => record);
   const usersOf = (id: string) => records().filter(({ imageId }) => imageId === id);
   return {
@@ -126,15 +126,15 @@ function callsOf({ env, images, registries, containers, networks, volumes, runti
 }
 
 /** Warns if pods cannot run a newly named amd64 image as it is. */
-async function checkPlatform({ images, registries }: Engine, name: string, stderr: TaskIo['stderr']): Promise<void> {
+async function checkPlatform({ images, registries }: Daemon, name: string, stderr: TaskIo['stderr']): Promise<void> {
   const image = (await images.blobs.loaded()).find((each) => each.name === name);
   const use = image && (await registries.locator.platformUse(image));
   if (use === 'superseded') await stderr(`WARNING: ${supersededNotice(familiarName(name))}\n`);
   if (use === 'emulated' && !(await registries.locator.canEmulate())) await stderr(`WARNING: ${amd64Only}\n`);
 }
 
-async function build(engine: Engine, { input, stdout, stderr, signal }: TaskIo): Promise<void> {
-  const { env, images } = engine;
+async function build(daemon: Daemon, { input, stdout, stderr, signal }: TaskIo): Promise<void> {
+  const { env, images } = daemon;
   const request = await input(checkArchiveSize);
   const newline = request.indexOf(10);
   const options: BuildOptions = JSON.parse(new TextDecoder().decode(request.subarray(0, newline)));
@@ -143,7 +143,7 @@ async function build(engine: Engine, { input, stdout, stderr, signal }: TaskIo):
     const context = new FileTree().apply(await readEntries(request.subarray(newline + 1), maxLayerSize));
     const print = async (text: string) => (quiet ? undefined : stderr(text));
     const job = new Build(
-      { images, clock: env.clock, context, signal, print, warn: stderr, runStep: (step) => runStep(engine, step) },
+      { images, clock: env.clock, context, signal, print, warn: stderr, runStep: (step) => runStep(daemon, step) },
       options,
     );
     const image = await job.solve();
@@ -161,24 +161,24 @@ async function build(engine: Engine, { input, stdout, stderr, signal }: TaskIo):
     await job.done();
     const warnings = buildWarnings(job.dockerfile);
     if (warnings) await print(warnings);
-    for (const name of output ? [] : names) await checkPlatform(engine, name, stderr);
+    for (const name of output ? [] : names) await checkPlatform(daemon, name, stderr);
   } catch (error) {
     throw new Error(describeFailure(error, options));
   } finally {
-    engine.cancelRelease?.();
-    engine.cancelRelease = env.clock.after(baseLayerLifetimeMs, () => images.baseLayers.clear());
+    daemon.cancelRelease?.();
+    daemon.cancelRelease = env.clock.after(baseLayerLifetimeMs, () => images.baseLayers.clear());
   }
 }
 
 /** Stands in for the name of an image that has none in its archive. */
 const unnamed = 'localhost/loaded-image';
 
-function processesOf(engine: Engine): EngineProcesses {
-  const { images, containers, runtime } = engine;
+function processesOf(daemon: Daemon): DockerdProcesses {
+  const { images, containers, runtime } = daemon;
   const source = images.blobs.source();
   return {
-    build: () => task((io) => build(engine, io)),
-    push: (id, name, logins) => task((io) => push(engine, { id, name, logins }, io)),
+    build: () => task((io) => build(daemon, io)),
+    push: (id, name, logins) => task((io) => push(daemon, { id, name, logins }, io)),
     pull: (name, logins) =>
       task(async ({ stdout, stderr }) => {
         const before = await images.find(name);
@@ -209,7 +209,7 @@ function processesOf(engine: Engine): EngineProcesses {
           await images.tag(descriptor, isNamed ? [name] : []);
           const { config } = await source.manifest(descriptor.digest);
           await stdout(isNamed ? `Loaded image: ${familiarName(name)}\n` : `Loaded image ID: ${config.digest}\n`);
-          await checkPlatform(engine, name, stderr);
+          await checkPlatform(daemon, name, stderr);
         }
       }),
     async export(reference) {
@@ -227,7 +227,7 @@ function processesOf(engine: Engine): EngineProcesses {
       const { record } = container;
       return task(async ({ signal, ...io }) => {
         // The log is read again after each restart, without the lines up to `last`.
-        let last = options.tailLines === undefined ? '' : new Date(engine.env.clock.now()).toISOString();
+        let last = options.tailLines === undefined ? '' : new Date(daemon.env.clock.now()).toISOString();
         for (let seen = ''; ; seen = last) {
           const follow = options.follow && record.status.state === 'running';
           const mayRestart = options.follow && isActive(record) && (record.options.restart?.policy ?? 'no') !== 'no';
@@ -248,14 +248,14 @@ function processesOf(engine: Engine): EngineProcesses {
 }
 
 /** Serves the methods of api.ts, `connect` (a TCP connection to a container's port) and `mount` (9P requests). */
-export async function startEngine(node: EngineNode): Promise<Handler> {
+export async function startDockerd(node: DockerdNode): Promise<Handler> {
   const { env, agent, blobs, store } = node;
-  const networks = new EngineNetworks(env, agent);
+  const networks = new DockerdNetworks(env, agent);
   await networks.start();
   const runtime = node.createRuntime(networks.sandboxes);
-  const volumes = new EngineVolumes(env, node.os);
-  const containers = new EngineContainers({ ...node, runtime, networks, volumes, source: blobs.source() });
-  const engine = {
+  const volumes = new DockerdVolumes(env, node.os);
+  const containers = new DockerdContainers({ ...node, runtime, networks, volumes, source: blobs.source() });
+  const daemon = {
     env,
     runtime,
     containers,
@@ -263,12 +263,12 @@ export async function startEngine(node: EngineNode): Promise<Handler> {
     volumes,
     registries: store,
     packages: node.packages,
-    images: new EngineImages(blobs, store, node.imageMap),
+    images: new DockerdImages(blobs, store, node.imageMap),
   };
-  // Failing storage must not keep the engine from starting.
-  await engine.images.forgetRepublished(store).catch(() => {});
-  const calls = new Map(Object.entries(callsOf(engine) as object));
-  const processes = new Map(Object.entries(processesOf(engine)));
+  // Failing storage must not keep the daemon from starting.
+  await daemon.images.forgetRepublished(store).catch(() => {});
+  const calls = new Map(Object.entries(callsOf(daemon) as object));
+  const processes = new Map(Object.entries(processesOf(daemon)));
   return async (request) => {
     const { pathname, searchParams } = new URL(request.url);
     const method = pathname.replace('/docker/', '');

@@ -1,10 +1,10 @@
-// The engine's images and build cache, in the blob store that all nodes share. Built, tagged and loaded images are that
+// The daemon's images and build cache, in the blob store that all nodes share. Built, tagged and loaded images are that
 // store's imported images, so pods find them and sandbox files contain them. Pulled and untagged images and cached
 // layers are listed separately. Only pulled images are evicted when storage is full.
 
 import { localhostPortOf } from '../api/localhost-service.ts';
 import { type ImageMap, mappedImage } from '../cri/image-map.ts';
-import { type BlobCache, engineKey, type LoadedImage } from '../image-store/blob-cache.ts';
+import { type BlobCache, dockerdKey, type LoadedImage } from '../image-store/blob-cache.ts';
 import { type Descriptor, DigestMismatchError, digestOf } from '../image-store/bundled-registry.ts';
 import { maxImageSize } from '../image-store/decompress.ts';
 import { type Bytes, type Entry, readEntries } from '../image-store/file-tree.ts';
@@ -15,11 +15,11 @@ import { toBytes } from '../lib/encoding/bytes.ts';
 import { setNewest } from '../lib/set-newest.ts';
 import {
   credentialsFor,
-  type EngineImage,
   familiarName,
   fullName,
   type ImageRecord,
   type Logins,
+  type OciImage,
   repositoryOf,
   shortId,
 } from './api.ts';
@@ -30,7 +30,7 @@ interface CachedStep {
   created: string;
 }
 
-interface EngineState {
+interface DockerdState {
   format: 1;
   /** The name of an untagged image is empty. */
   images: (LoadedImage & { note?: string | undefined })[];
@@ -54,7 +54,7 @@ const ignoreDamage = (error: unknown) => (error instanceof DigestMismatchError ?
 
 const maxBaseLayers = 6;
 
-export class EngineImages {
+export class DockerdImages {
   /** The last base image, decompressed, which would otherwise be most of the work of a rebuild. */
   readonly baseLayers = new Map<string, Entry[]>();
   readonly blobs: BlobCache;
@@ -149,7 +149,7 @@ export class EngineImages {
       await this.addRepoDigest(before.id, `${repositoryOf(name)}@${digest}`);
       return keepLoaded(digest);
     }
-    // an image of the engine has its blobs in this store, whereas a source may cache them elsewhere
+    // an image of the daemon has its blobs in this store, whereas a source may cache them elsewhere
     await this.blobs.get(config.digest, () => source.blob(config.digest));
     if (document.rootfs.diff_ids.length !== layers.length)
       throw new Error('mismatched image rootfs and manifest layers');
@@ -190,7 +190,7 @@ export class EngineImages {
   }
 
   /** Stores a built image and resolves with its ID. */
-  async commit({ document, layers }: EngineImage, names: string[]): Promise<string> {
+  async commit({ document, layers }: OciImage, names: string[]): Promise<string> {
     const config = await this.keep(encodeJson(document), mediaTypes.config);
     const descriptor = await this.keep(manifestOf(config, layers), mediaTypes.manifest);
     await this.tag(descriptor, names);
@@ -305,16 +305,16 @@ export class EngineImages {
     return { mediaType, digest, size: bytes.length };
   }
 
-  private async state(): Promise<EngineState> {
-    const state = await this.blobs.json<EngineState>(engineKey);
+  private async state(): Promise<DockerdState> {
+    const state = await this.blobs.json<DockerdState>(dockerdKey);
     return state?.format === 1 ? state : { format: 1, images: [], steps: [] };
   }
 
-  private update(change: (state: EngineState) => void | Promise<void>): Promise<void> {
+  private update(change: (state: DockerdState) => void | Promise<void>): Promise<void> {
     return this.updates.run(async () => {
       const state = await this.state();
       await change(state);
-      await this.blobs.put(engineKey, state);
+      await this.blobs.put(dockerdKey, state);
     });
   }
 }

@@ -14,14 +14,14 @@ import type { Duplex } from '../lib/socket.ts';
 import type { Agent, ExecRequest } from '../machine/agent.ts';
 import { type CopyOptions, type MountOptions, volumeDirectory } from './api.ts';
 import { copyCommand, fillCommand } from './container-files.ts';
-import type { EngineVolumes } from './volumes.ts';
+import type { DockerdVolumes } from './volumes.ts';
 
 export interface MountNode {
   agent: Agent;
   /** Keeps running while the main agent is blocked on a mount. */
   diskAgent: Agent;
   os: V86Os;
-  volumes: EngineVolumes;
+  volumes: DockerdVolumes;
 }
 
 type Release = () => Promise<void>;

@@ -1,4 +1,4 @@
-// The engine's networks: a bridge for each, and a veth pair for each container on it. Containers reach their own
+// The daemon's networks: a bridge for each, and a veth pair for each container on it. Containers reach their own
 // networks and the node. Egress is rejected, so that a download fails at once instead of timing out.
 // A sandbox is created on docker0, and `attach` rewires it to match the container's record.
 
@@ -56,7 +56,7 @@ interface Member {
 }
 
 /** The caller runs one change at a time. */
-export class EngineNetworks {
+export class DockerdNetworks {
   readonly sandboxes: PodSandboxes;
   all: NetworkRecord[];
   private readonly env: Env;

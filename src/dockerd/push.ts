@@ -13,7 +13,7 @@ import { collect, streamOf } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import { statusText } from '../lib/http/status-text.ts';
 import { credentialsFor, hostOf, type Logins, repositoryOf, shortId } from './api.ts';
-import { type EngineImages, manifestOf } from './images.ts';
+import { type DockerdImages, manifestOf } from './images.ts';
 import type { TaskIo } from './task.ts';
 
 type Registries = Pick<ImageStore, 'locator'>;
@@ -90,7 +90,7 @@ async function upload(client: RegistryClient, digest: string, body: Bytes, signa
 
 /** Pushes the image with this ID under a full name. */
 export async function push(
-  { images, registries }: { images: EngineImages; registries: Registries },
+  { images, registries }: { images: DockerdImages; registries: Registries },
   { id, name, logins }: { id: string; name: string; logins: Logins },
   { stdout, signal }: TaskIo,
 ): Promise<void> {

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { seededRandom } from '../env/random.ts';
 import { createMemoryBlocks } from '../env/simulated/memory-blocks.ts';
 import { concat, toBytes, wordBytes } from '../lib/encoding/bytes.ts';
-import { EngineVolumes } from './volumes.ts';
+import { DockerdVolumes } from './volumes.ts';
 
 async function withList(list: string) {
   const blocks = createMemoryBlocks();
@@ -11,7 +11,7 @@ async function withList(list: string) {
   await device.close();
   const os = { stageDisk: vi.fn(async () => ({ path: '' })), unstageDisk: vi.fn(async () => {}) };
   const clock = { now: () => 7, after: () => () => {} };
-  return { os, volumes: new EngineVolumes({ blocks, clock, random: seededRandom(1) }, os) };
+  return { os, volumes: new DockerdVolumes({ blocks, clock, random: seededRandom(1) }, os) };
 }
 
 test('a volume in list format 1 opens, and stays mounted until its last user is done', async () => {

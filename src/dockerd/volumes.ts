@@ -1,4 +1,4 @@
-// Docker's volumes. Each is one of the cluster's disks, so it belongs to the sandbox and any node's engine finds it.
+// Docker's volumes. Each is one of the cluster's disks, so it belongs to the sandbox and any node's daemon finds it.
 // Their list is on a disk too: Docker volume list format 1 in docs/storage-formats.md.
 // Invariant: a volume is mounted only while it is in use, because mounting it fences any other node.
 
@@ -25,14 +25,14 @@ function parseList(bytes: Uint8Array): StoredVolume[] {
   throw new Error('the list of volumes is damaged, or a newer version of Drydock wrote it');
 }
 
-export class EngineVolumes {
+export class DockerdVolumes {
   private readonly env: Pick<Env, 'blocks' | 'clock' | 'random'>;
   private readonly os: Pick<NodeOs, 'stageDisk' | 'unstageDisk'>;
   private readonly changes = new Serial();
   /** The number of users of each mounted disk. */
   private readonly users = new Map<string, number>();
 
-  constructor(env: EngineVolumes['env'], os: EngineVolumes['os']) {
+  constructor(env: DockerdVolumes['env'], os: DockerdVolumes['os']) {
     this.env = env;
     this.os = os;
   }

@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { OciLayout, tarOf } from '../cri/v86/testing/oci-layout.ts';
 import { type BuildOptions, fullName } from '../dockerd/api.ts';
 import { verifyImage } from '../dockerd/archive.ts';
-import { EngineImages } from '../dockerd/images.ts';
+import { DockerdImages } from '../dockerd/images.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { BlobCache } from '../image-store/blob-cache.ts';
 import { FileTree, fileEntry, packEntries } from '../image-store/file-tree.ts';
@@ -16,9 +16,9 @@ import { toBytes } from '../lib/encoding/bytes.ts';
 import { Build } from './build.ts';
 import { expand } from './expand.ts';
 
-let images: EngineImages;
+let images: DockerdImages;
 beforeEach(() => {
-  images = new EngineImages(new BlobCache(createMemoryDisks().open('images')), {
+  images = new DockerdImages(new BlobCache(createMemoryDisks().open('images')), {
     open: () => Promise.reject(new Error('offline')),
   });
 });

@@ -1,8 +1,8 @@
 // One image build: runs the stages that the target needs, and reports progress in BuildKit's plain format.
 
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
-import { type BuildOptions, type EngineImage, fullName } from '../dockerd/api.ts';
-import type { EngineImages } from '../dockerd/images.ts';
+import { type BuildOptions, fullName, type OciImage } from '../dockerd/api.ts';
+import type { DockerdImages } from '../dockerd/images.ts';
 import type { Clock } from '../env/clock.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -23,7 +23,7 @@ import type { RunStep } from './run.ts';
 import { StageBuilder } from './stage.ts';
 
 interface BuildHost {
-  images: EngineImages;
+  images: DockerdImages;
   clock: Pick<Clock, 'now'>;
   context: FileTree;
   runStep(step: RunStep): Promise<Entry[]>;
@@ -37,7 +37,7 @@ const platform = { PLATFORM: 'linux/386', OS: 'linux', ARCH: '386', VARIANT: '' 
 export const platformArgs = ['BUILD', 'TARGET'].flatMap((side) =>
   Object.entries(platform).map(([name, value]) => [side + name, value] as const),
 );
-const scratch: EngineImage = {
+const scratch: OciImage = {
   document: { architecture: platform.ARCH, os: platform.OS, rootfs: { type: 'layers', diff_ids: [] } },
   layers: [],
 };
@@ -45,7 +45,7 @@ const scratch: EngineImage = {
 const addsLayer = ({ keyword }: Instruction) => /^(RUN|COPY|ADD|WORKDIR)$/.test(keyword);
 
 export class Build {
-  readonly images: EngineImages;
+  readonly images: DockerdImages;
   readonly clock: BuildHost['clock'];
   readonly options: BuildOptions;
   readonly dockerfile: Dockerfile;
@@ -66,7 +66,7 @@ export class Build {
   }
 
   /** Resolves with the image, which is neither stored nor named yet. */
-  async solve(): Promise<EngineImage> {
+  async solve(): Promise<OciImage> {
     const { globalArgs, stages } = this.dockerfile;
     const { target, labels } = this.options;
     for (const each of globalArgs)
@@ -146,7 +146,7 @@ export class Build {
     }
   }
 
-  private async pull(name: string, title: string): Promise<EngineImage> {
+  private async pull(name: string, title: string): Promise<OciImage> {
     await this.begin(`${title} ${fullName(name)}`);
     const local = this.options.pull ? undefined : await this.images.find(name, this.options.podman);
     const image =

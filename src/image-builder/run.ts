@@ -2,8 +2,8 @@
 
 import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
 import { chunksOf } from '../cri/wire/processes.ts';
-import type { EngineImage } from '../dockerd/api.ts';
-import type { EngineContainers, TemporaryMount } from '../dockerd/containers.ts';
+import type { OciImage } from '../dockerd/api.ts';
+import type { DockerdContainers, TemporaryMount } from '../dockerd/containers.ts';
 import { attemptedEgress } from '../dockerd/network.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
@@ -23,7 +23,7 @@ import { type Agent, exitCodeOf } from '../machine/agent.ts';
 import { hintFor, noInternet } from './hints.ts';
 
 export interface RunStep {
-  image: EngineImage;
+  image: OciImage;
   tree: FileTree;
   command: string[];
   env: string[];
@@ -34,7 +34,7 @@ export interface RunStep {
 
 interface StepHost {
   env: Env;
-  containers: EngineContainers;
+  containers: DockerdContainers;
   packages: PackageAccess;
 }
 

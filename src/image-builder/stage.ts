@@ -2,7 +2,7 @@
 // Invariant: a layer's cache key covers every step before it, and all that the step itself can read.
 
 import { maxLayers } from '../cri/v86/containers/overlay.ts';
-import type { DockerConfig, EngineImage } from '../dockerd/api.ts';
+import type { DockerConfig, OciImage } from '../dockerd/api.ts';
 import type { TemporaryMount } from '../dockerd/containers.ts';
 import { digestOf } from '../image-store/bundled-registry.ts';
 import { maxImageSize, TooLargeError } from '../image-store/decompress.ts';
@@ -33,7 +33,7 @@ const fingerprint = (entries: Entry[]) =>
   );
 
 export class StageBuilder {
-  readonly image: EngineImage;
+  readonly image: OciImage;
   readonly escapeCharacter: string;
   private readonly config: DockerConfig;
   private readonly build: Build;
@@ -43,7 +43,7 @@ export class StageBuilder {
   private cacheKey: string;
   private hasOwnCmd = false;
 
-  constructor(build: Build, base: EngineImage | StageBuilder) {
+  constructor(build: Build, base: OciImage | StageBuilder) {
     const { document, layers } = base instanceof StageBuilder ? base.image : base;
     this.build = build;
     this.escapeCharacter = build.dockerfile.escapeCharacter;

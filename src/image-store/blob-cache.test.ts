@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { OciLayout } from '../cri/v86/testing/oci-layout.ts';
-import { EngineImages } from '../dockerd/images.ts';
+import { DockerdImages } from '../dockerd/images.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { BlobCache, sharedBlobCache } from './blob-cache.ts';
 import { loadImageArchive, readImageArchive } from './image-archive.ts';
@@ -23,7 +23,7 @@ function storage(quota: number) {
   };
   const cache = new BlobCache(disk);
   const pull = (byte: number) => cache.get(`sha256:${byte}`, async () => layer(byte));
-  return { disk, cache, pull, engine: new EngineImages(cache, { open: vi.fn() }) };
+  return { disk, cache, pull, engine: new DockerdImages(cache, { open: vi.fn() }) };
 }
 
 test('at any quota, an import is complete or fails and leaves the previous image', async () => {
@@ -90,7 +90,7 @@ test('a failed read of the names does not make imported images evictable', async
 test('removing an image loses no other whose manifest cannot be read at that moment', async () => {
   const disk = createMemoryDisks().open('images');
   const cache = new BlobCache(disk);
-  const engine = new EngineImages(cache, { open: vi.fn() });
+  const engine = new DockerdImages(cache, { open: vi.fn() });
   const { blobs, images } = await readImageArchive(await archive(1), 'old');
   await cache.keepAll(blobs);
   await engine.tag(images[0]!.descriptor, []);

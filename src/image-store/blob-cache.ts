@@ -16,12 +16,12 @@ export interface LoadedImage {
 }
 
 /** What the Docker engine refers to. An image with a name is a pulled one. */
-interface EngineReferences {
+interface DockerdReferences {
   images?: LoadedImage[];
   steps?: { layer: Descriptor }[];
 }
 
-export const engineKey = 'engine.json';
+export const dockerdKey = 'engine.json';
 const namesKey = 'images.json';
 const orderKey = 'order.json';
 
@@ -106,7 +106,7 @@ export class BlobCache {
 
   /** The blobs that cannot be pulled again: those of imported, built and untagged images, and of build steps. */
   private async pinned(): Promise<string[]> {
-    const { images = [], steps = [] } = (await this.json<EngineReferences>(engineKey)) ?? {};
+    const { images = [], steps = [] } = (await this.json<DockerdReferences>(dockerdKey)) ?? {};
     const own = [...(await this.loadedExcept([])), ...images.filter(({ name }) => !name)];
     return [...(await this.blobsOf(own)), ...steps.map(({ layer }) => layer.digest)];
   }

@@ -156,8 +156,8 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   let started: Promise<Handler> | undefined;
   const engine: Handler = async (request) => {
     if (!blobCache) throw new Error('this node has no image storage');
-    const { startEngine } = await import('../../dockerd/daemon.ts');
-    started ??= startEngine({
+    const { startDockerd } = await import('../../dockerd/daemon.ts');
+    started ??= startDockerd({
       env,
       agent: machine.agent,
       diskAgent: machine.disks,

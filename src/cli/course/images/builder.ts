@@ -8,7 +8,7 @@ import { lockDirectory } from '../../../bridge/files/directory-lock.ts';
 import { type OutboundRouteOptions, outboundRoute } from '../../../bridge/outbound/route.ts';
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../../../cri/wire/processes.ts';
-import type { BuildOptions, EngineCalls, ImageRecord } from '../../../dockerd/api.ts';
+import type { BuildOptions, DockerdCalls, ImageRecord } from '../../../dockerd/api.ts';
 import { writeChunks } from '../../../dockerd/task.ts';
 import type { Handler } from '../../../env/network.ts';
 import { openFileDisk } from '../../../env/node/file-disk.ts';
@@ -37,7 +37,7 @@ const nodeName = 'builder';
 /** Requests to it are function calls. */
 const origin = 'http://builder.invalid/';
 
-async function post(engine: Handler, method: keyof EngineCalls | 'build', args: unknown[], body?: ReadableStream) {
+async function post(engine: Handler, method: keyof DockerdCalls | 'build', args: unknown[], body?: ReadableStream) {
   const url = `${origin}docker/${method}?with=${encodeURIComponent(encodeValue(args))}`;
   const response = await engine(new Request(url, { method: 'POST', body, duplex: 'half' } as RequestInit));
   if (!response.ok) throw new Error((await response.json()).message);

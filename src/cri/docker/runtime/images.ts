@@ -6,7 +6,7 @@ import { type Credentials, type Image, type PullOptions, RuntimeError } from '..
 import { type Engine, EngineError } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
 
-interface EngineImage {
+interface OciImage {
   Id: string;
   RepoTags: string[] | null;
   RepoDigests: string[] | null;
@@ -65,7 +65,7 @@ export class DockerImages {
 
   async status(name: string): Promise<Image | undefined> {
     try {
-      const image = await this.engine.json<EngineImage>('GET', `/images/${encodeURIComponent(name)}/json`);
+      const image = await this.engine.json<OciImage>('GET', `/images/${encodeURIComponent(name)}/json`);
       const user = Number.parseInt(image.Config?.User || '0', 10);
       return { ...toImage(image), ...(Number.isNaN(user) ? {} : { uid: user }) };
     } catch (error) {
@@ -75,7 +75,7 @@ export class DockerImages {
   }
 
   async list(): Promise<Image[]> {
-    return (await this.engine.json<EngineImage[]>('GET', '/images/json')).map(toImage);
+    return (await this.engine.json<OciImage[]>('GET', '/images/json')).map(toImage);
   }
 
   async remove(name: string): Promise<void> {
@@ -96,6 +96,6 @@ function repositoryOf(name: string): string | undefined {
 
 const named = (names: string[] | null) => (names ?? []).filter((name) => !name.startsWith('<none>'));
 
-function toImage({ Id, RepoTags, RepoDigests, Size }: EngineImage): Image {
+function toImage({ Id, RepoTags, RepoDigests, Size }: OciImage): Image {
   return { id: Id, repoTags: named(RepoTags), repoDigests: named(RepoDigests), size: Size };
 }
