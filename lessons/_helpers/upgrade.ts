@@ -2,7 +2,7 @@
 
 import type { Node, Pod } from '../../src/api/generated/types.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
-import { installedPackage } from '../../src/kubeadm/versions.ts';
+import { installedPackage } from '../../src/kubeadm/files/versions.ts';
 import { type Check, isReady, labelled } from '../../src/lessons/check.ts';
 import { all } from './queries.ts';
 

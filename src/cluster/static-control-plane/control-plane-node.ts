@@ -13,7 +13,7 @@ import { defaultConfiguration } from '../../kubeadm/files/configuration.ts';
 import { nodeFiles } from '../../kubeadm/files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from '../../kubeadm/files/layout.ts';
 import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from '../../kubeadm/files/objects.ts';
-import { installedVersion, releases } from '../../kubeadm/versions.ts';
+import { installedVersion, releases } from '../../kubeadm/files/versions.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type Component, components, controlPlaneNodes, type WorkerNode } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';

@@ -13,7 +13,7 @@ import type { Env } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { randomHex } from '../../env/random.ts';
 import { componentImages } from '../../kubeadm/files/layout.ts';
-import { releases } from '../../kubeadm/versions.ts';
+import { releases } from '../../kubeadm/files/versions.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { textResponse } from '../../lib/http/http-link.ts';
 import { type ClusterConfig, type Component, components, controlPlaneNodes } from '../config/config.ts';

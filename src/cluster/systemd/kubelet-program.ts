@@ -2,7 +2,7 @@
 
 import type { Authority } from '../../controllers/certificates/authority.ts';
 import { readTextFile } from '../../cri/node-files.ts';
-import { installedVersion } from '../../kubeadm/versions.ts';
+import { installedVersion } from '../../kubeadm/files/versions.ts';
 import type { KubeletOptions, Log } from '../../kubelet/config.ts';
 import { loadConfiguration, optionsOf } from '../../kubelet/service/configuration.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';

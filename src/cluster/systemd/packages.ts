@@ -1,7 +1,7 @@
 // The files of apt and dpkg on a machine of a kubeadm-style cluster. They describe only the Kubernetes packages.
 
 import type { NodeFiles } from '../../cri/node-files.ts';
-import { dpkgStatusFile, initialVersion, installedPackage, minorOf } from '../../kubeadm/versions.ts';
+import { dpkgStatusFile, initialVersion, installedPackage, minorOf } from '../../kubeadm/files/versions.ts';
 import type { ClusterConfig } from '../config/config.ts';
 
 const packageNames = ['kubeadm', 'kubectl', 'kubelet'];

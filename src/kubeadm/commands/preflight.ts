@@ -7,7 +7,7 @@ import { dialError, isRuntimeEndpoint, runtimeEndpoint } from '../../kubelet/ser
 import { messageOf } from '../../lib/errors.ts';
 import { endpointOf } from '../files/configuration.ts';
 import { type ControlPlaneNode, manifestsDir } from '../files/layout.ts';
-import { installedVersion, minorOf } from '../versions.ts';
+import { installedVersion, minorOf } from '../files/versions.ts';
 import { endpointError, isKubeletRunning, requireNode, requirePreset } from './host.ts';
 
 export const ignoreErrorsFlag = strings('ignore-preflight-errors', "Checks whose errors become warnings, or 'all'");

@@ -4,7 +4,7 @@ import type { Pod } from '../../api/generated/types.ts';
 import { components } from '../../cluster/config/config.ts';
 import { formatTable } from '../../command/tabwriter.ts';
 import { imageOf } from '../files/configuration.ts';
-import { minorOf, releases } from '../versions.ts';
+import { minorOf, releases } from '../files/versions.ts';
 import type { Upgrade } from './upgrade-static-pods.ts';
 import { isNewer, latestOf, type Versions } from './version-policy.ts';
 

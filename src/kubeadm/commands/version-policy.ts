@@ -7,7 +7,7 @@ import { formatList } from '../../explain/explanation.ts';
 import { ExplainedError } from '../../explain/request/explained-error.ts';
 import type { CommandContext } from '../../kubectl/cli/command.ts';
 import { availableReleases, readSources } from '../../shell/commands/apt/repositories.ts';
-import { installedPackage, minorOf, releases } from '../versions.ts';
+import { installedPackage, minorOf, releases } from '../files/versions.ts';
 import { requireNode, requirePreset } from './host.ts';
 
 export const isNewer = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) > 0;

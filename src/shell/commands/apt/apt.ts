@@ -2,7 +2,7 @@
 
 import { debianVersion, repositoryOf, writePackages } from '../../../cluster/systemd/packages.ts';
 import { bool, flagList } from '../../../command/flags.ts';
-import { minorOf } from '../../../kubeadm/versions.ts';
+import { minorOf } from '../../../kubeadm/files/versions.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 import { out, type ShellCommand } from '../../command.ts';
 import { type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';

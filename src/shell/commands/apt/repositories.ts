@@ -3,7 +3,7 @@
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
 import { repositoryOf } from '../../../cluster/systemd/packages.ts';
 import type { NodeFiles } from '../../../cri/node-files.ts';
-import { initialVersion, minorOf, releases } from '../../../kubeadm/versions.ts';
+import { initialVersion, minorOf, releases } from '../../../kubeadm/files/versions.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 

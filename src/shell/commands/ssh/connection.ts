@@ -56,7 +56,7 @@ export async function whileConnected<T>(
   const signal = io.signal ? AbortSignal.any([io.signal, lost.signal]) : lost.signal;
   try {
     const installedVersion: ShellIo['installedVersion'] = async (name) =>
-      (await loadModule(() => import('../../../kubeadm/versions.ts'))).installedVersion(
+      (await loadModule(() => import('../../../kubeadm/files/versions.ts'))).installedVersion(
         node.files,
         io.cluster!.config,
         name,

@@ -5,7 +5,7 @@ import type { NodeClient } from '../../../cluster/node-client.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
 import { bool } from '../../../command/flags.ts';
 import type { ContainerConfig } from '../../../cri/runtime.ts';
-import { installedVersion } from '../../../kubeadm/versions.ts';
+import { installedVersion } from '../../../kubeadm/files/versions.ts';
 import { type CommandContext, capture, out, type ShellCommand } from '../../command.ts';
 import { callUnits, nodeCli } from '../node-cli.ts';
 

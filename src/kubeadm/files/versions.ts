@@ -1,8 +1,8 @@
 // The Kubernetes releases that exist in Drydock, and which of them a node has installed. Every release is the same code.
 
-import type { ClusterConfig } from '../cluster/config/config.ts';
-import type { NodeFiles } from '../cri/node-files.ts';
-import { kubeletVersion } from '../kubelet/config.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import type { NodeFiles } from '../../cri/node-files.ts';
+import { kubeletVersion } from '../../kubelet/config.ts';
 
 /** In ascending order. They reach back far enough for a kubelet to be too old. */
 export const releases = [32, 33, 34, 35, 36].flatMap((minor) => [`v1.${minor}.0`, `v1.${minor}.1`]);
