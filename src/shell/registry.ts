@@ -34,7 +34,7 @@ const tools = [
   ),
   tool(['trace'], () => import('./commands/trace.ts'), 'follows one connection hop by hop: trace POD URL'),
   tool(['kustomize'], () => import('./commands/kustomize/kustomize.ts'), 'builds and edits kustomizations'),
-  tool(['kubeadm'], () => import('../kubeadm/commands/root.ts'), 'manages nodes; needs Menu > kubeadm cluster'),
+  tool(['kubeadm'], () => import('./commands/kubeadm.ts'), 'manages nodes; needs Menu > kubeadm cluster'),
   tool(['addons'], () => import('./commands/addons.ts'), 'lists, enables and disables add-ons, such as gateway-api'),
   tool(['helm'], () => import('./commands/helm.ts'), 'installs and upgrades charts; helm create NAME writes one'),
   ...shellAddons.flatMap((addon) => addon.tools ?? []),

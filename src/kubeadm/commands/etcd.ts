@@ -2,13 +2,13 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { type EtcdApi, type Member, memberApi } from '../../cluster/etcd-api.ts';
+import { etcdNetwork } from '../../cluster/etcd-network.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { handshakeError } from '../../etcdctl/tls.ts';
 import type { CommandContext } from '../../kubectl/cli/command.ts';
 import { abortable } from '../../lib/async/abortable.ts';
 import { validationDates } from '../../lib/async/date-steps.ts';
 import { wrapError } from '../../lib/errors.ts';
-import { etcdNetwork } from '../../shell/commands/etcdctl.ts';
 import { pkiDir } from '../files/layout.ts';
 import { adminClient, requireNode, requirePreset } from './host.ts';
 import { poll } from './init-phases.ts';

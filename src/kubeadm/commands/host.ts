@@ -11,27 +11,27 @@ import { text } from '../../command/flags.ts';
 import { lookUpHost } from '../../cri/pod-files.ts';
 import type { CommandContext } from '../../kubectl/cli/command.ts';
 import { isReason } from '../../kubectl/cli/errors.ts';
+import { connect } from '../../kubectl/connect.ts';
 import type { Kube } from '../../kubectl/kube.ts';
 import { type ApiClient, linesOf } from '../../kubectl/rest/client.ts';
 import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';
-import type { ShellIo } from '../../shell/command.ts';
-import { connect } from '../../shell/commands/cluster-cli.ts';
 import { kubernetesDir } from '../files/layout.ts';
+import type { KubeadmIo } from '../io.ts';
 
-export function requirePreset(io: Omit<ShellIo, 'files'>) {
+export function requirePreset(io: KubeadmIo) {
   if (io.cluster?.config.kubeadm) return io.cluster;
   if (io.tty) io.offerPreset?.();
   throw new Error('this cluster was not set up by kubeadm. For one that is, choose Menu > kubeadm cluster');
 }
 
 /** `example` is a node on which the command makes sense. */
-export function requireNode(io: Omit<ShellIo, 'files'>, example: string): NodeClient {
+export function requireNode(io: KubeadmIo, example: string): NodeClient {
   requirePreset(io);
   if (!io.node) throw new Error(`this command runs on a node. Log in first: ssh ${example}`);
   return io.node;
 }
 
-export function requireControlPlane(io: Omit<ShellIo, 'files'>): NodeClient {
+export function requireControlPlane(io: KubeadmIo): NodeClient {
   const node = requireNode(io, 'controlplane');
   const names = controlPlaneNodes(requirePreset(io).config).map(({ name }) => name);
   if (names.includes(node.name)) return node;
@@ -60,7 +60,7 @@ export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Pr
 }
 
 /** Why the node cannot connect to an API server at HOST:PORT, if it cannot. HOST may be a name in its /etc/hosts. */
-export async function endpointError(io: Omit<ShellIo, 'files'>, node: NodeClient, endpoint: string) {
+export async function endpointError(io: KubeadmIo, node: NodeClient, endpoint: string) {
   const url = parseUrl(endpoint);
   url.hostname =
     lookUpHost(new TextDecoder().decode(await node.files.read('/etc/hosts')), url.hostname) ?? url.hostname;

@@ -12,7 +12,6 @@ import { decodeDefaults } from '../../kubelet/service/configuration.ts';
 import { joinErrors } from '../../lib/errors.ts';
 import { addressText, subnetOf } from '../../network/subnet.ts';
 import { proxyModes } from '../../proxy/backend.ts';
-import type { ShellIo } from '../../shell/command.ts';
 import {
   baseConfiguration,
   type ClusterConfiguration,
@@ -20,6 +19,7 @@ import {
   defaultConfiguration,
   kubeadmApiVersion,
 } from '../files/configuration.ts';
+import type { KubeadmIo } from '../io.ts';
 import { type Documents, decodeDocuments, readConfigFile, warner } from './config.ts';
 import { parseToken } from './discovery.ts';
 import { criSocketFlag } from './host.ts';
@@ -158,7 +158,8 @@ export async function readInitOptions(context: CommandContext, strict = false) {
   const merge = <T>(defaults: T, kind: string) =>
     [file[kind] ?? {}, given[kind] ?? {}].reduce<unknown>(applyMergePatch, defaults) as T;
 
-  const config = (kube.io as ShellIo).cluster?.config;
+  const io: KubeadmIo = kube.io;
+  const config = io.cluster?.config;
   const own = (await versionOf(kube.io, 'kubeadm')).gitVersion;
   const defaults = config?.kubeadm && !config.kubeadm.bare ? defaultConfiguration(config) : baseConfiguration;
   const configuration = merge({ ...defaults, kubernetesVersion: own }, 'ClusterConfiguration');

@@ -4,7 +4,6 @@ import { int, text } from '../../command/flags.ts';
 import type { Command } from '../../kubectl/cli/command.ts';
 import { versionOf } from '../../kubectl/commands/version.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
-import { type CommandTree, treeCommand } from '../../shell/commands/command-tree.ts';
 import { certs } from './certs.ts';
 import { config } from './config-command.ts';
 import { init } from './init.ts';
@@ -34,27 +33,23 @@ const version: Command = {
   },
 };
 
-const tree: CommandTree = {
-  root: {
-    use: 'kubeadm',
-    short: "Build and administer a cluster. This is Drydock's own implementation of kubeadm",
-    globalFlags: [
-      text('kubeconfig', 'The kubeconfig file to use'),
-      int('v', 'Log verbosity (no effect)', { short: 'v' }),
-    ],
-    commands: [certs, config, init, join, reset, token, upgrade, version],
-  },
-  manual: 'kubeadm.md#the-kubeadm-command',
-  errorPrefix: 'error',
-  unsupported: [
-    [/^join phase control-plane-join etcd$/, "It is now 'join phase etcd-join'"],
-    [/^config (migrate|print \S+)$/, "See 'kubeadm config print init-defaults'"],
-    [/^(kubeconfig|certs generate-csr)$/, "Use 'openssl req' and a CertificateSigningRequest"],
-    [
-      /^(alpha|completion|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,
-      'The --help of each command lists what it supports',
-    ],
+export const root: Command = {
+  use: 'kubeadm',
+  short: "Build and administer a cluster. This is Drydock's own implementation of kubeadm",
+  globalFlags: [
+    text('kubeconfig', 'The kubeconfig file to use'),
+    int('v', 'Log verbosity (no effect)', { short: 'v' }),
   ],
+  commands: [certs, config, init, join, reset, token, upgrade, version],
 };
 
-export const kubeadm = treeCommand(tree);
+/** Upstream's commands and flags that are missing, each with a reason or an alternative. */
+export const unsupported: [names: RegExp, reason: string][] = [
+  [/^join phase control-plane-join etcd$/, "It is now 'join phase etcd-join'"],
+  [/^config (migrate|print \S+)$/, "See 'kubeadm config print init-defaults'"],
+  [/^(kubeconfig|certs generate-csr)$/, "Use 'openssl req' and a CertificateSigningRequest"],
+  [
+    /^(alpha|completion|--(config|dry-run|discovery-file|patches|skip-phases|rootfs|cleanup-tmp-dir))$/,
+    'The --help of each command lists what it supports',
+  ],
+];

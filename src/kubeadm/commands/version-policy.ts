@@ -1,12 +1,12 @@
 // The version skew rules that kubeadm enforces. Upstream: cmd/kubeadm/app/phases/upgrade/policy.go.
 
 import type { Node } from '../../api/generated/types.ts';
+import { availableReleases, readSources } from '../../cluster/systemd/package-sources.ts';
 import { sourcesFile } from '../../cluster/systemd/packages.ts';
 import { describeVersionGap, maxKubeletSkew } from '../../explain/diagnose/version-skew.ts';
 import { formatList } from '../../explain/explanation.ts';
 import { ExplainedError } from '../../explain/request/explained-error.ts';
 import type { CommandContext } from '../../kubectl/cli/command.ts';
-import { availableReleases, readSources } from '../../shell/commands/apt/repositories.ts';
 import { installedPackage, minorOf, releases } from '../files/versions.ts';
 import { requireNode, requirePreset } from './host.ts';
 

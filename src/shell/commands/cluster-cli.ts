@@ -1,21 +1,10 @@
 // What API clients such as kubectl, helm and kn share: their streams, files and connection to the cluster.
 
-import type { Flags } from '../../command/flags.ts';
 import type { CommandNode } from '../../command/tree.ts';
-import { loadModule } from '../../env/load-module.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { Kube } from '../../kubectl/kube.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { externalEditor } from './external-editor.ts';
 import { kubeconfigOf } from './ssh/kubeconfig.ts';
-
-export async function connect(io: KubectlIo, flags: Flags): Promise<Kube> {
-  const files = flags.string('kubeconfig') || io.kubeconfig;
-  if (!files) return new Kube(io, flags);
-  const { openKubeconfig } = await loadModule(() => import('../../kubectl/kubeconfig-file.ts'));
-  return new Kube(io, flags, (await openKubeconfig(files, io.files, io.config)).store);
-}
 
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
 export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {

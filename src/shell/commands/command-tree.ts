@@ -3,10 +3,11 @@
 import { findCall } from '../../command/call.ts';
 import { UsageError } from '../../command/errors.ts';
 import type { Command } from '../../kubectl/cli/command.ts';
+import { connect } from '../../kubectl/connect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type ManualSection, manualUrl } from '../../lib/manual.ts';
-import { clientCommand, connect } from './cluster-cli.ts';
+import { clientCommand } from './cluster-cli.ts';
 import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
 export interface CommandTree {

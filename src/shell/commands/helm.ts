@@ -15,11 +15,12 @@ import {
 } from '../../helm/commands/flags.ts';
 import { root } from '../../helm/commands/root.ts';
 import type { HelmCommand, HelmIo } from '../../helm/context.ts';
+import { connect } from '../../kubectl/connect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { globalFlags } from '../../kubectl/kube.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
-import { clientCommand, connect } from './cluster-cli.ts';
+import { clientCommand } from './cluster-cli.ts';
 
 const flagVariables = {
   HELM_NAMESPACE: 'namespace',

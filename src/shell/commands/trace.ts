@@ -5,9 +5,10 @@ import { text } from '../../command/flags.ts';
 import type { CommandNode } from '../../command/tree.ts';
 import { formatPath } from '../../explain/packet-path/format.ts';
 import { tracePacketPath } from '../../explain/packet-path/index.ts';
+import { connect } from '../../kubectl/connect.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { ShellIo } from '../command.ts';
-import { clientCommand, connect } from './cluster-cli.ts';
+import { clientCommand } from './cluster-cli.ts';
 
 const tree: CommandNode = {
   use: 'trace POD URL',

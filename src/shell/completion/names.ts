@@ -2,9 +2,9 @@
 
 import type { Position } from '../../command/complete.ts';
 import { kubectlNames } from '../../kubectl/cli/complete.ts';
+import { connect } from '../../kubectl/connect.ts';
 import { shellAddons } from '../addons/registry.ts';
 import { type CommandContext, capture } from '../command.ts';
-import { connect } from '../commands/cluster-cli.ts';
 import { nodeNames } from '../commands/ssh/connection.ts';
 import { kubeconfigOf } from '../commands/ssh/kubeconfig.ts';
 import { filesIn } from '../filesystem.ts';

@@ -1,5 +1,6 @@
 // `apt-get install`. It only records the version: a running kubelet keeps its own until it restarts.
 
+import { availableReleases } from '../../../cluster/systemd/package-sources.ts';
 import {
   debianVersion,
   type Package,
@@ -11,7 +12,6 @@ import { abortable } from '../../../lib/async/abortable.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
-import { availableReleases } from './repositories.ts';
 
 /** The node's packages, each with the versions that apt knows, newest first. */
 export async function loadPackages(context: NodeContext) {

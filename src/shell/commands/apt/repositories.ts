@@ -1,39 +1,16 @@
-// The per-minor package repositories that a node's sources list. Nothing is fetched: `releases` is their content.
+// `apt update`: reads the package repositories that a node's sources list.
 
-import type { ClusterConfig } from '../../../cluster/config/config.ts';
+import { indexFileOf, readSources } from '../../../cluster/systemd/package-sources.ts';
 import { repositoryOf } from '../../../cluster/systemd/packages.ts';
-import type { NodeFiles } from '../../../cri/node-files.ts';
-import { initialVersion, minorOf, releases } from '../../../kubeadm/files/versions.ts';
+import { minorOf, releases } from '../../../kubeadm/files/versions.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
-
-/** Exists once `apt update` has read the repository. */
-const indexOf = (minor: number) => `/var/lib/apt/lists/pkgs.k8s.io_core:_stable:_v1.${minor}_deb_Packages`;
-
-/** `minor` is undefined for a repository that Drydock does not have. */
-export async function readSources(files: NodeFiles) {
-  const lists = (await files.list('/etc/apt', 2)).filter(({ path }) => path.endsWith('.list'));
-  const texts = await Promise.all(lists.map(async ({ path }) => new TextDecoder().decode(await files.read(path))));
-  return [...texts.join('\n').matchAll(/^\s*deb\s+(?:\[.*?\]\s+)?(\S+?)\/?\s/gm)].map(([, url]) => ({
-    url,
-    minor: releases.map(minorOf).find((minor) => repositoryOf(minor) === url),
-  }));
-}
-
-/** The releases that can be installed, newest first. */
-export async function availableReleases(files: NodeFiles, config: ClusterConfig): Promise<string[]> {
-  const initial = minorOf(initialVersion(config));
-  const minors: number[] = [];
-  for (const { minor } of await readSources(files))
-    if (minor && (minor === initial || (await files.stat(indexOf(minor))))) minors.push(minor);
-  return releases.filter((release) => minors.includes(minorOf(release))).reverse();
-}
 
 export async function update(context: NodeContext): Promise<void> {
   const sources = await readSources(context.node.files);
   for (const [i, { url, minor }] of sources.entries()) {
     out(context.run, `${minor ? 'Hit' : 'Err'}:${i + 1} ${url}  InRelease\n`);
-    if (minor) await context.node.files.write(indexOf(minor), '');
+    if (minor) await context.node.files.write(indexFileOf(minor), '');
   }
   out(context.run, 'Reading package lists... Done\n');
   const missing = sources.find(({ minor }) => !minor);

@@ -1,0 +1,11 @@
+// `kubeadm`: runs the subcommands in src/kubeadm with the shell's files, node and cluster.
+
+import { root, unsupported } from '../../kubeadm/commands/root.ts';
+import { treeCommand } from './command-tree.ts';
+
+export const kubeadm = treeCommand({
+  root,
+  unsupported,
+  manual: 'kubeadm.md#the-kubeadm-command',
+  errorPrefix: 'error',
+});
