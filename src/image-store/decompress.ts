@@ -15,6 +15,7 @@ export class TooLargeError extends Error {
 }
 
 const largestBlock = 1 << 17;
+const BlockKind = { Raw: 0, Rle: 1, Compressed: 2 } as const;
 
 /**
  * An upper bound on the decompressed size of zstd frames (RFC 8878): their declared content size, or else the capacity
@@ -39,7 +40,8 @@ function zstdBound(bytes: Uint8Array): number {
     for (let isLast = 0; !isLast && at < bytes.length; ) {
       const head = number(at, 3);
       const [kind, size] = [(head >> 1) & 3, head >> 3];
-      const [isRepeated, isCompressed] = [kind === 1, kind === 2];
+      const isRepeated = kind === BlockKind.Rle;
+      const isCompressed = kind === BlockKind.Compressed;
       isLast = head & 1;
       blocks += isCompressed ? largestBlock : size;
       at += 3 + (isRepeated ? 1 : size);

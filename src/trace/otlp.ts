@@ -17,13 +17,16 @@ interface KeyValue {
   value: Value;
 }
 
+/** OTLP's SPAN_KIND_INTERNAL and SPAN_KIND_SERVER. */
+const SpanKind = { Internal: 1, Server: 2 } as const;
+type SpanKind = (typeof SpanKind)[keyof typeof SpanKind];
+
 interface Span {
   traceId: string;
   spanId: string;
   parentSpanId?: string;
   name: string;
-  /** 1: SPAN_KIND_INTERNAL; 2: SPAN_KIND_SERVER. */
-  kind: 1 | 2;
+  kind: SpanKind;
   startTimeUnixNano: string;
   endTimeUnixNano: string;
   attributes: KeyValue[];
@@ -90,7 +93,7 @@ function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
     spanId: first.spanId,
     ...(parentSpanId ? { parentSpanId } : {}),
     name: [first.gate, subject?.kind].filter(Boolean).join(' '),
-    kind: first.gate === 'request' ? 2 : 1,
+    kind: first.gate === 'request' ? SpanKind.Server : SpanKind.Internal,
     startTimeUnixNano: nanoseconds(Math.min(...times)),
     endTimeUnixNano: nanoseconds(Math.max(...times)),
     attributes: attributesOf({

@@ -10,7 +10,7 @@ import { TimerHeap } from '../../src/env/timer-heap.ts';
 import { WatchHub } from '../../src/etcd/mvcc/watch-hub.ts';
 import { changeConf } from '../../src/etcd/raft/quorum.ts';
 import { Raft } from '../../src/etcd/raft/raft.ts';
-import type { ConfChange, ConfState, Message } from '../../src/etcd/raft/types.ts';
+import { type ConfChange, type ConfState, EntryKind, type Message } from '../../src/etcd/raft/types.ts';
 import type { Command } from '../../src/etcd/server/commands.ts';
 import { LeaseKeeper } from '../../src/etcd/server/lease-keeper.ts';
 import { Replica } from '../../src/etcd/server/replica.ts';
@@ -372,7 +372,8 @@ export class EtcdSimulation {
         }
       };
       for (const entry of raft.log.entries)
-        if (entry.kind === 1 && entry.index > raft.log.applied) change(JSON.parse(entry.data) as ConfChange);
+        if (entry.kind === EntryKind.ConfChange && entry.index > raft.log.applied)
+          change(JSON.parse(entry.data) as ConfChange);
       for (const by of inFlight) change(by);
       return confs;
     });

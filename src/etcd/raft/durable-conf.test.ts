@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { RaftLog } from './log.ts';
 import { Raft } from './raft.ts';
-import type { ConfState, Unsaved } from './types.ts';
+import { type ConfState, EntryKind, type Unsaved } from './types.ts';
 
 const conf: ConfState = { voters: ['1'], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
 
@@ -40,14 +40,14 @@ test('a configuration change is applied only after its commit index is persisted
   const { raft, disk, write } = leader();
   const change = { changes: [{ type: 'addLearner', id: '2' }], transition: 'simple' };
   raft.propose(['before']);
-  raft.propose([JSON.stringify(change)], 1);
+  raft.propose([JSON.stringify(change)], EntryKind.ConfChange);
   raft.propose(['after']);
   const applied: string[] = [];
   for (let i = 0; i < 6; i++) {
     const { unsaved, committed } = raft.ready(true);
     for (const { kind, index, data } of committed) {
-      applied.push(kind === 1 ? 'change' : data);
-      if (kind === 1) expect(disk.commit).toBeGreaterThanOrEqual(index);
+      applied.push(kind === EntryKind.ConfChange ? 'change' : data);
+      if (kind === EntryKind.ConfChange) expect(disk.commit).toBeGreaterThanOrEqual(index);
     }
     raft.applied();
     write(unsaved);
@@ -59,7 +59,10 @@ test('a configuration change is applied only after its commit index is persisted
 test('entries after a configuration change wait for the disk write too', () => {
   const { raft, write } = leader();
   raft.propose(['before']);
-  raft.propose([JSON.stringify({ changes: [{ type: 'addLearner', id: '2' }], transition: 'simple' })], 1);
+  raft.propose(
+    [JSON.stringify({ changes: [{ type: 'addLearner', id: '2' }], transition: 'simple' })],
+    EntryKind.ConfChange,
+  );
   raft.propose(['after']);
   write(raft.ready(true).unsaved);
   expect(raft.ready(false).committed.map(({ data }) => data)).toEqual(['before']);

@@ -2,14 +2,14 @@
 
 import { allVoters } from './quorum.ts';
 import type { Raft } from './raft.ts';
-import type { Message } from './types.ts';
+import { EntryKind, type Message } from './types.ts';
 
 /** Starts an election (MsgHup upstream), unless a committed configuration change is still unapplied. */
 export function hup(raft: Raft, how: 'preVote' | 'transfer'): void {
   if (raft.role === 'leader' || !raft.promotable) return;
   const { log } = raft;
   for (let index = log.applied + 1; index <= log.committed; index++)
-    if (log.entries[index - log.offset - 1]?.kind === 1) return;
+    if (log.entries[index - log.offset - 1]?.kind === EntryKind.ConfChange) return;
   campaign(raft, how);
 }
 

@@ -3,7 +3,7 @@
 import { Progress } from './progress.ts';
 import { allMembers, committedIndex, isQuorum } from './quorum.ts';
 import type { Raft } from './raft.ts';
-import type { ConfChange, Entry, Message } from './types.ts';
+import { type ConfChange, type Entry, EntryKind, type Message } from './types.ts';
 
 export function becomeLeader(raft: Raft): void {
   raft.reset(raft.term);
@@ -19,7 +19,7 @@ export function becomeLeader(raft: Raft): void {
   }
   // The log may hold a pending configuration change, so allow no other until all of it is applied.
   raft.pendingConfIndex = raft.log.lastIndex;
-  appendEntries(raft, [{ term: 0, index: 0, kind: 0, data: '' }]);
+  appendEntries(raft, [{ term: 0, index: 0, kind: EntryKind.Normal, data: '' }]);
   broadcastAppend(raft);
 }
 
@@ -124,7 +124,7 @@ function propose(raft: Raft, proposed: Entry[]): boolean {
   if (!raft.progress.has(raft.id) || raft.transferee !== '') return false;
   const entries: Entry[] = [];
   for (const entry of proposed) {
-    if (entry.kind === 0) {
+    if (entry.kind === EntryKind.Normal) {
       entries.push(entry);
       continue;
     }
@@ -132,7 +132,7 @@ function propose(raft: Raft, proposed: Entry[]): boolean {
     const joint = raft.conf.votersOutgoing.length > 0;
     const refused = raft.pendingConfIndex > raft.log.applied || (change.transition === 'leave') !== joint;
     // Only one configuration change may be pending. Any other becomes a no-op entry.
-    if (refused) entries.push({ ...entry, kind: 0, data: '' });
+    if (refused) entries.push({ ...entry, kind: EntryKind.Normal, data: '' });
     else {
       raft.pendingConfIndex = raft.log.lastIndex + entries.length + 1;
       entries.push(entry);

@@ -17,18 +17,19 @@ import { becomeLeader, broadcastHeartbeat, checkQuorum, reconfigured, stepLeader
 import type { RaftLog } from './log.ts';
 import { Progress } from './progress.ts';
 import { allMembers, changeConf, isQuorum, type VoteResult, voteResult } from './quorum.ts';
-import type {
-  ConfChange,
-  ConfState,
-  Entry,
-  HardState,
-  Id,
-  Message,
-  ReadState,
-  Ready,
-  Role,
-  Snapshot,
-  Unsaved,
+import {
+  type ConfChange,
+  type ConfState,
+  type Entry,
+  EntryKind,
+  type HardState,
+  type Id,
+  type Message,
+  type ReadState,
+  type Ready,
+  type Role,
+  type Snapshot,
+  type Unsaved,
 } from './types.ts';
 
 export interface RaftConfig {
@@ -173,7 +174,7 @@ export class Raft {
   }
 
   /** Appends commands to the log, or forwards them to the leader. Returns false if the proposal is dropped. */
-  propose(data: string[], kind: 0 | 1 = 0): boolean {
+  propose(data: string[], kind: EntryKind = EntryKind.Normal): boolean {
     const entries = data.map((text): Entry => ({ term: 0, index: 0, kind, data: text }));
     return this.step({ type: 'prop', from: this.id, to: this.id, term: 0, entries });
   }
@@ -375,7 +376,7 @@ export class Raft {
   private unbackedConf(): number {
     const { log } = this;
     for (let index = Math.max(log.applied, this.durableCommit) + 1; index <= log.committed; index++)
-      if (log.entries[index - log.offset - 1]?.kind === 1) return index;
+      if (log.entries[index - log.offset - 1]?.kind === EntryKind.ConfChange) return index;
     return 0;
   }
 
@@ -417,7 +418,7 @@ export class Raft {
     if (this.role !== 'leader' || !this.conf.autoLeave || this.conf.votersOutgoing.length === 0) return;
     if (this.log.applied < this.pendingConfIndex) return;
     const change: ConfChange = { changes: [], transition: 'leave' };
-    this.propose([JSON.stringify(change)], 1);
+    this.propose([JSON.stringify(change)], EntryKind.ConfChange);
   }
 
   /** Leader: whether a quorum has responded since the last quorum check. */

@@ -3,11 +3,19 @@
 /** A member's Raft ID, or '' for none. */
 export type Id = string;
 
+/** These numbers are stored in the WAL and sent to peers. */
+export const EntryKind = {
+  /** A command, or a new leader's no-op entry. */
+  Normal: 0,
+  /** A ConfChange as JSON. */
+  ConfChange: 1,
+} as const;
+export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
+
 export interface Entry {
   readonly term: number;
   readonly index: number;
-  /** 0: a command, or a new leader's no-op entry. 1: a ConfChange as JSON. */
-  readonly kind: 0 | 1;
+  readonly kind: EntryKind;
   readonly data: string;
 }
 

@@ -2,7 +2,7 @@
 
 import type { ObjectReference } from '../../env/trace.ts';
 import { bytesToUtf8 } from '../bytes.ts';
-import type { Entry } from '../raft/types.ts';
+import { type Entry, EntryKind } from '../raft/types.ts';
 import type { Command } from './commands.ts';
 import { readConfChange } from './replica.ts';
 import type { State } from './state.ts';
@@ -23,7 +23,8 @@ export interface EntrySummary {
 /** A transaction is summarized by the first write that it makes if its conditions hold. */
 export function summarizeEntry(entry: Entry, { store, attributes }: State): EntrySummary {
   const { index, term, kind, data } = entry;
-  if (kind === 1) return { index, term, isConfiguration: true, ...summarizeChange(entry, attributes) };
+  if (kind === EntryKind.ConfChange)
+    return { index, term, isConfiguration: true, ...summarizeChange(entry, attributes) };
   if (data === '') return { index, term, operation: 'no-op' };
   // With `omitsCommands`, an entry has only its ID.
   const command = JSON.parse(data.slice(data.indexOf(' ') + 1) || '{}') as Command;

@@ -8,7 +8,7 @@
 import { CorruptLogError, type Disk, type Log, type LogRecord } from '../../env/disk.ts';
 import type { TxnRequest } from '../api/types.ts';
 import { bytesToUtf8 } from '../bytes.ts';
-import type { Entry } from '../raft/types.ts';
+import { type Entry, EntryKind } from '../raft/types.ts';
 import { salvageLog } from '../wal/salvage.ts';
 import { markRemoved, membersIn, readBackup, writeBackup, writeMember } from './backup.ts';
 import type { Command } from './commands.ts';
@@ -111,7 +111,7 @@ async function loadSalvaged(
   if (newest) loadSnapshot(state, newest.head, newest.chunks);
   const { entries, unreachable } = salvageLog(logs, newest ?? { index: 0, term: 0 });
   for (const entry of entries) {
-    if (entry.kind === 1) state.reconfigure(readConfChange(entry).change);
+    if (entry.kind === EntryKind.ConfChange) state.reconfigure(readConfChange(entry).change);
     for (const command of commandsOf([entry])) state.apply(command, 0);
   }
   return commandsOf(unreachable);
@@ -132,7 +132,7 @@ async function readableRecords(disk: Disk): Promise<readonly LogRecord[]> {
 
 const commandsOf = (entries: readonly Entry[]): Command[] =>
   entries
-    .filter(({ kind, data }) => kind === 0 && data !== '')
+    .filter(({ kind, data }) => kind === EntryKind.Normal && data !== '')
     .map(({ data }) => JSON.parse(data.slice(data.indexOf(' ') + 1)));
 
 const keysOf = ({ put, deleteRange, txn }: Command): string[] =>

@@ -11,7 +11,7 @@ import type { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { ConfChange, Entry, Message, Snapshot, Unsaved } from '../raft/types.ts';
+import { type ConfChange, type Entry, EntryKind, type Message, type Snapshot, type Unsaved } from '../raft/types.ts';
 import type { Command } from './commands.ts';
 import { loadSnapshot, type StateHead } from './snapshot.ts';
 import type { Outcome, State } from './state.ts';
@@ -51,7 +51,7 @@ interface Pending {
 interface Proposal {
   id: string;
   data: string;
-  kind: 0 | 1;
+  kind: EntryKind;
   /** If set, the proposal is rejected unless this member is the leader of that term. */
   term?: number;
 }
@@ -129,7 +129,11 @@ export class Replica {
     }
     const id = `${this.tag}.${++this.counter}`;
     this.pending.set(id, { command, deadline: this.omitsCommands ? Infinity : this.host.now() + this.timeout, done });
-    const proposal: Proposal = { id, data: `${id} ${this.omitsCommands ? '' : JSON.stringify(command)}`, kind: 0 };
+    const proposal: Proposal = {
+      id,
+      data: `${id} ${this.omitsCommands ? '' : JSON.stringify(command)}`,
+      kind: EntryKind.Normal,
+    };
     if (term !== undefined) proposal.term = term;
     this.queue.push(proposal);
     this.schedule();
@@ -140,7 +144,12 @@ export class Replica {
     const id = `${this.tag}.${++this.counter}`;
     this.pending.set(id, { command: undefined, deadline: this.host.now() + this.timeout, done });
     const context = JSON.stringify({ id, context: change.context });
-    this.queue.push({ id, data: JSON.stringify({ ...change, context }), kind: 1, term: this.raft.term });
+    this.queue.push({
+      id,
+      data: JSON.stringify({ ...change, context }),
+      kind: EntryKind.ConfChange,
+      term: this.raft.term,
+    });
     this.schedule();
   }
 
@@ -170,7 +179,7 @@ export class Replica {
     if (raft.role !== 'leader' || message.logTerm !== raft.term) return;
     if (this.taken.term !== raft.term) this.taken = { term: raft.term, newer: new Set(), older: new Set() };
     for (const { data, kind } of message.entries ?? []) {
-      const id = kind === 0 ? data.slice(0, data.indexOf(' ')) : data;
+      const id = kind === EntryKind.Normal ? data.slice(0, data.indexOf(' ')) : data;
       if (this.taken.newer.has(id) || this.taken.older.has(id)) continue;
       this.taken.newer.add(id);
       this.queue.push({ id: '', data, kind });
@@ -246,9 +255,10 @@ export class Replica {
     for (const { id, term } of this.queue)
       if (term !== undefined && (raft.role !== 'leader' || raft.term !== term)) this.refuse(id);
     while (this.queue.length > 0) {
-      const kind = (this.queue[0] as { kind: 0 | 1 }).kind;
+      const kind = (this.queue[0] as { kind: EntryKind }).kind;
       let end = 1;
-      while (kind === 0 && end < this.queue.length && end < maxBatch && this.queue[end]?.kind === kind) end++;
+      while (kind === EntryKind.Normal && end < this.queue.length && end < maxBatch && this.queue[end]?.kind === kind)
+        end++;
       const batch = this.queue.slice(0, end).map((item) => item.data);
       if (!this.raft.propose(batch, kind)) return;
       this.queue.splice(0, end);
@@ -318,7 +328,7 @@ export class Replica {
     for (const entry of entries) {
       this.applied = entry.index;
       if (entry.data === '') continue;
-      if (entry.kind === 1) this.applyConfChange(entry, callbacks);
+      if (entry.kind === EntryKind.ConfChange) this.applyConfChange(entry, callbacks);
       else from = this.applyCommand(entry.data, from, callbacks);
     }
     this.raft.applied();

@@ -8,7 +8,7 @@ import { CorruptLogError, type Disk, type Log, locate } from '../../env/disk.ts'
 import { sealJson, unsealJson } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { RaftLog } from '../raft/log.ts';
-import type { ConfChange, ConfState, Entry, HardState, Unsaved } from '../raft/types.ts';
+import { type ConfChange, type ConfState, type Entry, EntryKind, type HardState, type Unsaved } from '../raft/types.ts';
 import { decodeRecord, encodeRecord } from '../wal/records.ts';
 import { restoreLog } from '../wal/restore.ts';
 import { DiskSnapshot, type LoadedSnapshot } from './disk-snapshot.ts';
@@ -176,7 +176,7 @@ export class Storage {
     const { log } = loaded;
     const change: ConfChange = { changes: [{ type: 'addVoter', id }], transition: 'force' };
     const [term, index] = [loaded.hardState.term + 1, log.lastIndex + 1];
-    const entries: Entry[] = [{ term, index, kind: 1, data: JSON.stringify(change) }];
+    const entries: Entry[] = [{ term, index, kind: EntryKind.ConfChange, data: JSON.stringify(change) }];
     const hardState = { term, vote: id, commit: index };
     await this.save({ hardState, entries, snapshot: undefined, saved: false, afterSave: [] });
     await this.disk.put(forcedBlob, new Uint8Array(1));

@@ -4,7 +4,7 @@
 // Record: "<term> <vote> <commit>[ <snapshot index>:<snapshot term>]\n", then the packed entries.
 // Packed entries: "<term>.<index>.<kind>.<length>,...\n", then their concatenated data.
 
-import type { Entry, HardState } from '../raft/types.ts';
+import { type Entry, EntryKind, type HardState } from '../raft/types.ts';
 
 export interface WalRecord {
   hardState: HardState;
@@ -45,7 +45,7 @@ export function unpackEntries(text: string, from = 0): Entry[] {
       const [term, index, kind, length] = item.split('.').map(Number) as [number, number, number, number];
       const data = text.slice(at, at + length);
       at += length;
-      return { term, index, kind: kind === 1 ? 1 : 0, data };
+      return { term, index, kind: kind === EntryKind.ConfChange ? EntryKind.ConfChange : EntryKind.Normal, data };
     });
   if (at !== text.length) throw new RangeError('packed entries of the wrong length');
   return entries;

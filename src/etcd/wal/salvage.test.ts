@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Entry } from '../raft/types.ts';
+import { type Entry, EntryKind } from '../raft/types.ts';
 import { encodeRecord } from './records.ts';
 import { salvageLog } from './salvage.ts';
 
@@ -10,7 +10,7 @@ const logOf = (text: string) =>
     const [term, index] = data.split('.').map(Number) as [number, number];
     const record = encodeRecord({
       hardState: { term, vote: '', commit: 0 },
-      entries: [{ term, index, kind: 0, data }],
+      entries: [{ term, index, kind: EntryKind.Normal, data }],
     });
     return [{ index: at + 1, data: record }];
   });

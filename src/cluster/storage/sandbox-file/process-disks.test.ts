@@ -5,6 +5,7 @@ import type { DiskImage } from '../../../env/disk-image.ts';
 import { randomHex, seededRandom } from '../../../env/random.ts';
 import { openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { EntryKind } from '../../../etcd/raft/types.ts';
 import { encodeRecord } from '../../../etcd/wal/records.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
@@ -63,7 +64,7 @@ test('three members take little more room than one, although their records and s
   const entries = Array.from({ length: 300 }, (_, at) => ({
     term: 1,
     index: at + 1,
-    kind: 0 as const,
+    kind: EntryKind.Normal,
     data: randomHex(random, 2000),
   }));
   const snapshot = randomHex(random, 500_000);

@@ -7,7 +7,15 @@
 
 import { RaftLog } from '../log.ts';
 import { Raft } from '../raft.ts';
-import type { ConfState, Entry, HardState, Message, Snapshot, Unsaved } from '../types.ts';
+import {
+  type ConfState,
+  type Entry,
+  EntryKind,
+  type HardState,
+  type Message,
+  type Snapshot,
+  type Unsaved,
+} from '../types.ts';
 
 interface Member {
   raft: Raft;
@@ -74,7 +82,7 @@ export class Transcript {
         if (!this.member(a).raft.propose([args.slice(1).join(' ')])) this.out.push('dropped: no leader');
         break;
       case 'conf':
-        this.member(a).raft.propose([args.slice(1).join(' ')], 1);
+        this.member(a).raft.propose([args.slice(1).join(' ')], EntryKind.ConfChange);
         break;
       case 'read':
         if (!this.member(a).raft.readIndex(b)) this.out.push('dropped: no leader');
@@ -187,7 +195,7 @@ export class Transcript {
       }
       for (const entry of committed) {
         if (entry.data !== '') this.out.push(`${raft.id} applies ${entry.index} ${entry.data}`);
-        if (entry.kind === 1) raft.applyConfChange(JSON.parse(entry.data));
+        if (entry.kind === EntryKind.ConfChange) raft.applyConfChange(JSON.parse(entry.data));
       }
       if (committed.length > 0) raft.applied();
       for (const { context, index } of reads) this.out.push(`${raft.id} may read ${context} at ${index}`);
