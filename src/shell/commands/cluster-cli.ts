@@ -1,4 +1,4 @@
-// What API clients such as kubectl, helm and kn share: their streams, files and connection to the cluster.
+// What API clients such as kubectl, helm and kn share: their streams, files and kubeconfig.
 
 import type { CommandNode } from '../../command/tree.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
