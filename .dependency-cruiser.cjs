@@ -1,4 +1,4 @@
-// The layers of docs/architecture.md. A module may import only from lower layers.
+// The layers of docs/contributing/architecture.md. A module may import only from lower layers.
 
 const { existsSync, readdirSync } = require('node:fs');
 

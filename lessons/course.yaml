@@ -1,4 +1,4 @@
-# Drydock's own course, in the format of docs/course-reference.md.
+# Drydock's own course, in the format of docs/teaching/course-reference.md.
 format: 1
 title: Kubernetes course
 exams: [ckad, cka]

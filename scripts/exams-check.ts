@@ -1,4 +1,4 @@
-// npm run exams:check: verifies the exam tasks, or whole papers. See docs/course-maintenance.md.
+// npm run exams:check: verifies the exam tasks, or whole papers. See docs/contributing/course-maintenance.md.
 
 import { memoryFiles } from '../src/files/memory-files.ts';
 import { type ExamName, examNames } from '../src/lessons/exams/curricula.ts';

@@ -5,7 +5,7 @@ import { imageList, imagesPage, updatedImagesPage } from './image-list.ts';
 
 const listOf = (recipes: Record<string, Recipe>) => imageList(new Map(Object.entries(recipes)));
 
-test('docs/images.md lists the images of the recipes', () => {
+test('docs/reference/images.md lists the images of the recipes', () => {
   expect(readFileSync(imagesPage, 'utf8'), 'run npm run docs:images').toBe(updatedImagesPage());
 });
 

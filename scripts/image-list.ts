@@ -1,4 +1,4 @@
-// npm run docs:images: writes the list of bundled images into docs/images.md. It needs only the recipes, not a build.
+// npm run docs:images: writes the list of bundled images into docs/reference/images.md. It needs only the recipes, not a build.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import node from '../images/node/packages.json' with { type: 'json' };
 import { root } from './build-node-image/context.mjs';
 import { type ImageRecipe, isSlow, layersOf, type Recipes, readRecipes } from './build-node-image/recipes.ts';
 
-export const imagesPage = join(root, 'docs', 'images.md');
+export const imagesPage = join(root, 'docs', 'reference', 'images.md');
 
 const code = (name: string) => `\`${name.replace(/^docker\.io\/(library\/)?|@.*/g, '')}\``;
 const distinct = (texts: string[]) => [...new Set(texts)];

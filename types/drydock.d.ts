@@ -1,4 +1,4 @@
-// The stable API of `window.drydock`, as described in docs/console.md. The package ships this file, so it has no
+// The stable API of `window.drydock`, as described in docs/reference/console.md. The package ships this file, so it has no
 // imports. Functions are declared as properties, whose parameters the compiler checks strictly.
 
 declare global {

@@ -6,7 +6,7 @@ import { images } from './context.mjs';
 
 export interface ImageRecipe {
   name: string;
-  /** What it contains, for its entry in docs/images.md. */
+  /** What it contains, for its entry in docs/reference/images.md. */
   description?: string;
   /** Other repositories that it stands in for, each with an optional "@" and version range. */
   names?: string[];

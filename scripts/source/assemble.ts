@@ -14,7 +14,7 @@ const readme = `Corresponding source of a Drydock build
 
 debian/               Debian source packages; unpack one with dpkg-source -x FILE.dsc
 debian-packages.txt   their names and versions
-drydock.tar.gz        Drydock's source, with the kernel and busybox configurations and the build scripts; see its docs/image-builds.md
+drydock.tar.gz        Drydock's source, with the kernel and busybox configurations and the build scripts; see its docs/contributing/image-builds.md
 SHA256SUMS            verify with sha256sum -c SHA256SUMS
 `;
 
@@ -80,7 +80,7 @@ export async function assembleSource(directory: string, { inventory, origins, ow
   await Promise.all(Array.from({ length: parallelDownloads }, worker));
   if (errors.length > 0)
     throw new Error(
-      `${directory} is incomplete:\n  ${errors.join('\n  ')}\nRun the command again to resume. For a version that has left the mirror, see "Corresponding source" in docs/hosting.md.`,
+      `${directory} is incomplete:\n  ${errors.join('\n  ')}\nRun the command again to resume. For a version that has left the mirror, see "Corresponding source" in docs/teaching/hosting.md.`,
     );
 
   const sums = [...files].map(([path, { hash }]) => `${hash}  ${path}\n`);

@@ -1,4 +1,4 @@
-// Fails when the recorded durations no longer fit. See "Budgets" in docs/testing.md.
+// Fails when the recorded durations no longer fit. See "Budgets" in docs/contributing/testing.md.
 
 import { globSync } from 'tinyglobby';
 import { expect, onTestFinished, test, vi } from 'vitest';

@@ -1,4 +1,4 @@
-// The command line of npm test, test:full and test:release. See docs/testing.md.
+// The command line of npm test, test:full and test:release. See docs/contributing/testing.md.
 
 import { parseArgs } from 'node:util';
 import { wholeOption } from '../lib/whole-option.ts';

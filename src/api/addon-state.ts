@@ -1,5 +1,5 @@
 // The state of a cluster's add-ons, stored in one ConfigMap. Under the key NAME, a client requests a state; under
-// NAME.status, the add-on manager reports on it. This is format 1 of docs/storage-formats.md.
+// NAME.status, the add-on manager reports on it. This is format 1 of docs/contributing/storage-formats.md.
 
 import { isObject } from '../lib/is-object.ts';
 import type { ConfigMap, ObjectMeta } from './generated/types.ts';

@@ -1,5 +1,5 @@
 // What the nodes, the controllers, the diagnoses and the page share about emulation: amd64 images under QEMU, and the
-// time that emulation costs (docs/time.md).
+// time that emulation costs (docs/learning/time.md).
 
 import { elapsedSince, type Instant } from '../lib/async/date-steps.ts';
 import type { Pod } from './generated/types.ts';

@@ -100,7 +100,7 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
     );
   if (read) print("Anyone who can open the site can read its solutions, exam tasks and teacher's notes.");
   print(
-    'If you publish it, you must also offer the source of its GPL programs: see "Corresponding source" in its docs/hosting.md, and NOTICE.',
+    'If you publish it, you must also offer the source of its GPL programs: see "Corresponding source" in its docs/teaching/hosting.md, and NOTICE.',
   );
   for (const warning of warnings) print(`Warning: ${warning}`);
 }

@@ -1,4 +1,4 @@
-// The output formats and exit codes of `drydock grade`, as documented in docs/cli.md.
+// The output formats and exit codes of `drydock grade`, as documented in docs/reference/cli.md.
 
 import { formatTable } from '../command/tabwriter.ts';
 import type { Entry } from '../lessons/grading/entries.ts';

@@ -35,5 +35,5 @@ Preview it, and reload after each edit:  drydock --course=${quoted} --open
 Test its lessons:                        drydock check ${quoted}
 Write a site for a static host:          drydock export ${basename(directory) === 'site' ? 'public' : 'site'} --course=${quoted}
 
-While the preview runs, the manual is at http://127.0.0.1:4173/docs/#/courses`);
+While the preview runs, the manual is at http://127.0.0.1:4173/docs/#/teaching/courses`);
 }

@@ -1,4 +1,4 @@
-// Times one probe of one container in container time, which leaves out what emulation costs. See docs/time.md.
+// Times one probe of one container in container time, which leaves out what emulation costs. See docs/learning/time.md.
 // Invariant: after `emulationAllowanceMs` of computing without a success, container time is the node's time.
 
 import { emulationAllowanceMs } from '../api/emulation.ts';

@@ -19,7 +19,7 @@ export async function hintAfter({ io, podman }: Context, host: string, error: st
   if (/no basic auth credentials|^unauthorized|: unauthorized/m.test(error))
     io.hint?.(`The registry requires a login: ${podman ? 'podman' : 'docker'} login ${host}`);
   else if (/no space left|status: 500/.test(error))
-    io.hint?.(`The registry's volume may be full. See ${manualUrl('building-images.md#storage')}`);
+    io.hint?.(`The registry's volume may be full. See ${manualUrl('docker/building-images.md#storage')}`);
   else if (/dial tcp/.test(error)) {
     const services = await listerOf(io)<Service>('/api/v1/services').catch(() => []);
     const { name, namespace } = serviceOnLocalhost(services, localhostPortOf(host) ?? 0)?.metadata ?? {};

@@ -3,7 +3,7 @@
 import { manualUrl } from '../lib/manual.ts';
 
 const reasons: Record<string, string> = {
-  'search manifest': `the bundled images are listed at ${manualUrl('images.md')}`,
+  'search manifest': `the bundled images are listed at ${manualUrl('reference/images.md')}`,
   '--volumes-from': 'mount a named volume in each container with -v',
   '--link --dns': 'containers find each other by name on a network from "docker network create"',
   '--subnet --gateway --ip-range --ip --ipv6 --internal':
@@ -22,6 +22,6 @@ export function rejectUnsupported(path: string, word: string): void {
   const reason = Object.entries(reasons).find(([words]) => words.split(' ').includes(word))?.[1];
   if (reason)
     throw new Error(
-      `"${path} ${word}" is not supported here: ${reason}. See ${manualUrl('building-images.md#commands')}`,
+      `"${path} ${word}" is not supported here: ${reason}. See ${manualUrl('docker/building-images.md#commands')}`,
     );
 }

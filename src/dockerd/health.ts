@@ -1,4 +1,4 @@
-// Runs a container's health check, in container time like the kubelet's probes. See docs/time.md.
+// Runs a container's health check, in container time like the kubelet's probes. See docs/learning/time.md.
 
 import type { ContainerClock } from '../cri/container-clock.ts';
 import { ProbeClock } from '../cri/probe-clock.ts';

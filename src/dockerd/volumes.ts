@@ -1,5 +1,5 @@
 // Docker's volumes. Each is one of the cluster's disks, so it belongs to the sandbox and any node's daemon finds it.
-// Their list is on a disk too: Docker volume list format 1 in docs/storage-formats.md.
+// Their list is on a disk too: Docker volume list format 1 in docs/contributing/storage-formats.md.
 // Invariant: a volume is mounted only while it is in use, because mounting it fences any other node.
 
 import type { NodeOs } from '../cri/node-os.ts';

@@ -145,7 +145,7 @@ function findCommands(program: Program, words: string[], globals: FlagSpec[]) {
     const reason = unsupported.find(([pattern]) => pattern.test(`${parent} ${word}`))?.[1];
     if (reason)
       throw badFeature(
-        `"${parent} ${word}" is not supported in Drydock: ${reason}. See ${manualUrl('etcd.md#differences-from-etcdctl')}`,
+        `"${parent} ${word}" is not supported in Drydock: ${reason}. See ${manualUrl('administration/etcd.md#differences-from-etcdctl')}`,
       );
     // An unambiguous prefix is enough, as in "etcdctl compact".
     const depth = path ? 1 : 0;

@@ -9,10 +9,10 @@ test.each([
   ['a worker of the dev server', 'location', new URL('http://a.test/src/ui/a.ts?worker_file'), 'http://a.test/'],
 ])('links to the site from %s', (_, global, value, site) => {
   vi.stubGlobal(global, value);
-  expect(manualUrl('helm.md#differences')).toBe(`${site}docs/#/helm?id=differences`);
+  expect(manualUrl('reference/helm.md#differences')).toBe(`${site}docs/#/reference/helm?id=differences`);
   expect(manualUrl('README.md')).toBe(`${site}docs/#/`);
 });
 
 test('gives the path in the repository outside a browser', () => {
-  expect(manualUrl('helm.md#differences')).toBe('docs/helm.md#differences');
+  expect(manualUrl('reference/helm.md#differences')).toBe('docs/reference/helm.md#differences');
 });

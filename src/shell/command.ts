@@ -95,7 +95,9 @@ export const out = (run: CommandContext, data: string | Uint8Array): void => voi
 export const err = (run: CommandContext, data: string | Uint8Array): void => void run.outputs.get(2)?.(data);
 
 export function warnIgnored(program: string, flag: string, run: CommandContext): void {
-  run.io.hint?.(`This terminal's ${program} does not support ${flag}, and ignored it. See ${manualUrl('terminal.md')}`);
+  run.io.hint?.(
+    `This terminal's ${program} does not support ${flag}, and ignored it. See ${manualUrl('reference/terminal.md')}`,
+  );
 }
 
 /** What a command prints; undefined if it failed. */

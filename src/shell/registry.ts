@@ -103,7 +103,7 @@ ${formatTable(rows, describeTabs)}
 The shell has bash's syntax, builtins and history, and shares its files with the editor (vi FILE).
 Tab completes commands, flags and names. Try: kubectl get pods -o wide, or help kubectl
 Manual: ${manualUrl('README.md')}
-Differences from bash: ${manualUrl('terminal.md#differences-from-bash')}
+Differences from bash: ${manualUrl('reference/terminal.md#differences-from-bash')}
 `;
   out(run, text);
   return 0;

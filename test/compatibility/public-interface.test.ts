@@ -35,7 +35,7 @@ test('the command, the lock file and the table of releases have the version in p
   expect(printed).toBe(`${manifest.version}\n`);
   expect(JSON.parse(read('package-lock.json')).version).toBe(manifest.version);
   const release = manifest.version.replace(/\.0$/, '');
-  expect(read('docs/compatibility.md')).toContain(`\n| ${release} | `);
+  expect(read('docs/reference/compatibility.md')).toContain(`\n| ${release} | `);
 });
 
 const pageFlags = `--allow --directory --docker --etcd-cafile --etcd-certfile --etcd-keyfile --etcd-servers --host

@@ -1,4 +1,4 @@
-// Fields that are stored but have no effect. The API server warns about them; docs/differences.md and the page's Help
+// Fields that are stored but have no effect. The API server warns about them; docs/reference/differences.md and the page's Help
 // list them.
 //
 // After implementing a field, delete its row; `npx vitest run --project unit src/api/support -u` regenerates the docs.

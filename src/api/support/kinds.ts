@@ -1,5 +1,5 @@
 // The component that implements each kind, and its differences from upstream. The one source of the table in
-// docs/differences.md, of the page's Help and of the API server's warnings.
+// docs/reference/differences.md, of the page's Help and of the API server's warnings.
 //
 // After implementing a kind, turn its row from `storedOnly(...)` into `actedOnBy(...)`; `npx vitest run --project unit
 // src/api/support -u` regenerates the docs.

@@ -1,4 +1,4 @@
-// Formats the supported kinds and unsupported fields for docs/differences.md and the page's Help.
+// Formats the supported kinds and unsupported fields for docs/reference/differences.md and the page's Help.
 
 import { resources } from '../resources.ts';
 import { unusedFields } from './fields.ts';

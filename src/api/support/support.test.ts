@@ -25,12 +25,12 @@ test('unsupported fields exist in the schema', () => {
   }
 });
 
-test('docs/differences.md is up to date', async () => {
+test('docs/reference/differences.md is up to date', async () => {
   const kinds = kindList()
     .flatMap(({ rows }) => rows.filter(({ actedOn, but }) => !actedOn || but))
     .map(({ kind, but, text }) => `| ${kind} | ${but ?? text} |`);
   const fields = fieldList().map(({ kind, field, missing }) => `| ${kind} | \`${field}\` | ${missing} |`);
-  const file = new URL('../../../docs/differences.md', import.meta.url);
+  const file = new URL('../../../docs/reference/differences.md', import.meta.url);
   const text = readFileSync(file, 'utf8');
   const fill = (all: string, name: string, lines: string[]) => {
     const [begin, end] = [`<!-- ${name}: from src/api/support -->`, `<!-- end of ${name} -->`];

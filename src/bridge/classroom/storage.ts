@@ -1,4 +1,4 @@
-// Stores a class in the state directory (docs/storage-formats.md has the format).
+// Stores a class in the state directory (docs/contributing/storage-formats.md has the format).
 //
 // Invariants: each row is its own file, so damage affects one student, whose page sends the row again. A damaged file
 // is renamed, never overwritten. Only `eraseBoards` deletes anything.

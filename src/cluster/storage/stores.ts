@@ -20,7 +20,7 @@ type Store = {
   area: Area;
   /** Each also covers the names that continue it after a slash or a space. A function takes a sandbox's ID. */
   names: string[] | ((id: string) => string[]);
-  /** Numbered in docs/storage-formats.md. */
+  /** Numbered in docs/contributing/storage-formats.md. */
   format: number;
   /** Changes through mere use, so it does not make two versions of a sandbox differ. */
   volatile?: true;

@@ -31,7 +31,9 @@ const hidden = flags.map((flag) => ({ ...flag, hidden: true }));
 export const tree = { ...root, commands: commands.map((each) => ({ ...each, flags: [...each.flags, ...hidden] })) };
 
 function rejectUnsupported(word: string): never {
-  throw new Error(`"${word}" is unknown or not supported here. See --help, or ${manualUrl('compose.md#commands')}`);
+  throw new Error(
+    `"${word}" is unknown or not supported here. See --help, or ${manualUrl('docker/compose.md#commands')}`,
+  );
 }
 
 async function dispatch(words: string[], io: ShellIo, shell: CommandContext, podman: boolean) {

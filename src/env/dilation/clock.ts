@@ -1,5 +1,5 @@
 // Dilated time: real time, minus the time in which the computer could not keep up with the page's cluster. The clocks
-// of its processes and guests are all derived from it, so they slow down together. See docs/time.md.
+// of its processes and guests are all derived from it, so they slow down together. See docs/learning/time.md.
 
 import type { Cancel, Clock } from '../clock.ts';
 import { type ClockSetting, realClock, realNow, ScaledClock } from '../scaled-clock.ts';

@@ -1,4 +1,4 @@
-// Storage format 1 (docs/storage-formats.md): the IndexedDB records of a file tree.
+// Storage format 1 (docs/contributing/storage-formats.md): the IndexedDB records of a file tree.
 
 import { type DBSchema, type IDBPTransaction, unwrap } from 'idb';
 import { Connection, isConnectionClosedError } from '../../env/indexeddb-connection.ts';

@@ -128,5 +128,7 @@ const unsupported: [names: RegExp, reason: string][] = [
 export function rejectUnsupported(name: string): void {
   const [, reason] = unsupported.find(([names]) => names.test(name)) ?? [];
   if (reason)
-    throw new Error(`${name} is not supported by Drydock's helm. ${reason}. See ${manualUrl('helm.md#differences')}`);
+    throw new Error(
+      `${name} is not supported by Drydock's helm. ${reason}. See ${manualUrl('reference/helm.md#differences')}`,
+    );
 }

@@ -36,7 +36,7 @@ export async function readKustomization(loader: Loader, expectedKind?: string): 
   const refused = given.openapi?.['path'] ? 'openapi' : unsupported.find((key) => given[key]?.length);
   if (refused)
     throw new Error(
-      `${path}: \`${refused}\` is not supported by this kustomize; see ${manualUrl('differences.md#kustomize')}`,
+      `${path}: \`${refused}\` is not supported by this kustomize; see ${manualUrl('reference/differences.md#kustomize')}`,
     );
   if (given.buildMetadata?.length) warn("'buildMetadata' is not supported: its labels and annotations are not added.");
   for (const [key, successor] of deprecated)

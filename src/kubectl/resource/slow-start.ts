@@ -1,4 +1,4 @@
-// Extends a command's timeout while the pods that it waits for are starting slowly (docs/time.md).
+// Extends a command's timeout while the pods that it waits for are starting slowly (docs/learning/time.md).
 
 import type { LabelSelector, Pod } from '../../api/generated/types.ts';
 import { slowStartClock } from '../../api/helpers/slow-start-clock.ts';

@@ -1,4 +1,4 @@
-// The pod condition that reports slow starts (docs/time.md).
+// The pod condition that reports slow starts (docs/learning/time.md).
 
 import type { PodCondition } from '../../api/generated/types.ts';
 import { slowStartCondition } from '../../api/slow-start.ts';

@@ -1,4 +1,4 @@
-// Parses the action scripts of docs/lesson-format.md: solution/steps.txt, ways/, wrong/ and start/.
+// Parses the action scripts of docs/teaching/lesson-format.md: solution/steps.txt, ways/, wrong/ and start/.
 
 import { attempt } from '../../lib/errors.ts';
 import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';

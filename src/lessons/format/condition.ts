@@ -1,4 +1,4 @@
-// Parses the `- check:` conditions of docs/lesson-format.md. A condition is data: it only reads.
+// Parses the `- check:` conditions of docs/teaching/lesson-format.md. A condition is data: it only reads.
 
 import { pathSteps } from '../../kubectl/advice/locate.ts';
 

@@ -1,4 +1,4 @@
-// The name and number by which a URL refers to a step. See docs/lesson-format.md#links-to-steps.
+// The name and number by which a URL refers to a step. See docs/teaching/lesson-format.md#links-to-steps.
 
 import type { Lesson, Step } from '../format/format.ts';
 

@@ -1,5 +1,5 @@
 // Separates the date from elapsed time, as Go's wall and monotonic clocks do. After the computer has withheld time from
-// the cluster, the date steps forward to the real one, but no time elapses: see docs/time.md.
+// the cluster, the date steps forward to the real one, but no time elapses: see docs/learning/time.md.
 //
 // Use `clock.now()` for timestamps, `monotonic` for durations and deadlines, and `since` for the time that has elapsed
 // since a timestamp.

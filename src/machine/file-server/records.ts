@@ -1,4 +1,4 @@
-// How a shared volume is laid out on its sparse disk: volume format 1 in docs/storage-formats.md.
+// How a shared volume is laid out on its sparse disk: volume format 1 in docs/contributing/storage-formats.md.
 // The first region is a table of fixed-size records: a header, inodes and directory entries. An inode's number is its
 // position in the table, and region N holds the content of inode N.
 

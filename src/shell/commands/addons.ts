@@ -1,4 +1,4 @@
-// The `addons` command, documented in docs/addons.md.
+// The `addons` command, documented in docs/addons/addons.md.
 
 import { mixedNodesWarning } from '../../addons/manager/mixed-nodes.ts';
 import {

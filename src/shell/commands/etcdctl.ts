@@ -39,7 +39,7 @@ function howToStart(cluster: Cluster, peerUrl: string, isLearner: boolean): stri
   // Without a manifest, there is no --force-new-cluster to recover with.
   if (losesQuorum && !config.kubeadm)
     throw new CliError(`Drydock refuses this change, which would lose the quorum for good: ${problem}`);
-  return `${quorum}In this cluster, ${problem}. See ${manualUrl('etcd.md#changing-the-members')}`;
+  return `${quorum}In this cluster, ${problem}. See ${manualUrl('administration/etcd.md#changing-the-members')}`;
 }
 
 function fileAccess({ io, state }: CommandContext): EtcdctlIo['files'] {
@@ -83,7 +83,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
     code === 0 && /\bsnapshot\b.* restore\b/.test(args.join(' ')) && !args.some((arg) => /^(-h|--help)$/.test(arg));
   if (isRestore && io.cluster && !memberAt(io.cluster.config, 'localhost', io.node?.name))
     io.hint?.(
-      `etcd can use a restored data directory only on a control plane node: ssh controlplane. See ${manualUrl('etcd.md#backup-and-restore')}`,
+      `etcd can use a restored data directory only on a control plane node: ssh controlplane. See ${manualUrl('administration/etcd.md#backup-and-restore')}`,
     );
   else if (isRestore && program === 'etcdctl')
     io.hint?.(portabilityHint('Since etcd 3.6, only etcdutl has `snapshot restore` and `snapshot status`.'));

@@ -6,6 +6,6 @@ import { treeCommand } from './command-tree.ts';
 export const kubeadm = treeCommand({
   root,
   unsupported,
-  manual: 'kubeadm.md#the-kubeadm-command',
+  manual: 'administration/kubeadm.md#the-kubeadm-command',
   errorPrefix: 'error',
 });

@@ -121,7 +121,7 @@ function warnOf(uncertain: Set<string>, run: CommandContext): void {
     const advice = /alias|anchor|merge key/.test(what) ? ' To avoid this, start with explode(.)' : '';
     err(run, `warning: ${what} may give another result in the real yq.${advice}\n`);
   }
-  if (uncertain.size > 0) run.io.hint?.(`See ${manualUrl('yq.md#uncertain-results')}`);
+  if (uncertain.size > 0) run.io.hint?.(`See ${manualUrl('reference/yq.md#uncertain-results')}`);
 }
 
 async function transform(options: Options, operands: string[], run: CommandContext): Promise<void> {
@@ -214,7 +214,7 @@ export const yq: ShellCommand = async (args, run) => {
   } catch (error) {
     if (run.signal?.aborted) return 130;
     err(run, `Error: ${messageOf(error)}\n`);
-    if (messageOf(error).includes(unsupported)) run.io.hint?.(`See ${manualUrl('yq.md#not-supported')}`);
+    if (messageOf(error).includes(unsupported)) run.io.hint?.(`See ${manualUrl('reference/yq.md#not-supported')}`);
     return 1;
   }
 };

@@ -1,4 +1,4 @@
-// The shell's commands that are real programs, compiled to WebAssembly. See docs/terminal.md.
+// The shell's commands that are real programs, compiled to WebAssembly. See docs/reference/terminal.md.
 
 import { loadModule } from '../../env/load-module.ts';
 import type { ShellCommand } from '../command.ts';

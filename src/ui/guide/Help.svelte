@@ -58,10 +58,10 @@
   <h3>Manual</h3>
   <p>
     The <a href={manualUrl('README.md')} target="_blank" rel="noopener">manual</a> has a
-    <a href={manualUrl('user-guide.md')} target="_blank" rel="noopener">user guide</a>, help with
-    <a href={manualUrl('troubleshooting.md')} target="_blank" rel="noopener">troubleshooting</a>, advice on
-    <a href={manualUrl('teaching.md')} target="_blank" rel="noopener">teaching</a> and the
-    <a href={manualUrl('differences.md')} target="_blank" rel="noopener">differences from real Kubernetes</a>.
+    <a href={manualUrl('learning/user-guide.md')} target="_blank" rel="noopener">user guide</a>, help with
+    <a href={manualUrl('learning/troubleshooting.md')} target="_blank" rel="noopener">troubleshooting</a>, advice on
+    <a href={manualUrl('teaching/teaching.md')} target="_blank" rel="noopener">teaching</a> and the
+    <a href={manualUrl('reference/differences.md')} target="_blank" rel="noopener">differences from real Kubernetes</a>.
   </p>
   <h3>Keyboard shortcuts</h3>
   <dl>
@@ -77,7 +77,7 @@
     <code>await drydock.kubectl('get pods -o wide')</code> returns what the terminal would print;
     <code>drydock.fetch('/api/v1/pods')</code>
     sends a request to the API server. See the
-    <a href={manualUrl('console.md')} target="_blank" rel="noopener">scripting reference</a>.
+    <a href={manualUrl('reference/console.md')} target="_blank" rel="noopener">scripting reference</a>.
   </p>
   <SupportedKinds />
   <Glossary />

@@ -1,4 +1,4 @@
-<!-- A searchable list of supported kinds and ignored fields, as in docs/differences.md. Loaded on demand. -->
+<!-- A searchable list of supported kinds and ignored fields, as in docs/reference/differences.md. Loaded on demand. -->
 <script lang="ts">
   import type { fieldList, kindList } from '../../api/support/list.ts';
 

@@ -26,7 +26,14 @@
     <strong>The encryption configuration on {failure.node} cannot read some objects:</strong>
     {failure.message}. Put the missing key or provider back, and restart the API server.
     {#snippet actions()}
-      <a class="btn" href={manualUrl('encryption.md#when-a-key-is-missing')} target="_blank" rel="noopener">Help</a>
+      <a
+        class="btn"
+        href={manualUrl('administration/encryption.md#when-a-key-is-missing')}
+        target="_blank"
+        rel="noopener"
+      >
+        Help
+      </a>
     {/snippet}
   </Banner>
 {/if}

@@ -1,5 +1,5 @@
 // Where our responses to generated writes may differ from kube-apiserver 1.34's, and why. Each entry is as narrow as its
-// cause, and is stated in docs/differences.md unless Kubernetes itself changed after 1.34.
+// cause, and is stated in docs/reference/differences.md unless Kubernetes itself changed after 1.34.
 
 import type { ManagedFieldsEntry, Status } from '../../../src/api/generated/types.ts';
 import { patchTypes } from '../../../src/api/patch/index.ts';

@@ -40,7 +40,7 @@ async function runSequence(pair: EtcdPair, seed: number): Promise<void> {
     const call = maker.next(revision);
     const result = await both(call);
     revision = Math.max(revision, revisionOf(result));
-    // At the compacted revision, etcd returns the surviving events and ours returns none (docs/etcd.md).
+    // At the compacted revision, etcd returns the surviving events and ours returns none (docs/administration/etcd.md).
     if (call.path === '/v3/kv/compaction' && result.status === 200)
       since = Math.max(since, (JSON.parse(call.body) as { revision: number }).revision + 1);
   }

@@ -1,5 +1,5 @@
 // Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's
-// shell, without internet access. Usage is in docs/evaluation.md.
+// shell, without internet access. Usage is in docs/contributing/evaluation.md.
 
 import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -86,7 +86,8 @@ function list(lesson: Lesson, available: Available): void {
 }
 
 async function main([source, ...names]: string[]): Promise<void> {
-  if (!source) throw new Error('Usage: npm run test:killercoda -- FOLDER [NAME...]. See docs/evaluation.md.');
+  if (!source)
+    throw new Error('Usage: npm run test:killercoda -- FOLDER [NAME...]. See docs/contributing/evaluation.md.');
   const { lessons, errors } = await load(resolve(source));
   for (const error of errors) console.error(error);
   const chosen = lessons

@@ -27,14 +27,14 @@ test.each(ids)('%s builds on earlier lessons, ends with a recap, and is in the c
   expect(recap?.title).toBe('Recap');
   expect(JSON.stringify(recap?.blocks)).toContain('https://kubernetes.io/docs/');
   expect(course.find((each) => each.id === id)?.terms.length).toBeGreaterThan(1);
-  expect(readFileSync('docs/teaching.md', 'utf8')).toContain(`lessons/${id}/lesson.md`);
+  expect(readFileSync('docs/teaching/teaching.md', 'utf8')).toContain(`lessons/${id}/lesson.md`);
 });
 
 test.each([
   ['systems', 'A distributed systems lecture'],
   ['exam', 'Certification exams'],
 ] as const)('the path %s has the lessons that the manual assigns', (path, heading) => {
-  const sections = readFileSync('docs/teaching.md', 'utf8').split(/^## /m);
+  const sections = readFileSync('docs/teaching/teaching.md', 'utf8').split(/^## /m);
   const assigned = sections.find((text) => text.startsWith(heading))?.match(/(?<=lessons\/)[\w-]+(?=\/lesson\.md)/g);
   expect(course.filter(({ paths }) => paths.includes(path)).map(({ id }) => id)).toEqual(
     expect.arrayContaining(assigned ?? ['']),

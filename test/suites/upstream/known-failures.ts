@@ -1,4 +1,4 @@
-// The conformance tests that fail. Each reason is a change in Kubernetes, or a limit in docs/differences.md.
+// The conformance tests that fail. Each reason is a change in Kubernetes, or a limit in docs/reference/differences.md.
 
 export interface KnownFailure {
   /** The test's name, without its leading and trailing tags. */
@@ -33,7 +33,7 @@ export const knownFailures: KnownFailure[] = [
     'Daemon set [Serial] should update pod when spec was updated and update strategy is RollingUpdate',
   ),
 
-  // Each of these reasons begins with its topic in docs/differences.md.
+  // Each of these reasons begins with its topic in docs/reference/differences.md.
   {
     test: 'Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator',
     reason: 'Aggregation: an extension API server gets no client certificate. Speed: it must start within 60 s',

@@ -1,4 +1,4 @@
-// Runs Kubernetes' own e2e tests against the built page. See "Upstream's suite" in docs/testing.md.
+// Runs Kubernetes' own e2e tests against the built page. See "Upstream's suite" in docs/contributing/testing.md.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Warnings about kinds and fields that are accepted and have no effect. docs/differences.md lists them too.
+// Warnings about kinds and fields that are accepted and have no effect. docs/reference/differences.md lists them too.
 
 import { notActedOn } from '../../../api/support/warnings.ts';
 import { isObject } from '../../../lib/is-object.ts';

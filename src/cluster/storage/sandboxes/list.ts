@@ -1,5 +1,5 @@
 // The list of this site's sandboxes, and the one that this tab shows. Switching is a navigation.
-// docs/storage-formats.md describes the storage layout.
+// docs/contributing/storage-formats.md describes the storage layout.
 //
 // Invariant: one write of one localStorage key lists or unlists a sandbox.
 // Storage access goes through `attempt`, since storage may be blocked, full or damaged.

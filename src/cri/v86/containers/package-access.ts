@@ -1,4 +1,4 @@
-// Connects containers of the bundled images to the node's package services (docs/packages.md).
+// Connects containers of the bundled images to the node's package services (docs/docker/packages.md).
 // The sockets open with the first such container, and their code is loaded with the first connection.
 
 import type { Clock } from '../../../env/clock.ts';

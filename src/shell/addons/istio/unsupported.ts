@@ -40,6 +40,6 @@ export function rejectUnsupported(name: string): void {
   const [, reason] = reasons.find(([names]) => names.test(name)) ?? [];
   if (reason)
     throw new Error(
-      `'${name}' is not supported by Drydock's istioctl. ${reason}. See ${manualUrl('istio.md#istioctl')}`,
+      `'${name}' is not supported by Drydock's istioctl. ${reason}. See ${manualUrl('addons/istio.md#istioctl')}`,
     );
 }

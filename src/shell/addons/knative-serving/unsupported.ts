@@ -28,7 +28,7 @@ function reject(reasons: Reasons, name: string, shown: string): void {
   const [, reason] = reasons.find(([names]) => names.test(name)) ?? [];
   if (reason)
     throw new Error(
-      `${shown} is not supported by Drydock's kn. ${reason}. See ${manualUrl('knative.md#the-kn-command')}`,
+      `${shown} is not supported by Drydock's kn. ${reason}. See ${manualUrl('addons/knative.md#the-kn-command')}`,
     );
 }
 

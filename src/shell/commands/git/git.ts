@@ -51,7 +51,7 @@ function refusal(word: string): PlainError {
     );
   const advice =
     unsupported.find(([commands]) => commands.split(' ').includes(word))?.[1] ??
-    `See ${manualUrl('editor.md#git-clone')}`;
+    `See ${manualUrl('learning/editor.md#git-clone')}`;
   return new PlainError(
     `git: '${word}' is not supported: this terminal has only git clone, which downloads files without history.\n${advice}`,
   );

@@ -21,7 +21,7 @@ const tree: CommandTree = {
       { use: 'version', short: 'Print the version', run: async ({ kube }) => void kube.out(`${kustomizeVersion}\n`) },
     ],
   },
-  manual: 'differences.md#kustomize',
+  manual: 'reference/differences.md#kustomize',
   errorPrefix: 'Error',
   unsupported: [
     [/^(edit .+|--labels|--annotations)$/, 'Edit kustomization.yaml instead'],

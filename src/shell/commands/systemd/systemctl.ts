@@ -53,7 +53,7 @@ function notFound(verb: string, id: string, { run, flags }: NodeContext): number
   }
   err(run, verb === 'status' ? `Unit ${id} could not be found.\n` : `Failed to ${verb} ${id}: Unit ${id} not found.\n`);
   run.io.hint?.(
-    `Drydock's nodes have two units: kubelet and containerd. See ${manualUrl('nodes.md#services-and-the-journal')}`,
+    `Drydock's nodes have two units: kubelet and containerd. See ${manualUrl('administration/nodes.md#services-and-the-journal')}`,
   );
   return verb === 'status' ? 4 : 5;
 }

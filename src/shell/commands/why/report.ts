@@ -1,4 +1,4 @@
-// The output of `why`, as text and as the JSON that docs/why-reference.md documents.
+// The output of `why`, as text and as the JSON that docs/reference/why-reference.md documents.
 
 import { describeChecks, type Explanation, type Fix, type ObjectKey } from '../../../explain/explanation.ts';
 

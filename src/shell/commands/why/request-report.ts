@@ -1,4 +1,4 @@
-// The output of `why` for a request, as text and as the JSON that docs/why-reference.md documents.
+// The output of `why` for a request, as text and as the JSON that docs/reference/why-reference.md documents.
 
 import { formatDuration, type ObjectKey } from '../../../explain/explanation.ts';
 import type { RequestExplanation } from '../../../explain/request/model.ts';

@@ -1,4 +1,4 @@
-// The `why` command: diagnoses an object, a new request or the last one that failed. See docs/diagnoses.md.
+// The `why` command: diagnoses an object, a new request or the last one that failed. See docs/learning/diagnoses.md.
 
 import type { Service } from '../../../api/generated/types.ts';
 import { findCall } from '../../../command/call.ts';

@@ -28,7 +28,7 @@
     clock.slowdown > 1 && !stepping.conductor.paused ? `Slowed ${clock.slowdown.toFixed(1)}×` : '',
   );
   const slowedReason = 'This computer is busy, so cluster time runs slower to prevent timeouts. It recovers by itself.';
-  const slowedUrl = manualUrl('time.md#a-busy-computer');
+  const slowedUrl = manualUrl('learning/time.md#a-busy-computer');
   const time = $derived(clock.timeNow ? new Date(clock.timeNow).toISOString().slice(11, 19) : '--:--:--');
 </script>
 

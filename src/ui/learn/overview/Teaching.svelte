@@ -8,10 +8,10 @@
 
   let { lessons, imported }: { lessons: readonly LessonSummary[]; imported: readonly LessonSummary[] } = $props();
   const guides = {
-    'Plan a course': manualUrl('teaching.md'),
-    'Follow a class live': manualUrl('classes.md'),
-    'Write lessons': manualUrl('lessons.md'),
-    'Publish a course site': manualUrl('courses.md'),
+    'Plan a course': manualUrl('teaching/teaching.md'),
+    'Follow a class live': manualUrl('teaching/classes.md'),
+    'Write lessons': manualUrl('teaching/lessons.md'),
+    'Publish a course site': manualUrl('teaching/courses.md'),
   };
 </script>
 

@@ -307,7 +307,7 @@ it("suggests commands that supply an Ingress's Secrets", async () => {
 });
 
 it('runs the example in the docs', async () => {
-  const [, script = ''] = /```sh\n(.*?)```/s.exec(readFileSync('docs/gateway-api.md', 'utf8')) ?? [];
+  const [, script = ''] = /```sh\n(.*?)```/s.exec(readFileSync('docs/addons/gateway-api.md', 'utf8')) ?? [];
   expect(await c.ok(script)).toContain('"host": "web.example.com"');
 });
 
