@@ -1,4 +1,4 @@
-// A well-known installer, and what replaces it in a scenario. See docs/teaching/killercoda-reference.md.
+// A well-known installer, and what replaces it in a scenario. See docs/teaching/killercoda.md.
 
 import type { Manifest } from './addon.ts';
 

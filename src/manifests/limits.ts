@@ -1,4 +1,4 @@
-// Which files the editor analyses. docs/learning/editor-reference.md states these limits.
+// Which files the editor analyses. docs/learning/editor.md states these limits.
 
 import { originalName } from './buffer-names.ts';
 

@@ -1,4 +1,4 @@
-// In a scenario, replaces well-known installers by our equivalents, and says so. See docs/teaching/killercoda-reference.md.
+// In a scenario, replaces well-known installers by our equivalents, and says so. See docs/teaching/killercoda.md.
 // On machines that were bare, replaces those of pod networks.
 //
 // Invariants: notices bypass a script's redirections; an installer without an equivalent fails.

@@ -1,4 +1,4 @@
-// An exam task before its values are chosen: a lesson folder whose front matter has `domains` (docs/teaching/exam-reference.md).
+// An exam task before its values are chosen: a lesson folder whose front matter has `domains` (docs/teaching/exams.md).
 
 import { isMap, visit } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';

@@ -1,4 +1,4 @@
-// The parts of a Killercoda or Katacoda scenario that other lessons do not have. See docs/teaching/killercoda-reference.md.
+// The parts of a Killercoda or Katacoda scenario that other lessons do not have. See docs/teaching/killercoda.md.
 
 export interface Script {
   /** Its path in the scenario's folder. */

@@ -1,125 +1,19 @@
-// Keeps the manual's released URLs working. Add a row when a heading is moved, renamed or removed.
+// Keeps the manual's released URLs working.
 
-const storageFormats = `files-that-you-save sandbox-files-and-links backups progress-files submissions grade-files
-  etcd-snapshots sandboxes-in-the-browser sandbox-storage course-storage
-  settings-in-localstorage etcd-disks-in-the-browser file-system volumes node-files images
-  add-on-state the-learners-data-in-the-browser lesson-progress imported-lessons
-  assignment-programs exams files-of-the-drydock-command data-directories class-boards
-  address-files`.split(/\s+/);
-
-const benchmarks = `api-server backups bin-packing bridge-and-docker-hosts causes-of-the-misses etcd exporting-a-course
-  largest-cluster live-figures long-sessions overlay-network sources-of-overhead the-page-against-headless typing
-  user-interface views`.split(/\s+/);
-
-/** Former route to current route. */
-const redirects = new Map([
-  ['addons?id=writing-an-add-on', 'writing-addons'],
-  ['assignments?id=how-a-run-works', 'assignment-reference?id=how-a-run-works'],
-  ['assignments?id=limits', 'assignment-reference?id=limits'],
-  ['assignments?id=submission-files', 'storage-formats?id=submissions'],
-  ['assignments?id=which-files-are-graded', 'assignment-reference?id=which-files-are-graded'],
-  ['building-images?id=implementation', 'internals?id=docker-commands'],
-  ['building-images?id=replacing-unavailable-images', 'build-reference?id=replacing-unavailable-images'],
-  ['checking-courses?id=exit-codes', 'course-reference?id=drydock-check'],
-  ['checking-courses?id=files', 'checking-courses?id=what-is-checked'],
-  ['checking-courses?id=flags', 'course-reference?id=drydock-check'],
-  ['checking-courses?id=solutions', 'checking-courses?id=what-is-checked'],
-  ...storageFormats.map((id) => [`compatibility?id=${id}`, `storage-formats?id=${id}`] as const),
-  ['compatibility?id=reporting-a-bug', 'troubleshooting?id=reporting-a-bug'],
-  ['compatibility?id=step-names', 'compatibility?id=what-is-stable'],
-  ['compatibility?id=upgrading', 'upgrading'],
-  ['compatibility?id=work-from-another-site', 'upgrading?id=work-from-another-site'],
-  ['course-images?id=the-cache', 'course-reference?id=the-cache'],
-  ['course-images?id=what-students-get', 'course-reference?id=images'],
-  ['courses?id=courseyaml', 'course-reference?id=courseyaml'],
-  ['courses?id=licences', 'hosting?id=corresponding-source'],
-  ['diagnoses?id=accuracy', 'evaluation?id=diagnoses'],
-  ['diagnoses?id=advice', 'why-reference?id=advice'],
-  ['diagnoses?id=emulation-and-a-busy-computer', 'why-reference?id=what-is-checked'],
-  ['diagnoses?id=limits', 'why-reference?id=limits'],
-  ['diagnoses?id=proxied-requests', 'why-reference?id=proxied-requests'],
-  ['diagnoses?id=services-and-the-pod-network', 'why-reference?id=what-is-checked'],
-  ['diagnoses?id=storage-and-rollouts', 'why-reference?id=what-is-checked'],
-  ['diagnoses?id=what-is-observed', 'why-reference?id=what-is-observed'],
-  ['diagnoses?id=why-kindname--n-namespace--o-json', 'why-reference'],
-  ['diagnoses?id=why-url---from-pod--n-namespace--o-json', 'why-reference?id=requests'],
-  ['docker-hosts?id=what-was-tested', 'evaluation?id=docker-hosts'],
-  ['editor?id=limits', 'editor-reference?id=limits'],
-  ['etcd?id=browser-storage', 'etcd-internals?id=browser-storage'],
-  ['etcd?id=implementation', 'etcd-internals'],
-  ['etcd?id=leases', 'etcd-internals?id=leases'],
-  ['etcd?id=linearizable-reads', 'etcd-internals?id=linearizable-reads'],
-  ['etcd?id=snapshots-and-restarts', 'etcd-internals?id=snapshots-and-restarts'],
-  ['etcd?id=source-map', 'etcd-internals?id=source-map'],
-  ['etcd?id=torn-or-damaged', 'etcd-internals?id=torn-or-damaged'],
-  ['etcd?id=write-path', 'etcd-internals?id=write-path'],
-  ['exams?id=stored-data', 'storage-formats?id=exams'],
-  ['exams?id=testing-tasks', 'course-maintenance?id=exam-tasks'],
-  ['files?id=storage-format-1', 'storage-formats?id=file-system'],
-  ['gateway-api?id=source-and-tests', 'internals?id=gateways-and-the-mesh'],
-  ['helm?id=comparison-with-real-helm', 'evaluation?id=helm-and-other-tools'],
-  ['helm?id=the-template-engine', 'internals?id=helm-templates'],
-  ['hosting?id=when-a-host-misbehaves', 'hosting-reference?id=when-a-host-misbehaves'],
-  ['images?id=changing-an-image', 'image-builds?id=changing-an-image'],
-  ['images?id=committed-binaries', 'image-builds?id=committed-binaries'],
-  ['images?id=corresponding-source', 'hosting?id=corresponding-source'],
-  ['images?id=github-pages', 'hosting?id=github-pages'],
-  ['images?id=the-terminals-utilities', 'image-builds?id=the-terminals-utilities'],
-  ['killercoda?id=indexjson', 'killercoda-reference?id=indexjson'],
-  ['killercoda?id=installers', 'killercoda-reference?id=installers'],
-  ['killercoda?id=internet-access', 'killercoda-reference?id=internet-access'],
-  ['killercoda?id=markdown', 'killercoda-reference?id=markdown'],
-  ['killercoda?id=results', 'evaluation?id=killercoda-scenarios'],
-  ['killercoda?id=scenarios-that-drydock-was-built-against', 'evaluation?id=killercoda-scenarios'],
-  ['killercoda?id=testing-scenarios', 'evaluation?id=testing-scenarios'],
-  ['killercoda?id=unseen-scenarios', 'evaluation?id=killercoda-scenarios'],
-  ['knative?id=conformance', 'evaluation?id=add-on-conformance'],
-  ['kubeadm?id=configuration', 'node-reference?id=cluster-configuration'],
-  ['kubeadm?id=containers-and-processes', 'node-reference?id=the-kubeadm-control-plane'],
-  ['kubeadm?id=flags', 'node-reference?id=control-plane-flags'],
-  ['kubeadm?id=in-the-page', 'kubeadm'],
-  ['lesson-format?id=a-cluster-of-its-own', 'lesson-format?id=the-lessons-cluster'],
-  ['lessons?id=a-cluster-of-its-own', 'lesson-format?id=the-lessons-cluster'],
-  ['lessons?id=action-scripts', 'lesson-format?id=action-scripts'],
-  ['lessons?id=answer-fields', 'lesson-format?id=answer-fields'],
-  ['lessons?id=conditions', 'lesson-format?id=conditions'],
-  ['lessons?id=diagrams', 'lesson-format?id=diagrams'],
-  ['lessons?id=files', 'lesson-format?id=files'],
-  ['lessons?id=former-ids', 'course-maintenance?id=former-ids'],
-  ['lessons?id=in-a-course', 'courses?id=choosing-the-lessons'],
-  ['lessons?id=in-class', 'classes'],
-  ['lessons?id=lessonmd', 'lesson-format?id=front-matter'],
-  ['lessons?id=lessons', 'lessons'],
-  ['lessons?id=links-to-steps', 'lesson-format?id=links-to-steps'],
-  ['lessons?id=live-board', 'classes?id=live-board'],
-  ['lessons?id=near-misses', 'lesson-format?id=near-misses'],
-  ['lessons?id=setting-up-and-cleaning-up', 'lessons?id=setting-up'],
-  ['lessons?id=show-me', 'lesson-format?id=show-me'],
-  ['lessons?id=stored-progress', 'lesson-format?id=stored-progress'],
-  ['lessons?id=testing-a-lesson', 'course-maintenance?id=testing-a-lesson'],
-  ['lessons?id=the-bundled-course', 'course-maintenance?id=the-bundled-course'],
-  ['lessons?id=typescript-checks', 'course-maintenance?id=typescript-checks'],
-  ['network-trace?id=limits', 'trace-reference?id=limits'],
-  ['network-trace?id=source', 'internals?id=connection-traces'],
-  ['network-trace?id=trace-pod-url--n-namespace--o-json---pcap-file', 'trace-reference'],
-  ['nodes?id=curl-on-a-node', 'node-reference?id=curl-on-a-node'],
-  ['nodes?id=differences-from-systemd-and-containerd', 'node-reference?id=differences-from-systemd-and-containerd'],
-  ['nodes?id=public-cka-exercises', 'evaluation?id=public-cka-exercises'],
-  ['packages?id=pip-and-npm', 'packages'],
-  ['packages?id=shortcuts-for-npm', 'build-reference?id=shortcuts-for-npm'],
-  ...benchmarks.map((id) => [`performance?id=${id}`, 'performance?id=other-benchmarks'] as const),
-  ['racks?id=configuration', 'node-reference?id=cluster-configuration'],
-  ['shared-volumes?id=internals', 'internals?id=shared-volumes'],
-  ['sharing?id=full-storage', 'sharing-reference?id=full-storage'],
-  ['sharing?id=urls-from-the-address-bar', 'sharing-reference?id=urls-from-the-address-bar'],
-  ['terminal?id=how-they-run', 'internals?id=files-and-utilities'],
-  ['testing?id=nodes-and-examples', 'testing?id=release-tier'],
-  ['views?id=large-graphs', 'views-reference?id=large-graphs'],
-  ['views?id=what-is-recorded', 'views-reference?id=what-is-recorded'],
-]);
+import { movedPages } from './moved-pages.ts';
+import { movedSections } from './moved-sections.ts';
 
 /** The current location of a hash such as `#/etcd?id=leases`, or undefined if it has not moved. */
 export function redirectFor(hash: string): string | undefined {
-  const route = redirects.get(hash.replace(/^#\/?/, '').replace('.md?', '?'));
-  return route && `#/${route}`;
+  const [path = '', query] = hash.replace(/^#\/?/, '').split('?');
+  const page = path.replace(/\.md$/, '');
+  const anchor = new URLSearchParams(query).get('id');
+  const anchorQuery = anchor ? `?id=${anchor}` : '';
+
+  const movedSection = movedSections.get(page + anchorQuery);
+  if (movedSection) return `#/${movedSection}`;
+
+  const movedPage = movedPages.get(page);
+  if (movedPage) return `#/${movedPage}${anchorQuery}`;
+  return undefined;
 }
