@@ -4,7 +4,7 @@ import { type ContainerOptions, type ContainerRecord, familiarName, fullName } f
 import type { LocalPort } from '../kubectl/io.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonError, EngineClient, getImage, relay } from './client.ts';
-import { pullImage } from './transfer.ts';
+import { pullImage } from './commands/transfer.ts';
 
 /** Pulls the image if it is missing. */
 export async function createContainer(context: Context, options: ContainerOptions): Promise<ContainerRecord> {

@@ -3,7 +3,7 @@
 import { stringify } from 'yaml';
 import { bool } from '../../command/flags.ts';
 import { resourceKinds, resourcesOf } from '../loader/normalize.ts';
-import { command, openProject } from './project.ts';
+import { command, openProject } from '../project.ts';
 
 const pick = <T>(table: Record<string, T>, keys: string[]) =>
   Object.fromEntries(keys.toSorted().map((key) => [key, table[key]!]));

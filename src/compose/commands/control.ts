@@ -2,9 +2,9 @@
 
 import { bool, int } from '../../command/flags.ts';
 import type { ContainerRecord } from '../../dockerd/api.ts';
-import { titles } from './converge.ts';
-import { removeAll, startAll, stopAll } from './lifecycle.ts';
-import { command, findContainers, label, labelOf, progress } from './project.ts';
+import { titles } from '../converge.ts';
+import { removeAll, startAll, stopAll } from '../lifecycle.ts';
+import { command, findContainers, label, labelOf, progress } from '../project.ts';
 
 export const timeoutFlag = int('timeout', 'Seconds to wait before killing a container', { short: 't' });
 export const orphansFlag = bool('remove-orphans', 'Remove the containers of services that the files no longer have');

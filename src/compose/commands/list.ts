@@ -1,11 +1,11 @@
 // The subcommands that list a project's containers, and the projects.
 
 import { bool } from '../../command/flags.ts';
-import { containerRow, stateOf } from '../../docker/containers.ts';
-import { listFlags, printRows } from '../../docker/format.ts';
+import { containerRow, stateOf } from '../../docker/commands/containers.ts';
+import { listFlags, printRows } from '../../docker/commands/format.ts';
 import { isActive } from '../../dockerd/api.ts';
 import { groupBy } from '../../lib/group-by.ts';
-import { command, findContainers, labelOf } from './project.ts';
+import { command, findContainers, labelOf } from '../project.ts';
 
 const flags = [...listFlags, bool('all', 'Also show what is stopped', { short: 'a' })];
 

@@ -2,12 +2,12 @@
 
 import { bool } from '../../command/flags.ts';
 import type { Context } from '../../docker/client.ts';
-import { logs as dockerLogs } from '../../docker/containers.ts';
+import { logs as dockerLogs } from '../../docker/commands/containers.ts';
 import type { ContainerRecord } from '../../dockerd/api.ts';
 import { linesOf } from '../../lib/async/lines.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
-import { pollDelay } from './lifecycle.ts';
-import { command, findContainers, labelOf } from './project.ts';
+import { pollDelay } from '../lifecycle.ts';
+import { command, findContainers, labelOf } from '../project.ts';
 
 export function shortName(container: ContainerRecord): string {
   const prefix = `${labelOf(container, 'project')}-`;

@@ -2,15 +2,15 @@
 
 import { bool, int } from '../../command/flags.ts';
 import { assignments, type Context } from '../../docker/client.ts';
+import { exec as dockerExec, run as dockerRun } from '../../docker/commands/run.ts';
 import { createContainer, startAttached, startContainer } from '../../docker/lifecycle.ts';
-import { exec as dockerExec, run as dockerRun } from '../../docker/run.ts';
 import { isActive } from '../../dockerd/api.ts';
 import { fnv1a64 } from '../../lib/encoding/checksum.ts';
+import { containerOptions } from '../container-options.ts';
+import { converge, prepare } from '../converge.ts';
+import { startAll, waitForDependencies } from '../lifecycle.ts';
 import { splitCommand } from '../loader/short-syntax.ts';
-import { containerOptions } from './container-options.ts';
-import { converge, prepare } from './converge.ts';
-import { startAll, waitForDependencies } from './lifecycle.ts';
-import { command, findContainers, givenFlags, label, labelOf, openProject, runDocker, warn } from './project.ts';
+import { command, findContainers, givenFlags, label, labelOf, openProject, runDocker, warn } from '../project.ts';
 import { startFlags } from './up.ts';
 
 const fromDocker = (names: string) => (dockerRun.flags ?? []).filter(({ name }) => names.split(' ').includes(name));

@@ -3,12 +3,12 @@
 import { array, bool } from '../../command/flags.ts';
 import { type Context, EngineClient } from '../../docker/client.ts';
 import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
+import { converge, prepare } from '../converge.ts';
+import { completion, startAll, stopAll, waitFor } from '../lifecycle.ts';
 import type { Project } from '../loader/load.ts';
+import { command, labelOf, openProject } from '../project.ts';
 import { orphansFlag, timeoutFlag } from './control.ts';
-import { converge, prepare } from './converge.ts';
-import { completion, startAll, stopAll, waitFor } from './lifecycle.ts';
 import { logPrinter, shortName } from './logs.ts';
-import { command, labelOf, openProject } from './project.ts';
 
 export const startFlags = [
   bool('detach', 'Run in the background', { short: 'd' }),

@@ -1,26 +1,26 @@
 // `docker` and `podman`: finds the subcommand, parses its flags and reports errors.
 
 import { findCall } from '../../command/call.ts';
-import { build } from '../../docker/build.ts';
 import { type DockerCommand, EngineClient, errorText } from '../../docker/client.ts';
-import { exportFiles, kill, logs, port, ps, rm, stop, wait } from '../../docker/containers.ts';
-import { cp } from '../../docker/cp.ts';
-import { history, images, load, rmi, save, tag, tree } from '../../docker/images.ts';
-import { inspect } from '../../docker/inspect.ts';
-import { login, logout } from '../../docker/logins.ts';
-import { networkCommands } from '../../docker/networks.ts';
-import { create, exec, restart, run, start } from '../../docker/run.ts';
-import { builders, implementation, info, prune, version } from '../../docker/system.ts';
-import { pull, push } from '../../docker/transfer.ts';
-import { rejectUnsupported } from '../../docker/unsupported.ts';
-import { volumeCommands } from '../../docker/volumes.ts';
+import { build } from '../../docker/commands/build.ts';
+import { exportFiles, kill, logs, port, ps, rm, stop, wait } from '../../docker/commands/containers.ts';
+import { cp } from '../../docker/commands/cp.ts';
+import { history, images, load, rmi, save, tag, tree } from '../../docker/commands/images.ts';
+import { inspect } from '../../docker/commands/inspect.ts';
+import { login, logout } from '../../docker/commands/logins.ts';
+import { networkCommands } from '../../docker/commands/networks.ts';
+import { create, exec, restart, run, start } from '../../docker/commands/run.ts';
+import { builders, implementation, info, prune, version } from '../../docker/commands/system.ts';
+import { pull, push } from '../../docker/commands/transfer.ts';
+import { rejectUnsupported } from '../../docker/commands/unsupported.ts';
+import { volumeCommands } from '../../docker/commands/volumes.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { CommandContext, ShellIo } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 
 type Program = 'docker' | 'podman';
 
-const loadCompose = () => loadModule(() => import('../../compose/commands/compose.ts'));
+const loadCompose = () => loadModule(() => import('../../compose/commands/root.ts'));
 
 const renamed = (command: DockerCommand, name: string, ...aliases: string[]): DockerCommand => ({
   ...command,

@@ -2,11 +2,11 @@
 
 import { parseDuration, parseTime } from '../../../api/time.ts';
 import { bool, int, text } from '../../../command/flags.ts';
+import { timeAgo } from '../../../command/human-units.ts';
 import { logFormatter } from '../../../cri/log-format.ts';
 import type { ContainerConfig, ContainerStatus, ExecOptions } from '../../../cri/runtime.ts';
 import { out } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
-import { timeAgo } from '../human-units.ts';
 import { callUnits, type NodeCommand, type NodeContext } from '../node-cli.ts';
 import { runInGuest } from '../ssh/guest.ts';
 import {

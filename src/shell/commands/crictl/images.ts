@@ -1,10 +1,10 @@
 // crictl's subcommands for images.
 
 import { bool } from '../../../command/flags.ts';
+import { humanSize } from '../../../command/human-units.ts';
 import type { Image } from '../../../cri/runtime.ts';
 import { wrapError } from '../../../lib/errors.ts';
 import { out } from '../../command.ts';
-import { humanSize } from '../human-units.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';
 import { objectFlags, printList, printObjects, shortId, tableFlags } from './common.ts';
 

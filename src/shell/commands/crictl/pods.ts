@@ -1,9 +1,9 @@
 // crictl's subcommands for pod sandboxes.
 
 import { bool } from '../../../command/flags.ts';
+import { timeAgo } from '../../../command/human-units.ts';
 import type { PodSandboxStatus } from '../../../cri/runtime.ts';
 import { out } from '../../command.ts';
-import { timeAgo } from '../human-units.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';
 import {
   filterFlags,

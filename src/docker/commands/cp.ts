@@ -1,10 +1,10 @@
 // docker cp. The node does the copying, with the terminal's files mounted for it alone.
 
-import { bool } from '../command/flags.ts';
-import { randomHex } from '../env/random.ts';
-import { systemRandom } from '../env/system-random.ts';
-import { serveBindMounts, serveFiles } from './bind-mounts.ts';
-import { type DockerCommand, relay } from './client.ts';
+import { bool } from '../../command/flags.ts';
+import { randomHex } from '../../env/random.ts';
+import { systemRandom } from '../../env/system-random.ts';
+import { serveBindMounts, serveFiles } from '../bind-mounts.ts';
+import { type DockerCommand, relay } from '../client.ts';
 
 /** A local path with a colon must begin with "/" or ".". The path keeps a final "/" or "/.", which has a meaning. */
 function parseOperand(operand: string, folder: string) {

@@ -1,12 +1,12 @@
 // Starts containers in the order of their dependencies, and stops them in reverse.
 
-import { parseDuration } from '../../api/time.ts';
-import type { Context } from '../../docker/client.ts';
-import { startContainer } from '../../docker/lifecycle.ts';
-import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
-import { sleep } from '../../lib/async/clock.ts';
-import type { Project } from '../loader/load.ts';
-import { withDependencies } from '../loader/normalize.ts';
+import { parseDuration } from '../api/time.ts';
+import type { Context } from '../docker/client.ts';
+import { startContainer } from '../docker/lifecycle.ts';
+import { type ContainerRecord, isActive } from '../dockerd/api.ts';
+import { sleep } from '../lib/async/clock.ts';
+import type { Project } from './loader/load.ts';
+import { withDependencies } from './loader/normalize.ts';
 import { containersOf, labelOf, ofService, progress, warn } from './project.ts';
 
 /** `project` is undefined if there is no Compose file. */

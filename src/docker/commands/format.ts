@@ -1,14 +1,14 @@
 // Formats docker's output: tables, --format templates, and truncated IDs and text.
 
-import { bool, text } from '../command/flags.ts';
-import { alignTabs } from '../command/tabwriter.ts';
-import { shortId } from '../dockerd/api.ts';
-import type { Json } from '../env/env.ts';
-import { compileTemplate } from '../kubectl/print/go-template.ts';
-import { fn } from '../lib/go-template/function.ts';
-import { jsonOf } from '../lib/go-template/value.ts';
-import { timeAgo } from '../shell/commands/human-units.ts';
-import type { Context } from './client.ts';
+import { bool, text } from '../../command/flags.ts';
+import { timeAgo } from '../../command/human-units.ts';
+import { alignTabs } from '../../command/tabwriter.ts';
+import { shortId } from '../../dockerd/api.ts';
+import type { Json } from '../../env/env.ts';
+import { compileTemplate } from '../../kubectl/print/go-template.ts';
+import { fn } from '../../lib/go-template/function.ts';
+import { jsonOf } from '../../lib/go-template/value.ts';
+import type { Context } from '../client.ts';
 
 export const listFlags = [
   text('format', "'json', a Go template, or 'table TEMPLATE'"),

@@ -1,8 +1,8 @@
 // The --filter flag of docker's list commands.
 
 import { RE2JS } from 're2js';
-import { array } from '../command/flags.ts';
-import type { Context } from './client.ts';
+import { array } from '../../command/flags.ts';
+import type { Context } from '../client.ts';
 
 export const filterFlag = array('filter', 'Filter output by KEY=VALUE', { short: 'f' });
 

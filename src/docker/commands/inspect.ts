@@ -1,8 +1,8 @@
 // docker inspect, with those fields of the Engine API that have a meaning here.
 
-import { text } from '../command/flags.ts';
-import { type ContainerRecord, type ImageRecord, type PublishedPort, volumeDirectory } from '../dockerd/api.ts';
-import { type Context, type DockerCommand, displayName, forEach, getImage } from './client.ts';
+import { text } from '../../command/flags.ts';
+import { type ContainerRecord, type ImageRecord, type PublishedPort, volumeDirectory } from '../../dockerd/api.ts';
+import { type Context, type DockerCommand, displayName, forEach, getImage } from '../client.ts';
 import { commandOf, openPorts, stateOf } from './containers.ts';
 import { formatter } from './format.ts';
 import { sizeOf } from './images.ts';

@@ -1,14 +1,14 @@
 // The registry credentials in ~/.docker/config.json, and the subcommands that change them.
 
-import { localhostPortOf } from '../api/localhost-service.ts';
-import { bool, text } from '../command/flags.ts';
-import type { Logins } from '../dockerd/api.ts';
-import { base64OfBytes, textOfBase64 } from '../lib/encoding/base64.ts';
-import { collect, toBytes } from '../lib/encoding/bytes.ts';
-import { attempt, messageOf, withErrorContext } from '../lib/errors.ts';
-import type { Context, DockerCommand } from './client.ts';
-import { promptLine } from './prompt.ts';
-import { hintAfter, publicRegistryError, tlsVerifyFlag } from './registry-hints.ts';
+import { localhostPortOf } from '../../api/localhost-service.ts';
+import { bool, text } from '../../command/flags.ts';
+import type { Logins } from '../../dockerd/api.ts';
+import { base64OfBytes, textOfBase64 } from '../../lib/encoding/base64.ts';
+import { collect, toBytes } from '../../lib/encoding/bytes.ts';
+import { attempt, messageOf, withErrorContext } from '../../lib/errors.ts';
+import type { Context, DockerCommand } from '../client.ts';
+import { promptLine } from '../prompt.ts';
+import { hintAfter, publicRegistryError, tlsVerifyFlag } from '../registry-hints.ts';
 
 interface DockerConfigFile {
   auths?: Record<string, { auth?: string; username?: string; password?: string } | null>;

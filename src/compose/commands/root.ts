@@ -6,12 +6,12 @@ import { EngineClient, errorText } from '../../docker/client.ts';
 import { manualUrl } from '../../lib/manual.ts';
 import type { CommandContext, ShellIo } from '../../shell/command.ts';
 import { clientCommand } from '../../shell/commands/cluster-cli.ts';
+import { build, pull } from '../images.ts';
+import { type ComposeContext, command, placeText } from '../project.ts';
 import { config } from './config.ts';
 import { down, restart, start, stop } from './control.ts';
-import { build, pull } from './images.ts';
 import { ls, ps } from './list.ts';
 import { logs } from './logs.ts';
-import { type ComposeContext, command, placeText } from './project.ts';
 import { exec, run } from './run.ts';
 import { up } from './up.ts';
 

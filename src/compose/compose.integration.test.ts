@@ -1,9 +1,9 @@
 // docker compose in the terminal's shell, against a Linux node.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AddonCluster, startAddonCluster } from '../../../test/integration/support/index.ts';
-import { skipIf } from '../../lib/testing/skip.ts';
-import { noImage } from '../../machine/testing/image.ts';
+import { type AddonCluster, startAddonCluster } from '../../test/integration/support/index.ts';
+import { skipIf } from '../lib/testing/skip.ts';
+import { noImage } from '../machine/testing/image.ts';
 
 const shop = `
 x-quick: &quick {image: busybox, stop_grace_period: 0s}

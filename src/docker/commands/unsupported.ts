@@ -1,6 +1,6 @@
 // The subcommands and flags of Docker and Podman that are missing here, with reasons and alternatives.
 
-import { manualUrl } from '../lib/manual.ts';
+import { manualUrl } from '../../lib/manual.ts';
 
 const reasons: Record<string, string> = {
   'search manifest': `the bundled images are listed at ${manualUrl('reference/images.md')}`,

@@ -1,14 +1,14 @@
 // docker pull and docker push.
 
-import { localhostPortOf } from '../api/localhost-service.ts';
-import { bool } from '../command/flags.ts';
-import type { Process } from '../cri/runtime.ts';
-import { familiarName, fullName, hostOf, repositoryOf, shortId } from '../dockerd/api.ts';
-import { toBytes } from '../lib/encoding/bytes.ts';
-import { type Context, type DockerCommand, getImage, relay } from './client.ts';
+import { localhostPortOf } from '../../api/localhost-service.ts';
+import { bool } from '../../command/flags.ts';
+import type { Process } from '../../cri/runtime.ts';
+import { familiarName, fullName, hostOf, repositoryOf, shortId } from '../../dockerd/api.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { type Context, type DockerCommand, getImage, relay } from '../client.ts';
+import { hintAfter, publicRegistryError, tlsVerifyFlag } from '../registry-hints.ts';
 import { readLogins } from './logins.ts';
 import { checkPlatform, platformFlag } from './platform.ts';
-import { hintAfter, publicRegistryError, tlsVerifyFlag } from './registry-hints.ts';
 
 type Print = (data: string | Uint8Array) => void;
 

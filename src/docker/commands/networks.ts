@@ -1,8 +1,8 @@
 // docker network.
 
-import { array, bool, strings, text } from '../command/flags.ts';
-import { endpointOf, isActive, isPredefined } from '../dockerd/api.ts';
-import { assignments, type Context, type DockerCommand, forEach } from './client.ts';
+import { array, bool, strings, text } from '../../command/flags.ts';
+import { endpointOf, isActive, isPredefined } from '../../dockerd/api.ts';
+import { assignments, type Context, type DockerCommand, forEach } from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows } from './format.ts';
 

@@ -1,10 +1,10 @@
 // The subcommands about the engine as a whole: version, info, builders and pruning.
 
-import { bool } from '../command/flags.ts';
-import { isActive } from '../dockerd/api.ts';
-import { onAbort } from '../lib/async/on-abort.ts';
-import { humanSize } from '../shell/commands/human-units.ts';
-import type { Context, DockerCommand } from './client.ts';
+import { bool } from '../../command/flags.ts';
+import { humanSize } from '../../command/human-units.ts';
+import { isActive } from '../../dockerd/api.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import type { Context, DockerCommand } from '../client.ts';
 import { printRows } from './format.ts';
 import { pruneNetworks } from './networks.ts';
 import { pruneVolumes } from './volumes.ts';

@@ -1,9 +1,9 @@
 // The flags --volume, --mount and --tmpfs.
 
-import { array } from '../command/flags.ts';
-import type { MountOptions } from '../dockerd/api.ts';
-import { absolute } from '../files/path.ts';
-import type { Context } from './client.ts';
+import { array } from '../../command/flags.ts';
+import type { MountOptions } from '../../dockerd/api.ts';
+import { absolute } from '../../files/path.ts';
+import type { Context } from '../client.ts';
 
 export const mountFlags = [
   array('volume', 'Mount a volume or a path: [NAME:|PATH:]TARGET[:ro]', { short: 'v' }),

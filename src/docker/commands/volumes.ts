@@ -1,8 +1,8 @@
 // docker volume.
 
-import { array, bool, text } from '../command/flags.ts';
-import { usesVolume, type VolumeRecord, volumeDirectory } from '../dockerd/api.ts';
-import { assignments, type Context, DaemonError, type DockerCommand, forEach } from './client.ts';
+import { array, bool, text } from '../../command/flags.ts';
+import { usesVolume, type VolumeRecord, volumeDirectory } from '../../dockerd/api.ts';
+import { assignments, type Context, DaemonError, type DockerCommand, forEach } from '../client.ts';
 import { filtered, filterFlag, hasLabel } from './filter.ts';
 import { labelText, listFlags, printRows } from './format.ts';
 

@@ -1,11 +1,11 @@
 // The subcommands that list, name, transfer and remove images.
 
-import { localhostPortOf } from '../api/localhost-service.ts';
-import { bool, text } from '../command/flags.ts';
-import { familiarName, type ImageRecord, repositoryOf, shortId } from '../dockerd/api.ts';
-import { globMatcher } from '../image-store/patterns.ts';
-import { streamOf } from '../lib/encoding/bytes.ts';
-import { humanSize } from '../shell/commands/human-units.ts';
+import { localhostPortOf } from '../../api/localhost-service.ts';
+import { bool, text } from '../../command/flags.ts';
+import { humanSize } from '../../command/human-units.ts';
+import { familiarName, type ImageRecord, repositoryOf, shortId } from '../../dockerd/api.ts';
+import { globMatcher } from '../../image-store/patterns.ts';
+import { streamOf } from '../../lib/encoding/bytes.ts';
 import {
   type Context,
   type DockerCommand,
@@ -16,7 +16,7 @@ import {
   readFile,
   relay,
   writeArchive,
-} from './client.ts';
+} from '../client.ts';
 import { filtered, filterFlag, hasLabel } from './filter.ts';
 import { displayId, listFlags, printRows, timeSince, truncated } from './format.ts';
 

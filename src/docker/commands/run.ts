@@ -1,11 +1,11 @@
 // The subcommands that start processes: create, run, start, restart and exec.
 
-import { array, bool, duration, int, text } from '../command/flags.ts';
-import type { ContainerOptions, ContainerRecord, HealthConfig, PublishedPort } from '../dockerd/api.ts';
-import { decodeText } from '../lib/encoding/text.ts';
-import { assignments, type Context, type DockerCommand, errorText, forEach, readFile, relay } from './client.ts';
+import { array, bool, duration, int, text } from '../../command/flags.ts';
+import type { ContainerOptions, ContainerRecord, HealthConfig, PublishedPort } from '../../dockerd/api.ts';
+import { decodeText } from '../../lib/encoding/text.ts';
+import { assignments, type Context, type DockerCommand, errorText, forEach, readFile, relay } from '../client.ts';
+import { createContainer, startAttached, startContainer } from '../lifecycle.ts';
 import { stopFlags, stopTimeout } from './containers.ts';
-import { createContainer, startAttached, startContainer } from './lifecycle.ts';
 import { mountFlags, mountOptions } from './mount-flags.ts';
 import { checkPlatform, platformFlag } from './platform.ts';
 

@@ -1,7 +1,7 @@
 // The flag --platform of build, pull and run.
 
-import { text } from '../command/flags.ts';
-import type { Context } from './client.ts';
+import { text } from '../../command/flags.ts';
+import type { Context } from '../client.ts';
 
 export const platformFlag = text(
   'platform',

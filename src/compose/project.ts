@@ -1,10 +1,10 @@
 // What the subcommands share: the project's files, its containers, and the labels that tie them together.
 
-import { type FlagSpec, Flags } from '../../command/flags.ts';
-import type { Context, DockerCommand } from '../../docker/client.ts';
-import type { ContainerRecord } from '../../dockerd/api.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
-import { loadProject, NoComposeFile, type Problem, type Project } from '../loader/load.ts';
+import { type FlagSpec, Flags } from '../command/flags.ts';
+import type { Context, DockerCommand } from '../docker/client.ts';
+import type { ContainerRecord } from '../dockerd/api.ts';
+import { decodeText } from '../lib/encoding/text.ts';
+import { loadProject, NoComposeFile, type Problem, type Project } from './loader/load.ts';
 
 /** `globals` are the flags before the subcommand. */
 export type ComposeContext = Context & { globals: Flags };

@@ -1,12 +1,12 @@
 // Translates a service into the options of the engine's containers.
 
-import { parseDuration } from '../../api/time.ts';
-import { baseImageLabel, officialImage } from '../../cri/official-images.ts';
-import { parseTmpfs } from '../../docker/mount-flags.ts';
-import type { ContainerOptions, DockerConfig, MountOptions } from '../../dockerd/api.ts';
-import { absolute, isWithin } from '../../files/path.ts';
-import type { Project } from '../loader/load.ts';
-import type { Model, Service } from '../loader/schema.ts';
+import { parseDuration } from '../api/time.ts';
+import { baseImageLabel, officialImage } from '../cri/official-images.ts';
+import { parseTmpfs } from '../docker/commands/mount-flags.ts';
+import type { ContainerOptions, DockerConfig, MountOptions } from '../dockerd/api.ts';
+import { absolute, isWithin } from '../files/path.ts';
+import type { Project } from './loader/load.ts';
+import type { Model, Service } from './loader/schema.ts';
 import { label } from './project.ts';
 
 export const imageOf = ({ name, services }: Model, key: string) =>

@@ -1,14 +1,14 @@
 // Creates what a project lacks, and recreates the containers whose configuration or image has changed.
 
-import { assignments, type Context, getImage } from '../../docker/client.ts';
-import { createContainer } from '../../docker/lifecycle.ts';
-import { type ContainerOptions, type ContainerRecord, isActive } from '../../dockerd/api.ts';
-import { fnv1a64 } from '../../lib/encoding/checksum.ts';
-import type { Project } from '../loader/load.ts';
-import { resourcesOf } from '../loader/normalize.ts';
+import { assignments, type Context, getImage } from '../docker/client.ts';
+import { createContainer } from '../docker/lifecycle.ts';
+import { type ContainerOptions, type ContainerRecord, isActive } from '../dockerd/api.ts';
+import { fnv1a64 } from '../lib/encoding/checksum.ts';
 import { addImageVolumes, containerOptions } from './container-options.ts';
 import { ensureImages } from './images.ts';
 import { removeAll, stopAll } from './lifecycle.ts';
+import type { Project } from './loader/load.ts';
+import { resourcesOf } from './loader/normalize.ts';
 import { containersOf, label, labelOf, ofService, progress, warn } from './project.ts';
 
 export const titles = { networks: 'Network', volumes: 'Volume' } as const;

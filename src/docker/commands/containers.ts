@@ -1,8 +1,8 @@
 // The subcommands that list, observe, stop and remove containers.
 
-import { bool, int, text } from '../command/flags.ts';
-import { type ContainerRecord, fullName, isActive } from '../dockerd/api.ts';
-import { type Context, type DockerCommand, forEach, relay, writeArchive } from './client.ts';
+import { bool, int, text } from '../../command/flags.ts';
+import { type ContainerRecord, fullName, isActive } from '../../dockerd/api.ts';
+import { type Context, type DockerCommand, forEach, relay, writeArchive } from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';
 

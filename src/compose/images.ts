@@ -1,11 +1,11 @@
 // Builds and pulls the images of services.
 
-import { build as dockerBuild } from '../../docker/build.ts';
-import type { Context } from '../../docker/client.ts';
-import { pullImage } from '../../docker/transfer.ts';
-import { absolute } from '../../files/path.ts';
-import type { Model } from '../loader/schema.ts';
+import type { Context } from '../docker/client.ts';
+import { build as dockerBuild } from '../docker/commands/build.ts';
+import { pullImage } from '../docker/commands/transfer.ts';
+import { absolute } from '../files/path.ts';
 import { imageOf } from './container-options.ts';
+import type { Model } from './loader/schema.ts';
 import { command, givenFlags, openProject, progress, runDocker } from './project.ts';
 
 async function buildService(context: Context, model: Model, key: string, extra: string[] = []): Promise<void> {
