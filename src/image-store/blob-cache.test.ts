@@ -23,13 +23,13 @@ function storage(quota: number) {
   };
   const cache = new BlobCache(disk);
   const pull = (byte: number) => cache.get(`sha256:${byte}`, async () => layer(byte));
-  return { disk, cache, pull, engine: new DockerdImages(cache, { open: vi.fn() }) };
+  return { disk, cache, pull, dockerd: new DockerdImages(cache, { open: vi.fn() }) };
 }
 
 test('at any quota, an import is complete or fails and leaves the previous image', async () => {
   const outcomes = new Set<number>();
   for (let quota = 12_000; quota < 35_000; quota += quota < 30_000 ? 3000 : 100) {
-    const { cache, engine, pull } = storage(quota);
+    const { cache, dockerd, pull } = storage(quota);
     await loadImageArchive(await archive(1), 'shop', cache);
     const before = await cache.digests();
     await pull(9);
@@ -41,68 +41,68 @@ test('at any quota, an import is complete or fails and leaves the previous image
         return 1;
       },
     );
-    expect((await engine.get('shop')).layers).toHaveLength(layers);
+    expect((await dockerd.get('shop')).layers).toHaveLength(layers);
     outcomes.add(layers);
   }
   expect([...outcomes]).toEqual([1, 3]);
 });
 
 test('pulls and builds evict neither untagged images nor built layers', async () => {
-  const { cache, engine, pull } = storage(35_000);
+  const { cache, dockerd, pull } = storage(35_000);
   const { blobs, images } = await readImageArchive(await archive(1), 'shop');
   await cache.keepAll(blobs);
-  await engine.tag(images[0]!.descriptor, []);
-  await engine.cacheStep('first', layer(2), '');
+  await dockerd.tag(images[0]!.descriptor, []);
+  await dockerd.cacheStep('first', layer(2), '');
   for (const byte of [7, 8, 9]) await pull(byte);
-  await engine.cacheStep('second', layer(3), '');
-  await expect(engine.cacheStep('third', layer(4), '')).rejects.toThrow('no space left on device');
-  expect(await engine.list()).toHaveLength(1);
-  expect(await engine.cachedStep('first')).toBeDefined();
-  await engine.pruneCache();
-  await engine.cacheStep('third', layer(4), '');
+  await dockerd.cacheStep('second', layer(3), '');
+  await expect(dockerd.cacheStep('third', layer(4), '')).rejects.toThrow('no space left on device');
+  expect(await dockerd.list()).toHaveLength(1);
+  expect(await dockerd.cachedStep('first')).toBeDefined();
+  await dockerd.pruneCache();
+  await dockerd.cacheStep('third', layer(4), '');
 });
 
 test('a build keeps its layer when a concurrent one caches the same step', async () => {
-  const { cache, engine } = storage(35_000);
-  const first = await engine.cacheStep('step', layer(2), '');
-  const second = await engine.cacheStep('step', layer(3), '');
+  const { cache, dockerd } = storage(35_000);
+  const first = await dockerd.cacheStep('step', layer(2), '');
+  const second = await dockerd.cacheStep('step', layer(3), '');
   expect(await cache.digests()).toContain(first.layer.digest);
-  expect(await engine.cachedStep('step')).toEqual(second);
+  expect(await dockerd.cachedStep('step')).toEqual(second);
 });
 
 test.each([[[]], [['shop']]])('an incomplete image cannot be tagged %j', async (names) => {
-  const { cache, engine } = storage(35_000);
+  const { cache, dockerd } = storage(35_000);
   const { blobs, images } = await readImageArchive(await archive(1), 'shop');
   await cache.keepAll(new Map([...blobs].filter(([, bytes]) => bytes.length < 10_000)));
-  await expect(engine.tag(images[0]!.descriptor, names)).rejects.toThrow('a layer of the image was removed');
+  await expect(dockerd.tag(images[0]!.descriptor, names)).rejects.toThrow('a layer of the image was removed');
 });
 
 test('a failed read of the names does not make imported images evictable', async () => {
-  const { disk, cache, engine, pull } = storage(15_000);
+  const { disk, cache, dockerd, pull } = storage(15_000);
   await loadImageArchive(await archive(1), 'shop', cache);
   const get = disk.get.bind(disk);
   disk.get = (name) => (name === 'images.json' ? Promise.reject(new Error('I/O error')) : get(name));
   expect(await pull(9)).toEqual(layer(9));
   disk.get = get;
-  expect(await engine.list()).toHaveLength(1);
+  expect(await dockerd.list()).toHaveLength(1);
 });
 
 test('removing an image loses no other whose manifest cannot be read at that moment', async () => {
   const disk = createMemoryDisks().open('images');
   const cache = new BlobCache(disk);
-  const engine = new DockerdImages(cache, { open: vi.fn() });
+  const dockerd = new DockerdImages(cache, { open: vi.fn() });
   const { blobs, images } = await readImageArchive(await archive(1), 'old');
   await cache.keepAll(blobs);
-  await engine.tag(images[0]!.descriptor, []);
+  await dockerd.tag(images[0]!.descriptor, []);
   await loadImageArchive(await archive(2), 'shop', cache);
-  const shop = await engine.get('shop');
+  const shop = await dockerd.get('shop');
   const get = disk.get.bind(disk);
   disk.get = (name) => (name === images[0]!.descriptor.digest ? Promise.reject(new Error('I/O error')) : get(name));
-  await expect(engine.remove(shop, shop.names)).rejects.toThrow('I/O error');
+  await expect(dockerd.remove(shop, shop.names)).rejects.toThrow('I/O error');
   disk.get = get;
-  expect(await engine.list()).toHaveLength(2);
-  await engine.remove(shop, shop.names);
-  expect(await engine.list()).toMatchObject([{ names: [] }]);
+  expect(await dockerd.list()).toHaveLength(2);
+  await dockerd.remove(shop, shop.names);
+  expect(await dockerd.list()).toMatchObject([{ names: [] }]);
 });
 
 test.each([
@@ -110,22 +110,22 @@ test.each([
   ['config', 'is damaged'],
   ['config', 'is lost'],
 ])('an image whose %s %s blocks no other, and can be removed by name', async (part, fault) => {
-  const { disk, cache, engine } = storage(100_000);
+  const { disk, cache, dockerd } = storage(100_000);
   await loadImageArchive(await archive(1), 'shop', cache);
   await loadImageArchive(await archive(1, 2), 'broken', cache);
   await loadImageArchive(await archive(3), 'other', cache);
-  const { id, manifest } = await engine.get('broken');
-  await engine.tag(manifest, []);
+  const { id, manifest } = await dockerd.get('broken');
+  await dockerd.tag(manifest, []);
   const digest = part === 'manifest' ? manifest.digest : id;
   await (fault === 'is lost' ? disk.delete(digest) : disk.put(digest, layer(0)));
 
-  const other = await engine.get('other');
-  await engine.remove(other, other.names);
-  expect(await engine.removeUnusable('shop')).toEqual([]);
-  expect(await engine.removeUnusable('broken')).toEqual(['Untagged: broken:latest']);
-  expect(await engine.removeUnusable('broken')).toEqual([]);
+  const other = await dockerd.get('other');
+  await dockerd.remove(other, other.names);
+  expect(await dockerd.removeUnusable('shop')).toEqual([]);
+  expect(await dockerd.removeUnusable('broken')).toEqual(['Untagged: broken:latest']);
+  expect(await dockerd.removeUnusable('broken')).toEqual([]);
   expect(await cache.loaded()).toMatchObject([{ name: 'docker.io/library/shop:latest' }]);
-  expect(await engine.list()).toMatchObject([{ names: ['docker.io/library/shop:latest'] }]);
+  expect(await dockerd.list()).toMatchObject([{ names: ['docker.io/library/shop:latest'] }]);
   expect(await cache.digests()).not.toContain(digest);
 });
 

@@ -15,7 +15,7 @@ export interface LoadedImage {
   descriptor: Descriptor;
 }
 
-/** What the Docker engine refers to. An image with a name is a pulled one. */
+/** What the Docker daemon refers to. An image with a name is a pulled one. */
 interface DockerdReferences {
   images?: LoadedImage[];
   steps?: { layer: Descriptor }[];

@@ -70,15 +70,15 @@ async function run(cluster: Headless, name: string, nodeName: string, command: s
   }
 }
 
-async function startsOfPods(cluster: Headless, { engine }: TestEngine): Promise<void> {
+async function startsOfPods(cluster: Headless, { docker }: TestEngine): Promise<void> {
   const alone: number[] = [];
   const asPods: number[] = [];
   for (let i = 0; i < 10; i++) {
     alone.push(
       await timeOf(async () => {
         const body = { Image: 'busybox:latest', Cmd: ['sleep', '1000'] };
-        const { Id } = await engine.json<{ Id: string }>('POST', '/containers/create', { body });
-        await engine.json('POST', `/containers/${Id}/start`);
+        const { Id } = await docker.json<{ Id: string }>('POST', '/containers/create', { body });
+        await docker.json('POST', `/containers/${Id}/start`);
       }),
     );
     asPods.push(await timeOf(() => run(cluster, `p${i}`, 'docker-1', 'sleep 1000')));

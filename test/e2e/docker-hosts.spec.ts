@@ -68,7 +68,7 @@ async function hearEachOther(nodes: string[]): Promise<void> {
 
 async function runningContainers(): Promise<string[]> {
   const lists = await Promise.all(
-    hosts.map(({ engine }) => engine.json<{ Id: string; Names: string[] }[]>('GET', '/containers/json')),
+    hosts.map(({ docker }) => docker.json<{ Id: string; Names: string[] }[]>('GET', '/containers/json')),
   );
   return lists.flat().flatMap(({ Id, Names }) => (Names[0]?.startsWith('/k8s_main') ? Id : []));
 }
@@ -92,7 +92,7 @@ test.afterAll(async () => {
 test('pods on each kind of node reach each other', async () => {
   for (const { socketPath } of hosts) {
     await page.getByRole('button', { name: 'External clients' }).click();
-    await page.getByRole('menuitem', { name: `Docker Engine at ${socketPath}` }).click();
+    await page.getByRole('menuitem', { name: `Docker DockerClient at ${socketPath}` }).click();
   }
   await kubectl('cordon', 'node-2');
   await apply(page, manifest);

@@ -7,7 +7,7 @@ import { defaults } from '../../apiserver/config.ts';
 import { apiServerUrl } from '../../cluster/config/plan.ts';
 import type { Machine } from '../../cluster/processes/node.ts';
 import { onKill, type ProcessHost } from '../../cluster/processes/process.ts';
-import { Engine } from '../../cri/docker/client/client.ts';
+import { DockerClient } from '../../cri/docker/client/client.ts';
 import { planOf } from '../../cri/docker/host/plan.ts';
 import { createDockerNode } from '../../cri/docker/index.ts';
 import type { NodePorts, NodeServices } from '../../cri/docker/network/node-services.ts';
@@ -53,7 +53,7 @@ export async function dryRun(socketPaths: readonly string[]): Promise<string> {
 
 /** Rejects with the error of the first engine that does not respond. */
 export async function checkEngines(socketPaths: readonly string[]): Promise<void> {
-  for (const socketPath of socketPaths) await new Engine(socketPath).json('GET', '/version', { timeout: 10_000 });
+  for (const socketPath of socketPaths) await new DockerClient(socketPath).json('GET', '/version', { timeout: 10_000 });
 }
 
 /** Rejects if the engine is unreachable. */

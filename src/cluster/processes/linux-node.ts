@@ -76,7 +76,7 @@ export async function linuxMachine(
     return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], 10);
   }
   const { pki } = plan;
-  const { runtime, os, machine, ethernet, engine, capture } = await createV86Node(env, {
+  const { runtime, os, machine, ethernet, dockerd, capture } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
     imageMap: plan.config.imageMap,
@@ -101,7 +101,7 @@ export async function linuxMachine(
     runtime,
     os,
     kind: 'linux',
-    engine,
+    dockerd,
     capture,
     kubelet: { onEmulationEnabled: emulation.onEnabled },
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),

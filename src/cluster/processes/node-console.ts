@@ -19,7 +19,7 @@ const failure = (status: number, message: string) => Response.json({ message }, 
 export function serveNodeConsole(
   env: Env,
   plan: ClusterPlan,
-  { os, kind, engine }: Pick<Machine, 'os' | 'kind' | 'engine'>,
+  { os, kind, dockerd }: Pick<Machine, 'os' | 'kind' | 'dockerd'>,
   isPaused: () => boolean,
   routes: Record<string, Handler>,
   prepareFiles: () => Promise<void>,
@@ -35,7 +35,7 @@ export function serveNodeConsole(
     if (kind === 'docker') return failure(403, 'a Docker host has no console');
     try {
       if (Object.hasOwn(routes, route)) return await routes[route]!(request);
-      if (route === 'docker' && engine) return await engine(request);
+      if (route === 'docker' && dockerd) return await dockerd(request);
       if (route === 'exec' && request.body) {
         const process = await os.shell(decodeValue(url.searchParams.get('with') ?? '') as ExecOptions);
         return new Response(serveProcess(process, request.body));

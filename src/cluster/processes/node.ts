@@ -26,7 +26,7 @@ export interface Machine {
   os: NodeOs;
   kind: MachineKind;
   /** Serves the terminal's `docker`. Only Linux nodes have one. */
-  engine?: Handler;
+  dockerd?: Handler;
   /** Serves the terminal's `trace`. Only Linux nodes have one. */
   capture?: Handler;
   kubelet?: Partial<KubeletOptions>;

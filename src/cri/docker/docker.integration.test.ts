@@ -10,7 +10,7 @@ import { skipIf } from '../../lib/testing/skip.ts';
 import type { ContainerRuntime, RuntimeError } from '../runtime.ts';
 import { exampleContainer, exampleSandbox } from '../testing/conformance-examples.ts';
 import { tarOf } from '../v86/testing/oci-layout.ts';
-import { Engine } from './client/client.ts';
+import { DockerClient } from './client/client.ts';
 import { followProgress } from './client/progress.ts';
 import { createDockerNode } from './index.ts';
 import { noEngine, startTestEngine, type TestEngine } from './testing/engine.ts';
@@ -26,7 +26,7 @@ async function textOf(runtime: ContainerRuntime, id: string): Promise<string> {
 test('reports why a socket is unreachable', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-socket-'));
   try {
-    const version = (path: string) => new Engine(join(directory, path)).json('GET', '/version');
+    const version = (path: string) => new DockerClient(join(directory, path)).json('GET', '/version');
     await expect(version('none.sock')).rejects.toMatchObject({
       reason: 'Unavailable',
       message: expect.stringMatching(/^cannot reach the Docker engine at unix:.*none\.sock: there is no such socket/),
@@ -48,12 +48,12 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
   afterAll(() => host?.stop(), 60_000);
 
   test('containers that the node does not own are neither listed nor modified, even by ID', async () => {
-    const { engine } = host;
+    const { docker } = host;
     const body = { Image: 'busybox:latest', Cmd: ['sleep', '1000'], Labels: { 'dev.drydock.node': 'another' } };
-    const { Id } = await engine.json<{ Id: string }>('POST', '/containers/create', { query: { name: 'mine' }, body });
-    await engine.json('POST', `/containers/${Id}/start`);
-    await engine.json('POST', '/volumes/create', { body: { Name: 'my-data' } });
-    await engine.json('POST', '/networks/create', { body: { Name: 'my-network' } });
+    const { Id } = await docker.json<{ Id: string }>('POST', '/containers/create', { query: { name: 'mine' }, body });
+    await docker.json('POST', `/containers/${Id}/start`);
+    await docker.json('POST', '/volumes/create', { body: { Name: 'my-data' } });
+    await docker.json('POST', '/networks/create', { body: { Name: 'my-network' } });
 
     const { runtime, os, clear } = node('node-1');
     await os.configureNetwork({ ...network, nodeName: 'node-1' });
@@ -71,18 +71,18 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     await clear();
 
     const names = async (path: string, key: string) =>
-      JSON.stringify(await engine.json('GET', path, { query: { all: true } })).includes(key);
-    expect(await engine.json('GET', `/containers/${Id}/json`)).toMatchObject({ State: { Running: true } });
+      JSON.stringify(await docker.json('GET', path, { query: { all: true } })).includes(key);
+    expect(await docker.json('GET', `/containers/${Id}/json`)).toMatchObject({ State: { Running: true } });
     expect(await names('/volumes', 'my-data')).toBe(true);
     expect(await names('/networks', 'my-network')).toBe(true);
     expect(await names('/containers/json', 'drydock-node-1')).toBe(false);
     expect(await names('/volumes', 'drydock-node-1')).toBe(false);
     expect(await names('/networks', 'drydock-node-1')).toBe(false);
-    await engine.json('DELETE', `/containers/${Id}`, { query: { force: true } });
+    await docker.json('DELETE', `/containers/${Id}`, { query: { force: true } });
   });
 
   test('does not take over a foreign volume with the same name', async () => {
-    await host.engine.json('POST', '/volumes/create', { body: { Name: 'drydock-taken' } });
+    await host.docker.json('POST', '/volumes/create', { body: { Name: 'drydock-taken' } });
     const { os } = node('taken');
     await os.configureNetwork({ ...network, nodeName: 'taken', nodeIp: '10.244.3.2', podCidr: '10.244.3.0/24' });
     const created = os.volumePath('uid', 'data');
@@ -126,7 +126,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
     const tables = (pid: unknown) =>
       execFileSync('nsenter', [`--net=/proc/${pid}/ns/net`, 'nft', 'list', 'tables', 'ip'], { encoding: 'utf8' });
     for (const id of pods) {
-      const { State } = await host.engine.json<{ State: { Pid: number } }>('GET', `/containers/${id}/json`);
+      const { State } = await host.docker.json<{ State: { Pid: number } }>('GET', `/containers/${id}/json`);
       expect(tables(State.Pid)).toContain('kube-proxy');
     }
     expect(tables(host.enter[1])).not.toContain('kube-proxy');
@@ -190,8 +190,8 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
       services,
     });
     await os.configureNetwork({ ...network, nodeName: 'node-5', nodeIp: '10.244.5.2', podCidr: '10.244.5.0/24' });
-    const { ExecIDs } = await host.engine.json<{ ExecIDs: string[] }>('GET', '/containers/drydock-node-5/json');
-    const { Pid } = await host.engine.json<{ Pid: number }>('GET', `/exec/${ExecIDs[0]}/json`);
+    const { ExecIDs } = await host.docker.json<{ ExecIDs: string[] }>('GET', '/containers/drydock-node-5/json');
+    const { Pid } = await host.docker.json<{ Pid: number }>('GET', `/exec/${ExecIDs[0]}/json`);
     process.kill(Pid, 'SIGKILL');
     await expect.poll(() => agents, { timeout: 20_000 }).toBe(2);
     await clear();
@@ -231,14 +231,14 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
   /** Retries until the registry is up. */
   function push(repository: string, tag: string, login = {}): Promise<void> {
     const headers = { 'X-Registry-Auth': btoa(JSON.stringify(login)).replaceAll('+', '-').replaceAll('/', '_') };
-    const attempt = () => host.engine.open('POST', `/images/${repository}/push`, { query: { tag }, headers });
+    const attempt = () => host.docker.open('POST', `/images/${repository}/push`, { query: { tag }, headers });
     return vi.waitFor(async () => followProgress(await attempt()), 60_000);
   }
 
   skipIf(!existsSync(registryProgram) && 'docker-registry is not installed').test(
     'pull secrets of any length work, and a pull follows a moved tag',
     async () => {
-      const { engine } = host;
+      const { docker } = host;
       const { runtime } = node('node-9');
       const [password, bcrypt] = ['s3cret???>>>', '$2b$04$sSIsnQP/O9WWOLkZQp5vAOk.iqyT9OctsJe8yxo1p0jhcUxZC/1ou'];
       const logins = ['a', 'ab', 'abc'].map((username) => ({ username, password }));
@@ -246,7 +246,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
       const repo = 'localhost:5002/private';
       const publish = async (version: string) => {
         const body = await tarOf({ version });
-        await followProgress(await engine.open('POST', '/images/create', { query: { fromSrc: '-', repo }, body }));
+        await followProgress(await docker.open('POST', '/images/create', { query: { fromSrc: '-', repo }, body }));
         // not pushed yet, so the registry is not asked
         const id = await runtime.pullImage(repo);
         await push(repo, 'latest', logins[0]);
@@ -256,7 +256,7 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
         const [old, moved] = [await publish('1'), await publish('2')];
         expect(moved).not.toBe(old);
         for (const login of logins) {
-          await engine.json('POST', `/images/${old}/tag`, { query: { repo } });
+          await docker.json('POST', `/images/${old}/tag`, { query: { repo } });
           expect(await runtime.pullImage(repo, { credentials: [login] })).toBe(moved);
         }
         await expect(runtime.pullImage(repo)).rejects.toThrow(/no basic auth credentials.*IfNotPresent/);
@@ -269,17 +269,17 @@ skipIf(noEngine).describe('a Docker host', { timeout: 120_000 }, () => {
   skipIf(!existsSync(registryProgram) && 'docker-registry is not installed').test(
     'the engine pulls images and reports progress',
     async () => {
-      const { engine } = host;
+      const { docker } = host;
       const stop = startRegistry(5000);
       try {
         const { runtime } = node('node-3');
         const image = 'localhost:5000/tools/shell:1';
-        await engine.json('POST', '/images/busybox:latest/tag', {
+        await docker.json('POST', '/images/busybox:latest/tag', {
           query: { repo: 'localhost:5000/tools/shell', tag: '1' },
         });
         await push('localhost:5000/tools/shell', '1');
         await runtime.removeImage(image);
-        await engine.json('DELETE', '/images/busybox:latest');
+        await docker.json('DELETE', '/images/busybox:latest');
         expect(await runtime.imageStatus(image)).toBeUndefined();
         const received: string[] = [];
         const id = await runtime.pullImage(image, { progress: (message) => received.push(message) });

@@ -3,7 +3,7 @@
 import type { Clock } from '../../env/clock.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
-import { type CommandLog, Engine } from './client/client.ts';
+import { type CommandLog, DockerClient } from './client/client.ts';
 import { DockerHost } from './host/host.ts';
 import { DockerOs } from './host/os.ts';
 import type { NodeServices } from './network/node-services.ts';
@@ -42,9 +42,9 @@ export interface DockerNode {
 
 export function createDockerNode(clock: Clock, options: DockerNodeOptions): DockerNode {
   const { socketPath, nodeName } = options;
-  const engine = new Engine(socketPath, options.log);
-  const host = new DockerHost(engine, clock, options);
-  const containers = new DockerContainers(engine, nodeName);
+  const docker = new DockerClient(socketPath, options.log);
+  const host = new DockerHost(docker, clock, options);
+  const containers = new DockerContainers(docker, nodeName);
   const rules = new PodRules(host, containers);
   return {
     runtime: new DockerRuntime(clock, host, containers, rules),

@@ -115,8 +115,8 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
       ['exec', 'client', '--', 'sh', '-c', 'printf "GET /index.html HTTP/1.0\\r\\n\\r\\n" | nc -w 5 web 80'],
       /^web-\w+-\w+$/m,
     );
-  const own = async ({ engine } = host) =>
-    (await engine.json<{ Names: string[] }[]>('GET', '/containers/json', { query: { all: true } })).flatMap(
+  const own = async ({ docker } = host) =>
+    (await docker.json<{ Names: string[] }[]>('GET', '/containers/json', { query: { all: true } })).flatMap(
       ({ Names }) => Names,
     );
 
@@ -129,7 +129,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     );
     expect(status).toBe(0);
     expect(await own()).toEqual([]);
-    expect(JSON.stringify(await host.engine.json('GET', '/networks'))).not.toContain('drydock');
+    expect(JSON.stringify(await host.docker.json('GET', '/networks'))).not.toContain('drydock');
   });
 
   test('pods run in real containers and find Services and the API server by name', async () => {
@@ -165,10 +165,10 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
   async function versionFrom(pod: string): Promise<string> {
     const ca = await kubectl(['exec', pod, '--', 'cat', '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt']);
     const filters = JSON.stringify({ name: [`k8s_main_${pod}_`] });
-    const [{ Id = '' } = {}] = await host.engine.json<{ Id: string }[]>('GET', '/containers/json', {
+    const [{ Id = '' } = {}] = await host.docker.json<{ Id: string }[]>('GET', '/containers/json', {
       query: { filters },
     });
-    const { State } = await host.engine.json<{ State: { Pid: number } }>('GET', `/containers/${Id}/json`);
+    const { State } = await host.docker.json<{ State: { Pid: number } }>('GET', `/containers/${Id}/json`);
     const program = `require('https').get({ host: '10.96.0.1', path: '/version', servername: 'kubernetes.default.svc', ca: process.env.CA },
       (answer) => answer.pipe(process.stdout))`;
     const args = ['--target', String(State.Pid), '--net', process.execPath, '-e', program];
@@ -221,8 +221,8 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
   /** The containers, directories and mounts of pods on the hosts. */
   async function leftovers(): Promise<string[]> {
     const found: string[] = [];
-    for (const { engine, enter } of [host, other]) {
-      const { Volumes } = await engine.json<{ Volumes: { Mountpoint: string }[] }>('GET', '/volumes');
+    for (const { docker, enter } of [host, other]) {
+      const { Volumes } = await docker.json<{ Volumes: { Mountpoint: string }[] }>('GET', '/volumes');
       const script = 'ls "$1/pods" "$1/sandboxes"; grep "$1/" /proc/self/mounts | cut -d " " -f 2';
       const list = [...enter, 'sh', '-c', script, 'sh', Volumes[0]?.Mountpoint ?? ''];
       const { stdout } = spawnSync('nsenter', list, { encoding: 'utf8' });

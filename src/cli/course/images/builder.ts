@@ -1,4 +1,4 @@
-// Runs one Dockerfile on the container engine of a temporary Linux node, which needs no cluster.
+// Runs one Dockerfile on the Docker daemon of a temporary Linux node, which needs no cluster.
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,18 +37,18 @@ const nodeName = 'builder';
 /** Requests to it are function calls. */
 const origin = 'http://builder.invalid/';
 
-async function post(engine: Handler, method: keyof DockerdCalls | 'build', args: unknown[], body?: ReadableStream) {
+async function post(dockerd: Handler, method: keyof DockerdCalls | 'build', args: unknown[], body?: ReadableStream) {
   const url = `${origin}docker/${method}?with=${encodeURIComponent(encodeValue(args))}`;
-  const response = await engine(new Request(url, { method: 'POST', body, duplex: 'half' } as RequestInit));
+  const response = await dockerd(new Request(url, { method: 'POST', body, duplex: 'half' } as RequestInit));
   if (!response.ok) throw new Error((await response.json()).message);
   return response;
 }
 
 /** Resolves with the image's ID. */
-async function runBuild(engine: Handler, { dockerfile, entries }: BuildContext, print: BuilderOptions['print']) {
+async function runBuild(dockerd: Handler, { dockerfile, entries }: BuildContext, print: BuilderOptions['print']) {
   const options: BuildOptions = { dockerfile, filename: 'Dockerfile', tags: [], args: {}, labels: {}, pull: true };
   const { readable, writable } = pipe();
-  const build = remoteProcess(writable, (await post(engine, 'build', [], readable)).body as ReadableStream);
+  const build = remoteProcess(writable, (await post(dockerd, 'build', [], readable)).body as ReadableStream);
   const send = async () => {
     const writer = build.stdin.getWriter();
     await writeChunks(writer, `${JSON.stringify(options)}\n`);
@@ -100,13 +100,13 @@ export async function buildImage(context: BuildContext, options: BuilderOptions)
   let node: Awaited<ReturnType<typeof startNode>> | undefined;
   try {
     node = await startNode(clock, blobs, options);
-    const { os, engine } = node;
+    const { os, dockerd } = node;
     const podCidr = '10.244.0.0/24';
     await os.configureNetwork({ nodeName, nodeIp: '172.18.0.2', podCidr, clusterCidr: podCidr, routes: [] });
-    const id = await runBuild(engine, context, options.print);
-    const { manifest } = decodeValue(await (await post(engine, 'findImage', [id, false])).text()) as ImageRecord;
+    const id = await runBuild(dockerd, context, options.print);
+    const { manifest } = decodeValue(await (await post(dockerd, 'findImage', [id, false])).text()) as ImageRecord;
     const image = await readImage(manifest.digest, new BlobCache(blobs).source().blob);
-    await post(engine, 'pruneImages', [true]);
+    await post(dockerd, 'pruneImages', [true]);
     return image;
   } finally {
     await node?.machine.stop();

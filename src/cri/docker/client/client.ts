@@ -1,7 +1,7 @@
 // A client for the Docker Engine's HTTP API over its Unix socket: requests, streams and hijacked connections.
 // https://docs.docker.com/reference/api/engine/
 // It connects only to the given socket. If the engine is unreachable or times out, calls reject with an Unavailable
-// RuntimeError. An error response becomes an EngineError with the engine's message.
+// RuntimeError. An error response becomes a DockerApiError with the engine's message.
 
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
@@ -10,17 +10,17 @@ import { RuntimeError } from '../../runtime.ts';
 import { formatRequest } from './command-log.ts';
 
 /** An error response from the engine. */
-export class EngineError extends Error {
+export class DockerApiError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
     super(message);
-    this.name = 'EngineError';
+    this.name = 'DockerApiError';
     this.status = status;
   }
 }
 
-export interface EngineCall {
+export interface RequestOptions {
   query?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** Sent as JSON; bytes as they are. */
   body?: unknown;
@@ -36,7 +36,7 @@ const newestVersion = 47;
 /** Receives each command before it is sent. Throwing prevents the command. */
 export type CommandLog = (command: string) => void;
 
-export class Engine {
+export class DockerClient {
   readonly socketPath: string;
   readonly log: CommandLog;
   private version: Promise<string> | undefined;
@@ -47,19 +47,19 @@ export class Engine {
   }
 
   /** Parses the response as JSON; undefined if it is empty. */
-  async json<T>(method: string, path: string, call: EngineCall = {}): Promise<T> {
+  async json<T>(method: string, path: string, call: RequestOptions = {}): Promise<T> {
     const text = await readAll(await this.open(method, path, call));
     return (text === '' ? undefined : JSON.parse(text)) as T;
   }
 
   /** Returns the response as a stream. */
-  async open(method: string, path: string, call: EngineCall = {}): Promise<IncomingMessage> {
+  async open(method: string, path: string, call: RequestOptions = {}): Promise<IncomingMessage> {
     const versioned = await this.versioned(path);
     return this.send(method, versioned, call);
   }
 
   /** Hands the upgraded connection to the caller, for attach and exec. */
-  async takeOver(path: string, call: EngineCall = {}): Promise<Socket> {
+  async takeOver(path: string, call: RequestOptions = {}): Promise<Socket> {
     const versioned = await this.versioned(path);
     const headers = { ...call.headers, Connection: 'Upgrade', Upgrade: 'tcp' };
     return new Promise((resolve, reject) => {
@@ -77,7 +77,7 @@ export class Engine {
 
   /** An empty or dot segment, or an unescaped "?" or "#", would address something other than the named object. */
   private async versioned(path: string): Promise<string> {
-    if (/[?#]|(\/|%2F)\.{0,2}(\/|%2F|$)/i.test(path)) throw new EngineError(404, `invalid name or ID in ${path}`);
+    if (/[?#]|(\/|%2F)\.{0,2}(\/|%2F|$)/i.test(path)) throw new DockerApiError(404, `invalid name or ID in ${path}`);
     return `${await this.prefix()}${path}`;
   }
 
@@ -96,7 +96,7 @@ export class Engine {
     return this.version;
   }
 
-  private send(method: string, path: string, call: EngineCall): Promise<IncomingMessage> {
+  private send(method: string, path: string, call: RequestOptions): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const outgoing = this.begin(method, path, call, reject);
       outgoing.on('response', (response) => {
@@ -106,7 +106,7 @@ export class Engine {
     });
   }
 
-  private begin(method: string, path: string, call: EngineCall, failed: (error: Error) => void): ClientRequest {
+  private begin(method: string, path: string, call: RequestOptions, failed: (error: Error) => void): ClientRequest {
     const { query = {}, body, headers = {}, signal, timeout = 60_000 } = call;
     const parameters = Object.entries(query).flatMap(([key, value]) =>
       value === undefined ? [] : [[key, String(value)]],
@@ -146,7 +146,7 @@ async function readAll(response: IncomingMessage): Promise<string> {
   return text;
 }
 
-async function responseError(response: IncomingMessage): Promise<EngineError> {
+async function responseError(response: IncomingMessage): Promise<DockerApiError> {
   const text = await readAll(response);
   let message = text.trim();
   try {
@@ -154,7 +154,7 @@ async function responseError(response: IncomingMessage): Promise<EngineError> {
   } catch {
     // A proxy in front of the engine may not respond with JSON.
   }
-  return new EngineError(response.statusCode ?? 500, message || `status ${response.statusCode}`);
+  return new DockerApiError(response.statusCode ?? 500, message || `status ${response.statusCode}`);
 }
 
 /** Turns a socket error into an actionable message. */

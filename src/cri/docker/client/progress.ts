@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { pullProgress } from '../../../api/node-messages.ts';
-import { EngineError } from './client.ts';
+import { DockerApiError } from './client.ts';
 
 interface Step {
   /** The layer. */
@@ -13,14 +13,14 @@ interface Step {
   error?: string;
 }
 
-/** Resolves when the stream ends, or rejects with its EngineError. `progress` receives "12 MB of 40 MB". */
+/** Resolves when the stream ends, or rejects with its DockerApiError. `progress` receives "12 MB of 40 MB". */
 export async function followProgress(response: IncomingMessage, progress?: (message: string) => void): Promise<void> {
   const layers = new Map<string, { current: number; total: number }>();
   let last = '';
   for await (const line of createInterface({ input: response })) {
     if (line.trim() === '') continue;
     const { id, status, progressDetail, error } = JSON.parse(line) as Step;
-    if (error !== undefined) throw new EngineError(500, error);
+    if (error !== undefined) throw new DockerApiError(500, error);
     if (!progress || id === undefined || status !== 'Downloading' || !progressDetail?.total) continue;
     layers.set(id, { current: progressDetail.current ?? 0, total: progressDetail.total });
     const sum = (key: 'current' | 'total') => [...layers.values()].reduce((all, layer) => all + layer[key], 0);

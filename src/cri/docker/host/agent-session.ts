@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
-import type { CommandLog, Engine } from '../client/client.ts';
+import type { CommandLog, DockerClient } from '../client/client.ts';
 import { formatAgentOperation } from '../client/command-log.ts';
 import { outputFrames } from '../client/streams.ts';
 
@@ -30,13 +30,13 @@ class LoggedAgent extends Agent {
 }
 
 /** Starts an agent in the node's container. Rejects as the engine does. */
-export async function openAgent(engine: Engine, containerId: string): Promise<AgentSession> {
-  const { Id } = await engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
+export async function openAgent(docker: DockerClient, containerId: string): Promise<AgentSession> {
+  const { Id } = await docker.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
     body: { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: ['/agent', 'serve'] },
   });
-  const socket = await engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: false }, timeout: 0 });
+  const socket = await docker.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: false }, timeout: 0 });
   const port = { send: (bytes: Uint8Array) => void socket.write(message(bytes)), busy: () => {} };
-  const agent = new LoggedAgent(port, engine.log);
+  const agent = new LoggedAgent(port, docker.log);
   return { agent, ended: pump(socket, agent), close: () => void socket.destroy() };
 }
 

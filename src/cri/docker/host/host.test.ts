@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
-import type { Engine } from '../client/client.ts';
+import type { DockerClient } from '../client/client.ts';
 import { DockerHost } from './host.ts';
 
 test('closing a host during startup leaves no agent that would block the next kubelet', async () => {
@@ -24,7 +24,7 @@ test('closing a host during startup leaves no agent that would block the next ku
   const connected = new Promise<void>((resolve) => (connect = resolve));
   let onConnect = () => {};
   const connecting = new Promise<void>((resolve) => (onConnect = resolve));
-  const engine = {
+  const docker = {
     json: async (_: string, path: string) => responses[path] ?? { Id: 'agent' },
     takeOver: async () => {
       onConnect();
@@ -33,7 +33,7 @@ test('closing a host during startup leaves no agent that would block the next ku
     },
   };
   const clock = new ScaledClock();
-  const host = new DockerHost(engine as unknown as Engine, clock, { nodeName: 'node-1' });
+  const host = new DockerHost(docker as unknown as DockerClient, clock, { nodeName: 'node-1' });
   const network = { nodeName: 'node-1', nodeIp: '172.18.0.4', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16' };
   const configured = host.configure({ ...network, routes: [] });
   await connecting;

@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
-import { type Engine, EngineError } from '../client/client.ts';
+import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { clusterLabel, filtersFor, nodeLabel } from '../client/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';
 import { HostEthernet } from '../network/ethernet.ts';
@@ -49,7 +49,7 @@ export interface NodeContainer {
 }
 
 export class DockerHost {
-  readonly engine: Engine;
+  readonly docker: DockerClient;
   readonly nodeName: string;
   /** Name of the node's network, volume and container. */
   readonly name: string;
@@ -69,31 +69,31 @@ export class DockerHost {
   held = false;
 
   constructor(
-    engine: Engine,
+    docker: DockerClient,
     clock: Clock,
     { nodeName, cluster = '', services, onFrames }: Omit<DockerNodeOptions, 'socketPath'>,
   ) {
-    this.engine = engine;
+    this.docker = docker;
     this.clock = clock;
     this.nodeName = nodeName;
     this.cluster = cluster;
     this.services = services;
-    this.ethernet = onFrames && new HostEthernet(engine, onFrames);
+    this.ethernet = onFrames && new HostEthernet(docker, onFrames);
     this.name = `drydock-${nodeName}`;
     this.names = { nodeName, cluster, name: this.name };
   }
 
   image(): Promise<string> {
-    return ensureAgentImage(this.engine);
+    return ensureAgentImage(this.docker);
   }
 
   /** The directory on the host that holds the pods' files. */
   directory(): Promise<string> {
-    const { engine, name } = this;
-    this.root ??= engine
+    const { docker, name } = this;
+    this.root ??= docker
       .json('POST', '/volumes/create', { body: volumeRequest(this.names) })
       // The create response has no labels if the engine has restarted since it created the volume.
-      .then(() => engine.json<{ Mountpoint: string; Labels: Labels }>('GET', `/volumes/${name}`))
+      .then(() => docker.json<{ Mountpoint: string; Labels: Labels }>('GET', `/volumes/${name}`))
       .then(({ Mountpoint, Labels }) => {
         this.refuseForeign('volume', Labels);
         return Mountpoint;
@@ -132,14 +132,14 @@ export class DockerHost {
       return;
     }
     await this.claim();
-    const found = await this.engine.json<NetworkInspected[]>('GET', '/networks', {
+    const found = await this.docker.json<NetworkInspected[]>('GET', '/networks', {
       query: { filters: filtersFor(this.nodeName) },
     });
     const same = found.some(({ IPAM }) => IPAM.Config?.[0]?.Subnet === config.podCidr);
     if (!same) {
       // pods cannot move to another range
       if (found.length > 0) await this.clear();
-      await this.engine.json('POST', '/networks/create', {
+      await this.docker.json('POST', '/networks/create', {
         body: networkRequest(this.names, config.podCidr),
       });
     }
@@ -189,14 +189,14 @@ export class DockerHost {
     if (found) this.refuseOtherCluster(found);
     // It has another agent version, or belongs to a cluster that no longer exists.
     if (found && (found.Image !== image || (found.Config.Labels?.[clusterLabel] ?? '') !== this.cluster)) {
-      await this.engine.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
+      await this.docker.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
       found = undefined;
     }
     if (found) await this.refuseSecondKubelet(found);
     const create = { query: { name }, body: nodeRequest(this.names, image, network) };
-    const id = found?.Id ?? (await this.engine.json<{ Id: string }>('POST', '/containers/create', create)).Id;
-    if (!found?.State.Running) await this.engine.json('POST', `/containers/${id}/start`);
-    const session = await openAgent(this.engine, id);
+    const id = found?.Id ?? (await this.docker.json<{ Id: string }>('POST', '/containers/create', create)).Id;
+    if (!found?.State.Running) await this.docker.json('POST', `/containers/${id}/start`);
+    const session = await openAgent(this.docker, id);
     if (this.closed) {
       session.close();
       throw closedError();
@@ -247,14 +247,14 @@ export class DockerHost {
     const other = Labels?.[clusterLabel];
     if (!other || other === this.cluster) return;
     const all = `docker rm -f $(docker ps -aq --filter label=${nodeLabel}=${this.nodeName})`;
-    const what = `the engine at ${this.engine.socketPath} is in use as node ${this.nodeName} of another cluster`;
+    const what = `the engine at ${this.docker.socketPath} is in use as node ${this.nodeName} of another cluster`;
     throw new RuntimeError('AlreadyExists', `${what}: start that one, or remove its pods with: ${all}`);
   }
 
   /** Two kubelets with the same node name would kill each other's pods. */
   private async refuseSecondKubelet(found: Inspected): Promise<void> {
     for (const id of found.ExecIDs ?? []) {
-      const { Running } = await this.engine.json<{ Running: boolean }>('GET', `/exec/${id}/json`);
+      const { Running } = await this.docker.json<{ Running: boolean }>('GET', `/exec/${id}/json`);
       if (Running)
         throw new RuntimeError('FailedPrecondition', `another Drydock is using this engine as node ${this.nodeName}`);
     }
@@ -262,9 +262,9 @@ export class DockerHost {
 
   private async inspect(idOrName: string): Promise<Inspected | undefined> {
     try {
-      return await this.engine.json<Inspected>('GET', `/containers/${idOrName}/json`);
+      return await this.docker.json<Inspected>('GET', `/containers/${idOrName}/json`);
     } catch (error) {
-      if (error instanceof EngineError && error.status === 404) return undefined;
+      if (error instanceof DockerApiError && error.status === 404) return undefined;
       throw error;
     }
   }
@@ -285,7 +285,7 @@ export class DockerHost {
 
   /** Removes all that carries the node's label: its pods, their files, the network and the node's container. */
   async clear(): Promise<void> {
-    const { engine } = this;
+    const { docker } = this;
     const filters = filtersFor(this.nodeName);
     this.root = undefined;
     this.network = undefined;
@@ -293,21 +293,21 @@ export class DockerHost {
     // Repeat, because containers may still have been in creation when the node was closed.
     for (let attempts = 0; attempts < 5; attempts++) {
       const query = { all: true, filters };
-      const containers = await engine.json<{ Id: string }[]>('GET', '/containers/json', { query });
+      const containers = await docker.json<{ Id: string }[]>('GET', '/containers/json', { query });
       if (containers.length === 0) break;
       await Promise.all(
         containers.map(({ Id }) =>
-          ignoreRemoved(engine.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
+          ignoreRemoved(docker.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
         ),
       );
     }
-    const networks = await engine.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
-    for (const { Id } of networks) await ignoreRemoved(engine.json('DELETE', `/networks/${Id}`));
-    const { Volumes } = await engine.json<{ Volumes: { Name: string }[] | null }>('GET', '/volumes', {
+    const networks = await docker.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
+    for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`));
+    const { Volumes } = await docker.json<{ Volumes: { Name: string }[] | null }>('GET', '/volumes', {
       query: { filters },
     });
     for (const { Name } of Volumes ?? [])
-      await ignoreRemoved(engine.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
+      await ignoreRemoved(docker.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
   }
 }
 
@@ -319,7 +319,7 @@ export async function ignoreRemoved(removal: Promise<unknown>): Promise<void> {
     await removal;
   } catch (error) {
     const alreadyRemoved =
-      error instanceof EngineError && (error.status === 404 || /already in progress/.test(error.message));
+      error instanceof DockerApiError && (error.status === 404 || /already in progress/.test(error.message));
     if (!alreadyRemoved) throw error;
   }
 }

@@ -25,7 +25,7 @@ import type { PodRules } from '../network/pod-rules.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost, startOnHost } from './host-tools.ts';
 
-interface EngineInfo {
+interface DockerInfo {
   ID: string;
   NCPU: number;
   MemTotal: number;
@@ -48,7 +48,7 @@ export class DockerOs implements NodeOs {
   }
 
   async info(): Promise<NodeInfo> {
-    const info = await this.host.engine.json<EngineInfo>('GET', '/info');
+    const info = await this.host.docker.json<DockerInfo>('GET', '/info');
     return {
       cpu: info.NCPU,
       memoryBytes: info.MemTotal,

@@ -1,7 +1,7 @@
 // The dry run: lists the changes that a node would make to a Docker host, using only read-only requests.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { Engine, EngineError } from '../client/client.ts';
+import { DockerApiError, DockerClient } from '../client/client.ts';
 import { formatRequest } from '../client/command-log.ts';
 import { filtersFor, nodeLabel } from '../client/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';
@@ -19,12 +19,12 @@ export async function planOf(
   { socketPath, nodeName, cluster = '' }: Omit<DockerNodeOptions, 'log' | 'services'>,
   network: NodeNetworkConfig,
 ): Promise<string[]> {
-  const engine = new Engine(socketPath, (command) => {
+  const docker = new DockerClient(socketPath, (command) => {
     throw new Error(`a dry run does nothing: ${command}`);
   });
-  const { ServerVersion, OperatingSystem, NCPU } = await engine.json<Info>('GET', '/info');
+  const { ServerVersion, OperatingSystem, NCPU } = await docker.json<Info>('GET', '/info');
   const names = { nodeName, cluster, name: `drydock-${nodeName}` };
-  const image = (await agentImage(engine)).name;
+  const image = (await agentImage(docker)).name;
   const steps = [
     {
       kind: 'image',
@@ -45,8 +45,8 @@ export async function planOf(
   ];
   const lines = [`${nodeName}: Docker ${ServerVersion} at ${socketPath}, ${OperatingSystem}, ${NCPU} processors`];
   for (const { kind, at, would } of steps)
-    lines.push((await exists(engine, at)) ? `  has the ${kind} already` : `  would ${would}`);
-  const own = await engine.json<unknown[]>('GET', '/containers/json', {
+    lines.push((await exists(docker, at)) ? `  has the ${kind} already` : `  would ${would}`);
+  const own = await docker.json<unknown[]>('GET', '/containers/json', {
     query: { all: true, filters: filtersFor(nodeName) },
   });
   return [
@@ -58,12 +58,12 @@ export async function planOf(
 
 const post = (path: string, body: unknown) => formatRequest('POST', path, body) ?? '';
 
-async function exists(engine: Engine, path: string): Promise<boolean> {
+async function exists(docker: DockerClient, path: string): Promise<boolean> {
   try {
-    await engine.json('GET', path);
+    await docker.json('GET', path);
     return true;
   } catch (error) {
-    if (error instanceof EngineError && error.status === 404) return false;
+    if (error instanceof DockerApiError && error.status === 404) return false;
     throw error;
   }
 }

@@ -10,7 +10,7 @@ import { packFrames, unpackFrames } from '../../../network/frames.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
 import { macAddress } from '../../v86/os.ts';
-import type { Engine } from '../client/client.ts';
+import type { DockerClient } from '../client/client.ts';
 import { outputFrames } from '../client/streams.ts';
 import type { AgentSession } from '../host/agent-session.ts';
 
@@ -19,14 +19,14 @@ const device = 'cluster0';
 const maxQueuedBytes = 4 * 1024 * 1024;
 
 export class HostEthernet {
-  private readonly engine: Engine;
+  private readonly docker: DockerClient;
   private readonly deliver: (frames: Uint8Array[]) => void;
   private socket: Socket | undefined;
   private routes: NodeNetworkConfig['routes'] = [];
 
   /** `deliver` receives the frames that leave the node. */
-  constructor(engine: Engine, deliver: (frames: Uint8Array[]) => void) {
-    this.engine = engine;
+  constructor(docker: DockerClient, deliver: (frames: Uint8Array[]) => void) {
+    this.docker = docker;
     this.deliver = deliver;
   }
 
@@ -41,11 +41,11 @@ export class HostEthernet {
    */
   async connect(session: AgentSession, containerId: string, network: NodeNetworkConfig): Promise<void> {
     const { agent, ended, close } = session;
-    const { Id } = await this.engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
+    const { Id } = await this.docker.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
       body: { AttachStdin: true, AttachStdout: true, AttachStderr: true, Cmd: ['/agent', 'wire', device] },
     });
     const body = { Detach: false, Tty: false };
-    const socket = await this.engine.takeOver(`/exec/${Id}/start`, { body, timeout: 0 });
+    const socket = await this.docker.takeOver(`/exec/${Id}/start`, { body, timeout: 0 });
     void ended.then(() => socket.destroy());
     await new Promise<void>((resolve, reject) => {
       this.pump(socket, resolve).then((stderr) => {

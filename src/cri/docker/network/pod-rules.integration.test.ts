@@ -136,8 +136,8 @@ skipIf(!hasNft && 'test:docker: needs nft and root').describe(
         Config: { Labels: {} },
       }));
       const log: string[] = [];
-      const engine = { log: (line: string) => log.push(line) };
-      const host = { engine, node: async () => ({ hostPid, pid, agent: { exec } }) } as unknown as DockerHost;
+      const docker = { log: (line: string) => log.push(line) };
+      const host = { docker, node: async () => ({ hostPid, pid, agent: { exec } }) } as unknown as DockerHost;
       const create = () => new PodRules(host, { list: async () => sandboxes } as unknown as DockerContainers);
       return { hostPid, pid, pod, reference, rules: create(), create, log };
     }

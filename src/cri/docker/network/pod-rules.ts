@@ -63,7 +63,7 @@ export class PodRules {
   private async loadOrThrow(pid: number, commands: readonly Command[]): Promise<void> {
     const error = (await this.load([pid], commands)).get(pid);
     if (!error) return;
-    this.host.engine.log(`nftables: ${error}`);
+    this.host.docker.log(`nftables: ${error}`);
     throw new RuntimeError('InvalidArgument', `nftables: ${error}`);
   }
 

@@ -8,7 +8,7 @@ import {
   type PodSandboxStatus,
   RuntimeError,
 } from '../../runtime.ts';
-import { type Engine, EngineError } from '../client/client.ts';
+import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { addressLabel, configLabel, kindLabel, nodeLabel, sandboxLabel } from '../client/labels.ts';
 
 interface Listed {
@@ -35,7 +35,7 @@ export interface Inspected {
   NetworkSettings: { Networks: Record<string, { IPAddress: string }> };
 }
 
-interface EngineStats {
+interface DockerStats {
   cpu_stats?: {
     cpu_usage: { total_usage: number };
     throttling_data?: { periods: number; throttled_periods: number; throttled_time: number };
@@ -46,19 +46,19 @@ interface EngineStats {
 type StoredConfig = Pick<ContainerStatus, 'metadata' | 'image' | 'labels' | 'annotations'> & { podUid: string };
 
 export class DockerContainers {
-  private readonly engine: Engine;
+  private readonly docker: DockerClient;
   private readonly nodeName: string;
   private readonly details = new Map<string, { state: string; inspected: Inspected }>();
   private readonly imageRefs = new Map<string, string>();
 
-  constructor(engine: Engine, nodeName: string) {
-    this.engine = engine;
+  constructor(docker: DockerClient, nodeName: string) {
+    this.docker = docker;
     this.nodeName = nodeName;
   }
 
   async list(kind: 'sandbox' | 'container'): Promise<Inspected[]> {
     const filters = JSON.stringify({ label: [`${nodeLabel}=${this.nodeName}`, `${kindLabel}=${kind}`] });
-    const listed = await this.engine.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
+    const listed = await this.docker.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
     const found = await Promise.all(listed.map((each) => this.detailsOf(each)));
     return found.filter((each) => each !== undefined);
   }
@@ -72,12 +72,12 @@ export class DockerContainers {
   /** Inspects one of this node's containers, bypassing the cache. */
   async find(id: string): Promise<Inspected | undefined> {
     try {
-      const inspected = await this.engine.json<Inspected>('GET', `/containers/${encodeURIComponent(id)}/json`);
+      const inspected = await this.docker.json<Inspected>('GET', `/containers/${encodeURIComponent(id)}/json`);
       if (inspected.Config.Labels?.[nodeLabel] !== this.nodeName || inspected.Id !== id) return undefined;
       this.details.set(id, { state: inspected.State.Status, inspected });
       return inspected;
     } catch (error) {
-      if (!(error instanceof EngineError) || error.status !== 404) throw error;
+      if (!(error instanceof DockerApiError) || error.status !== 404) throw error;
       this.forget(id);
       return undefined;
     }
@@ -104,7 +104,7 @@ export class DockerContainers {
   /** Ids of a sandbox's containers. */
   async of(sandboxId: string): Promise<string[]> {
     const filters = JSON.stringify({ label: [`${nodeLabel}=${this.nodeName}`, `${sandboxLabel}=${sandboxId}`] });
-    const listed = await this.engine.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
+    const listed = await this.docker.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
     return listed.map(({ Id }) => Id);
   }
 
@@ -136,9 +136,9 @@ export class DockerContainers {
   /** Undefined if it ended meanwhile. */
   async stats({ Id, Config }: Inspected): Promise<ContainerStats | undefined> {
     const query = { stream: false, 'one-shot': true };
-    const { cpu_stats: cpu, memory_stats: memory } = await this.engine
-      .json<EngineStats>('GET', `/containers/${Id}/stats`, { query })
-      .catch(() => ({}) as EngineStats);
+    const { cpu_stats: cpu, memory_stats: memory } = await this.docker
+      .json<DockerStats>('GET', `/containers/${Id}/stats`, { query })
+      .catch(() => ({}) as DockerStats);
     if (!cpu || memory?.usage === undefined) return undefined;
     // The field names of cgroup v1 and v2.
     const idle = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
@@ -160,7 +160,7 @@ export class DockerContainers {
   private async imageRef(id: string): Promise<string> {
     let reference = this.imageRefs.get(id);
     if (reference === undefined) {
-      const image = await this.engine
+      const image = await this.docker
         .json<{ RepoDigests: string[] | null }>('GET', `/images/${id}/json`)
         .catch(() => undefined); // the image may have been removed
       reference = image?.RepoDigests?.[0] ?? id;

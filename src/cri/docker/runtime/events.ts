@@ -3,31 +3,31 @@
 import { createInterface } from 'node:readline';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import type { ContainerEvent } from '../../runtime.ts';
-import type { Engine } from '../client/client.ts';
+import type { DockerClient } from '../client/client.ts';
 import { filtersFor, kindLabel, sandboxLabel } from '../client/labels.ts';
 import { type DockerContainers, podUidOf } from './containers.ts';
 
-interface EngineEvent {
+interface DockerEvent {
   Action: string;
   Actor: { ID: string; Attributes: Record<string, string> };
 }
 
 /** Subscribes immediately, not on the first read. Iteration rejects if the engine disconnects, and ends on abort. */
 export function followEvents(
-  engine: Engine,
+  docker: DockerClient,
   containers: DockerContainers,
   nodeName: string,
   signal: AbortSignal,
 ): AsyncIterable<ContainerEvent> {
   const filters = filtersFor(nodeName, { type: ['container'], event: ['start', 'die', 'destroy'] });
   const query = { filters, since: (wallNow() / 1000).toFixed(3) };
-  const response = engine.open('GET', '/events', { query, signal, timeout: 0 });
+  const response = docker.open('GET', '/events', { query, signal, timeout: 0 });
   response.catch(() => {});
   return {
     async *[Symbol.asyncIterator]() {
       try {
         for await (const line of createInterface({ input: await response })) {
-          const event = line === '' ? undefined : await translate(JSON.parse(line) as EngineEvent, containers);
+          const event = line === '' ? undefined : await translate(JSON.parse(line) as DockerEvent, containers);
           if (event) yield event;
         }
       } catch (error) {
@@ -39,7 +39,7 @@ export function followEvents(
 }
 
 async function translate(
-  { Action, Actor: { ID, Attributes } }: EngineEvent,
+  { Action, Actor: { ID, Attributes } }: DockerEvent,
   containers: DockerContainers,
 ): Promise<ContainerEvent | undefined> {
   const podUid = podUidOf(Attributes);

@@ -3,10 +3,10 @@
 import { messageOf } from '../../../lib/errors.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
-import { type Engine, EngineError } from '../client/client.ts';
+import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
 
-interface OciImage {
+interface InspectedImage {
   Id: string;
   RepoTags: string[] | null;
   RepoDigests: string[] | null;
@@ -17,10 +17,10 @@ interface OciImage {
 const missing = /not found|manifest unknown|does not exist|pull access denied|no such image|name unknown/i;
 
 export class DockerImages {
-  private readonly engine: Engine;
+  private readonly docker: DockerClient;
 
-  constructor(engine: Engine) {
-    this.engine = engine;
+  constructor(docker: DockerClient) {
+    this.docker = docker;
   }
 
   async pull(name: string, { credentials = [], progress }: PullOptions = {}): Promise<string> {
@@ -60,29 +60,29 @@ export class DockerImages {
     const headers = { 'X-Registry-Auth': login.padEnd(Math.ceil(login.length / 4) * 4, '=') };
     // No timeout: the engine sends nothing while it waits for a slow registry.
     const call = { query: { fromImage: image }, headers, timeout: 0 };
-    await followProgress(await this.engine.open('POST', '/images/create', call), progress);
+    await followProgress(await this.docker.open('POST', '/images/create', call), progress);
   }
 
   async status(name: string): Promise<Image | undefined> {
     try {
-      const image = await this.engine.json<OciImage>('GET', `/images/${encodeURIComponent(name)}/json`);
+      const image = await this.docker.json<InspectedImage>('GET', `/images/${encodeURIComponent(name)}/json`);
       const user = Number.parseInt(image.Config?.User || '0', 10);
       return { ...toImage(image), ...(Number.isNaN(user) ? {} : { uid: user }) };
     } catch (error) {
-      if (error instanceof EngineError && (error.status === 404 || error.status === 400)) return undefined;
+      if (error instanceof DockerApiError && (error.status === 404 || error.status === 400)) return undefined;
       throw error;
     }
   }
 
   async list(): Promise<Image[]> {
-    return (await this.engine.json<OciImage[]>('GET', '/images/json')).map(toImage);
+    return (await this.docker.json<InspectedImage[]>('GET', '/images/json')).map(toImage);
   }
 
   async remove(name: string): Promise<void> {
     try {
-      await this.engine.json('DELETE', `/images/${encodeURIComponent(name)}`);
+      await this.docker.json('DELETE', `/images/${encodeURIComponent(name)}`);
     } catch (error) {
-      if (!(error instanceof EngineError)) throw error;
+      if (!(error instanceof DockerApiError)) throw error;
       if (error.status === 409) throw new RuntimeError('FailedPrecondition', error.message);
       if (error.status !== 404) throw new RuntimeError('Internal', error.message);
     }
@@ -96,6 +96,6 @@ function repositoryOf(name: string): string | undefined {
 
 const named = (names: string[] | null) => (names ?? []).filter((name) => !name.startsWith('<none>'));
 
-function toImage({ Id, RepoTags, RepoDigests, Size }: OciImage): Image {
+function toImage({ Id, RepoTags, RepoDigests, Size }: InspectedImage): Image {
   return { id: Id, repoTags: named(RepoTags), repoDigests: named(RepoDigests), size: Size };
 }

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { collect } from '../../../lib/encoding/bytes.ts';
 import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
-import type { Engine } from '../client/client.ts';
+import type { DockerClient } from '../client/client.ts';
 import { inputOf, splitOutput } from '../client/streams.ts';
 import type { DockerHost } from '../host/host.ts';
 
@@ -18,19 +18,19 @@ interface ExecState {
 const killed = 137;
 
 export class DockerProcesses {
-  private readonly engine: Engine;
+  private readonly docker: DockerClient;
   private readonly host: DockerHost;
   private readonly clock: Clock;
 
   constructor(host: DockerHost, clock: Clock) {
-    this.engine = host.engine;
+    this.docker = host.docker;
     this.host = host;
     this.clock = clock;
   }
 
   /** Rejects if the command cannot be started. */
   async exec(containerId: string, { command, tty, stdin }: ExecOptions): Promise<Process> {
-    const { Id } = await this.engine.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
+    const { Id } = await this.docker.json<{ Id: string }>('POST', `/containers/${containerId}/exec`, {
       body: {
         Cmd: command,
         Tty: tty,
@@ -40,7 +40,7 @@ export class DockerProcesses {
         ...(tty ? { Env: ['TERM=xterm'] } : {}),
       },
     });
-    const socket = await this.engine.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: tty }, timeout: 0 });
+    const socket = await this.docker.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: tty }, timeout: 0 });
     const output = splitOutput(socket, tty);
     const state = await this.waitForStart(Id);
     if (state.Pid === 0) {
@@ -86,7 +86,7 @@ export class DockerProcesses {
 
   async attach(containerId: string, { stdin, tty }: { stdin: boolean; tty: boolean }): Promise<Process> {
     const query = { stream: true, stdin, stdout: true, stderr: true };
-    const socket = await this.engine.takeOver(`/containers/${containerId}/attach`, { query, timeout: 0 });
+    const socket = await this.docker.takeOver(`/containers/${containerId}/attach`, { query, timeout: 0 });
     const output = splitOutput(socket, tty);
     return {
       stdin: inputOf(socket),
@@ -101,7 +101,7 @@ export class DockerProcesses {
 
   private async resize(path: string, columns: number, rows: number): Promise<void> {
     // it may have ended meanwhile
-    await this.engine.json('POST', `${path}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
+    await this.docker.json('POST', `${path}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
   }
 
   private async kill(pid: number): Promise<void> {
@@ -110,7 +110,7 @@ export class DockerProcesses {
   }
 
   private state(id: string): Promise<ExecState> {
-    return this.engine.json<ExecState>('GET', `/exec/${id}/json`);
+    return this.docker.json<ExecState>('GET', `/exec/${id}/json`);
   }
 
   /** The state once the process runs, or has ended, or could not be started. */

@@ -14,7 +14,7 @@ test('queued sandboxes are not created after the host is closed', async () => {
   let started = 0;
   let respond = () => {};
   const responded = new Promise<void>((resolve) => (respond = resolve));
-  const engine = {
+  const docker = {
     async json(_: string, path: string) {
       if (path !== '/containers/create') return {};
       started++;
@@ -23,7 +23,7 @@ test('queued sandboxes are not created after the host is closed', async () => {
     },
   };
   const host = {
-    engine,
+    docker,
     image: async () => 'agent',
     node: async () => (isOpen ? { id: 'node' } : Promise.reject(new Error('let go'))),
   };
@@ -43,8 +43,8 @@ test('queued sandboxes are not created after the host is closed', async () => {
 
 test('a sandbox stays if its files cannot be removed, so that the kubelet retries', async () => {
   const requests: string[] = [];
-  const engine = { json: async (method: string, path: string) => void requests.push(`${method} ${path}`) };
-  const host = { engine, node: () => Promise.reject(new Error('the agent went away')) };
+  const docker = { json: async (method: string, path: string) => void requests.push(`${method} ${path}`) };
+  const host = { docker, node: () => Promise.reject(new Error('the agent went away')) };
   const containers = { find: async () => ({}), of: async () => ['main'], forget: () => {} };
   const clock = new ScaledClock();
   const runtime = runtimeOn(clock, host, containers);

@@ -7,7 +7,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
-import { type Engine, EngineError } from '../client/client.ts';
+import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { type DockerHost, ignoreRemoved } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { needsEngineNetwork, PodNetwork } from '../network/pod-network.ts';
@@ -24,7 +24,7 @@ const { RuntimeError } = cri;
 
 export class DockerRuntime implements cri.ContainerRuntime {
   private readonly host: DockerHost;
-  private readonly engine: Engine;
+  private readonly docker: DockerClient;
   private readonly images: DockerImages;
   private readonly containers: DockerContainers;
   private readonly processes: DockerProcesses;
@@ -34,8 +34,8 @@ export class DockerRuntime implements cri.ContainerRuntime {
 
   constructor(clock: Clock, host: DockerHost, containers: DockerContainers, rules: PodRules) {
     this.host = host;
-    this.engine = host.engine;
-    this.images = new DockerImages(host.engine);
+    this.docker = host.docker;
+    this.images = new DockerImages(host.docker);
     this.containers = containers;
     this.processes = new DockerProcesses(host, clock);
     this.network = new PodNetwork(host, containers);
@@ -43,7 +43,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   }
 
   async version(): Promise<{ runtimeName: string; runtimeVersion: string }> {
-    const { Version } = await this.engine.json<{ Version: string }>('GET', '/version');
+    const { Version } = await this.docker.json<{ Version: string }>('GET', '/version');
     return { runtimeName: 'docker', runtimeVersion: Version };
   }
 
@@ -57,7 +57,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
     try {
       return await this.semaphore.run('low', async () => {
         id = (await this.create(containerName('POD', metadata, metadata.attempt), body)).Id;
-        await this.engine.json('POST', `/containers/${id}/start`, { timeout: 0 });
+        await this.docker.json('POST', `/containers/${id}/start`, { timeout: 0 });
         const sandbox = await this.containers.find(id);
         if (!sandbox?.State.Running) throw new Error('it exited immediately');
         await this.setup.ensure(sandbox);
@@ -125,13 +125,13 @@ export class DockerRuntime implements cri.ContainerRuntime {
     // Rejects if the host was closed while this call was queued.
     await this.host.node();
     try {
-      return await this.engine.json<{ Id: string }>('POST', '/containers/create', {
+      return await this.docker.json<{ Id: string }>('POST', '/containers/create', {
         query: { name },
         body,
         timeout: 0,
       });
     } catch (error) {
-      if (!(error instanceof EngineError)) throw error;
+      if (!(error instanceof DockerApiError)) throw error;
       const reason = ({ 400: 'InvalidArgument', 404: 'NotFound', 409: 'AlreadyExists' } as const)[error.status];
       throw new RuntimeError(reason ?? 'Internal', `failed to create container: ${error.message}`);
     }
@@ -143,10 +143,10 @@ export class DockerRuntime implements cri.ContainerRuntime {
       throw new RuntimeError('FailedPrecondition', `container is already in ${State.Status} state`);
     try {
       await this.semaphore.run('high', () =>
-        this.engine.json('POST', `/containers/${containerId}/start`, { timeout: 0 }),
+        this.docker.json('POST', `/containers/${containerId}/start`, { timeout: 0 }),
       );
     } catch (error) {
-      if (!(error instanceof EngineError)) throw error;
+      if (!(error instanceof DockerApiError)) throw error;
       throw new RuntimeError('Internal', `failed to create task: ${error.message}`);
     } finally {
       this.containers.forget(containerId);
@@ -160,15 +160,15 @@ export class DockerRuntime implements cri.ContainerRuntime {
 
   private async end({ Id, State }: Inspected, timeoutSeconds: number): Promise<void> {
     if (!State.Running) return;
-    const kill = () => this.engine.json('POST', `/containers/${Id}/kill`, { query: { signal: 'KILL' }, timeout: 0 });
+    const kill = () => this.docker.json('POST', `/containers/${Id}/kill`, { query: { signal: 'KILL' }, timeout: 0 });
     try {
       if (timeoutSeconds > 0)
-        await this.engine.json('POST', `/containers/${Id}/stop`, { query: { t: timeoutSeconds }, timeout: 0 });
+        await this.docker.json('POST', `/containers/${Id}/stop`, { query: { t: timeoutSeconds }, timeout: 0 });
       else await this.semaphore.run('high', kill);
-      await this.engine.json('POST', `/containers/${Id}/wait`, { timeout: 0 });
+      await this.docker.json('POST', `/containers/${Id}/wait`, { timeout: 0 });
     } catch (error) {
       // Already removed or exited.
-      if (!(error instanceof EngineError) || (error.status !== 404 && error.status !== 409)) throw error;
+      if (!(error instanceof DockerApiError) || (error.status !== 404 && error.status !== 409)) throw error;
     }
   }
 
@@ -179,7 +179,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   /** Also removes its anonymous volumes. */
   private async remove(id: string): Promise<void> {
     const removal = () =>
-      this.engine.json('DELETE', `/containers/${id}`, { query: { force: true, v: true }, timeout: 0 });
+      this.docker.json('DELETE', `/containers/${id}`, { query: { force: true, v: true }, timeout: 0 });
     await ignoreRemoved(this.semaphore.run('high', removal));
     this.containers.forget(id);
   }
@@ -196,7 +196,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   async updateContainerResources(containerId: string, resources: cri.LinuxContainerResources): Promise<void> {
     await this.containers.get(containerId);
     const { OomScoreAdj: _, ...body } = resourceLimits(resources);
-    await this.engine.json('POST', `/containers/${containerId}/update`, { body });
+    await this.docker.json('POST', `/containers/${containerId}/update`, { body });
   }
 
   async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
@@ -232,10 +232,10 @@ export class DockerRuntime implements cri.ContainerRuntime {
     const { signal } = options;
     if (signal?.aborted) return;
     const { Config } = await (options.follow ? this.started(containerId, signal) : this.containers.get(containerId));
-    const { engine } = this;
+    const { docker } = this;
     async function* read(part: cri.LogOptions) {
       const call = { query: logQuery(part), timeout: 0, ...(signal ? { signal } : {}) };
-      yield* logLines(await engine.open('GET', `/containers/${containerId}/logs`, call), Config.Tty);
+      yield* logLines(await docker.open('GET', `/containers/${containerId}/logs`, call), Config.Tty);
     }
     try {
       yield* options.follow ? followToEnd(read, options) : read(options);
@@ -262,7 +262,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   }
 
   events(signal: AbortSignal): AsyncIterable<cri.ContainerEvent> {
-    return followEvents(this.engine, this.containers, this.host.nodeName, signal);
+    return followEvents(this.docker, this.containers, this.host.nodeName, signal);
   }
 
   pullImage(image: string, options?: cri.PullOptions): Promise<string> {

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packTar } from 'modern-tar';
-import { Engine } from '../client/client.ts';
+import { DockerClient } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
 
 /** The reason to skip, or undefined if an engine can be started. */
@@ -43,7 +43,7 @@ echo ready; exec sleep infinity`;
 
 export interface TestEngine {
   socketPath: string;
-  engine: Engine;
+  docker: DockerClient;
   /** nsenter arguments for the engine's namespaces. */
   enter: readonly string[];
   /** Kills the engine to simulate a crash. */
@@ -57,7 +57,7 @@ const wait = (milliseconds: number) => new Promise((resolve) => setTimeout(resol
 export async function startTestEngine(): Promise<TestEngine> {
   const directory = mkdtempSync(join(tmpdir(), 'drydock-engine-'));
   const socketPath = join(directory, 'docker.sock');
-  const engine = new Engine(socketPath);
+  const docker = new DockerClient(socketPath);
   const space = spawn('unshare', ['--mount', '--net', 'sh', '-c', prepare], { stdio: ['ignore', 'pipe', 'inherit'] });
   await new Promise((resolve) => space.stdout.once('data', resolve));
   const enter = ['--target', String(space.pid), '--mount', '--net'];
@@ -76,7 +76,7 @@ export async function startTestEngine(): Promise<TestEngine> {
     for (let launches = 0; launches < 4; launches++) {
       daemon = spawn('nsenter', [...enter, ...options], { stdio: ['ignore', output, output] });
       while (daemon.exitCode === null) {
-        const up = await engine.json('GET', '/info').then(
+        const up = await docker.json('GET', '/info').then(
           () => true,
           () => false,
         );
@@ -101,14 +101,14 @@ export async function startTestEngine(): Promise<TestEngine> {
 
   try {
     await start();
-    await loadBusybox(engine);
+    await loadBusybox(docker);
   } catch (error) {
     await stop();
     throw error;
   }
   return {
     socketPath,
-    engine,
+    docker,
     enter,
     kill: () => end('SIGKILL'),
     start,
@@ -117,7 +117,7 @@ export async function startTestEngine(): Promise<TestEngine> {
 }
 
 /** Debian's static busybox as the image busybox:latest. */
-async function loadBusybox(engine: Engine): Promise<void> {
+async function loadBusybox(docker: DockerClient): Promise<void> {
   const program = readFileSync('/bin/busybox');
   const applets = execFileSync('/bin/busybox', ['--list'], { encoding: 'utf8' }).trim().split('\n');
   const body = await packTar([
@@ -130,5 +130,5 @@ async function loadBusybox(engine: Engine): Promise<void> {
       .map((name) => ({ header: { name: `bin/${name}`, type: 'symlink' as const, linkname: 'busybox', size: 0 } })),
   ]);
   const query = { fromSrc: '-', repo: 'busybox', tag: 'latest', changes: ['ENV PATH=/bin'].join('\n') };
-  await followProgress(await engine.open('POST', '/images/create', { query, body }));
+  await followProgress(await docker.open('POST', '/images/create', { query, body }));
 }
