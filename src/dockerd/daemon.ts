@@ -12,7 +12,6 @@ import type { Env } from '../env/env.ts';
 import type { Handler } from '../env/network.ts';
 import { Build, describeFailure } from '../image-builder/build.ts';
 import { buildWarnings } from '../image-builder/checks.ts';
-import { runStep } from '../image-builder/run.ts';
 import type { BlobCache } from '../image-store/blob-cache.ts';
 import { FileTree, maxLayerSize, readEntries } from '../image-store/file-tree.ts';
 import { checkArchiveSize, readImageArchive } from '../image-store/image-archive.ts';
@@ -30,6 +29,7 @@ import {
   shortId,
 } from './api.ts';
 import { saveArchive, verifyImage } from './archive.ts';
+import { runStep } from './build-step.ts';
 import { type ContainerNode, DockerdContainers } from './containers.ts';
 import { DockerdImages, encodeJson } from './images.ts';
 import { DockerdNetworks } from './network.ts';

@@ -3,7 +3,6 @@
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
-import { OciLayout, tarOf } from '../cri/v86/testing/oci-layout.ts';
 import { type BuildOptions, fullName } from '../dockerd/api.ts';
 import { verifyImage } from '../dockerd/archive.ts';
 import { DockerdImages } from '../dockerd/images.ts';
@@ -12,6 +11,7 @@ import { BlobCache } from '../image-store/blob-cache.ts';
 import { FileTree, fileEntry, packEntries } from '../image-store/file-tree.ts';
 import { readImageArchive } from '../image-store/image-archive.ts';
 import { ignoreMatcher } from '../image-store/patterns.ts';
+import { OciLayout, tarOf } from '../image-store/testing/oci-layout.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { Build } from './build.ts';
 import { expand } from './expand.ts';

@@ -2,6 +2,7 @@
 
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import { type BuildOptions, fullName, type OciImage } from '../dockerd/api.ts';
+import type { RunStep } from '../dockerd/build-step.ts';
 import type { DockerdImages } from '../dockerd/images.ts';
 import type { Clock } from '../env/clock.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
@@ -19,7 +20,6 @@ import {
 import { expand } from './expand.ts';
 import { splitAssignment } from './metadata.ts';
 import { modeWarnings } from './mode-warnings.ts';
-import type { RunStep } from './run.ts';
 import { StageBuilder } from './stage.ts';
 
 interface BuildHost {

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { OciLayout } from '../cri/v86/testing/oci-layout.ts';
 import { DockerdImages } from '../dockerd/images.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { BlobCache, sharedBlobCache } from './blob-cache.ts';
 import { loadImageArchive, readImageArchive } from './image-archive.ts';
+import { OciLayout } from './testing/oci-layout.ts';
 
 const layer = (byte: number) => new Uint8Array(10_000).fill(byte);
 

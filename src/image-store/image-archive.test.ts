@@ -1,10 +1,10 @@
 import { gzipSync } from 'fflate';
 import { expect, test } from 'vitest';
-import { OciLayout, tarOf } from '../cri/v86/testing/oci-layout.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { BlobCache } from './blob-cache.ts';
 import { loadImageArchive } from './image-archive.ts';
+import { OciLayout, tarOf } from './testing/oci-layout.ts';
 
 /** The first layer of each imported image, by name. */
 async function load(archive: Promise<Uint8Array<ArrayBuffer>>) {

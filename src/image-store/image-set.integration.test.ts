@@ -3,12 +3,12 @@
 import { afterAll, beforeAll, expect } from 'vitest';
 import { shard } from '../../scripts/lib/shard.ts';
 import { plainContainer } from '../cri/plain-config.ts';
-import { courseImageCases } from '../cri/v86/testing/course-image-cases.ts';
-import { type ImageCase, imageCases } from '../cri/v86/testing/image-cases.ts';
 import { startTestNodes } from '../cri/v86/testing/node.ts';
 import { sandboxConfig } from '../cri/v86/testing/pods.ts';
 import { fullOnly, releaseOnly, skipIf } from '../lib/testing/skip.ts';
 import { noImage } from '../machine/testing/image.ts';
+import { courseImageCases } from './testing/course-image-cases.ts';
+import { type ImageCase, imageCases } from './testing/image-cases.ts';
 
 const cases = shard([...imageCases, ...courseImageCases], process.env.IMAGES_PART);
 

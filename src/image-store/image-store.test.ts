@@ -2,7 +2,6 @@
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { OciLayout } from '../cri/v86/testing/oci-layout.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import type { Agent } from '../machine/agent.ts';
 import { BlobCache } from './blob-cache.ts';
@@ -10,6 +9,7 @@ import { BundledRegistry } from './bundled-registry.ts';
 import { loadImageArchive } from './image-archive.ts';
 import { describeImage, ImageStore, imageUser } from './image-store.ts';
 import { supersededNotice } from './platform.ts';
+import { OciLayout } from './testing/oci-layout.ts';
 
 let files: Map<string, Uint8Array<ArrayBuffer>>;
 let fetched: string[];

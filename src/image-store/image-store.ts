@@ -34,7 +34,7 @@ import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { createdAt, ImageLocator, type ImageSources, type Located } from './image-locator.ts';
 import { PullError } from './pull-error.ts';
 
-export { imageUser } from '../cri/v86/containers/image-user.ts';
+export { imageUser } from './image-user.ts';
 
 export interface StoredImage {
   /** Digest of the config, "sha256:...", as containerd identifies images. */

@@ -1,7 +1,6 @@
 // The image store against an in-memory registry whose tags move, whose tokens expire and whose requests fail.
 
 import { expect, test } from 'vitest';
-import { OciLayout } from '../cri/v86/testing/oci-layout.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import type { Agent } from '../machine/agent.ts';
@@ -9,6 +8,7 @@ import { BlobCache } from './blob-cache.ts';
 import { BundledRegistry } from './bundled-registry.ts';
 import { loadImageArchive } from './image-archive.ts';
 import { ImageStore } from './image-store.ts';
+import { OciLayout } from './testing/oci-layout.ts';
 
 const name = 'registry.test/shop:1';
 const login = (...users: string[]) => ({ credentials: users.map((username) => ({ username, password: 'secret' })) });

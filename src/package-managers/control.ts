@@ -3,7 +3,8 @@
 import { packEntries } from '../image-store/file-tree.ts';
 import { messageOf } from '../lib/errors.ts';
 import { packageRegistries } from '../lib/http/package-registries.ts';
-import { respondWith } from './mirror.ts';
+import { respondWith } from './mirror/mirror.ts';
+import type { Client } from './mirror/upstream.ts';
 import { initScript } from './npm/init.ts';
 import { type Download, installLocked } from './npm/install.ts';
 import { readInvocation } from './npm/invocation.ts';
@@ -11,7 +12,6 @@ import { mirrorUrl, type NpmRegistry } from './npm/registry.ts';
 import { Resolver, UnavailableError } from './npm/resolve.ts';
 import { runScript } from './npm/run.ts';
 import { type Installation, installGlobal, installUnlocked, readArguments } from './npm/unlocked.ts';
-import type { Client } from './upstream.ts';
 
 /** What npm prints. */
 function errorLines({ spec: { name, value }, failure }: UnavailableError): string[] {

@@ -10,10 +10,10 @@ import type { FindFile } from './apt/bundle.ts';
 import { runPackageCommand } from './apt/command.ts';
 import { debianWheel } from './apt/wheels.ts';
 import { PackageControl } from './control.ts';
-import { PackageMirror, respondWith } from './mirror.ts';
+import { PackageMirror, respondWith } from './mirror/mirror.ts';
+import { Upstream } from './mirror/upstream.ts';
 import { NpmRegistry } from './npm/registry.ts';
 import { type Bundle, PythonIndex } from './pip/package-index.ts';
-import { Upstream } from './upstream.ts';
 
 export type PackageServer = ReturnType<typeof createPackageServer>;
 

@@ -18,11 +18,11 @@ import { ScaledClock } from '../../src/env/scaled-clock.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { type Bytes, readEntries } from '../../src/image-store/file-tree.ts';
 import { PackageControl } from '../../src/package-managers/control.ts';
-import { PackageMirror } from '../../src/package-managers/mirror.ts';
+import { PackageMirror } from '../../src/package-managers/mirror/mirror.ts';
+import { limits, Upstream } from '../../src/package-managers/mirror/upstream.ts';
 import { NpmRegistry } from '../../src/package-managers/npm/registry.ts';
 import { runtime } from '../../src/package-managers/npm/versions.ts';
 import { PythonIndex } from '../../src/package-managers/pip/package-index.ts';
-import { limits, Upstream } from '../../src/package-managers/upstream.ts';
 
 const [folder, ...extra] = process.argv.slice(2);
 if (!folder) throw new Error('usage: npm run bench:npm-resolver -- FOLDER [ARGUMENT...]');

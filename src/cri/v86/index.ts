@@ -10,7 +10,6 @@ import { ScaledClock } from '../../env/scaled-clock.ts';
 import { BlobCache, type BlobStore, sharedBlobCache } from '../../image-store/blob-cache.ts';
 import { BundledRegistry } from '../../image-store/bundled-registry.ts';
 import { ImageStore } from '../../image-store/image-store.ts';
-import type { LocalRegistries, NodeAccess } from '../../image-store/local-registry.ts';
 import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { loadNodeImage, type NodeImage } from '../../machine/image.ts';
@@ -26,6 +25,7 @@ import type { ContainerRuntime } from '../runtime.ts';
 import { PackageAccess, type PackageSources } from './containers/package-access.ts';
 import { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
+import type { LocalRegistries, NodeAccess } from './network/local-registry.ts';
 import { V86Os } from './os.ts';
 import { V86Runtime } from './runtime.ts';
 
@@ -124,7 +124,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   const images = new ImageStore(machine, registry, image.manifest.preloaded, {
     async localRegistry(port) {
       if (!options.node) return undefined;
-      const module = await loadModule(() => import('../../image-store/local-registry.ts'));
+      const module = await loadModule(() => import('./network/local-registry.ts'));
       localRegistries ??= new module.LocalRegistries(machine.agent, env.clock, options.node);
       return localRegistries.find(port);
     },

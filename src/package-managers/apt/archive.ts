@@ -6,7 +6,7 @@ import { type Bytes, type Entry, readEntries } from '../../image-store/file-tree
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { type Client, limits, MirrorError, type Upstream } from '../upstream.ts';
+import { type Client, limits, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import { decompress, field, memberOf, PackageIndex } from './deb.ts';
 import { indexHash } from './release.ts';
 import { releaseKeys } from './release-keys.ts';

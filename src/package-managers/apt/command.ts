@@ -5,7 +5,7 @@ import { type Bytes, packEntries } from '../../image-store/file-tree.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
-import type { Client } from '../upstream.ts';
+import type { Client } from '../mirror/upstream.ts';
 import { needsScript } from './configure.ts';
 import { install, type Sources, type Wanted } from './install.ts';
 import { debianName } from './names.ts';

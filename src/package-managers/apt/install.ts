@@ -1,6 +1,6 @@
 // Chooses what `apt-get install` adds to a container: a course's packages first, then bundled ones, then Debian's archive.
 
-import { type Client, MirrorError } from '../upstream.ts';
+import { type Client, MirrorError } from '../mirror/upstream.ts';
 import { type DebianArchive, type Repository, type Unpacked, unpack } from './archive.ts';
 import { type FindFile, openBundle } from './bundle.ts';
 import { field, type PackageIndex } from './deb.ts';

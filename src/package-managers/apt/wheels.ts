@@ -4,7 +4,7 @@ import { zipSync } from 'fflate';
 import { type Bytes, FileTree } from '../../image-store/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { Client } from '../upstream.ts';
+import type { Client } from '../mirror/upstream.ts';
 import { type DebianArchive, type Repository, unpack } from './archive.ts';
 import { configure } from './configure.ts';
 import { field } from './deb.ts';

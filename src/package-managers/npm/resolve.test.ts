@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { type Bytes, readEntries } from '../../image-store/file-tree.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
 import { PackageControl } from '../control.ts';
+import { MirrorError } from '../mirror/upstream.ts';
 import { tarball } from '../testing/registry.ts';
-import { MirrorError } from '../upstream.ts';
 import type { NpmRegistry } from './registry.ts';
 import { splitName } from './versions.ts';
 

@@ -2,7 +2,7 @@
 // The order of the steps decides the layout, so it is npm's. test/bench/npm-resolver.ts compares the two.
 
 import { getOrInsert } from '../../lib/maps.ts';
-import { MirrorError } from '../upstream.ts';
+import { MirrorError } from '../mirror/upstream.ts';
 import { assume, type PackageJson } from './invocation.ts';
 import { fitsPlatform } from './lock.ts';
 import { canReplace, place } from './placement.ts';

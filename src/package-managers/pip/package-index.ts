@@ -3,7 +3,7 @@
 import { digestOf } from '../../image-store/bundled-registry.ts';
 import type { Bytes } from '../../image-store/file-tree.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { type Client, MirrorError, type Upstream } from '../upstream.ts';
+import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import {
   fitsPlatform,
   isUsableWheel,

@@ -7,7 +7,7 @@ import { checkSizes, DebianArchive } from '../../../package-managers/apt/archive
 import { readPackage } from '../../../package-managers/apt/command.ts';
 import { field } from '../../../package-managers/apt/deb.ts';
 import { resolve } from '../../../package-managers/apt/install.ts';
-import { Upstream } from '../../../package-managers/upstream.ts';
+import { Upstream } from '../../../package-managers/mirror/upstream.ts';
 import { type BuilderOptions, outboundFetch } from './builder.ts';
 
 export async function downloadDebs(specs: string[], { outside, print }: BuilderOptions): Promise<Entry[]> {

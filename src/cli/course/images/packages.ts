@@ -10,7 +10,7 @@ import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import type { LessonError } from '../../../lessons/format/lesson-error.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { PackageCache } from '../../../package-managers/cache.ts';
+import { PackageCache } from '../../../package-managers/mirror/cache.ts';
 import { npmName, tarballUrl } from '../../../package-managers/npm/registry.ts';
 import { readTarball } from '../../../package-managers/npm/tarball.ts';
 import { normalizeName } from '../../../package-managers/pip/files.ts';

@@ -6,12 +6,12 @@ import { BlobCache } from '../../../image-store/blob-cache.ts';
 import { BundledRegistry } from '../../../image-store/bundled-registry.ts';
 import { chooseImage } from '../../../image-store/catalogue.ts';
 import { loadImageArchive } from '../../../image-store/image-archive.ts';
+import { OciLayout, tarOf } from '../../../image-store/testing/oci-layout.ts';
 import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import { fetchPublic, noImage } from '../../../machine/testing/image.ts';
 import { plainContainer } from '../../plain-config.ts';
 import { startTestNodes } from '../testing/node.ts';
-import { OciLayout, tarOf } from '../testing/oci-layout.ts';
 import { sandboxConfig } from '../testing/pods.ts';
 
 skipIf(noImage).describe('image layers on a v86 node', { timeout: 120_000 }, () => {

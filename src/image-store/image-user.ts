@@ -1,8 +1,8 @@
 // Resolves the default user of an image's containers.
 
-import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
-import type { Agent } from '../../../machine/agent.ts';
-import { RuntimeError } from '../../runtime.ts';
+import { RuntimeError } from '../cri/runtime.ts';
+import type { Agent } from '../machine/agent.ts';
+import type { ImageConfig } from './bundled-registry.ts';
 
 /** Numbers for an image's User ("101", "nginx", "101:101", "nginx:nginx"), read from its own passwd and group files. */
 export async function imageUser(

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { packTar } from 'modern-tar';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 

@@ -2,15 +2,15 @@
 // or a Service with `localhostLabel`.
 // Invariant: requests go to that port only, so neither images nor credentials leave the cluster.
 
-import type { Service } from '../api/generated/types.ts';
-import { localhostLabel, localhostPortOf, serviceOnLocalhost } from '../api/localhost-service.ts';
-import { asDuplex, dialError } from '../cri/v86/containers/process.ts';
-import { type Clock, sleep, timeoutSignal } from '../env/clock.ts';
-import { onAbort } from '../lib/async/on-abort.ts';
-import { messageOf } from '../lib/errors.ts';
-import { exchangeHttp } from '../lib/http/fetch-client.ts';
-import type { Agent } from '../machine/agent.ts';
-import type { RegistryFetch } from './registry-client.ts';
+import type { Service } from '../../../api/generated/types.ts';
+import { localhostLabel, localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
+import { type Clock, sleep, timeoutSignal } from '../../../env/clock.ts';
+import type { RegistryFetch } from '../../../image-store/registry-client.ts';
+import { onAbort } from '../../../lib/async/on-abort.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
+import type { Agent } from '../../../machine/agent.ts';
+import { asDuplex, dialError } from '../containers/process.ts';
 
 export interface NodeAccess {
   ip: string;

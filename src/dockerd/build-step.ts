@@ -7,6 +7,7 @@ import type { DockerdContainers, TemporaryMount } from '../dockerd/containers.ts
 import { attemptedEgress } from '../dockerd/network.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
+import { hintFor, noInternet } from '../image-builder/hints.ts';
 import {
   type Entry,
   type FileTree,
@@ -20,7 +21,6 @@ import { baseName, cleanPath, parentOf } from '../image-store/patterns.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { bodyOf, formatMegabytes } from '../lib/encoding/bytes.ts';
 import { type Agent, exitCodeOf } from '../machine/agent.ts';
-import { hintFor, noInternet } from './hints.ts';
 
 export interface RunStep {
   image: OciImage;

@@ -1,12 +1,12 @@
 // How a node finds the registry on its localhost, with servers in memory in place of the guest's.
 
 import { expect, test } from 'vitest';
-import { localhostLabel } from '../api/localhost-service.ts';
-import { streamOf, toBytes } from '../lib/encoding/bytes.ts';
-import type { Agent } from '../machine/agent.ts';
-import { AgentError, errno } from '../machine/agent-stream.ts';
+import { localhostLabel } from '../../../api/localhost-service.ts';
+import { RegistryClient } from '../../../image-store/registry-client.ts';
+import { streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
+import type { Agent } from '../../../machine/agent.ts';
+import { AgentError, errno } from '../../../machine/agent-stream.ts';
 import { LocalRegistries } from './local-registry.ts';
-import { RegistryClient } from './registry-client.ts';
 
 const service = {
   metadata: { labels: { [localhostLabel]: 'true' } },

@@ -1,15 +1,15 @@
 // Downloads from the package registries, within limits on size, rate and time.
 // Invariant: only complete listings that parse, and files that pass verification, are cached.
 
-import type { PackageSources } from '../cri/v86/containers/package-access.ts';
-import type { Clock } from '../env/clock.ts';
-import type { Bytes } from '../image-store/file-tree.ts';
-import { PrioritySemaphore } from '../lib/async/priority-semaphore.ts';
-import { bodyOf, formatMegabytes, toBytes } from '../lib/encoding/bytes.ts';
-import { messageOf } from '../lib/errors.ts';
-import { sourceHeader } from '../lib/http/package-registries.ts';
+import type { PackageSources } from '../../cri/v86/containers/package-access.ts';
+import type { Clock } from '../../env/clock.ts';
+import type { Bytes } from '../../image-store/file-tree.ts';
+import { PrioritySemaphore } from '../../lib/async/priority-semaphore.ts';
+import { bodyOf, formatMegabytes, toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { sourceHeader } from '../../lib/http/package-registries.ts';
+import { detectingNotFound } from '../npm/not-found.ts';
 import { PackageCache } from './cache.ts';
-import { detectingNotFound } from './npm/not-found.ts';
 
 export const limits = { fileBytes: 64e6, requestsPerMinute: 2000, bytesPerMinute: 512e6 };
 const parallelDownloads = 6;
