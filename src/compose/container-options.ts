@@ -3,8 +3,9 @@
 import { parseDuration } from '../api/time.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import { parseTmpfs } from '../docker/commands/mount-flags.ts';
-import type { ContainerOptions, DockerConfig, MountOptions } from '../dockerd/api.ts';
+import type { ContainerOptions, MountOptions } from '../dockerd/api.ts';
 import { absolute, isWithin } from '../files/path.ts';
+import type { DockerConfig } from '../image-store/oci-image.ts';
 import type { Project } from './loader/load.ts';
 import type { Model, Service } from './loader/schema.ts';
 import { label } from './project.ts';

@@ -69,3 +69,10 @@ export function formatImageReference(reference: ImageReference): string {
 export function imageRepository(reference: ImageReference): string {
   return `${reference.domain}/${reference.path}`;
 }
+
+/** "docker.io/library/nginx:latest" for "nginx". Throws for an invalid reference. */
+export function fullName(text: string): string {
+  const parsed = parseImageReference(text);
+  if ('error' in parsed) throw new Error(`invalid reference "${text}": ${parsed.error}`);
+  return formatImageReference(parsed);
+}

@@ -3,10 +3,11 @@
 import { connectNode, type NodeClient } from '../cluster/node-client.ts';
 import type { Flags } from '../command/flags.ts';
 import type { CommandNode } from '../command/tree.ts';
+import { fullName } from '../cri/image-reference.ts';
 import type { Process } from '../cri/runtime.ts';
 import { decodeValue, encodeValue } from '../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../cri/wire/processes.ts';
-import { type DockerdCalls, type DockerdProcesses, familiarName, fullName, type ImageRecord } from '../dockerd/api.ts';
+import { type DockerdCalls, type DockerdProcesses, familiarName, type ImageRecord } from '../dockerd/api.ts';
 import { writeChunks } from '../dockerd/task.ts';
 import { checkArchiveSize } from '../image-store/image-archive.ts';
 import { onAbort } from '../lib/async/on-abort.ts';

@@ -1,6 +1,7 @@
 // Creates and starts containers, for `docker run` and Compose alike. Nothing here reads flags.
 
-import { type ContainerOptions, type ContainerRecord, familiarName, fullName } from '../dockerd/api.ts';
+import { fullName } from '../cri/image-reference.ts';
+import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
 import type { LocalPort } from '../kubectl/io.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonError, EngineClient, getImage, relay } from './client.ts';

@@ -1,41 +1,10 @@
 // The interface between the terminal's `docker` and the Docker daemon of a Linux node.
 // Each method is POST /docker/NAME on the node's console, encoded as in cri/wire.
 
-import { formatImageReference, parseImageReference } from '../cri/image-reference.ts';
 import type { ContainerStatus, Credentials, ExecOptions, Process } from '../cri/runtime.ts';
-import type { Descriptor, ImageConfig } from '../image-store/bundled-registry.ts';
-
-/** Durations are in nanoseconds. A missing or zero field takes the image's value, or else Docker's default. */
-export interface HealthConfig {
-  /** ["NONE"], ["CMD", ...words] or ["CMD-SHELL", command]. */
-  Test?: string[];
-  Interval?: number;
-  Timeout?: number;
-  StartPeriod?: number;
-  StartInterval?: number;
-  Retries?: number;
-}
-
-export interface DockerConfig extends ImageConfig {
-  ExposedPorts?: Record<string, object>;
-  Healthcheck?: HealthConfig;
-  Shell?: string[];
-  OnBuild?: string[];
-}
-
-export interface OciImage {
-  /** The OCI image configuration. */
-  document: {
-    architecture?: string;
-    os?: string;
-    created?: string;
-    author?: string;
-    config?: DockerConfig;
-    rootfs: { type?: string; diff_ids: string[] };
-    history?: { created?: string | undefined; created_by?: string; comment?: string; empty_layer?: boolean }[];
-  };
-  layers: Descriptor[];
-}
+import type { SolveOptions } from '../image-builder/host.ts';
+import type { Descriptor } from '../image-store/bundled-registry.ts';
+import type { DockerConfig, HealthConfig, OciImage } from '../image-store/oci-image.ts';
 
 export interface ImageRecord extends OciImage {
   /** The digest of the configuration. */
@@ -57,21 +26,9 @@ export type Logins = Record<string, Credentials>;
 /** `docker-archive` is an OCI layout plus manifest.json, as Docker writes since version 25. */
 export type ArchiveFormat = 'docker-archive' | 'oci-archive';
 
-export interface BuildOptions {
-  dockerfile: string;
-  filename: string;
+export interface BuildOptions extends SolveOptions {
   tags: string[];
-  args: Record<string, string>;
-  labels: Record<string, string>;
-  /** Files of the context that have mode 755 only because they are scripts or programs. */
-  madeExecutable?: string[];
-  target?: string;
-  noCache?: boolean;
-  pull?: boolean;
-  logins?: Logins;
   quiet?: boolean;
-  /** Short names also match images in localhost/. */
-  podman?: boolean;
   /** Writes an archive to standard output instead of storing the image. */
   output?: ArchiveFormat | undefined;
 }
@@ -233,13 +190,6 @@ export interface DockerdProcesses {
   startAttached(reference: string): Promise<Process>;
   exec(reference: string, options: ExecOptions & Pick<ContainerOptions, 'env' | 'user' | 'workdir'>): Promise<Process>;
   logs(reference: string, options: { follow: boolean; timestamps: boolean; tailLines?: number }): Promise<Process>;
-}
-
-/** "docker.io/library/nginx:latest" for "nginx". Throws for an invalid reference. */
-export function fullName(text: string): string {
-  const parsed = parseImageReference(text);
-  if ('error' in parsed) throw new Error(`invalid reference "${text}": ${parsed.error}`);
-  return formatImageReference(parsed);
 }
 
 export const familiarName = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');

@@ -2,15 +2,14 @@
 
 import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
 import { chunksOf } from '../cri/wire/processes.ts';
-import type { OciImage } from '../dockerd/api.ts';
-import type { DockerdContainers, TemporaryMount } from '../dockerd/containers.ts';
+import type { DockerdContainers } from '../dockerd/containers.ts';
 import { attemptedEgress } from '../dockerd/network.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import { hintFor, noInternet } from '../image-builder/hints.ts';
+import type { RunStep } from '../image-builder/host.ts';
 import {
   type Entry,
-  type FileTree,
   fileEntry,
   isDirectory,
   maxLayerSize,
@@ -21,16 +20,6 @@ import { baseName, cleanPath, parentOf } from '../image-store/patterns.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { bodyOf, formatMegabytes } from '../lib/encoding/bytes.ts';
 import { type Agent, exitCodeOf } from '../machine/agent.ts';
-
-export interface RunStep {
-  image: OciImage;
-  tree: FileTree;
-  command: string[];
-  env: string[];
-  mounts: TemporaryMount[];
-  print(line: string): Promise<void>;
-  signal: AbortSignal;
-}
 
 interface StepHost {
   env: Env;

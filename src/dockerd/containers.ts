@@ -11,10 +11,13 @@ import { started, type V86Runtime } from '../cri/v86/runtime.ts';
 import { sleep } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import { randomHex } from '../env/random.ts';
+import type { TemporaryMount } from '../image-builder/host.ts';
 import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
 import type { ImageSource } from '../image-store/bundled-registry.ts';
-import { type Entry, packEntries } from '../image-store/file-tree.ts';
-import { type ImageStore, imageUser } from '../image-store/image-store.ts';
+import { packEntries } from '../image-store/file-tree.ts';
+import type { ImageStore } from '../image-store/image-store.ts';
+import { imageUser } from '../image-store/image-user.ts';
+import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
 import { since } from '../lib/async/date-steps.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
@@ -23,23 +26,14 @@ import type { Agent } from '../machine/agent.ts';
 import {
   type ContainerOptions,
   type ContainerRecord,
-  type DockerConfig,
   type DockerdProcesses,
   isActive,
   isTerminalMount,
-  type OciImage,
   usesVolume,
 } from './api.ts';
 import { monitorHealth } from './health.ts';
 import { ContainerMounts, type MountNode } from './mounts.ts';
 import { type DockerdNetworks, defaultGateway, dns } from './network.ts';
-
-/** Mounts the entry named "source" for the lifetime of a container. */
-export interface TemporaryMount {
-  target: string;
-  entries: Entry[];
-  readonly: boolean;
-}
 
 interface DockerdContainer {
   record: ContainerRecord;
@@ -54,7 +48,7 @@ interface DockerdContainer {
   cleanUp(): Promise<void>;
 }
 
-export interface ContainerNode extends MountNode {
+interface ContainerNode extends MountNode {
   env: Env;
   store: ImageStore;
   source: ImageSource;

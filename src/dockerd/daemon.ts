@@ -2,9 +2,10 @@
 
 import { amd64Only } from '../api/emulation.ts';
 import type { ImageMap } from '../cri/image-map.ts';
+import { fullName } from '../cri/image-reference.ts';
 import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
-import type { PodSandboxes } from '../cri/v86/containers/pod-sandboxes.ts';
 import { asProcess, dial } from '../cri/v86/containers/process.ts';
+import type { NodeInternals } from '../cri/v86/index.ts';
 import type { V86Runtime } from '../cri/v86/runtime.ts';
 import { decodeValue, encodeValue, toWireError } from '../cri/wire/calls.ts';
 import { pipe, serveProcess } from '../cri/wire/processes.ts';
@@ -19,29 +20,19 @@ import type { ImageStore } from '../image-store/image-store.ts';
 import { supersededNotice } from '../image-store/platform.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { concat, streamOf, toBytes } from '../lib/encoding/bytes.ts';
-import {
-  type BuildOptions,
-  type DockerdCalls,
-  type DockerdProcesses,
-  familiarName,
-  fullName,
-  isActive,
-  shortId,
-} from './api.ts';
+import { type BuildOptions, type DockerdCalls, type DockerdProcesses, familiarName, isActive, shortId } from './api.ts';
 import { saveArchive, verifyImage } from './archive.ts';
 import { runStep } from './build-step.ts';
-import { type ContainerNode, DockerdContainers } from './containers.ts';
+import { DockerdContainers } from './containers.ts';
 import { DockerdImages, encodeJson } from './images.ts';
 import { DockerdNetworks } from './network.ts';
 import { login, pullFailure, push } from './push.ts';
 import { type TaskIo, task } from './task.ts';
 import { DockerdVolumes } from './volumes.ts';
 
-interface DockerdNode extends Pick<ContainerNode, 'env' | 'agent' | 'diskAgent' | 'os' | 'store'> {
+interface DockerdNode extends NodeInternals {
   blobs: BlobCache;
   imageMap: ImageMap | undefined;
-  packages: PackageAccess;
-  createRuntime(sandboxes: PodSandboxes): V86Runtime;
 }
 
 interface Daemon {

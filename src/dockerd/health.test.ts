@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../env/clock.ts';
 import { Simulation } from '../env/simulated/simulation.ts';
-import type { ContainerRecord, HealthConfig } from './api.ts';
+import type { HealthConfig } from '../image-store/oci-image.ts';
+import type { ContainerRecord } from './api.ts';
 import { monitorHealth } from './health.ts';
 
 /** Each status in 100 s, with the second in which it began. All of the first `emulated` seconds are emulation's. */

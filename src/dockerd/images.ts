@@ -4,31 +4,19 @@
 
 import { localhostPortOf } from '../api/localhost-service.ts';
 import { type ImageMap, mappedImage } from '../cri/image-map.ts';
+import { fullName } from '../cri/image-reference.ts';
+import type { BuildImages, CachedStep } from '../image-builder/host.ts';
 import { type BlobCache, dockerdKey, type LoadedImage } from '../image-store/blob-cache.ts';
 import { type Descriptor, DigestMismatchError, digestOf } from '../image-store/bundled-registry.ts';
 import { maxImageSize } from '../image-store/decompress.ts';
 import { type Bytes, type Entry, readEntries } from '../image-store/file-tree.ts';
 import { mediaTypes } from '../image-store/image-archive.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
+import type { OciImage } from '../image-store/oci-image.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { setNewest } from '../lib/set-newest.ts';
-import {
-  credentialsFor,
-  familiarName,
-  fullName,
-  type ImageRecord,
-  type Logins,
-  type OciImage,
-  repositoryOf,
-  shortId,
-} from './api.ts';
-
-interface CachedStep {
-  key: string;
-  layer: Descriptor;
-  created: string;
-}
+import { credentialsFor, familiarName, type ImageRecord, type Logins, repositoryOf, shortId } from './api.ts';
 
 interface DockerdState {
   format: 1;
@@ -54,7 +42,7 @@ const ignoreDamage = (error: unknown) => (error instanceof DigestMismatchError ?
 
 const maxBaseLayers = 6;
 
-export class DockerdImages {
+export class DockerdImages implements BuildImages {
   /** The last base image, decompressed, which would otherwise be most of the work of a rebuild. */
   readonly baseLayers = new Map<string, Entry[]>();
   readonly blobs: BlobCache;

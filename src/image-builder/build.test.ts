@@ -3,7 +3,8 @@
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
-import { type BuildOptions, fullName } from '../dockerd/api.ts';
+import { fullName } from '../cri/image-reference.ts';
+import type { BuildOptions } from '../dockerd/api.ts';
 import { verifyImage } from '../dockerd/archive.ts';
 import { DockerdImages } from '../dockerd/images.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';

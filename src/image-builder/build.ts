@@ -1,11 +1,9 @@
 // One image build: runs the stages that the target needs, and reports progress in BuildKit's plain format.
 
+import { fullName } from '../cri/image-reference.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
-import { type BuildOptions, fullName, type OciImage } from '../dockerd/api.ts';
-import type { RunStep } from '../dockerd/build-step.ts';
-import type { DockerdImages } from '../dockerd/images.ts';
-import type { Clock } from '../env/clock.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
+import type { OciImage } from '../image-store/oci-image.ts';
 import { messageOf } from '../lib/errors.ts';
 import {
   type Dockerfile,
@@ -18,20 +16,10 @@ import {
   splitWords,
 } from './dockerfile.ts';
 import { expand } from './expand.ts';
+import type { BuildHost, BuildImages, RunStep, SolveOptions } from './host.ts';
 import { splitAssignment } from './metadata.ts';
 import { modeWarnings } from './mode-warnings.ts';
 import { StageBuilder } from './stage.ts';
-
-interface BuildHost {
-  images: DockerdImages;
-  clock: Pick<Clock, 'now'>;
-  context: FileTree;
-  runStep(step: RunStep): Promise<Entry[]>;
-  print(text: string): Promise<void>;
-  /** Prints even in a quiet build. */
-  warn(text: string): Promise<void>;
-  signal: AbortSignal;
-}
 
 const platform = { PLATFORM: 'linux/386', OS: 'linux', ARCH: '386', VARIANT: '' };
 export const platformArgs = ['BUILD', 'TARGET'].flatMap((side) =>
@@ -45,9 +33,9 @@ const scratch: OciImage = {
 const addsLayer = ({ keyword }: Instruction) => /^(RUN|COPY|ADD|WORKDIR)$/.test(keyword);
 
 export class Build {
-  readonly images: DockerdImages;
+  readonly images: BuildImages;
   readonly clock: BuildHost['clock'];
-  readonly options: BuildOptions;
+  readonly options: SolveOptions;
   readonly dockerfile: Dockerfile;
   private readonly host: BuildHost;
   private readonly globalArgs = new Map<string, string>(platformArgs);
@@ -57,7 +45,7 @@ export class Build {
   private readonly used = new Set<Entry['data']>();
   private step = { number: 0, startedAt: 0 };
 
-  constructor(host: BuildHost, options: BuildOptions) {
+  constructor(host: BuildHost, options: SolveOptions) {
     this.host = host;
     this.images = host.images;
     this.clock = host.clock;
@@ -202,7 +190,7 @@ export class Build {
 }
 
 /** A build's error, after the lines around its cause. */
-export function describeFailure(error: unknown, { dockerfile, filename }: BuildOptions): string {
+export function describeFailure(error: unknown, { dockerfile, filename }: SolveOptions): string {
   const summary = `ERROR: failed to solve: ${messageOf(error)}\n`;
   if (!(error instanceof DockerfileError)) return summary;
   const excerpt = dockerfile

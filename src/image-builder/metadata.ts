@@ -1,7 +1,7 @@
 // The instructions that change only an image's configuration.
 
 import { parseDuration } from '../api/time.ts';
-import type { DockerConfig } from '../dockerd/api.ts';
+import type { DockerConfig } from '../image-store/oci-image.ts';
 import { type Instruction, jsonArray, parseInstruction, splitWords } from './dockerfile.ts';
 
 interface Lexer {

@@ -1,9 +1,6 @@
 // Applies the instructions of one build stage to its base image.
 // Invariant: a layer's cache key covers every step before it, and all that the step itself can read.
 
-import { maxLayers } from '../cri/v86/containers/overlay.ts';
-import type { DockerConfig, OciImage } from '../dockerd/api.ts';
-import type { TemporaryMount } from '../dockerd/containers.ts';
 import { digestOf } from '../image-store/bundled-registry.ts';
 import { maxImageSize, TooLargeError } from '../image-store/decompress.ts';
 import {
@@ -15,6 +12,8 @@ import {
   maxLayerSize,
   packEntries,
 } from '../image-store/file-tree.ts';
+import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
+import { maxLayers } from '../image-store/oci-image.ts';
 import { cleanPath } from '../image-store/patterns.ts';
 import { formatMegabytes, toBytes } from '../lib/encoding/bytes.ts';
 import type { Build } from './build.ts';
@@ -22,6 +21,7 @@ import { copyLayer, extracted, findSources, type Source } from './copy.ts';
 import { copyOperands, flagValues, heredocWords, type Instruction } from './dockerfile.ts';
 import { expand } from './expand.ts';
 import { noInternet } from './hints.ts';
+import type { TemporaryMount } from './host.ts';
 import { commandOf, configChange, environmentOf, formatEnvironment, splitAssignment } from './metadata.ts';
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

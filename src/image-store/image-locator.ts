@@ -1,5 +1,5 @@
 // Finds the source of an image name: an imported archive, the bundled images or a remote registry, in that order.
-// A registry on the node's localhost (local-registry.ts) is the only source of its names.
+// A registry on the node's localhost (cri/v86/network/local-registry.ts) is the only source of its names.
 
 import { localhostPortOf } from '../api/localhost-service.ts';
 import { formatImageAdvice } from '../api/node-messages.ts';

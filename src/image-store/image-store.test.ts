@@ -7,7 +7,8 @@ import type { Agent } from '../machine/agent.ts';
 import { BlobCache } from './blob-cache.ts';
 import { BundledRegistry } from './bundled-registry.ts';
 import { loadImageArchive } from './image-archive.ts';
-import { describeImage, ImageStore, imageUser } from './image-store.ts';
+import { describeImage, ImageStore } from './image-store.ts';
+import { imageUser } from './image-user.ts';
 import { supersededNotice } from './platform.ts';
 import { OciLayout } from './testing/oci-layout.ts';
 

@@ -7,7 +7,6 @@
 import { pullProgress } from '../api/node-messages.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../cri/image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../cri/runtime.ts';
-import { maxLayers } from '../cri/v86/containers/overlay.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { Agent } from '../machine/agent.ts';
@@ -32,9 +31,8 @@ import {
 } from './catalogue.ts';
 import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { createdAt, ImageLocator, type ImageSources, type Located } from './image-locator.ts';
+import { maxLayers } from './oci-image.ts';
 import { PullError } from './pull-error.ts';
-
-export { imageUser } from './image-user.ts';
 
 export interface StoredImage {
   /** Digest of the config, "sha256:...", as containerd identifies images. */

@@ -1,7 +1,6 @@
 // Assembles a node's package services. The tools and the bundled packages are images, downloaded on first use.
 // A course adds its packages as a further layer.
 
-import type { PackageHost } from '../cri/v86/containers/package-access.ts';
 import { type Bytes, type Entry, FileTree, packEntries, readEntries } from '../image-store/file-tree.ts';
 import { messageOf } from '../lib/errors.ts';
 import { getOrInsert } from '../lib/maps.ts';
@@ -10,6 +9,7 @@ import type { FindFile } from './apt/bundle.ts';
 import { runPackageCommand } from './apt/command.ts';
 import { debianWheel } from './apt/wheels.ts';
 import { PackageControl } from './control.ts';
+import type { PackageHost } from './host.ts';
 import { PackageMirror, respondWith } from './mirror/mirror.ts';
 import { Upstream } from './mirror/upstream.ts';
 import { NpmRegistry } from './npm/registry.ts';

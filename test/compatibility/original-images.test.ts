@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readRecipes } from '../../scripts/build-node-image/recipes.ts';
 import { officialImage } from '../../src/cri/official-images.ts';
-import type { DockerConfig } from '../../src/dockerd/api.ts';
 import { environmentOf } from '../../src/image-builder/metadata.ts';
+import type { DockerConfig } from '../../src/image-store/oci-image.ts';
 
 interface Original {
   images: string[];

@@ -100,7 +100,7 @@ test('a Docker host becomes a node, with connectivity to and from the others', a
   }
 
   const containers = async () =>
-    (await host?.engine.json<unknown[]>('GET', '/containers/json', { query: { all: true } }))?.length;
+    (await host?.docker.json<unknown[]>('GET', '/containers/json', { query: { all: true } }))?.length;
   expect(await containers()).toBeGreaterThan(1);
   await page.getByRole('button', { name: 'External clients' }).click();
   await page.getByRole('menuitem', { name: 'Remove node-3' }).click();

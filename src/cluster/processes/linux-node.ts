@@ -3,6 +3,7 @@
 import { hostedPrograms } from '../../addons/programs.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { createV86Node, type V86NodeOptions } from '../../cri/v86/index.ts';
+import { lazyDockerd } from '../../dockerd/lazy.ts';
 import { every } from '../../env/clock.ts';
 import { reportDownload } from '../../env/download-status.ts';
 import type { Env } from '../../env/env.ts';
@@ -76,10 +77,9 @@ export async function linuxMachine(
     return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], 10);
   }
   const { pki } = plan;
-  const { runtime, os, machine, ethernet, dockerd, capture } = await createV86Node(env, {
+  const { runtime, os, machine, ethernet, internals, capture } = await createV86Node(env, {
     ...options,
     restrictEgress: plan.restrictEgress,
-    imageMap: plan.config.imageMap,
     node: {
       ip: node.ip,
       fetchApi,
@@ -101,7 +101,7 @@ export async function linuxMachine(
     runtime,
     os,
     kind: 'linux',
-    dockerd,
+    dockerd: lazyDockerd(internals, plan.config.imageMap),
     capture,
     kubelet: { onEmulationEnabled: emulation.onEnabled },
     setPaused: (paused) => (paused ? machine.pause() : machine.resume()),

@@ -11,6 +11,7 @@ import { BlobCache, type BlobStore, sharedBlobCache } from '../../image-store/bl
 import { BundledRegistry } from '../../image-store/bundled-registry.ts';
 import { ImageStore } from '../../image-store/image-store.ts';
 import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
+import type { Agent } from '../../machine/agent.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { loadNodeImage, type NodeImage } from '../../machine/image.ts';
 import { Machine } from '../../machine/machine.ts';
@@ -18,11 +19,11 @@ import { setGuestDate } from '../../machine/time/guest-date.ts';
 import { withHostTimers } from '../../machine/time/host-timers.ts';
 import type { Router } from '../../network/router.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
+import type { PackageSources } from '../../package-managers/host.ts';
 import type { HostedContainers } from '../hosted-container.ts';
-import type { ImageMap } from '../image-map.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
-import { PackageAccess, type PackageSources } from './containers/package-access.ts';
+import { PackageAccess } from './containers/package-access.ts';
 import { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
 import type { LocalRegistries, NodeAccess } from './network/local-registry.ts';
@@ -46,8 +47,6 @@ export interface V86NodeOptions {
   packages?: PackageSources | undefined;
   /** If omitted, the node finds no registry on its localhost. */
   node?: NodeAccess;
-  /** For the pulls of `docker`. The kubelet maps its own. */
-  imageMap?: ImageMap | undefined;
   /** Whether amd64 images may be pulled and run. Default: no. */
   canEmulate?(): Promise<boolean>;
   /** Names of the processes on the same Ethernet: the cluster's nodes. */
@@ -67,13 +66,26 @@ export interface V86NodeOptions {
   onConsole?(text: string): void;
 }
 
+/** What a Docker daemon needs to run its own containers beside the kubelet's. */
+export interface NodeInternals {
+  env: Env;
+  agent: Agent;
+  diskAgent: Agent;
+  os: V86Os;
+  store: ImageStore;
+  /** Undefined if the node has no image storage. */
+  blobs: BlobCache | undefined;
+  packages: PackageAccess;
+  /** Creates a runtime whose containers the kubelet does not see. */
+  createRuntime(sandboxes: PodSandboxes): V86Runtime;
+}
+
 export interface V86Node {
   runtime: ContainerRuntime;
   os: NodeOs;
   machine: Machine;
   ethernet: EthernetSwitch;
-  /** Serves the terminal's `docker`. */
-  engine: Handler;
+  internals: NodeInternals;
   /** Serves the terminal's `trace`. */
   capture: Handler;
 }
@@ -153,22 +165,15 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   const os = new V86Os(env, machine, podSandboxes, options.memory, options.router?.uplink);
   // Rejects when the machine stops.
   if (options.apiServer) openApiGateway(env, machine.agent, images, options.apiServer).catch(() => {});
-  let started: Promise<Handler> | undefined;
-  const engine: Handler = async (request) => {
-    if (!blobCache) throw new Error('this node has no image storage');
-    const { startDockerd } = await import('../../dockerd/daemon.ts');
-    started ??= startDockerd({
-      env,
-      agent: machine.agent,
-      diskAgent: machine.disks,
-      os,
-      store: images,
-      blobs: blobCache,
-      imageMap: options.imageMap,
-      packages,
-      createRuntime,
-    });
-    return (await started)(request);
+  const internals: NodeInternals = {
+    env,
+    agent: machine.agent,
+    diskAgent: machine.disks,
+    os,
+    store: images,
+    blobs: blobCache,
+    packages,
+    createRuntime,
   };
   const captureHost = { env, machine, ethernet };
   let captures: Handler | undefined;
@@ -177,7 +182,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
     captures ??= captureServer(captureHost, podSandboxes);
     return captures(request);
   };
-  return { runtime: createRuntime(podSandboxes), os, machine, ethernet, engine, capture };
+  return { runtime: createRuntime(podSandboxes), os, machine, ethernet, internals, capture };
 }
 
 const withSlash = (url: string) => (url.endsWith('/') ? url : `${url}/`);

@@ -1,7 +1,8 @@
 // The subcommands that list, observe, stop and remove containers.
 
 import { bool, int, text } from '../../command/flags.ts';
-import { type ContainerRecord, fullName, isActive } from '../../dockerd/api.ts';
+import { fullName } from '../../cri/image-reference.ts';
+import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
 import { type Context, type DockerCommand, forEach, relay, writeArchive } from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';

@@ -1,7 +1,8 @@
 // The subcommands that start processes: create, run, start, restart and exec.
 
 import { array, bool, duration, int, text } from '../../command/flags.ts';
-import type { ContainerOptions, ContainerRecord, HealthConfig, PublishedPort } from '../../dockerd/api.ts';
+import type { ContainerOptions, ContainerRecord, PublishedPort } from '../../dockerd/api.ts';
+import type { HealthConfig } from '../../image-store/oci-image.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { assignments, type Context, type DockerCommand, errorText, forEach, readFile, relay } from '../client.ts';
 import { createContainer, startAttached, startContainer } from '../lifecycle.ts';

@@ -2,8 +2,9 @@
 
 import { localhostPortOf } from '../../api/localhost-service.ts';
 import { bool } from '../../command/flags.ts';
+import { fullName } from '../../cri/image-reference.ts';
 import type { Process } from '../../cri/runtime.ts';
-import { familiarName, fullName, hostOf, repositoryOf, shortId } from '../../dockerd/api.ts';
+import { familiarName, hostOf, repositoryOf, shortId } from '../../dockerd/api.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type Context, type DockerCommand, getImage, relay } from '../client.ts';
 import { hintAfter, publicRegistryError, tlsVerifyFlag } from '../registry-hints.ts';

@@ -1,13 +1,13 @@
 // Downloads from the package registries, within limits on size, rate and time.
 // Invariant: only complete listings that parse, and files that pass verification, are cached.
 
-import type { PackageSources } from '../../cri/v86/containers/package-access.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Bytes } from '../../image-store/file-tree.ts';
 import { PrioritySemaphore } from '../../lib/async/priority-semaphore.ts';
 import { bodyOf, formatMegabytes, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { sourceHeader } from '../../lib/http/package-registries.ts';
+import type { PackageSources } from '../host.ts';
 import { detectingNotFound } from '../npm/not-found.ts';
 import { PackageCache } from './cache.ts';
 

@@ -9,6 +9,7 @@ import { type OutboundRouteOptions, outboundRoute } from '../../../bridge/outbou
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../../../cri/wire/processes.ts';
 import type { BuildOptions, DockerdCalls, ImageRecord } from '../../../dockerd/api.ts';
+import { lazyDockerd } from '../../../dockerd/lazy.ts';
 import { writeChunks } from '../../../dockerd/task.ts';
 import type { Handler } from '../../../env/network.ts';
 import { openFileDisk } from '../../../env/node/file-disk.ts';
@@ -100,7 +101,8 @@ export async function buildImage(context: BuildContext, options: BuilderOptions)
   let node: Awaited<ReturnType<typeof startNode>> | undefined;
   try {
     node = await startNode(clock, blobs, options);
-    const { os, dockerd } = node;
+    const { os, internals } = node;
+    const dockerd = lazyDockerd(internals);
     const podCidr = '10.244.0.0/24';
     await os.configureNetwork({ nodeName, nodeIp: '172.18.0.2', podCidr, clusterCidr: podCidr, routes: [] });
     const id = await runBuild(dockerd, context, options.print);

@@ -1,7 +1,7 @@
 // Reads a course's Dockerfiles and archives, and finds the problems that need no build.
 
 import { readFileSync, statSync } from 'node:fs';
-import { fullName } from '../../../dockerd/api.ts';
+import { fullName } from '../../../cri/image-reference.ts';
 import { DockerfileError } from '../../../image-builder/dockerfile.ts';
 import { inputsOf } from '../../../image-builder/inputs.ts';
 import { checkArchiveSize } from '../../../image-store/image-archive.ts';

@@ -4,7 +4,8 @@
 
 import type { Env, Json } from '../../../env/env.ts';
 import { randomHex } from '../../../env/random.ts';
-import { type ImageStore, imageUser, type StoredImage } from '../../../image-store/image-store.ts';
+import type { ImageStore, StoredImage } from '../../../image-store/image-store.ts';
+import { imageUser } from '../../../image-store/image-user.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { type Agent, exitCodeOf } from '../../../machine/agent.ts';

@@ -1,8 +1,5 @@
 // Mounts an image's layers as an overlay file system.
 
-/** The most layers that Docker builds or loads. */
-export const maxLayers = 127;
-
 /** mount(2) reads one page of options and ignores the rest. */
 const maxOptionsLength = 4095;
 const linkDirectory = '/run/l';

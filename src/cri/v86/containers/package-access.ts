@@ -1,32 +1,19 @@
 // Connects containers of the bundled images to the node's package services (docs/docker/packages.md).
 // The sockets open with the first such container, and their code is loaded with the first connection.
 
-import type { Clock } from '../../../env/clock.ts';
 import { loadModule } from '../../../env/load-module.ts';
-import type { BlobStore } from '../../../image-store/blob-cache.ts';
 import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
-import type { ImageStore } from '../../../image-store/image-store.ts';
-import type { OutboundFetch } from '../../../image-store/outbound-fetch.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { serveFetch } from '../../../lib/http/fetch-server.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import { sharedRoot } from '../../../machine/shared-files.ts';
+import type { PackageHost } from '../../../package-managers/host.ts';
 import type { PackageServer } from '../../../package-managers/server.ts';
 import type { Mount } from '../../runtime.ts';
 import { acceptConnections } from '../network/connections.ts';
 
-export interface PackageSources {
-  /** If omitted, only bundled and cached packages are available. */
-  fetch?: OutboundFetch | undefined;
-  cache?: BlobStore | undefined;
-  /** Called when a host first responds to this node. */
-  onContact?(host: string): void;
-}
-
-export interface PackageHost extends PackageSources {
-  clock: Clock;
+interface PackageNode extends PackageHost {
   machine: Pick<Machine, 'agent' | 'files'>;
-  images: ImageStore;
 }
 
 // Learners' images contain the label, this documentation address (RFC 5737) and the container paths.
@@ -37,12 +24,12 @@ const toolsDirectory = `${sharedRoot}/${toolsFolder}`;
 const runDirectory = '/run/packages';
 
 export class PackageAccess {
-  readonly #host: PackageHost;
+  readonly #host: PackageNode;
   #control: Promise<void> | undefined;
   #mirror: Promise<void> | undefined;
   #server: PackageServer | undefined;
 
-  constructor(host: PackageHost) {
+  constructor(host: PackageNode) {
     this.#host = host;
   }
 

@@ -1,8 +1,9 @@
 // Loads images into the cluster. Nothing is copied, because nodes read the store of built, tagged and loaded images.
 
 import { localhostPortOf } from '../../../api/localhost-service.ts';
+import { fullName } from '../../../cri/image-reference.ts';
 import { EngineClient } from '../../../docker/client.ts';
-import { familiarName, fullName } from '../../../dockerd/api.ts';
+import { familiarName } from '../../../dockerd/api.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { type CommandContext, out } from '../../command.ts';
 
