@@ -1,4 +1,4 @@
-// npm run bench:addons [-- SECTION...]: what the add-ons cost in the page, as ratios within one run.
+// npm run bench -- addons [SECTION...]: what the add-ons cost in the page, as ratios within one run.
 // Needs `npm run image` and `npm run build`. Each section gets a new browser with two Linux nodes.
 
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// npm run bench:apiserver: create, get, patch and delete by 16 clients over loopback HTTPS, a list of 10,000 pods,
+// npm run bench -- apiserver: create, get, patch and delete by 16 clients over loopback HTTPS, a list of 10,000 pods,
 // 1,000 watchers at 500 events/s, and memory use. Runs with in-memory etcd, with three durable members, against the
 // real kube-apiserver, and in Chromium over ports. Printed, never asserted.
 //

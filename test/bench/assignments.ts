@@ -1,4 +1,4 @@
-// npm run bench:assignments -- [DIST] [ID]: each stage's default run with a correct program, in the page and under
+// npm run bench -- assignments [DIST] [ID]: each stage's default run with a correct program, in the page and under
 // Node.
 
 import { chromium } from '@playwright/test';

@@ -1,4 +1,4 @@
-// Measures what audit logging costs a kubeadm-style cluster on Linux nodes: npx tsx test/bench/audit.ts
+// Measures what audit logging costs a kubeadm-style cluster on Linux nodes: npm run bench -- audit
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';

@@ -1,4 +1,4 @@
-// npm run bench:backup [-- --browser=firefox --sandboxes=10 --megabytes=500 --directory=dist --port=4178]: the time and
+// npm run bench -- backup [--browser=firefox --sandboxes=10 --megabytes=500 --directory=dist --port=4178]: the time and
 // peak memory of a backup, and of restoring it into an empty profile. Each runs in a new browser, with hollow nodes.
 // --profile=FOLDER keeps the filled profile for later runs with the same browser and port.
 

@@ -1,4 +1,4 @@
-// npm run bench:bridge: pod startup on a Docker host against the engine alone, TCP between pods on one and two hosts,
+// npm run bench -- bridge: pod startup on a Docker host against the engine alone, TCP between pods on one and two hosts,
 // and the bridge against a direct connection (kubectl, and a watch at 500 events/s). Printed, never asserted.
 //
 // `-- pods tcp kubectl watch` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the watch. This process runs all servers

@@ -1,4 +1,4 @@
-// npm run bench:course -- [COUNT...]: the time and peak memory of `drydock export` for 10 and 100 lessons of a
+// npm run bench -- course [COUNT...]: the time and peak memory of `drydock export` for 10 and 100 lessons of a
 // course's own, into a new directory and again after an edit. Each lesson has eight steps. Needs a built page.
 
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

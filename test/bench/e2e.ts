@@ -1,9 +1,9 @@
-// npm run bench:e2e, or bench:node: user-visible latencies in Chromium. Printed, never asserted.
+// npm run bench -- e2e: user-visible latencies in Chromium. Printed, never asserted.
 //
-//   npm run bench:e2e [-- --rounds=3]
-//   npm run bench:node -- download     only the first visit's download
-//   npm run bench:node -- download --against=DIST   its duration, against that of another build
-//   npm run bench:node -- preset       only the kubeadm-style preset against the default cluster
+//   npm run bench -- e2e [--rounds=3]
+//   npm run bench -- e2e download     only the first visit's download
+//   npm run bench -- e2e download --against=DIST   its duration, against that of another build
+//   npm run bench -- e2e preset       only the kubeadm-style preset against the default cluster
 //
 // Serves dist/ as `npm start` does (run `npm run build` and `npm run image` first), opens an uninstrumented browser,
 // warms the cache with one visit, then measures. The only baseline is an empty browser.

@@ -1,7 +1,7 @@
 // Compares amd64 servers under emulation with their 386 builds, in pods that pull them from a local registry.
 // Needs `npm run image`, docker-registry, skopeo and micromamba.
 //
-//   npm run bench:emulation -- [--archives=DIR] [nginx redis python go node]
+//   npm run bench -- emulation [--archives=DIR] [nginx redis python go node]
 
 import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

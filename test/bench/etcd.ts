@@ -1,4 +1,4 @@
-// npm run bench:etcd [-- --ms=3000 --keys=100000]: our etcd in Chromium (three workers, IndexedDB with a journal)
+// npm run bench -- etcd [--ms=3000 --keys=100000]: our etcd in Chromium (three workers, IndexedDB with a journal)
 // beside Debian's etcd, three members on loopback with fsync, in one run and over the same client class; printed as
 // rates and ratios.
 

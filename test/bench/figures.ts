@@ -1,4 +1,4 @@
-// npm run bench:figures [-- DIRECTORY]: what the first live figure downloads, and the memory of one figure, six figures
+// npm run bench -- figures [DIRECTORY]: what the first live figure downloads, and the memory of one figure, six figures
 // and the full page. Each runs its example.
 
 import { setTimeout as sleep } from 'node:timers/promises';

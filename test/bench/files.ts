@@ -1,4 +1,4 @@
-// npm run bench:files [-- --rounds=5]: page load with 5,000 files and 100 MB against a new sandbox, from dist/.
+// npm run bench -- files [--rounds=5]: page load with 5,000 files and 100 MB against a new sandbox, from dist/.
 // The two sandboxes are on two origins in one browser, and are loaded in turn.
 
 import { setTimeout as sleep } from 'node:timers/promises';

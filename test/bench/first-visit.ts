@@ -1,4 +1,4 @@
-// The `download` section of bench:node: what a first visit transfers until the example's pods are Ready, and until the
+// The `download` section of e2e.ts: what a first visit transfers until the example's pods are Ready, and until the
 // site works offline. The server is a static host with gzip, and all responses share one throttled link.
 
 import { readdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// npm run bench:grade -- [COUNT...] [--assignment=ID] [--stage=ID] [--jobs=N]: the time and peak memory of
+// npm run bench -- grade [COUNT...] [--assignment=ID] [--stage=ID] [--jobs=N]: the time and peak memory of
 // `drydock grade` for 10 and 100 submissions. They are correct programs, which run every seed.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// npm run bench:guest: compares our interpreter with v86's on short workloads that the JIT does not compile,
+// npm run bench -- guest: compares our interpreter with v86's on short workloads that the JIT does not compile,
 // alternating on one machine under Node. Printed, never asserted. Run `npm run image` first.
 
 import { slot } from '../../src/machine/interpreter/index.ts';

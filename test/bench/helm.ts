@@ -1,5 +1,5 @@
 // Compares `helm template` with real Helm's, in objects and in time, for each chart directory in a folder.
-//   npm run bench:helm -- FOLDER [--ci] [--only=NAME] [--helm=PATH]
+//   npm run bench -- helm FOLDER [--ci] [--only=NAME] [--helm=PATH]
 // --ci renders with each of the charts' ci/*.yaml values files instead of the defaults.
 
 import { existsSync, readdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// npm run bench:lesson-storage [-- ID... --nodes=linux --idle --timeout=120 --profile=FOLDER --directory=dist]: the
+// npm run bench -- lesson-storage [ID... --nodes=linux --idle --timeout=120 --profile=FOLDER --directory=dist]: the
 // browser storage that lessons use, and the time to back it up and to restore it. Takes each lesson with "Show me".
 //
 // ID: only the lessons with these prefixes. --nodes=linux: instead of hollow nodes, which store no images or volumes.

@@ -1,4 +1,4 @@
-// npm run bench:loops: controller and scheduler performance on hollow nodes. Printed with targets, never asserted.
+// npm run bench -- loops: controller and scheduler performance on hollow nodes. Printed with targets, never asserted.
 // - `-- rollout growth decisions scheduling namespace failover` selects sections.
 // - `-- limit` runs the largest cluster, which takes up to an hour and 16 GiB.
 // - `-- --chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first).

@@ -1,7 +1,7 @@
 // Compares the files that the shortcut for `npm install --package-lock-only` writes with those of the real npm.
 // Both read the npm registry through the same package mirror.
 //
-//   npm run bench:npm-resolver -- FOLDER [ARGUMENT...]
+//   npm run bench -- npm-resolver FOLDER [ARGUMENT...]
 //
 // Each *.json file in FOLDER is a package.json. Further arguments go to `npm install`. Differing results are kept.
 
@@ -25,7 +25,7 @@ import { runtime } from '../../src/package-managers/npm/versions.ts';
 import { PythonIndex } from '../../src/package-managers/pip/package-index.ts';
 
 const [folder, ...extra] = process.argv.slice(2);
-if (!folder) throw new Error('usage: npm run bench:npm-resolver -- FOLDER [ARGUMENT...]');
+if (!folder) throw new Error('usage: npm run bench -- npm-resolver FOLDER [ARGUMENT...]');
 const args = ['install', '--package-lock-only', '--ignore-scripts', '--no-audit', ...extra];
 const run = promisify(execFile);
 const work = mkdtempSync(join(tmpdir(), 'drydock-resolver-'));

@@ -1,4 +1,4 @@
-// npm run bench:open-lesson [-- --rounds=3 --against=DIST]: the wait after a click on a lesson in Learn, in a page that
+// npm run bench -- open-lesson [--rounds=3 --against=DIST]: the wait after a click on a lesson in Learn, in a page that
 // is cached for offline use. Each round opens another lesson from the learner's own sandbox, and later returns to it.
 //
 // --against also measures another build. Run `npm run image` and `npm run build` first.

@@ -1,4 +1,4 @@
-// npm run bench:overlay: a request between pods in two racks, over VXLAN, against one across the default switch.
+// npm run bench -- overlay: a request between pods in two racks, over VXLAN, against one across the default switch.
 // Runs under Node and needs `npm run image`. Both clusters run for the whole time, and their rounds alternate.
 
 import { loadavg } from 'node:os';

@@ -1,4 +1,4 @@
-// npm run bench:packages -- [npm] [node] [pip] [python] [online]
+// npm run bench -- packages [npm] [node] [pip] [python] [online]
 //
 // Measures the builds and starts of an Express and a Flask application on one Linux node, in seconds and in guest
 // instructions. Needs `npm run image`.

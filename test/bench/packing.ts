@@ -1,4 +1,4 @@
-// npm run bench:packing: the smallest cell that each placement policy needs for a workload. Printed, never asserted.
+// npm run bench -- packing: the smallest cell that each placement policy needs for a workload. Printed, never asserted.
 // `-- 400` sets the number of machines (default 200); `-- 400 5` also sets the number of random cells (default 3).
 //
 // The metric is cell compaction: machines are removed in random order until the workload no longer fits, allowing 0.2 %

@@ -1,4 +1,4 @@
-// npm run bench:shell -- [--against=CHECKOUT] [--rounds=5]: the terminal's utilities in the page, from dist/.
+// npm run bench -- shell [--against=CHECKOUT] [--rounds=5]: the terminal's utilities in the page, from dist/.
 // With a second built checkout, the two pages are loaded in turn in one browser.
 
 import { parseArgs } from 'node:util';

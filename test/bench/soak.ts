@@ -1,4 +1,4 @@
-// npm run bench:soak: checks a busy page for memory growth. Pods are continuously created, queried and deleted on two
+// npm run bench -- soak: checks a busy page for memory growth. Pods are continuously created, queried and deleted on two
 // Linux nodes. Each minute it prints the minimum and maximum memory after a round, for the browser, the page's process
 // and its machine code. Nothing is asserted. Run `npm run image && npm run build` first.
 //

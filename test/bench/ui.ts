@@ -1,8 +1,8 @@
-// npm run bench:ui: UI performance with a busy cluster, in Chromium. Printed, never asserted.
+// npm run bench -- ui: UI performance with a busy cluster, in Chromium. Printed, never asserted.
 //
-//   npm run bench:ui [-- --seconds=8 --revisions=100000]
-//   npm run bench:ui -- views [--seconds=8 --cores=N]    compares the views (from dist/: `npm run build` first)
-//   npm run bench:ui -- editor [--against=OLDER_DIST --dist=dist --rounds=3]    measures typing
+//   npm run bench -- ui [--seconds=8 --revisions=100000]
+//   npm run bench -- ui views [--seconds=8 --cores=N]    compares the views (from dist/: `npm run build` first)
+//   npm run bench -- ui editor [--against=OLDER_DIST --dist=dist --rounds=3]    measures typing
 //
 // The cluster view is measured on the fake cluster (src/ui/testing), to isolate the page's work. Rewinding and
 // diagnoses use a real cluster with hollow nodes. Main-thread time is CPU time, so other processes do not affect it.
