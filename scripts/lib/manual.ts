@@ -1,5 +1,5 @@
 // A Vite plugin that puts the manual at docs/ in the site. Docsify renders the Markdown in the browser, so this only
-// collects the files, adapts links that leave docs/ and derives the sidebar and the text to search.
+// collects the files, adapts their links and derives the sidebar and the text to search.
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { extname, join, posix } from 'node:path';
 import { build } from 'esbuild';
 import { marked, type Token, type Tokens } from 'marked';
 import type { Plugin } from 'vite';
+import { movedPages } from '../../src/ui/manual/moved-pages.ts';
 import { root } from './run.mjs';
 
 type Files = Map<string, string | Uint8Array>;
@@ -15,19 +16,40 @@ type Files = Map<string, string | Uint8Array>;
 export const manualPackages = ['docsify', 'common-tags', 'marked', 'minisearch', 'prismjs', 'tinydate'];
 
 const read = (path: string) => readFileSync(join(root, path));
-const isPage = (path: string) => /^(docs\/[^/]+|CONTRIBUTING)\.md$/.test(path);
+const isPage = (path: string) => /^(docs\/.+|CONTRIBUTING)\.md$/.test(path);
+const lessonText = /^lessons\/(?<id>[^/]+)\/lesson\.md$/;
 
-/** Returns the link's destination in the site, and adds the file that it needs. `:ignore` bypasses Docsify's router. */
+/** Converts a path in the repository to one in the site's docs/. */
+const sitePath = (path: string) => path.replace(/^docs\//, '');
+
+/** The manual's pages, by their path in the repository. */
+export function manualPages(): string[] {
+  const names = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
+  const paths = names.map((name) => `docs/${name.replaceAll('\\', '/')}`);
+  return [...paths.filter(isPage).sort(), 'CONTRIBUTING.md'];
+}
+
+/**
+ * Returns the link's destination in the site, and adds the file that it needs. Docsify resolves a link from the
+ * manual's root, but an image from its page's folder. `:ignore` bypasses Docsify's router.
+ */
 function siteLink(page: string, href: string, files: Files): string {
   if (URL.canParse(href) || href.startsWith('#')) return href;
-  const path = posix.join(posix.dirname(page), href.replace(/#.*/, ''));
-  if (isPage(path)) return posix.basename(href);
-  const [, lesson] = /^lessons\/([^/]+)\/lesson\.md$/.exec(path) ?? [];
+  const target = posix.join(posix.dirname(page), href);
+  const path = target.replace(/#.*/, '');
+  if (isPage(path)) return sitePath(target);
+
+  const lesson = lessonText.exec(path)?.groups?.['id'];
   if (lesson) return `../#lesson/${lesson} ':ignore'`;
-  const isImage = path.startsWith('docs/screenshots/');
-  const name = isImage ? posix.relative('docs', path) : `source/${path}.txt`;
-  files.set(name, read(path));
-  return isImage ? name : `${name} ':ignore'`;
+
+  if (path.startsWith('docs/screenshots/')) {
+    files.set(sitePath(path), read(path));
+    return posix.relative(posix.dirname(sitePath(page)), sitePath(path));
+  }
+
+  const copy = `source/${path}.txt`;
+  files.set(copy, read(path));
+  return `${copy} ':ignore'`;
 }
 
 /** Replaces `<!-- figure: VIEW -->` with a live figure, along with the screenshot before it, which is for GitHub. */
@@ -43,7 +65,7 @@ function addPage(page: string, files: Files): void {
     if (token.type === 'link' || token.type === 'image')
       text = text.replaceAll(`](${token.href})`, `](${siteLink(page, token.href, files)})`);
   });
-  files.set(posix.basename(page), text);
+  files.set(sitePath(page), text);
 }
 
 /** A group for each section of the contents, with the links in the first column of its table. */
@@ -57,19 +79,39 @@ function plainText(token: Token | Tokens.TableCell): string {
   if ('raw' in token && token.raw.startsWith('<!--')) return '';
   if ('rows' in token) return token.rows.map((row: Tokens.TableCell[]) => row.map(plainText).join(' – ')).join('\n');
   if ('items' in token) return token.items.map(plainText).join('\n');
-  return ('tokens' in token && token.tokens?.map(plainText).join('')) || ('text' in token ? token.text : '\n');
+  const children = 'tokens' in token ? token.tokens : undefined;
+  const childText = children?.map(plainText).join('');
+  if (childText) return childText;
+  return 'text' in token ? token.text : '\n';
 }
 
+/** The anchor that Docsify gives a heading. Unlike GitHub, it puts an underscore before a leading digit. */
+function anchorOf(heading: string): string {
+  const words = heading.toLowerCase().replace(/[^\w -]/g, '');
+  return words.replaceAll(' ', '-').replace(/^\d/, '_$&');
+}
+
+/** Splits a page at its headings, for the search index. */
 function sections(path: string) {
+  const route = sitePath(path).replace(/\.md$/, '');
   const found: { id: string; page: string; title: string; text: string }[] = [];
   for (const token of marked.lexer(read(path).toString())) {
     const text = plainText(token);
-    const slug = text.toLowerCase().replace(/[^\w -]/g, '');
-    const id = `#/${posix.basename(path, '.md')}?id=${slug.replaceAll(' ', '-').replace(/^\d/, '_$&')}`;
-    if (token.type === 'heading') found.push({ id, page: found[0]?.title ?? text, title: text, text: '' });
-    else found.at(-1)!.text += `${text}\n`.trimStart();
+    if (token.type === 'heading') {
+      const pageTitle = found[0]?.title ?? text;
+      found.push({ id: `#/${route}?id=${anchorOf(text)}`, page: pageTitle, title: text, text: '' });
+    } else {
+      found.at(-1)!.text += `${text}\n`.trimStart();
+    }
   }
   return found;
+}
+
+/** A static host cannot redirect a request for a page's Markdown, so its former path names the current one. */
+function addMovedPageNotices(files: Files): void {
+  for (const [former, current] of movedPages) {
+    files.set(`${former}.md`, `This page has moved to [${current}.md](${current}.md).\n`);
+  }
 }
 
 async function compile(entry: string, manual = {}): Promise<string> {
@@ -86,9 +128,9 @@ async function compile(entry: string, manual = {}): Promise<string> {
 /** The manual's files, by their path in the site's docs/. */
 export async function buildManual(): Promise<Files> {
   const files: Files = new Map();
-  const paths = [...readdirSync(join(root, 'docs')).map((name) => `docs/${name}`), 'CONTRIBUTING.md'];
-  for (const page of paths.filter(isPage)) addPage(page, files);
-  files.set('search.json', JSON.stringify(paths.filter(isPage).flatMap(sections)));
+  const pages = manualPages();
+  for (const page of pages) addPage(page, files);
+  files.set('search.json', JSON.stringify(pages.flatMap(sections)));
   files.set('sidebar.md', sidebar(String(files.get('README.md'))));
   files.set('not-found.md', '# Page not found\n\nUse the search, or see the [contents](README.md).\n');
   files.set('index.html', read('src/ui/manual/index.html'));
@@ -96,11 +138,16 @@ export async function buildManual(): Promise<Files> {
   files.set('docsify.js', read('node_modules/docsify/dist/docsify.min.js'));
   files.set('main.js', await compile('src/ui/manual/main.ts'));
   files.set('theme.css', await compile('src/ui/manual/theme.css'));
+
   const hash = createHash('sha256');
   for (const content of files.values()) hash.update(content);
   const version = hash.digest('hex').slice(0, 16);
   const worker = await compile('workers/manual-service-worker.ts', { version, files: [...files.keys()] });
-  return files.set('service-worker.js', worker);
+  files.set('service-worker.js', worker);
+
+  // The notices are not cached: offline, the service worker redirects to the page itself.
+  addMovedPageNotices(files);
+  return files;
 }
 
 const contentTypes: Record<string, string> = { '.html': 'text/html', '.css': 'text/css', '.js': 'text/javascript' };

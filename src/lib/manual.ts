@@ -1,6 +1,6 @@
 // Links to the manual. Pass literals: test/compatibility/docs.test.ts finds them and checks each page and anchor.
 
-/** A page of docs/, with an optional anchor. */
+/** A page's path in docs/, with an optional anchor. */
 export type ManualSection = `${string}.md` | `${string}.md#${string}`;
 
 /** A base for URLs within this site. Undefined outside a browser. */

@@ -1,15 +1,16 @@
 // The links, anchors, source paths and npm scripts that the documentation cites exist.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { marked, type Token } from 'marked';
 import { describe, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
-import { buildManual } from '../../scripts/lib/manual.ts';
+import { benchmarks } from '../../scripts/lib/benchmarks.ts';
+import { buildManual, manualPages } from '../../scripts/lib/manual.ts';
 import { redirectFor } from '../../src/ui/manual/redirects.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const manual = readdirSync(join(root, 'docs')).flatMap((name) => (name.endsWith('.md') ? [`docs/${name}`] : []));
+const manual = manualPages();
 
 const sourcePath = /^(\.ci|\.github|docs|images|lessons|lint|scripts|src|test|workers)\/[\w./-]*$/;
 /** Placeholders, files of the built site, and v86's own source. */
@@ -43,7 +44,7 @@ function resolves(page: string, href: string): boolean {
   return !anchor || tokens(read(target)).some((token) => token.type === 'heading' && slug(token.text) === anchor);
 }
 
-describe.each(['README.md', 'CONTRIBUTING.md', 'SECURITY.md', ...manual])('%s', (page) => {
+describe.each(['README.md', 'SECURITY.md', ...manual])('%s', (page) => {
   test('relative links and anchors resolve', () => {
     expect(relativeLinks(read(page)).filter((href) => !resolves(page, href))).toEqual([]);
   });
@@ -59,13 +60,27 @@ describe.each(['README.md', 'CONTRIBUTING.md', 'SECURITY.md', ...manual])('%s', 
     const names: string[] = read(page).match(/(?<=npm run )\w[\w:-]*/g) ?? [];
     expect(names.filter((name) => !(name in manifest.scripts))).toEqual([]);
   });
+
+  test('cited benchmarks exist', () => {
+    const names: string[] = read(page).match(/(?<=npm run bench -- )[a-z][\w-]*/g) ?? [];
+    expect(names.filter((name) => !benchmarks.has(name))).toEqual([]);
+  });
 });
 
 test('the built manual lists every page in its sidebar, and has every file that it links to', async () => {
   const files = await buildManual();
   const sidebar = String(files.get('sidebar.md'));
-  expect(manual.filter((page) => !sidebar.includes(`(${basename(page)})`))).toEqual(['docs/README.md']);
-  const links = [...files].flatMap(([name, text]) => (name.endsWith('.md') ? relativeLinks(String(text)) : []));
+  const pages = manual.map((page) => page.replace(/^docs\//, ''));
+  expect(pages.filter((page) => !sidebar.includes(`(${page})`))).toEqual(['README.md']);
+
+  const links: string[] = [];
+  for (const [name, text] of files) {
+    if (!name.endsWith('.md')) continue;
+    for (const href of relativeLinks(String(text))) {
+      // Docsify resolves only images from the page's folder.
+      links.push(href.includes('screenshots/') ? posix.join(posix.dirname(name), href) : href);
+    }
+  }
   const paths = links.map((href) => href.replace(/#.*/, ''));
   expect(paths.filter((path) => path !== '' && path !== '../' && !files.has(path))).toEqual([]);
   // Unlike GitHub, Docsify puts an underscore before an anchor that starts with a digit.
@@ -83,10 +98,30 @@ test.each(released.map((line) => line.split(' ')))('released URLs of the page %s
   expect(broken).toEqual([]);
 });
 
+test.each([
+  ['#/helm', '#/reference/helm'],
+  ['#helm.md', '#/reference/helm'],
+  ['#/helm.md?id=limits&utm_source=course', '#/reference/helm?id=limits'],
+  ['#/architecture?id=_3-etcd', '#/contributing/architecture?id=_3-etcd'],
+  ['#/editor?id=files', '#/learning/editor?id=files'],
+  ['#/editor-reference?id=files', '#/learning/editor?id=file-limits'],
+  ['#/reference/helm', undefined],
+  ['#/', undefined],
+])('the redirect for %s is %s', (hash, expected) => {
+  expect(redirectFor(hash)).toBe(expected);
+});
+
+test('the built manual has a Markdown file at the path of every released page', async () => {
+  const files = await buildManual();
+  const pages = released.map((line) => line.split(' ')[0]);
+  expect(pages.filter((page) => !files.has(`${page}.md`))).toEqual([]);
+  expect(files.get('helm.md')).toContain('(reference/helm.md)');
+});
+
 test('links from help, hints and errors resolve', () => {
   const sections = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.(ts|svelte)$/.test(name))
     .flatMap((name) => read(`src/${name}`).match(/(?<=(manualUrl\(\s*|manual: )')[^']+/g) ?? []);
-  expect(sections).toContain('helm.md#differences');
+  expect(sections).toContain('reference/helm.md#differences');
   expect(sections.filter((section) => !resolves('docs/README.md', section))).toEqual([]);
 });

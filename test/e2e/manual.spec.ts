@@ -13,6 +13,8 @@ test('the local server redirects /docs and /docs/PAGE to the manual', async ({ p
   await expect(page.getByRole('heading', { name: 'Teaching' })).toBeVisible();
   await page.goto('/docs/istio');
   await expect(page.locator('h1#istio')).toBeVisible();
+  await page.goto('/docs/reference/helm');
+  await expect(page.locator('h1#helm')).toBeVisible();
 });
 
 test('a moved section opens at its new place, on load and after a hash change', async ({ page }) => {
@@ -61,7 +63,7 @@ test('search results have unique anchors that match the rendered headings', asyn
   const sections: { id: string }[] = await (await request.get('/docs/search.json')).json();
   const ids = sections.map(({ id }) => id.split('?id='));
   expect(new Set(sections.map(({ id }) => id)).size).toBe(sections.length);
-  for (const route of ['#/architecture', '#/diagnoses']) {
+  for (const route of ['#/contributing/architecture', '#/learning/diagnoses']) {
     await page.goto(`/docs/${route}`);
     await expect
       .poll(() => page.locator('article :has(> .anchor)').evaluateAll((all) => all.map(({ id }) => id)))
@@ -71,10 +73,10 @@ test('search results have unique anchors that match the rendered headings', asyn
 
 test('an edited hash scrolls to its target, and Back restores the position', { tag: '@release' }, async ({ page }) => {
   for (const [route, name] of [
-    ['helm?id=differences', 'Differences'],
-    ['user-guide', 'User guide'],
-    ['helm?id=differences', 'Differences'],
-    ['helm', 'Helm'],
+    ['reference/helm?id=differences', 'Differences'],
+    ['learning/user-guide', 'User guide'],
+    ['reference/helm?id=differences', 'Differences'],
+    ['reference/helm', 'Helm'],
   ] as const) {
     await page.goto(`/docs/#/${route}`);
     await expect(page.getByRole('heading', { name, exact: true })).toBeInViewport();
@@ -82,7 +84,7 @@ test('an edited hash scrolls to its target, and Back restores the position', { t
     await page.getByRole('heading', { name, exact: true }).hover();
   }
   await page.evaluate(() => scrollTo({ top: 300, behavior: 'instant' }));
-  await page.goto('/docs/#/helm?id=differences');
+  await page.goto('/docs/#/reference/helm?id=differences');
   await expect(page.getByRole('heading', { name: 'Differences' })).toBeInViewport();
   await page.getByRole('heading', { name: 'Differences' }).hover();
   await page.goBack();

@@ -47,6 +47,7 @@ export interface Site {
 
 /** Built assets have a content hash in their names. */
 const immutableAsset = /^\/assets\/.+-[\w-]{8}\.\w+$/;
+const manualPage = /^\/docs\/(?<route>[\w-]+(?:\/[\w-]+)?)\/?$/;
 
 const plain = (status: number, text: string): Response =>
   new Response(`${text}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8' } });
@@ -83,7 +84,7 @@ export async function openSite({
   async function fileFor(request: Parameters<typeof files>[0]): Promise<Response> {
     const { pathname } = new URL(request.url);
     // The manual's relative URLs need the slash, and its pages are hash routes.
-    const location = pathname.replace(/^\/docs$/, '/docs/').replace(/^\/docs\/([\w-]+)\/?$/, '/docs/#/$1');
+    const location = pathname.replace(/^\/docs$/, '/docs/').replace(manualPage, '/docs/#/$<route>');
     if (location !== pathname) return new Response(null, { status: 307, headers: { location } });
     const response =
       (overlay && (await overlayResponse(overlay, request))) ??

@@ -50,6 +50,8 @@ Object.assign(window, {
     nameLink: '#/',
     // GitHub Pages omits names that start with an underscore, as Docsify's defaults do.
     loadSidebar: 'sidebar.md',
+    // Docsify would otherwise request a sidebar from each page's folder.
+    alias: { '/.*/sidebar.md': '/sidebar.md' },
     notFoundPage: 'not-found.md',
     subMaxLevel: 2,
     auto2top: true,

@@ -50,7 +50,7 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
   terminal.loadAddon(addon);
   // Only the manual is linked: most other URLs are inside the cluster, where a browser tab cannot reach them.
   const manual = manualUrl('README.md').replace(/\W/g, '\\$&');
-  terminal.loadAddon(new WebLinksAddon(undefined, { urlRegex: new RegExp(`${manual}[\\w?=-]*`) }));
+  terminal.loadAddon(new WebLinksAddon(undefined, { urlRegex: new RegExp(`${manual}[\\w/?=-]*`) }));
   terminal.open(element);
   terminal.attachCustomKeyEventHandler((event) => {
     if (event.type !== 'keydown') return true;
