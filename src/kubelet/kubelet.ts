@@ -3,54 +3,41 @@
 // Invariants: it acts on a pod only through that pod's worker; it needs no checkpoint, because after a restart it
 // recovers running containers from the runtime and everything else from the API server.
 
-import { elapsedWithoutSlowStart, emulationOff } from '../api/emulation.ts';
-import type { Node, Pod, PodStatus, Service } from '../api/generated/types.ts';
+import { emulationOff } from '../api/emulation.ts';
+import type { Node, Pod, Service } from '../api/generated/types.ts';
 import { isPodTerminal } from '../api/helpers/phase.ts';
-import { isStartingSlowly } from '../api/slow-start.ts';
 import type { Lister } from '../client/cache/indexer.ts';
 import { causeOf, referenceTo } from '../client/cache/keys.ts';
 import type { EventRecorder } from '../client/record/event-recorder.ts';
 import type { RestClient } from '../client/rest/rest-client.ts';
 import type { NodeInfo } from '../cri/node-os.ts';
 import type { Env } from '../env/env.ts';
-import { instantOf, monotonic } from '../lib/async/date-steps.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { KubeletOptions } from './config.ts';
 import { type EnvironmentInputs, makeEnvironment } from './containers/environment.ts';
 import { ImageManager } from './containers/images.ts';
-import { type Killer, killPod } from './containers/kill.ts';
+import type { Killer } from './containers/kill.ts';
 import { pullSecretsOf } from './containers/pull-secrets.ts';
 import { TerminationMessages } from './containers/termination-message.ts';
 import { prepareDevices } from './devices/prepare.ts';
 import type { Pressure } from './eviction/manager.ts';
 import { admitPod } from './pods/admission.ts';
 import { computePodActions } from './pods/compute-actions.ts';
-import { decideToStop, decideToSync, noteFailure } from './pods/decisions.ts';
-import {
-  allContainers,
-  containerFieldPath,
-  gracePeriodOf,
-  hasSameDesiredState,
-  isStaticPod,
-  podKey,
-} from './pods/pod.ts';
+import { decideToSync, noteFailure } from './pods/decisions.ts';
+import { allContainers, containerFieldPath, hasSameDesiredState, isStaticPod, podKey } from './pods/pod.ts';
 import { PodInputs } from './pods/pod-inputs.ts';
 import { PodRuntime } from './pods/pod-runtime.ts';
+import { PodTerminator } from './pods/pod-terminator.ts';
 import { type PodSyncer, PodWorkers, type SyncOutcome, type SyncRequest } from './pods/pod-workers.ts';
 import { Allocations, type ResizeUpdate } from './pods/resize.ts';
 import { RuntimeCache } from './pods/runtime-cache.ts';
-import {
-  findContainer,
-  hasRunningContainer,
-  isStaticRuntimePod,
-  type RuntimePod,
-  readySandbox,
-} from './pods/runtime-pod.ts';
+import { findContainer, hasRunningContainer, isStaticRuntimePod, readySandbox } from './pods/runtime-pod.ts';
 import { ProbeManager } from './probes/manager.ts';
 import { type CallContext, RuntimeService } from './runtime-service.ts';
 import { endedBy } from './status/ended-by.ts';
-import { generatePodStatus } from './status/generate.ts';
 import { StatusManager } from './status/manager.ts';
+import { StatusReporter } from './status/reporter.ts';
 import { AttachWaits } from './volumes/attach-waits.ts';
 import { ClaimVolumes, VolumeWait } from './volumes/claims.ts';
 import { VolumeManager } from './volumes/manager.ts';
@@ -73,8 +60,6 @@ export interface KubeletParts {
   signal: AbortSignal;
 }
 
-const slowStartMessage = 'Starting slowly because the node is emulated. Probes and deadlines allow for the extra time';
-
 export class Kubelet implements PodSyncer {
   readonly workers: PodWorkers;
   readonly cache: RuntimeCache;
@@ -88,9 +73,9 @@ export class Kubelet implements PodSyncer {
   private readonly waits = new AttachWaits();
   private readonly inputs: PodInputs;
   private readonly podRuntime: PodRuntime;
-  private readonly messages: TerminationMessages;
   private readonly allocations = new Allocations();
-  private readonly killer: Killer;
+  private readonly reporter: StatusReporter;
+  private readonly terminator: PodTerminator;
 
   constructor(parts: KubeletParts) {
     this.parts = parts;
@@ -145,8 +130,8 @@ export class Kubelet implements PodSyncer {
       onChange: (uid, object) => this.workers.poke(uid, causeOf(object)),
       readVolumeFile: (uid, volume, path) => this.volumes.readVolumeFile(uid, volume, path),
     });
-    this.messages = new TerminationMessages(runtime, os);
-    this.killer = {
+    const messages = new TerminationMessages(runtime, os);
+    const killer: Killer = {
       service: this.service,
       hooks: { env, runtime, os, podIp: '' },
       waitForProxies: options.waitForProxies,
@@ -166,7 +151,7 @@ export class Kubelet implements PodSyncer {
         imageMap: options.imageMap,
         volumes: this.volumes,
         os,
-        killer: this.killer,
+        killer,
         nodeInfo: parts.nodeInfo,
         environment: (pod, container, podIp) => makeEnvironment(this.environmentOf(pod, podIp), pod, container),
         pullSecrets: (pod) =>
@@ -178,6 +163,22 @@ export class Kubelet implements PodSyncer {
         events: (pod, container) => (type, reason, message) =>
           containerEvent(pod, container.name, type, reason, message),
       },
+    });
+    const shared = { env, messages, statuses: this.statuses, probes: this.probes };
+    this.reporter = new StatusReporter({
+      ...shared,
+      recorder: parts.recorder,
+      runtimeName: parts.runtimeName,
+      hostIp: options.nodeIp,
+      allocations: this.allocations,
+      podRuntime: this.podRuntime,
+    });
+    this.terminator = new PodTerminator({
+      ...shared,
+      killer,
+      cache: this.cache,
+      service: this.service,
+      reporter: this.reporter,
     });
     options.onEmulationEnabled?.(() => {
       for (const uid of this.podRuntime.retryFailures(emulationOff)) this.workers.poke(uid, { reason: 'runtime' });
@@ -271,7 +272,7 @@ export class Kubelet implements PodSyncer {
     recordResize(request.pod as Pod, update);
     const pod = this.allocations.given(request.pod as Pod);
     const context: CallContext = { trace: env.trace.span(), subject: referenceTo(pod) };
-    const deadline = this.deadlineIn(pod);
+    const deadline = this.reporter.deadlineIn(pod);
     if (deadline !== undefined && deadline <= 0) {
       const reason = {
         reason: 'DeadlineExceeded',
@@ -283,8 +284,8 @@ export class Kubelet implements PodSyncer {
     }
     const runtimePod = this.cache.get(uid);
     if (hasRunningContainer(runtimePod)) this.probes.addPod(pod);
-    const status = await this.makeStatus(pod, runtimePod, false);
-    this.setStatus(pod, status, context);
+    const status = await this.reporter.makeStatus(pod, runtimePod, false);
+    this.reporter.setStatus(pod, status, context);
     if (status.phase === 'Succeeded' || status.phase === 'Failed') return { terminal: true };
 
     const network = this.parts.networkProblem();
@@ -313,7 +314,7 @@ export class Kubelet implements PodSyncer {
     if (result.acted || result.failed) {
       const fresh = await this.cache.fresh(uid);
       this.probes.trigger(uid);
-      this.setStatus(pod, await this.makeStatus(pod, fresh, false), context);
+      this.reporter.setStatus(pod, await this.reporter.makeStatus(pod, fresh, false), context);
     }
     const waits = [result.retryAfter, deadline, refreshAt === undefined ? undefined : refreshAt - env.clock.now()];
     if (result.failed && result.retryAfter === undefined) waits.push(10_000);
@@ -325,17 +326,6 @@ export class Kubelet implements PodSyncer {
       postponed: result.failed,
       ...(next.length > 0 ? { requeueAfterMs: Math.max(1, Math.min(...next)) } : {}),
     };
-  }
-
-  /** Also reports the beginning of a slow start. */
-  private setStatus(pod: Pod, status: PodStatus, context: CallContext): void {
-    if (isStartingSlowly({ ...pod, status }) && !isStartingSlowly(this.withLatestStatus(pod)))
-      this.parts.recorder.event(pod, 'Normal', 'SlowStart', slowStartMessage);
-    this.statuses.set(pod, status, context.trace);
-  }
-
-  private withLatestStatus(pod: Pod): Pod {
-    return { ...pod, status: this.statuses.get(pod.metadata.uid ?? '') ?? pod.status ?? {} };
   }
 
   /** The directory of a pod's volume, once it is set up. */
@@ -359,36 +349,15 @@ export class Kubelet implements PodSyncer {
     return { terminal: false, requeueAfterMs: 10_000, postponed: true };
   }
 
-  async syncTerminatingPod(request: SyncRequest): Promise<void> {
-    const { env } = this.parts;
-    const { uid, pod, kill } = request;
-    const runtimePod = (await this.cache.fresh(uid)) ?? this.cache.get(uid);
-    const context: CallContext = {
-      trace: env.trace.span(),
-      subject: pod
-        ? referenceTo(pod)
-        : { apiVersion: 'v1', kind: 'Pod', namespace: runtimePod?.namespace, name: runtimePod?.name ?? '', uid },
-    };
-    if (pod) this.statuses.set(pod, await this.makeStatus(pod, runtimePod, false), context.trace);
-    this.probes.stopLivenessAndStartup(uid);
-    await decideToStop(env, context, request, runtimePod);
-    if (runtimePod) {
-      const podIp = readySandbox(runtimePod)?.ip ?? '';
-      await killPod({ ...this.killer, hooks: { ...this.killer.hooks, podIp } }, context, runtimePod, {
-        pod,
-        ...(kill?.graceSeconds === undefined ? {} : { graceSeconds: kill.graceSeconds }),
-      });
-    }
-    this.probes.removePod(uid);
-    const after = await this.cache.fresh(uid);
-    if (hasRunningContainer(after)) throw new Error('detected running containers after a successful KillPod');
+  syncTerminatingPod(request: SyncRequest): Promise<void> {
+    return this.terminator.terminate(request);
   }
 
   async syncTerminatedPod(request: SyncRequest): Promise<void> {
     const { uid, pod, kill } = request;
     const runtimePod = this.cache.get(uid);
     if (pod) {
-      const status = await this.makeStatus(pod, runtimePod, true);
+      const status = await this.reporter.makeStatus(pod, runtimePod, true);
       this.statuses.set(pod, kill ? endedBy(kill, status, this.parts.env.clock.now()) : status);
     }
     this.waits.end(uid);
@@ -401,7 +370,7 @@ export class Kubelet implements PodSyncer {
     this.podRuntime.forget(uid);
     this.allocations.forget(uid);
     if (removed || pod?.metadata.deletionTimestamp !== undefined)
-      this.cleanUp(uid).catch((error) => {
+      this.terminator.cleanUp(uid).catch((error) => {
         const fields = { err: messageOf(error), podUID: uid };
         this.parts.options.log?.('E', 'kubelet.go', 'Failed cleaning pods', fields);
       });
@@ -427,38 +396,7 @@ export class Kubelet implements PodSyncer {
   }
 
   onGraceShortened(pod: Pod): void {
-    const context: CallContext = { trace: this.parts.env.trace.span(), subject: referenceTo(pod) };
-    for (const container of this.cache.get(pod.metadata.uid ?? '')?.containers ?? [])
-      if (container.state === 'running')
-        void this.service
-          .stopContainer(context, container.id, container.metadata.name, gracePeriodOf(pod))
-          .catch(() => {}); // the pod worker's own stop reports a failure
-  }
-
-  /** Generates the pod's current status. */
-  async makeStatus(pod: Pod, runtimePod: RuntimePod | undefined, terminal: boolean): Promise<PodStatus> {
-    const uid = pod.metadata.uid ?? '';
-    await this.messages.load(runtimePod?.containers ?? []);
-    const previous = this.statuses.get(uid) ?? pod.status ?? {};
-    return generatePodStatus({
-      pod: this.allocations.given(pod),
-      resizeProblem: this.allocations.problem(uid),
-      runtimePod,
-      runtimeName: this.parts.runtimeName,
-      oldStatuses: (kind) =>
-        (kind === 'init'
-          ? previous.initContainerStatuses
-          : kind === 'ephemeral'
-            ? previous.ephemeralContainerStatuses
-            : previous.containerStatuses) ?? [],
-      failure: (container) => this.podRuntime.failure(uid, container),
-      terminationMessage: (container) => this.messages.get(container),
-      readiness: this.probes.of(uid),
-      hostIp: this.parts.options.nodeIp,
-      now: this.parts.env.clock.now(),
-      previous,
-      terminal,
-    });
+    this.terminator.shortenGrace(pod);
   }
 
   private stop(): void {
@@ -481,37 +419,8 @@ export class Kubelet implements PodSyncer {
     this.parts.onNodeChange();
   }
 
-  /** Removes a deleted pod's containers and sandboxes from the runtime. */
-  private async cleanUp(uid: string): Promise<void> {
-    const runtimePod = await this.cache.fresh(uid);
-    if (!runtimePod) return;
-    const context: CallContext = {
-      trace: this.parts.env.trace.span(),
-      subject: { apiVersion: 'v1', kind: 'Pod', namespace: runtimePod.namespace, name: runtimePod.name, uid },
-    };
-    for (const container of runtimePod.containers) {
-      await this.service.removeContainer(context, container.id);
-      this.messages.forget(container.id);
-    }
-    for (const sandbox of runtimePod.sandboxes) await this.service.removePodSandbox(context, sandbox.id);
-    await this.cache.relist();
-  }
-
   private startTime(pod: Pod): string {
     return pod.status?.startTime ?? `${new Date(this.parts.env.clock.now()).toISOString().slice(0, 19)}Z`;
-  }
-
-  /** Cluster ms until activeDeadlineSeconds has passed, if there is one. */
-  private deadlineIn(pod: Pod): number | undefined {
-    const seconds = pod.spec?.activeDeadlineSeconds;
-    if (seconds === undefined) return undefined;
-    const latest = this.withLatestStatus(pod);
-    const now = instantOf(this.parts.env.clock);
-    const startTime = latest.status?.startTime ?? pod.status?.startTime;
-    const start = startTime ? Date.parse(startTime) : now.date;
-    const remaining = seconds * 1000 - elapsedWithoutSlowStart([latest], start, now);
-    // The remainder does not shrink during a slow start.
-    return remaining > 0 && isStartingSlowly(latest) ? Math.max(remaining, 1000) : remaining;
   }
 
   /** `podIp` comes from a sandbox that may be newer than the pod's status. */
