@@ -7,11 +7,12 @@ import type { Raft } from './raft/raft.ts';
 import { checkCorruption } from './server/corruption.ts';
 import { createHandler } from './server/http.ts';
 import { inspect, type MemberInspection } from './server/inspect.ts';
-import { EtcdMember, type EtcdMemberConfig } from './server/member.ts';
+import { EtcdMember } from './server/member.ts';
+import type { EtcdMemberConfig } from './server/member-config.ts';
 import type { LinkFault } from './server/peers.ts';
 import type { RaftDebugger } from './server/raft-debugger.ts';
 
-export type { EtcdMemberConfig } from './server/member.ts';
+export type { EtcdMemberConfig } from './server/member-config.ts';
 export type { MemberConfig } from './server/peers.ts';
 
 export interface RunningEtcdMember extends Running {

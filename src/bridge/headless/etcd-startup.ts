@@ -3,7 +3,7 @@
 
 import { NotMemberError } from '../../etcd/errors.ts';
 import { describeDamage } from '../../etcd/server/damage.ts';
-import type { EtcdMemberConfig } from '../../etcd/server/member.ts';
+import type { EtcdMemberConfig } from '../../etcd/server/member-config.ts';
 import { type MemberDisks, planRecovery, type RecoveryPlan } from '../../etcd/server/recovery.ts';
 
 export interface RecoveryOptions {

@@ -15,67 +15,30 @@ import { etcdError, NotMemberError } from '../errors.ts';
 import { WatchHub } from '../mvcc/watch-hub.ts';
 import { allMembers, confOf } from '../raft/quorum.ts';
 import { Raft } from '../raft/raft.ts';
+import { finishJoining } from './announce.ts';
 import { checkRegularly } from './corruption.ts';
 import { type Damage, describeDamage } from './damage.ts';
+import { describeCluster } from './hello-reply.ts';
 import { type HelloReply, hasStarted, type Identity } from './identity.ts';
-import { type Membership, membershipOf } from './inspect.ts';
+import { membershipOf } from './inspect.ts';
 import { type DiskState, findIdentity } from './joining.ts';
 import { handleCall } from './leader-calls.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { compactLog } from './log-compaction.ts';
 import { MemberBackend } from './member-backend.ts';
-import { type MemberConfig, Peers } from './peers.ts';
+import type { EtcdMemberConfig } from './member-config.ts';
+import { Peers } from './peers.ts';
 import { Replica } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
 import { type Loaded, Storage } from './storage.ts';
 import { Ticker } from './ticker.ts';
 
-export interface EtcdMemberConfig {
-  name: string;
-  /** The processes that can be members, including this one. By default they are the initial cluster. */
-  members: MemberConfig[];
-  /**
-   * For an empty disk: etcd's --initial-cluster and --initial-cluster-state, or what is wrong with them. 'rejoin' is
-   * admitted without `member add`. Without this option, a removed member that was added again discards its own data.
-   */
-  initialCluster?: { members: MemberConfig[]; state: 'new' | 'existing' | 'rejoin'; error?: string | undefined };
-  /** Removes all other members at startup (etcd --force-new-cluster). */
-  forceNewCluster?: boolean | undefined;
-  /** Bytes above which writes are refused (etcd --quota-backend-bytes). Default 2 GiB. */
-  quotaBytes?: number | undefined;
-  /** Bytes of log after which a snapshot is written; grows with the state. Default 16 MiB. */
-  snapshotBytes?: number;
-  /** ms between progress notifications of watches. Default 10 minutes. */
-  progressNotifyInterval?: number;
-  /** Tick length in ms. The election timeout is 10 to 20 ticks. Default 100. */
-  tick?: number;
-  /** Ticks from one heartbeat of the leader to the next (etcd --heartbeat-interval, in ticks). Default 1. */
-  heartbeatTicks?: number;
-  /** Linearizable reads use ReadIndex ('safe', the default) or the leader lease. Must match on all members. */
-  readMode?: 'safe' | 'lease';
-  /** Leases are safe while no member's clock runs more than this many times as fast as another's. Default 1.5. */
-  maxClockRatio?: number;
-  /** ms between corruption checks (etcd --experimental-corrupt-check-time). Default 0: only on request. */
-  corruptCheckInterval?: number;
-  /** Compresses old versions (mvcc/folded.ts), trading CPU on each write for memory. */
-  foldsHistory?: boolean;
-  /** Skips serializing commands. Only for a permanent single member whose disk discards writes. */
-  omitsCommands?: boolean;
-  /** Called when the disk turns out to be unusable, and with each change of `state`. */
-  onDamage?: (damage: Damage) => void;
-  onTornTail?: (message: string) => void;
-  /** Called when this member applies a change of membership, and when it becomes the leader. */
-  onMembership?: (membership: Membership, at: { index: number; isLeader: boolean }) => void;
-}
-
 const electionTicks = 10;
 /** Ticks between checks for expired leases. */
 const leaseTicks = 5;
 /** Maximum early campaigns after startup. */
 const maxEarlyTries = 8;
-/** Entries kept in memory for followers that lag, and their bytes. */
-const keepEntries = 5000;
-const keepBytes = 8 << 20;
 /** How many recent versions stay unfolded, and how many are folded per batch. */
 const folding = { newest: 1000, most: 200 };
 
@@ -188,22 +151,7 @@ export class EtcdMember {
 
   private hello(from: string, incarnation: string | undefined): HelloReply | undefined {
     const name = this.config.name;
-    if (this.identity) {
-      const voters = this.replica?.raft.conf.voters.map((id) => this.state.attributes.get(id)?.name ?? id);
-      if (!voters) return { name, identity: this.identity };
-      const members = this.backend.members();
-      const asker = members.find((each) => each.name === from);
-      const standing = asker ? members.length : this.wasRemoved(from) ? 'removed' : 'unknown';
-      // A claimed ID may have voted. Reusing it is safe only if every commit needed this member too.
-      const isFree = voters.length === 2 || !this.state.attributes.get(asker?.ID ?? '')?.begun;
-      return {
-        name,
-        identity: this.identity,
-        voters,
-        standing,
-        announced: asker && !hasStarted(asker) && isFree ? asker.ID : undefined,
-      };
-    }
+    if (this.identity) return describeCluster(this, this.identity, from);
     if (!this.diskState) return undefined;
     const { state = 'new', members } = this.config.initialCluster ?? {};
     // A hello also counts as a reply, so that both peers record each other as empty.
@@ -291,7 +239,7 @@ export class EtcdMember {
     replica.drain();
     // Only after log replay, which outlasts the jitter and would make all members campaign at once.
     if (identity.initial.length > 1 || raft.role === 'follower') this.standSoon(replica);
-    if (!identity.initial.some(({ id }) => id === identity.id)) void this.finishJoining(identity);
+    if (!identity.initial.some(({ id }) => id === identity.id)) void finishJoining(this, raft, identity);
     this.resolveUp(replica);
   }
 
@@ -360,21 +308,6 @@ export class EtcdMember {
     });
   }
 
-  /** Publishes this member's client URL and, unless an operator added it, requests its promotion to a voter. */
-  private async finishJoining({ id: ID, joined }: Identity): Promise<void> {
-    const { raft } = this.replica as Replica;
-    const { name, members } = this.config;
-    const clientURLs = [`http://${members.find((each) => each.name === name)?.client}`];
-    while (!this.stopped) {
-      await new Promise<void>((resolve) => this.clock.after(5 * this.tick, resolve));
-      const own = this.state.attributes.get(ID);
-      if (!own) continue;
-      if (!hasStarted(own)) await this.backend.propose({ memberAttributes: { ID, name, clientURLs } }).catch(() => {});
-      else if (joined && raft.isLearner) await this.backend.changeMember({ type: 'promote', ID }).catch(() => {});
-      else if (!joined || raft.conf.voters.includes(ID)) return;
-    }
-  }
-
   private isRemoved(id: string): boolean {
     const conf = this.replica?.raft.conf;
     return !!conf && !!this.state.attributes.get(id)?.removed && !allMembers(conf).includes(id);
@@ -437,10 +370,7 @@ export class EtcdMember {
   /** Compacts the in-memory log, and takes a snapshot when the WAL is large enough. */
   private compact(raft: Raft): void {
     const { log } = raft;
-    if (log.entries.length > 2 * keepEntries || (log.entries.length > 64 && this.logBytes(raft) > 2 * keepBytes)) {
-      const half = Math.min(Math.max(0, log.entries.length - keepEntries), log.entries.length >> 1);
-      log.compact(Math.min(log.offset + Math.max(half, log.entries.length >> 1), log.applied));
-    }
+    compactLog(raft);
     const { storage } = this;
     const { store } = this.state;
     const limit = Math.max(this.config.snapshotBytes ?? 16 << 20, store.sizeInUse / 4);
@@ -454,15 +384,6 @@ export class EtcdMember {
       // The next WAL write handles a deleted disk.
       .catch((error: unknown) => error instanceof LostDiskError || this.fail(error))
       .finally(() => snapshot.release());
-  }
-
-  private logBytes(raft: Raft): number {
-    const { entries } = raft.log;
-    // a sample is enough: the bound is soft
-    let sample = 0;
-    const step = Math.max(1, entries.length >> 5);
-    for (let i = 0; i < entries.length; i += step) sample += entries[i]?.data.length ?? 0;
-    return sample * step;
   }
 
   private fail(error: unknown): void {

@@ -6,7 +6,7 @@ import type { EncryptionSettings } from '../../../apiserver/encryption/rules.ts'
 import type { ControllerManagerOptions } from '../../../controllers/index.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import type { Clock } from '../../../env/clock.ts';
-import type { EtcdMemberConfig } from '../../../etcd/server/member.ts';
+import type { EtcdMemberConfig } from '../../../etcd/server/member-config.ts';
 import type { ControlPlaneNode } from '../../../kubeadm/files/layout.ts';
 import type { SchedulerOptions } from '../../../scheduler/index.ts';
 import type { ClusterPki } from '../../config/pki.ts';
