@@ -6,7 +6,6 @@
 
 import type { FieldErrorList } from '../../api/field-error.ts';
 import { invalid, path, renderError } from '../../api/field-error.ts';
-import type { ManagedFieldsEntry } from '../../api/generated/types.ts';
 import { portabilityHint } from '../../api/portability.ts';
 import { blankObject, writeLists } from '../../api/serializer/decode.ts';
 import {
@@ -24,7 +23,6 @@ import {
 import { validateMetaUpdate } from '../../api/validation/common.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { randomUuid } from '../../env/random.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
 import { ConvertedStore, type ObjectStore } from '../storage/converted-store.ts';
@@ -32,10 +30,11 @@ import { Entry } from '../storage/entry.ts';
 import type { CommitObserver, Store, WriteResult } from '../storage/store.ts';
 import { commitObserver, notePrecondition } from './commit-trace.ts';
 import { type DeletionPlan, planDeletion } from './deletion.ts';
-import { checkPreconditions, type DeleteOptions } from './preconditions.ts';
+import { checkPreconditions, type DeleteOptions, uidPrecondition } from './preconditions.ts';
 import type { ResourceInfo } from './resource.ts';
 import type { Strategy } from './strategy.ts';
 import { generatedName, keepSystemFields } from './system-fields.ts';
+import { copyField, desiredChanged, equalIgnoringTimestamps, shouldDeleteDuringUpdate } from './update-rules.ts';
 
 /** Schema-driven validation, provided by the api layer. */
 export interface Checks {
@@ -437,45 +436,3 @@ export class Registry {
 const maxNamesTried = 8;
 /** Subresources that do not increment metadata.generation. */
 const subresourcesWithoutGeneration = ['status', 'binding'];
-
-/** Upstream's message for a failed UID precondition (storage.Preconditions). */
-const uidPrecondition = (key: string, uid: string, existing: KubeObject | undefined): string =>
-  `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${existing?.metadata.uid ?? ''}`;
-
-function copyField(object: KubeObject, old: KubeObject, field: string): void {
-  if (old[field] === undefined) delete object[field];
-  else object[field] = old[field];
-}
-
-/** Whether anything but metadata and status differs. */
-function desiredChanged(object: KubeObject, old: KubeObject): boolean {
-  for (const field of new Set([...Object.keys(object), ...Object.keys(old)]))
-    if (field !== 'metadata' && field !== 'status' && !deepEqual(object[field], old[field])) return true;
-  return false;
-}
-
-/** Whether a write would change only the timestamps in managedFields, which upstream treats as a no-op. */
-function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): boolean {
-  const [owners, oldOwners] = [object.metadata.managedFields ?? [], old.metadata.managedFields ?? []];
-  return (
-    equalIgnoring('metadata', object, old) &&
-    equalIgnoring('managedFields', object.metadata, old.metadata) &&
-    owners.length === oldOwners.length &&
-    owners.every((owner, i) => equalIgnoring('time', owner, oldOwners[i] as ManagedFieldsEntry))
-  );
-}
-
-function equalIgnoring<T extends object>(field: keyof T, a: T, b: T): boolean {
-  for (const key in a) if (key !== field && !deepEqual(a[key], b[key])) return false;
-  for (const key in b) if (key !== field && a[key] === undefined && b[key] !== undefined) return false;
-  return true;
-}
-
-function shouldDeleteDuringUpdate({ metadata, spec }: KubeObject): boolean {
-  return (
-    metadata.deletionTimestamp !== undefined &&
-    (metadata.deletionGracePeriodSeconds ?? 0) === 0 &&
-    (metadata.finalizers ?? []).length === 0 &&
-    ((spec as { finalizers?: unknown[] } | undefined)?.finalizers ?? []).length === 0
-  );
-}
