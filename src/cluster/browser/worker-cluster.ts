@@ -21,54 +21,17 @@ import { canServe } from '../availability.ts';
 import { BaseCluster } from '../base-cluster.ts';
 import type { Cluster, EtcdRecovery } from '../cluster.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
-import {
-  type ClusterConfig,
-  type NodeConfig,
-  type ProcessRole,
-  type WorkerNode,
-  workerNodes,
-} from '../config/config.ts';
+import { type ClusterConfig, type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';
-import {
-  adminUser,
-  apiServerUrl,
-  type ClusterPlan,
-  type LocalServer,
-  makeCredentials,
-  processSeed,
-  tokenOf,
-} from '../config/plan.ts';
+import { adminUser, apiServerUrl, type ClusterPlan, makeCredentials, processSeed, tokenOf } from '../config/plan.ts';
 import type { Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
 import { diskOf, volumesOf } from '../storage/names.ts';
 import { sitePrefix } from '../storage/site/course.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
+import { spawn, spawnEmulator, spawnEtcdProxy, spawnFileServer } from './spawn-worker.ts';
+import type { WorkerClusterOptions } from './worker-cluster-options.ts';
 import type { WorkerProcess } from './worker-process.ts';
-
-export interface WorkerClusterOptions {
-  /** Absolute URL of the directory with node/ and images/. Without it, every node is hollow. */
-  assets?: string;
-  restrictEgress?: boolean;
-  isolated?: boolean | undefined;
-  /** The name prefix of the volumes' databases. */
-  volumes?: string;
-  /** How far cluster time is ahead of real time (fast-forwarded in earlier visits), ms. */
-  clockOffset?: number;
-  rememberClockOffset?: (offset: number) => void;
-  /** The cluster's certificates, if any. Every process except etcd waits for them. */
-  pki?: Promise<ClusterPki>;
-  /**
-   * The UUID of a process in leader elections. Its first start in this page (`restarted` false) reuses the previous
-   * page's, so it need not wait for its own Lease to expire. After a kill it gets a new one, as upstream.
-   */
-  electionId?: (process: string, restarted: boolean) => string;
-  /** Seeds a new cluster. A restarted process is not seeded, because it would repeat generated names. */
-  seed?: number | undefined;
-  /** Starts the nodes after the API server, which then has the CPU to itself. Not for static pods. */
-  controlPlaneFirst?: boolean;
-  /** The connection to Docker hosts and external etcd, if available. */
-  localServer?: () => LocalServer | undefined;
-}
 
 interface Instance {
   worker: Worker;
@@ -83,27 +46,6 @@ interface Instance {
 const apiServerHost = new URL(apiServerUrl).host;
 /** The longest that nodes wait with `controlPlaneFirst`, in dilated ms. */
 const maxNodeDelay = 3000;
-
-const spawn: Record<ProcessRole, (name: string) => Worker> = {
-  etcd: (name) => new Worker(new URL('../../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
-  'kube-apiserver': (name) =>
-    new Worker(new URL('../../../workers/kube-apiserver.ts', import.meta.url), { type: 'module', name }),
-  'kube-controller-manager': (name) =>
-    new Worker(new URL('../../../workers/kube-controller-manager.ts', import.meta.url), { type: 'module', name }),
-  'kube-scheduler': (name) =>
-    new Worker(new URL('../../../workers/kube-scheduler.ts', import.meta.url), { type: 'module', name }),
-  node: (name) => new Worker(new URL('../../../workers/node.ts', import.meta.url), { type: 'module', name }),
-};
-
-/** A node does not start it itself: Firefox lets workers that start workers stand still for good now and then. */
-const spawnEmulator = () =>
-  new Worker(new URL('../../../workers/machine.ts', import.meta.url), { type: 'module', name: 'machine' });
-
-const spawnEtcdProxy = (name: string) =>
-  new Worker(new URL('../../../workers/external-etcd.ts', import.meta.url), { type: 'module', name });
-
-const spawnFileServer = () =>
-  new Worker(new URL('../../../workers/file-server.ts', import.meta.url), { type: 'module', name: fileServer });
 
 /** Starts every process of a cluster at once; they find each other. */
 export function startWorkerCluster(config: ClusterConfig, options: WorkerClusterOptions = {}): WorkerCluster {

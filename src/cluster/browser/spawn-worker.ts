@@ -1,0 +1,25 @@
+// Creates the Web Workers of a cluster. Each URL is written out, so that the bundler finds the worker's entry point.
+
+import { fileServer } from '../../machine/file-server/address.ts';
+import type { ProcessRole } from '../config/config.ts';
+
+export const spawn: Record<ProcessRole, (name: string) => Worker> = {
+  etcd: (name) => new Worker(new URL('../../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
+  'kube-apiserver': (name) =>
+    new Worker(new URL('../../../workers/kube-apiserver.ts', import.meta.url), { type: 'module', name }),
+  'kube-controller-manager': (name) =>
+    new Worker(new URL('../../../workers/kube-controller-manager.ts', import.meta.url), { type: 'module', name }),
+  'kube-scheduler': (name) =>
+    new Worker(new URL('../../../workers/kube-scheduler.ts', import.meta.url), { type: 'module', name }),
+  node: (name) => new Worker(new URL('../../../workers/node.ts', import.meta.url), { type: 'module', name }),
+};
+
+/** The page starts a node's emulator, because in Firefox a worker that starts a worker sometimes hangs forever. */
+export const spawnEmulator = () =>
+  new Worker(new URL('../../../workers/machine.ts', import.meta.url), { type: 'module', name: 'machine' });
+
+export const spawnEtcdProxy = (name: string) =>
+  new Worker(new URL('../../../workers/external-etcd.ts', import.meta.url), { type: 'module', name });
+
+export const spawnFileServer = () =>
+  new Worker(new URL('../../../workers/file-server.ts', import.meta.url), { type: 'module', name: fileServer });
