@@ -5,9 +5,8 @@
 // created to running to exited.
 
 import { hollowNotice } from '../../api/helpers/emulated-node.ts';
-import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
-import { randomHex, randomInt } from '../../env/random.ts';
+import { randomHex } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import { EventStream } from '../event-stream.ts';
@@ -16,37 +15,20 @@ import { execHosted, execProgramName } from '../hosted-exec.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
-import { type Behaviour, simulate, waitsForInput } from './behaviour.ts';
-import { type HollowFiles, resolveMount } from './files.ts';
+import { CommandRunner } from './command-runner.ts';
+import type { Container } from './container.ts';
+import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
 import { ContainerLog } from './log.ts';
 import { cannotRun, finishedProcess, noTrafficNotice } from './process.ts';
-import { type UnknownProgramPolicy, unknownProgramEvents } from './unknown-programs.ts';
-
-interface Container {
-  status: cri.ContainerStatus;
-  config: cri.ContainerConfig;
-  log: ContainerLog;
-  timer: Cancel | undefined;
-  ignoresTerm: boolean;
-  /** Set for a hosted container. */
-  program: HostedContainers[string] | undefined;
-  /** Shared by the hosted programs that exec runs in it. */
-  execHost?: ContainerHost;
-  /** Sends SIGTERM to the running program. */
-  terminate?: () => void;
-  startOptions?: cri.StartOptions | undefined;
-  /** Called once when it has ended. */
-  onExit: (() => void)[];
-}
+import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
 export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   readonly hosting: Hosting | undefined;
   private readonly env: Env;
   private readonly images: HollowImages;
-  private readonly files: HollowFiles;
-  private readonly unknownPrograms: UnknownProgramPolicy;
+  private readonly commands: CommandRunner;
   private readonly sandboxes = new Map<string, Sandbox>();
   private readonly containers = new Map<string, Container>();
   private readonly stream = new EventStream();
@@ -64,8 +46,14 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     this.hosting = hosting && lazyHosting(env, hosting, this, files);
     this.env = env;
     this.images = images;
-    this.files = files;
-    this.unknownPrograms = unknownPrograms;
+    this.commands = new CommandRunner({
+      env,
+      images,
+      files,
+      unknownPrograms,
+      hostnameOf: ({ status }) => this.sandboxes.get(status.podSandboxId)?.config.hostname ?? '',
+      end: (container, exitCode) => this.end(container, exitCode),
+    });
   }
 
   /** Sets the pod CIDR. Existing sandboxes keep their IPs. */
@@ -186,7 +174,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   async startContainer(containerId: string, options?: cri.StartOptions): Promise<void> {
     const container = this.container(containerId);
-    const { status, config } = container;
+    const { status } = container;
     if (status.state !== 'created')
       throw new RuntimeError('FailedPrecondition', `container "${containerId}" is in ${status.state} state`);
     container.startOptions = options;
@@ -195,15 +183,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     status.pid = this.nextPid++;
     this.publish('started', container);
     if (container.program) return this.startHosted(container, container.program);
-    const argv =
-      config.command.length > 0
-        ? [...config.command, ...config.args]
-        : config.args.length > 0
-          ? config.args
-          : this.images.command(config.image);
-    if (!argv) this.unknownProgram(container);
-    else if (config.stdin && waitsForInput(argv)) this.keepRunning(container);
-    else this.runScript(container, simulate(argv, this.context(container)));
+    this.commands.start(container);
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
@@ -255,7 +235,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
     const container = this.running(containerId);
-    const result = this.runScriptSync(container, command);
+    const result = this.commands.runScriptSync(container, command);
     if (result.sleeps && timeoutSeconds > 0 && result.sleeps > timeoutSeconds * 1000)
       throw new RuntimeError('DeadlineExceeded', `timeout ${timeoutSeconds}s exceeded: context deadline exceeded`);
     const encode = (text: string) => new TextEncoder().encode(text);
@@ -269,7 +249,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const container = this.running(containerId);
     const program = this.hosting?.commandFor?.(container.config.image, execProgramName(options.command));
     if (program) return execHosted(program, await this.execHost(containerId), options);
-    const result = this.runScriptSync(container, options.command);
+    const result = this.commands.runScriptSync(container, options.command);
     const interactive = options.command.length === 1 && result.exitCode === 0 && result.stdout === '';
     if (result.exitCode === undefined || result.sleeps > 0 || (interactive && (options.stdin || options.tty)))
       return cannotRun(options.command);
@@ -367,91 +347,6 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const unused = { log() {}, exit() {}, fail() {} };
     container.execHost = hosted.containerHost({ sandbox, config: container.config, signal: exited.signal, ...unused });
     return container.execHost;
-  }
-
-  private context(container: Container) {
-    const sandbox = this.sandboxes.get(container.status.podSandboxId);
-    const decoder = new TextDecoder();
-    return {
-      envs: Object.fromEntries(container.config.envs.map(({ key, value }) => [key, value])),
-      hostname: sandbox?.config.hostname ?? '',
-      now: () => this.env.clock.now(),
-      readFile: (path: string) => {
-        const content = this.files.readMounted(container.config.mounts, path);
-        return content && decoder.decode(content);
-      },
-      isWritable: (path: string) => {
-        const mount = resolveMount(container.config.mounts, path);
-        return mount !== undefined && !mount.readonly;
-      },
-    };
-  }
-
-  /**
-   * Runs the interpreter until it exits, stops at an unsupported command, or sleeps. A timer resumes it after a sleep.
-   */
-  private runScript(container: Container, behaviour: Behaviour): void {
-    const { status, log } = container;
-    for (;;) {
-      if (status.state !== 'running') return;
-      const step = behaviour.next();
-      if (step.done) {
-        if (step.value === undefined) this.unknownProgram(container);
-        else this.exitSoon(container, step.value);
-        return;
-      }
-      const effect = step.value;
-      if ('write' in effect) log.append(this.env.clock.now(), effect.stream, effect.write);
-      else if ('file' in effect) this.files.writeMounted(container.config.mounts, effect);
-      else if ('ignoreTerm' in effect) container.ignoresTerm = true;
-      else {
-        if (Number.isFinite(effect.sleepMilliseconds))
-          container.timer = this.env.clock.after(effect.sleepMilliseconds, () => {
-            container.timer = undefined;
-            this.runScript(container, behaviour);
-          });
-        return;
-      }
-    }
-  }
-
-  /** A server keeps running. A container that should exit follows the node's policy, and an Event says so. */
-  private unknownProgram(container: Container): void {
-    const { startOptions, log } = container;
-    const policy = startOptions?.runsToCompletion ? this.unknownPrograms : undefined;
-    if (policy) startOptions?.recordEvent(...unknownProgramEvents[policy]);
-    if (policy === 'complete') {
-      log.append(this.env.clock.now(), 'stderr', `${hollowNotice}; this container's success is simulated\n`);
-      this.exitSoon(container, 0);
-    } else this.keepRunning(container);
-  }
-
-  private keepRunning({ log }: Container): void {
-    log.append(this.env.clock.now(), 'stderr', `${hollowNotice}; this container is simulated\n`);
-  }
-
-  /** A process exits shortly after its start call returns, never during it. */
-  private exitSoon(container: Container, exitCode: number): void {
-    container.timer = this.env.clock.after(1 + randomInt(this.env.random, 20), () => {
-      container.timer = undefined;
-      if (container.status.state === 'running') this.end(container, exitCode);
-    });
-  }
-
-  private runScriptSync(container: Container, command: string[]) {
-    const behaviour = simulate(command, this.context(container));
-    const result = { stdout: '', stderr: '', sleeps: 0, exitCode: undefined as number | undefined };
-    for (let effects = 0; effects < 1000 && result.sleeps < 86_400_000; effects++) {
-      const step = behaviour.next();
-      if (step.done) {
-        result.exitCode = step.value;
-        break;
-      }
-      if ('write' in step.value) result[step.value.stream] += step.value.write;
-      else if ('file' in step.value) this.files.writeMounted(container.config.mounts, step.value);
-      else if ('sleepMilliseconds' in step.value) result.sleeps += step.value.sleepMilliseconds;
-    }
-    return result;
   }
 
   private end(container: Container, exitCode: number, signal?: number): void {
