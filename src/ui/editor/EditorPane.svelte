@@ -9,6 +9,7 @@
   import Icon from '../common/Icon.svelte';
   import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
+  import ApplyBar from './ApplyBar.svelte';
   import type { TextEditor } from './monaco/monaco.ts';
   import { scheduleMonacoPreload } from './monaco/monaco-preload.ts';
   import { editorLabel, isCode } from './monaco/user-code.ts';
@@ -20,8 +21,7 @@
   const locating = () => import('../../kubectl/advice/locate.ts');
   const programPanel = () => import('./ProgramPanel.svelte');
   const features = useFeatures();
-  const { connection, editorState, files, layout, lists, namespaceFilter, timeline, traffic } = features;
-  const mac = /Mac|iP(hone|ad)/.test(navigator.platform);
+  const { connection, editorState, files, layout, timeline, traffic } = features;
   let box: HTMLElement;
   let editor = $state.raw<TextEditor | undefined>();
   let extensions = $state.raw<{ problems: ProblemState; stop(): void } | undefined>();
@@ -31,14 +31,6 @@
   /** Undefined for a file that cannot be edited. */
   const shownText = $derived(file?.kind === 'text' ? plainLines(file.text) : undefined);
   const outcome = $derived(file ? outcomes[file.name] : undefined);
-  /** Highlights Apply until something is deployed. */
-  const invite = $derived(
-    lists.serving &&
-      connection.hasStarted &&
-      !connection.readOnly &&
-      !lists.deployments.allNow.some(({ metadata }) => namespaceFilter.includes(metadata.namespace)) &&
-      outcome === undefined,
-  );
   const code = $derived(shownText !== undefined && isCode(openName) ? file : undefined);
   const canApply = $derived(shownText !== undefined || /\.(ya?ml|json)$/.test(openName));
   const mayRender = $derived(
@@ -296,28 +288,7 @@
       <p role="alert">{[...outcome.done, ...outcome.failed].join('; ')}</p>
     {/await}
   {/if}
-  <footer class="sized hstack">
-    <button
-      type="button"
-      class="btn primary apply"
-      class:invite={invite && canApply}
-      disabled={!canApply || !lists.serving || working !== '' || connection.readOnly}
-      onclick={() => run()}
-    >
-      {working === 'apply' ? 'Applying…' : lists.serving ? 'Apply' : 'Starting…'}
-      <kbd>{mac ? '⌘' : 'Ctrl'} ↵</kbd>
-    </button>
-    <button
-      type="button"
-      class="btn"
-      disabled={!canApply || !lists.serving || working !== '' || connection.readOnly}
-      title="Delete this file's objects from the cluster"
-      onclick={() => editorState.delete(openName)}
-    >
-      {working === 'delete' ? 'Deleting…' : 'Delete'}
-    </button>
-    {@render problems()}
-  </footer>
+  <ApplyBar {canApply} hasOutcome={outcome !== undefined} {problems} onapply={run} />
 {/if}
 
 <style>
@@ -377,60 +348,6 @@
     max-width: 34ch;
   }
 
-  footer {
-    flex: none;
-    gap: 8px;
-    padding: 8px 12px;
-    border-top: 1px solid var(--line);
-    background: var(--raised);
-  }
-
-  footer:has(:global(.footer-row)) {
-    flex-wrap: wrap;
-  }
-
-  .apply {
-    padding: 0 8px 0 14px;
-    height: 30px;
-    font-size: var(--t-m);
-  }
-
-  .invite {
-    position: relative;
-  }
-
-  /* Compositor-only, at a third of the frame rate, because system pods are still starting. */
-  .invite::after {
-    content: '';
-    position: absolute;
-    inset: 0;
-    border-radius: inherit;
-    box-shadow: 0 0 0 3px var(--accent);
-    opacity: 0;
-    pointer-events: none;
-    animation: invite 1.6s steps(22) 1s 4;
-  }
-
-  @keyframes invite {
-    from {
-      opacity: 0.55;
-    }
-
-    70%,
-    to {
-      opacity: 0;
-      transform: scale(1.1, 1.3);
-    }
-  }
-
-  .apply kbd {
-    background: none;
-    border: 0;
-    color: inherit;
-    font-family: var(--font);
-    font-weight: 500;
-  }
-
   @media (max-width: 820px) and (pointer: coarse) {
     textarea {
       font-size: 16px;
@@ -441,19 +358,6 @@
   @media (max-width: 820px) {
     textarea {
       padding: 10px 14px;
-    }
-
-    footer {
-      padding-block: 0.6vh;
-    }
-
-    footer .btn {
-      flex: 1;
-      height: var(--target);
-    }
-
-    kbd {
-      display: none;
     }
   }
 </style>
