@@ -2,7 +2,7 @@
 // hollow nodes, and give the benefit of the doubt to a command that it does not know.
 
 import type { Container, CoreV1Event, Pod } from '../../src/api/generated/types.ts';
-import { simulate, waitsForInput } from '../../src/cri/hollow/behaviour.ts';
+import { simulate, waitsForInput } from '../../src/cri/hollow/commands/simulate.ts';
 import { unknownProgramEvents } from '../../src/cri/hollow/unknown-programs.ts';
 import { argvOf, isShell } from '../../src/explain/diagnose/pods/command-line.ts';
 import { expand } from '../../src/kubelet/containers/expansion.ts';

@@ -12,6 +12,7 @@ import { awaitsInit } from '../cluster/availability.ts';
 import { suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
+import { parseScript, plainText } from '../lib/shell-parser.ts';
 import { builtins } from './builtins/builtins.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, out } from './command.ts';
 import { findAllInPath, findInPath, runFile } from './commands/bash.ts';
@@ -20,12 +21,11 @@ import { unsupportedReason } from './commands/unsupported.ts';
 import { recordFailure } from './commands/why/failed-requests.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
-import { parseScript, plainText } from './interpreter/parse.ts';
 import { singleQuoted } from './interpreter/quoting.ts';
 import { lookUp } from './registry.ts';
 import { SessionStack } from './session-stack.ts';
 
-export { isIncomplete, withoutPrompt } from './interpreter/parse.ts';
+export { isIncomplete, withoutPrompt } from '../lib/shell-parser.ts';
 
 const maxDepth = 200;
 const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;

@@ -15,7 +15,7 @@ import { execHosted, execProgramName } from '../hosted-exec.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
-import { CommandRunner } from './command-runner.ts';
+import { CommandRunner } from './commands/runner.ts';
 import type { Container } from './container.ts';
 import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';

@@ -1,11 +1,11 @@
 // Runs a script in a new shell: `bash FILE`, `sh -c TEXT` or `./FILE`.
 
+import { parseScript, plainText } from '../../lib/shell-parser.ts';
 import { readBashrc } from '../bashrc.ts';
 import { set } from '../builtins/set.ts';
 import { type CommandContext, err, out } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
-import { parseScript, plainText } from '../interpreter/parse.ts';
 import { isProgramFile } from '../program-files.ts';
 
 export async function script(args: string[], run: CommandContext): Promise<number> {

@@ -3,8 +3,8 @@
 import { expect, test, vi } from 'vitest';
 import { FileTree } from '../../files/file-tree.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
+import { isIncomplete, withoutPrompt } from '../../lib/shell-parser.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { isIncomplete, withoutPrompt } from '../../shell/interpreter/parse.ts';
 import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
 

@@ -3,7 +3,7 @@
 // with lists, `while true` and redirections.
 // Invariant: it never guesses. It stops at the first unsupported command or syntax, and the container keeps running.
 
-import { type Command, parseScript, type Statement, type Word } from './script.ts';
+import { type Command, parseScript, type Statement, type Word } from '../script.ts';
 
 export interface BehaviourContext {
   envs: Record<string, string>;

@@ -1,13 +1,13 @@
 // Runs the simulated commands of hollow containers, and applies their effects to logs, volumes and timers.
 
-import { hollowNotice } from '../../api/helpers/emulated-node.ts';
-import type { Env } from '../../env/env.ts';
-import { randomInt } from '../../env/random.ts';
-import { type Behaviour, simulate, waitsForInput } from './behaviour.ts';
-import type { Container } from './container.ts';
-import { type HollowFiles, resolveMount } from './files.ts';
-import type { HollowImages } from './images.ts';
-import { type UnknownProgramPolicy, unknownProgramEvents } from './unknown-programs.ts';
+import { hollowNotice } from '../../../api/helpers/emulated-node.ts';
+import type { Env } from '../../../env/env.ts';
+import { randomInt } from '../../../env/random.ts';
+import type { Container } from '../container.ts';
+import { type HollowFiles, resolveMount } from '../files.ts';
+import type { HollowImages } from '../images.ts';
+import { type UnknownProgramPolicy, unknownProgramEvents } from '../unknown-programs.ts';
+import { type Behaviour, simulate, waitsForInput } from './simulate.ts';
 
 interface CommandRunnerParts {
   env: Env;

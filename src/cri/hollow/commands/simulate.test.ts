@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type BehaviourContext, simulate } from './behaviour.ts';
+import { type BehaviourContext, simulate } from './simulate.ts';
 
 const context: BehaviourContext = {
   envs: { NAME: 'web', EMPTY: '' },
