@@ -18,7 +18,8 @@ import {
 } from './support.ts';
 
 let c: AddonCluster;
-const curl = (args: string) => curlFrom(c, 'curl', args);
+// During a rollout, a connection may go to a pod that has just stopped, and would wait for minutes.
+const curl = (args: string) => curlFrom(c, 'curl', `--connect-timeout 5 ${args}`);
 const json = async (args: string) => JSON.parse((await curl(args)).body);
 const podIp = (selector: string) => c.ok(`kubectl get pod -l ${selector} -o jsonpath={.items[0].status.podIP}`);
 const eventuallyLogs = (what: string, text: string | RegExp) =>
