@@ -8,7 +8,7 @@
 import type { Env, Json } from '../../env/env.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
 import type { Cause, ObjectReference, TraceContext } from '../../env/trace.ts';
-import type { Access } from '../../trace/access.ts';
+import type { Access } from '../../env/trace-payloads/access.ts';
 import { isConflict } from '../rest/errors.ts';
 import type { WorkQueue } from '../workqueue/work-queue.ts';
 

@@ -16,8 +16,8 @@ import {
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import type { TraceContext } from '../../env/trace.ts';
+import { type CycleRecord, listRejections, listScores } from '../../env/trace-payloads/scheduling.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { type CycleRecord, listRejections, listScores } from '../../trace/scheduling.ts';
 import { type ControllerDependencies, errorPrinter } from './controller.ts';
 import type { KubeObject, SchedulerOptions } from './drydock.ts';
 

@@ -25,8 +25,8 @@ import {
 } from '../../client/index.ts';
 import { ItemBackoff } from '../../client/item-backoff.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
+import { podCreations, podDeletions } from '../../env/trace-payloads/access.ts';
 import { instantOf } from '../../lib/async/date-steps.ts';
-import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { InitController } from '../shared/context.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
 import { ownedPodHandler, podsByController, podsToClaim } from '../shared/owned-pods.ts';

@@ -12,7 +12,7 @@ import {
 import { rfc3339 } from '../../env/clock.ts';
 import type { Env, Json } from '../../env/env.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
-import type { PlannedWrite } from '../../trace/access.ts';
+import type { PlannedWrite } from '../../env/trace-payloads/access.ts';
 import { annotations } from './deployment-math.ts';
 
 export class DeploymentSync {

@@ -19,9 +19,9 @@ import {
   services,
   WorkQueue,
 } from '../../client/index.ts';
+import type { PlannedWrite } from '../../env/trace-payloads/access.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
-import type { PlannedWrite } from '../../trace/access.ts';
 import type { InitController } from '../shared/context.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';

@@ -13,8 +13,8 @@ import {
   referenceTo,
 } from '../../client/index.ts';
 import type { Env } from '../../env/env.ts';
+import { podCreations, podDeletions } from '../../env/trace-payloads/access.ts';
 import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
-import { podCreations, podDeletions } from '../../trace/access.ts';
 import { comparePods } from '../replicaset/pod-ranking.ts';
 import { createExpected } from '../shared/expected-pods.ts';
 import { deletePod, podFromTemplate } from '../shared/pod-control.ts';

@@ -22,8 +22,8 @@ import {
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
+import { podCreations, podDeletions } from '../../env/trace-payloads/access.ts';
 import { instantOf } from '../../lib/async/date-steps.ts';
-import { podCreations, podDeletions } from '../../trace/access.ts';
 import type { ControllerContext, InitController, Runnable } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';

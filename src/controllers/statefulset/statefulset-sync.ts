@@ -16,9 +16,9 @@ import {
   type ReconcileContext,
   referenceTo,
 } from '../../client/index.ts';
+import type { PlannedWrite } from '../../env/trace-payloads/access.ts';
 import type { Instant } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { PlannedWrite } from '../../trace/access.ts';
 import type { CurrentPods } from '../shared/current-pods.ts';
 import { slowStartBatch } from '../shared/pod-control.ts';
 import { isPodAvailable } from '../shared/pods.ts';

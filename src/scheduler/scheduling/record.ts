@@ -5,7 +5,7 @@ import { formatQuantity, milliQuantityOf, quantityOf } from '../../api/quantity.
 import { findUntoleratedTaint } from '../../client/index.ts';
 import type { Json } from '../../env/env.ts';
 import type { Intent } from '../../env/intent.ts';
-import { type CycleRecord, listRejections, listScores } from '../../trace/scheduling.ts';
+import { type CycleRecord, listRejections, listScores } from '../../env/trace-payloads/scheduling.ts';
 import type { SchedulerCache } from '../cache/cache.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
 import { podRequests } from '../cache/resources.ts';

@@ -1,7 +1,7 @@
 // Summarizes the dry run of a preemption for the trace.
 
 import type { Pod } from '../../../api/generated/types.ts';
-import { type PreemptionRecord, preemptionCriteria } from '../../../trace/scheduling.ts';
+import { type PreemptionRecord, preemptionCriteria } from '../../../env/trace-payloads/scheduling.ts';
 import { podPriority } from '../../framework/helpers.ts';
 import type { CycleState } from '../../framework/types.ts';
 import { compareRanks, type DryRun, dryRunKey } from './index.ts';

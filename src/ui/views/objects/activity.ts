@@ -2,8 +2,8 @@
 
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { ObjectReference } from '../../../env/trace.ts';
+import type { Access, PlannedWrite } from '../../../env/trace-payloads/access.ts';
 import { asRecord, controllerName, describeUser } from '../../../explain/narrate/names.ts';
-import type { Access, PlannedWrite } from '../../../trace/access.ts';
 import type { UnplacedEvent } from '../../../trace/event.ts';
 import { intentOf } from '../../../trace/intents.ts';
 import type { TraceLog } from '../../../trace/log.ts';

@@ -3,7 +3,7 @@
 import axe from 'axe-core';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { CycleRecord } from '../../../trace/scheduling.ts';
+import type { CycleRecord } from '../../../env/trace-payloads/scheduling.ts';
 import { rewindOf } from '../../rewind/rewind.svelte.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../../testing/real-cluster.ts';
 

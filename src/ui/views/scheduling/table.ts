@@ -1,7 +1,7 @@
 // Expands the record of a scheduling cycle into a table of nodes by plugins.
 
+import type { CycleRecord, NodeScore, Rejection } from '../../../env/trace-payloads/scheduling.ts';
 import { formatList } from '../../../explain/explanation.ts';
-import type { CycleRecord, NodeScore, Rejection } from '../../../trace/scheduling.ts';
 import { counted } from '../../common/counted.ts';
 
 export type Verdict = 'passed' | 'rejected' | 'skipped' | 'not run';
