@@ -2,7 +2,7 @@
 // 1,000 watchers at 500 events/s, and memory use. Runs with in-memory etcd, with three durable members, against the
 // real kube-apiserver, and in Chromium over ports. Printed, never asserted.
 //
-// `-- verbs list watch memory durable real chromium` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the load. The
+// `verbs list watch memory durable real chromium` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the load. The
 // server runs in a separate process (test/bench/served.ts).
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,8 +1,8 @@
 // npm run bench -- loops: controller and scheduler performance on hollow nodes. Printed with targets, never asserted.
-// - `-- rollout growth decisions scheduling namespace failover` selects sections.
-// - `-- limit` runs the largest cluster, which takes up to an hour and 16 GiB.
-// - `-- --chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first).
-// - `-- ratio [--rounds=3]` alternates the rollout between headless and the page (also from dist/), and compares them.
+// - `rollout growth decisions scheduling namespace failover` selects sections.
+// - `limit` runs the largest cluster, which takes up to an hour and 16 GiB.
+// - `--chromium` runs rollout, growth and namespace in the page (from dist/: `npm run build` first).
+// - `ratio [--rounds=3]` alternates the rollout between headless and the page (also from dist/), and compares them.
 // - DRYDOCK_BENCH_SCALE=0.1 scales the load.
 
 import { loadavg } from 'node:os';

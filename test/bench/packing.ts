@@ -1,5 +1,5 @@
 // npm run bench -- packing: the smallest cell that each placement policy needs for a workload. Printed, never asserted.
-// `-- 400` sets the number of machines (default 200); `-- 400 5` also sets the number of random cells (default 3).
+// The argument `400` sets the number of machines (default 200); `400 5` also sets the number of random cells (default 3).
 //
 // The metric is cell compaction: machines are removed in random order until the workload no longer fits, allowing 0.2 %
 // of the pods to stay pending because a few are hard to place. The machine mix follows Google's 2011 cluster trace.
