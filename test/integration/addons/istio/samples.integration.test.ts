@@ -19,7 +19,7 @@ import {
 
 let c: AddonCluster;
 // During a rollout, a connection may go to a pod that has just stopped, and would wait for minutes.
-const curl = (args: string) => curlFrom(c, 'curl', `--connect-timeout 5 ${args}`);
+const curl = (args: string) => curlFrom(c, 'curl', `-m 15 ${args}`);
 const json = async (args: string) => JSON.parse((await curl(args)).body);
 const podIp = (selector: string) => c.ok(`kubectl get pod -l ${selector} -o jsonpath={.items[0].status.podIP}`);
 const eventuallyLogs = (what: string, text: string | RegExp) =>
