@@ -1,4 +1,5 @@
-// npm run docs:images: writes the list of bundled images into docs/reference/images.md. It needs only the recipes, not a build.
+// npm run docs:images: writes the list of bundled images into docs/reference/images.md.
+// It needs only the recipes, not a build.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

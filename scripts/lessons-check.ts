@@ -1,4 +1,5 @@
-// npm run lessons:check: runs every lesson's scenarios on simulated clusters. See docs/contributing/course-maintenance.md.
+// npm run lessons:check: runs every lesson's scenarios on simulated clusters.
+// See docs/contributing/course-maintenance.md.
 // Prints each error once, as file:line, with the seeds that produced it.
 
 import { fork } from 'node:child_process';

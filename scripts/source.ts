@@ -1,4 +1,5 @@
-// npm run source: assembles the corresponding source of a build, which its distributor must ship. See docs/teaching/hosting.md.
+// npm run source: assembles the corresponding source of a build, which its distributor must ship.
+// See docs/teaching/hosting.md.
 
 import { join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,4 +1,5 @@
-// npm run utilities: compiles the terminal's utilities from Debian's source to WebAssembly. See docs/contributing/image-builds.md.
+// npm run utilities: compiles the terminal's utilities from Debian's source to WebAssembly.
+// See docs/contributing/image-builds.md.
 
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// The stable API of `window.drydock`, as described in docs/reference/console.md. The package ships this file, so it has no
-// imports. Functions are declared as properties, whose parameters the compiler checks strictly.
+// The stable API of `window.drydock`, as described in docs/reference/console.md. The package ships this file, so it has
+// no imports. Functions are declared as properties, whose parameters the compiler checks strictly.
 
 declare global {
   /** Drydock's own source adds `cluster` here to reach undocumented members. */

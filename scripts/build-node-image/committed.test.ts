@@ -1,4 +1,5 @@
-// Git keeps every version of a binary for good. These tests enforce "Committed binaries" in docs/contributing/image-builds.md.
+// Git keeps every version of a binary for good.
+// These tests enforce "Committed binaries" in docs/contributing/image-builds.md.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

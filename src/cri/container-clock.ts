@@ -1,4 +1,5 @@
-// Not part of CRI: what an emulating runtime knows about the time that emulation costs a container. See docs/learning/time.md.
+// Not part of CRI: what an emulating runtime knows about the time that emulation costs a container.
+// See docs/learning/time.md.
 
 import type { Clock } from '../env/clock.ts';
 

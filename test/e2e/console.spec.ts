@@ -1,4 +1,5 @@
-// The released members of window.drydock (docs/reference/console.md). They are strings so that a rename in the source fails here.
+// The released members of window.drydock (docs/reference/console.md).
+// They are strings so that a rename in the source fails here.
 
 import { expect } from '@playwright/test';
 import manifest from '../../package.json' with { type: 'json' };

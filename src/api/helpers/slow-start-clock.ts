@@ -1,4 +1,5 @@
-// Timeouts of clients that wait for pods, which do not run while emulation slows those pods' start (docs/learning/time.md).
+// Timeouts of clients that wait for pods, which do not run while emulation slows those pods' start
+// (docs/learning/time.md).
 
 import { abortable } from '../../lib/async/abortable.ts';
 import { type Clock, timeoutSignal } from '../../lib/async/clock.ts';

@@ -1,5 +1,5 @@
-// Fields that are stored but have no effect. The API server warns about them; docs/reference/differences.md and the page's Help
-// list them.
+// Fields that are stored but have no effect.
+// The API server warns about them; docs/reference/differences.md and the page's Help list them.
 //
 // After implementing a field, delete its row; `npx vitest run --project unit src/api/support -u` regenerates the docs.
 // Invariant: a row names a field that the schema knows (a test looks each up).

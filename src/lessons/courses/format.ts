@@ -1,4 +1,5 @@
-// Parses course.yaml, as described in docs/teaching/course-reference.md. references.ts then checks its IDs against the lessons and tasks.
+// Parses course.yaml, as described in docs/teaching/course-reference.md.
+// references.ts then checks its IDs against the lessons and tasks.
 
 import { isMap } from 'yaml';
 import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';

@@ -1,5 +1,5 @@
-// What a sitting drew, as its sandbox stores it (docs/contributing/storage-formats.md). The set-up runs only once, so the text,
-// marks and solutions must keep to it, whatever the teacher publishes later.
+// What a sitting drew, as its sandbox stores it (docs/contributing/storage-formats.md).
+// The set-up runs only once, so the text, marks and solutions must keep to it, whatever the teacher publishes later.
 
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';

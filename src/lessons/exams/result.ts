@@ -1,4 +1,5 @@
-// A paper's stored result (docs/contributing/storage-formats.md). It includes the texts, so it outlives changes to the tasks.
+// A paper's stored result (docs/contributing/storage-formats.md).
+// It includes the texts, so it outlives changes to the tasks.
 
 import { isObject } from '../../lib/is-object.ts';
 import { isUndecided } from '../check.ts';

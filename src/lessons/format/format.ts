@@ -1,4 +1,5 @@
-// Parses lesson.md, as described in docs/teaching/lesson-format.md. A parsed lesson has at least one step, and unique task IDs.
+// Parses lesson.md, as described in docs/teaching/lesson-format.md.
+// A parsed lesson has at least one step, and unique task IDs.
 
 import { Lexer, type Links } from 'marked';
 import { plainLines } from '../../lib/encoding/text.ts';

@@ -1,4 +1,5 @@
-// Parses one step of lesson.md into text, questions, tasks and presenter notes. The syntax is in docs/teaching/lesson-format.md.
+// Parses one step of lesson.md into text, questions, tasks and presenter notes.
+// The syntax is in docs/teaching/lesson-format.md.
 // Stored answers are keyed by a question's index in `blocks`, so the way that text splits into blocks must not change.
 
 import { messageOf } from '../../lib/errors.ts';

@@ -1,4 +1,5 @@
-// Programs and submission files (docs/contributing/storage-formats.md). They hold no results, and are read as untrusted input.
+// Programs and submission files (docs/contributing/storage-formats.md).
+// They hold no results, and are read as untrusted input.
 
 import { type DecodedText, decodeText } from '../../lib/encoding/text.ts';
 import { isObject } from '../../lib/is-object.ts';

@@ -1,4 +1,5 @@
-// The `trace` command: follows one connection from a pod. Its output is documented in docs/learning/network-trace.md#options-and-exit-codes.
+// The `trace` command: follows one connection from a pod.
+// Its output is documented in docs/learning/network-trace.md#options-and-exit-codes.
 
 import { findCall } from '../../command/call.ts';
 import { text } from '../../command/flags.ts';

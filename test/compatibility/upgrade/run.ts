@@ -1,4 +1,5 @@
-// npm run test:upgrade: opens a browser profile written by a released build with the current one. See docs/contributing/testing.md.
+// npm run test:upgrade: opens a browser profile written by a released build with the current one.
+// See docs/contributing/testing.md.
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
-// The responses in which our API server may differ from the real one. docs/reference/differences.md states each of them.
+// The responses in which our API server may differ from the real one.
+// docs/reference/differences.md states each of them.
 
 import { isDeepStrictEqual } from 'node:util';
 import { itemsOf, propertyOf, valuesOf } from '../../../src/api/cel/schema-types.ts';

@@ -1,4 +1,5 @@
-// Container time on a Linux node (docs/learning/time.md). test/suites/nodes/behaviours/emulation.txt has the longer cases.
+// Container time on a Linux node (docs/learning/time.md).
+// test/suites/nodes/behaviours/emulation.txt has the longer cases.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Pod } from '../../../src/api/generated/types.ts';

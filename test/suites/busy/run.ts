@@ -1,4 +1,5 @@
-// Does the same work in the page beside 0, 1 and 4 busy loops per core, and compares the outcomes (docs/learning/time.md).
+// Does the same work in the page beside 0, 1 and 4 busy loops per core, and compares the outcomes
+// (docs/learning/time.md).
 //
 //   npm run image && npm run build     prerequisite
 //   npx tsx test/suites/busy/run.ts 0 4       only these numbers of loops per core; the first is the reference

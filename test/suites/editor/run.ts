@@ -1,4 +1,5 @@
-// Measures the editor's checks on directories of manifests, such as course repositories. See docs/contributing/testing.md.
+// Measures the editor's checks on directories of manifests, such as course repositories.
+// See docs/contributing/testing.md.
 //
 //   npm run test:editor -- DIRECTORY... [--mistakes=100] [--seed=1] [--files=N] [--dist=dist] [--port=4791]
 

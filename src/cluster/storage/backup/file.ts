@@ -1,4 +1,5 @@
-// The backup file: a header line, a JSON manifest, and then the sandbox files. See docs/contributing/storage-formats.md.
+// The backup file: a header line, a JSON manifest, and then the sandbox files.
+// See docs/contributing/storage-formats.md.
 
 import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';

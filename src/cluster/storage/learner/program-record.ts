@@ -1,4 +1,5 @@
-// The stored versions of one assignment's program (docs/contributing/storage-formats.md), and the rules that update them.
+// The stored versions of one assignment's program (docs/contributing/storage-formats.md), and the rules that update
+// them.
 //
 // Invariant: a version is replaced only by a live edit of that same version. Any other text is added.
 

@@ -1,4 +1,5 @@
-// Emulation and a busy computer as causes: slow starts, and timeouts that Drydock cannot extend (docs/learning/time.md).
+// Emulation and a busy computer as causes: slow starts, and timeouts that Drydock cannot extend
+// (docs/learning/time.md).
 
 import { emulationSlowdown, slowStartDelay } from '../../../api/emulation.ts';
 import type { Pod } from '../../../api/generated/types.ts';
