@@ -23,6 +23,7 @@ export const movedSections = new Map([
   ['checking-courses?id=files', 'teaching/checking-courses?id=what-is-checked'],
   ['checking-courses?id=flags', 'teaching/course-reference?id=drydock-check'],
   ['checking-courses?id=solutions', 'teaching/checking-courses?id=what-is-checked'],
+  ['compatibility?id=compatibility', 'reference/compatibility'],
   ['compatibility?id=reporting-a-bug', 'learning/troubleshooting?id=reporting-a-bug'],
   ['compatibility?id=step-names', 'reference/compatibility?id=what-is-stable'],
   ['course-images?id=the-cache', 'teaching/course-reference?id=the-cache'],
