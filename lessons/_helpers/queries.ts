@@ -70,7 +70,7 @@ export const ownPodWrites = (look: Look) =>
   look.trace
     .events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' }, afterSeq: look.began })
     .flatMap(({ subject, detail }) => {
-      const { user, verb } = (detail ?? {}) as { user?: string; verb?: string };
+      const { user, verb } = detail ?? {};
       return user === 'kubernetes-admin' ? [{ name: subject?.name, verb }] : [];
     });
 

@@ -14,7 +14,7 @@ async function runsOnEveryNode(look: Look, name: string): Promise<Verdict> {
 /** Whether the learner deleted an agent after changing node-2. */
 function deletedAfterCordon({ trace, began }: Look): boolean {
   const writes = trace.events({ gates: ['committed'], afterSeq: began }).flatMap(({ subject, detail }) => {
-    const { user, verb } = (detail ?? {}) as { user?: string; verb?: string };
+    const { user, verb } = detail ?? {};
     return user === 'kubernetes-admin' && subject ? [{ name: subject.name, verb }] : [];
   });
   const cordon = writes.findIndex(({ name }) => name === 'node-2');

@@ -11,10 +11,10 @@ const onSettings =
   };
 
 /** The verbs of the writes to `settings` since the lesson started, in order. */
-const writeVerbs = (look: Look): string[] =>
+const writeVerbs = (look: Look) =>
   look.trace
     .events({ gates: ['committed'], subject: { kind: 'ConfigMap', name: 'settings' }, afterSeq: look.began })
-    .map(({ detail }) => (detail as { verb: string }).verb);
+    .map(({ detail }) => detail?.verb);
 
 export const checks: Record<string, Check> = {
   both: onSettings(({ data }) => {

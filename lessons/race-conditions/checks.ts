@@ -9,7 +9,7 @@ const counterValue = async (look: Look) => valueIn(await look.get<ConfigMap>(`${
 /** Counts requests rather than commits, because a patch that writes the current value commits nothing. */
 const successfulWrites = (look: Look, verb: 'patch' | 'update'): number =>
   look.trace.events({ gates: ['request'], afterSeq: look.began }).filter(({ detail }) => {
-    const request = detail as { verb: string; responseStatus: number; objectRef?: { resource: string; name?: string } };
+    const request = detail ?? {};
     const { resource, name } = request.objectRef ?? {};
     return request.verb === verb && request.responseStatus === 200 && resource === 'configmaps' && name === 'counter';
   }).length;

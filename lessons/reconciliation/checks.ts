@@ -1,5 +1,6 @@
 import type { ReplicaSet } from '../../src/api/generated/types.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
+import { observationsOf } from '../../src/trace/fields.ts';
 import { intentOf } from '../../src/trace/intents.ts';
 import { count, eventsOf, podNamed, podsOf, running } from '../_helpers/queries.ts';
 
@@ -13,16 +14,17 @@ const traceSkew = 100;
 function observedCounts(look: Look): number[] {
   const deletion = look.trace
     .events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' }, afterSeq: look.began })
-    .find(({ detail }) => (detail as { verb?: string } | undefined)?.verb === 'delete');
+    .find(({ detail }) => detail?.verb === 'delete');
   if (!deletion) return [];
   const reconciles = look.trace.events({
     gates: ['reconcile'],
     subject: { kind: 'ReplicaSet', name: 'worker' },
     afterSeq: look.began,
   });
-  return reconciles.flatMap(({ saw, time }) => {
-    if (time < deletion.time - traceSkew) return [];
-    const { replicas, wanted } = saw as { replicas: number; wanted: number };
+  return reconciles.flatMap((reconcile) => {
+    if (reconcile.time < deletion.time - traceSkew) return [];
+    const { replicas, wanted } = observationsOf(reconcile);
+    if (typeof replicas !== 'number' || typeof wanted !== 'number') return [];
     return replicas < wanted ? [replicas] : [];
   });
 }

@@ -2,15 +2,17 @@
 
 import type { Clock } from './clock.ts';
 import { type Random, randomHex } from './random.ts';
-import type { Gate, Trace, TraceContext, TraceRecord } from './trace.ts';
+import type { Gate, ReceivedRecord, Trace, TraceContext, TraceRecord } from './trace.ts';
 
-/** A record with its component, time and span. Has the same shape as UnplacedEvent in trace/event.ts. */
-export interface StampedRecord extends TraceRecord {
+/** A record with its component, time and span. */
+export type StampedRecord = ReceivedRecord & {
+  /** Cluster milliseconds at the component. */
   time: number;
+  /** The process: "kube-scheduler-1". */
   component: string;
   traceId: string;
   spanId: string;
-}
+};
 
 /** Where a process's trace goes. */
 export interface TraceSink {

@@ -4,8 +4,8 @@
 // Contexts are W3C trace contexts, passed explicitly because browsers have no async-local storage. A write sends its
 // span in the `traceparent` header, the API server records it with the revision, and later work cites that revision.
 
-import type { Json } from './env.ts';
 import type { Intent } from './intent.ts';
+import type { Payloads } from './trace-payloads/payloads.ts';
 
 export interface TraceContext {
   /** 32 hexadecimal digits. */
@@ -47,28 +47,9 @@ export type Cause = { resourceVersion: string; object?: ObjectReference } | { sp
  *  leader        a Lease holder changed                            (leader election)
  *  process       a process started, died or was killed             (cluster)
  */
-export type Gate =
-  | 'request'
-  | 'write'
-  | 'committed'
-  | 'raft send'
-  | 'raft'
-  | 'watch event'
-  | 'dequeue'
-  | 'reconcile'
-  | 'schedule'
-  | 'schedule failed'
-  | 'bind'
-  | 'sync pod'
-  | 'runtime'
-  | 'container'
-  | 'probe'
-  | 'sync proxy'
-  | 'leader'
-  | 'process';
+export type Gate = keyof Payloads;
 
-export interface TraceRecord {
-  gate: Gate;
+interface CommonFields {
   /** The span this belongs to. Default: a new span. */
   context?: TraceContext;
   /** The span that began this one. */
@@ -78,34 +59,21 @@ export interface TraceRecord {
   /** The object it is about. */
   subject?: ObjectReference;
   causes?: Cause[];
-  /** What the component saw: small, JSON-able, meant to be read ({ replicas: 2, wanted: 3 }). */
-  saw?: Json;
   /** What it is about to do or did, in order. Empty if it found nothing to do. */
   intents?: readonly Intent[];
-  /** Anything else a panel may show. */
-  detail?: Json;
 }
 
-/** `detail.facts` of the API server's `write` and `request` events: what an audit event does not say. */
-export type RequestFacts = {
-  method: string;
-  userAgent: string;
-  fieldManager?: string;
-  /** The Kubectl-Session header, which the requests of one command share. */
-  session?: string;
-  /** The kind that the URL names. A request may write other kinds too, such as a ResourceQuota. */
-  kind?: string;
-  /** The resourceVersion on which the client made its write conditional, and the one that was stored. */
-  precondition?: string;
-  stored?: string;
-  /** The resourceVersion that a GET returned. */
-  returned?: string;
-  /** How many objects a list returned, and the names of the first few. */
-  listed?: { count: number; names: string[] };
-  /** From the Status of a failed request. */
-  reason?: string;
-  message?: string;
-};
+/** A record as a component must produce it. Its gate determines the types of `saw` and `detail`. */
+export type TraceRecord = { [G in Gate]: CommonFields & { gate: G } & Payloads[G] }[Gate];
+
+interface ReceivedAt<G extends Gate> extends CommonFields {
+  gate: G;
+  saw?: G extends 'reconcile' ? Payloads[G]['saw'] : Partial<Payloads[G]['saw']>;
+  detail?: Partial<Payloads[G]['detail']>;
+}
+
+/** A record as a reader gets it. It may come from an older release, so any field of `saw` or `detail` may be absent. */
+export type ReceivedRecord = { [G in Gate]: ReceivedAt<G> }[Gate];
 
 export interface Trace {
   /** A new span: in the parent's trace, or the root of a trace of its own. */

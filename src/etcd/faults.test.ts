@@ -197,7 +197,7 @@ test('lease reads send no messages, and fall back to ReadIndex when the lease ex
   const startTime = c.simulation.now();
   for (let i = 0; i < 20; i++) expect((await read(leader)).status).toBe(200);
   expect(c.simulation.now() - startTime).toBeLessThan(200);
-  const heartbeats = c.trace.filter(({ detail }) => (detail as { type?: string }).type === 'heartbeat');
+  const heartbeats = c.trace.filter(({ gate, detail }) => gate === 'raft send' && detail?.type === 'heartbeat');
   // Only periodic heartbeats were sent.
   expect(heartbeats.length).toBeLessThan(10);
   // An isolated leader serves reads until its lease expires, which is before another can be elected.

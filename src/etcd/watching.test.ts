@@ -69,7 +69,7 @@ test('a slow watcher fails with the compact revision when compaction overtakes i
 
 test('Raft messages and their delivery are traced only while tracing is enabled', async () => {
   const c = await startCluster({ seed: 43 });
-  const sent = () => c.trace.filter(({ gate }) => gate === 'raft send');
+  const sent = () => c.trace.filter((record) => record.gate === 'raft send');
   await c.simulation.run(500);
   expect(sent()).toEqual([]);
   for (const name of c.names) c.simulation.gates(name)?.want(['raft send']);
@@ -82,14 +82,14 @@ test('Raft messages and their delivery are traced only while tracing is enabled'
   const fates = (from: string, to: string) =>
     new Set(
       sent()
-        .map(({ detail }) => detail as { from?: string; to: string; fate: string })
+        .map(({ detail }) => detail ?? {})
         .filter((detail) => detail.from === from && detail.to === to)
         .map(({ fate }) => fate),
     );
   expect(fates(leader, cut)).toEqual(new Set(['dropped']));
   expect(fates(leader, late)).toEqual(new Set(['delayed', 'delivered']));
   expect(fates(late, leader)).toEqual(new Set(['sent', 'delivered']));
-  const append = sent().find(({ detail }) => (detail as { type: string }).type === 'app');
+  const append = sent().find(({ detail }) => detail?.type === 'app');
   expect(append?.detail).toMatchObject({ from: leader, term: expect.any(Number), index: expect.any(Number) });
   for (const name of c.names) c.simulation.gates(name)?.want([]);
   c.trace.length = 0;
@@ -107,7 +107,7 @@ test('idle members exchange only heartbeats', async () => {
   // Two followers, ten heartbeats a second, and a response to each.
   expect(sent.length).toBeGreaterThan(390);
   expect(sent.length).toBeLessThan(410);
-  expect(new Set(sent.map(({ detail }) => (detail as { type: string }).type))).toEqual(
+  expect(new Set(sent.map(({ gate, detail }) => gate === 'raft send' && detail?.type))).toEqual(
     new Set(['heartbeat', 'heartbeatResp']),
   );
   expect(c.trace.filter(({ gate }) => gate !== 'raft send')).toEqual([]);

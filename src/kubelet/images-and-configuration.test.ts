@@ -29,9 +29,7 @@ describe('images', () => {
       'Failed Error: ImagePullBackOff',
     ]);
     await world.until('bad-12', waiting('ErrImagePull'), 12_000);
-    const list = world.records.filter(
-      (record) => record.gate === 'runtime' && (record.detail as { call: string }).call === 'PullImage',
-    );
+    const list = world.records.filter((record) => record.gate === 'runtime' && record.detail?.call === 'PullImage');
     expect(list.length).toBe(2);
   });
 

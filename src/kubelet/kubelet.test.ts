@@ -46,14 +46,10 @@ describe('a pod', () => {
       intents: [{ type: 'createSandbox' }, { type: 'start', container: 'main' }],
       causes: [{ resourceVersion: created.metadata.resourceVersion }],
     });
-    const calls = world.records.filter(
-      (record) => record.gate === 'runtime' && record.subject?.name === created.metadata.name,
-    );
-    expect(calls.map((record) => (record.detail as { call: string }).call)).toEqual([
-      'RunPodSandbox',
-      'CreateContainer',
-      'StartContainer',
-    ]);
+    const calls = world.records
+      .filter((record) => record.gate === 'runtime')
+      .filter((record) => record.subject?.name === created.metadata.name);
+    expect(calls.map((record) => record.detail?.call)).toEqual(['RunPodSandbox', 'CreateContainer', 'StartContainer']);
     for (const call of calls) expect(call.parentSpanId).toBe(sync?.spanId);
     const runs = world.records.find(
       (record) => record.gate === 'container' && record.subject?.name === created.metadata.name,

@@ -2,9 +2,10 @@
 // Invariants: a stopped kubelet makes no mutating calls; reads are not gated; errors propagate unchanged.
 
 import type * as cri from '../cri/runtime.ts';
-import type { Env, Json } from '../env/env.ts';
+import type { Env } from '../env/env.ts';
 import type { RuntimeCall } from '../env/intent.ts';
 import type { ObjectReference, TraceContext } from '../env/trace.ts';
+import type { RuntimeArguments } from '../env/trace-payloads/payloads.ts';
 import { messageOf } from '../lib/errors.ts';
 
 /** The last call that started or stopped a container, traced as the cause of its state change. */
@@ -118,7 +119,7 @@ export class RuntimeService {
   private async gated<T>(
     context: CallContext,
     call: RuntimeCall,
-    detail: { [key: string]: Json },
+    detail: RuntimeArguments,
     run: (spanId: string) => Promise<T>,
   ): Promise<T> {
     const span = this.env.trace.span(context.trace);

@@ -4,8 +4,9 @@ import { awaitsSlowStart } from '../api/emulation.ts';
 import type { ObjectMeta, Pod } from '../api/generated/types.ts';
 import { isReady as hasReadyCondition } from '../api/helpers/readiness.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Gate } from '../env/trace.ts';
 import { type Instant, instantOf } from '../lib/async/date-steps.ts';
-import type { TraceEvent } from '../trace/event.ts';
+import type { EventAt } from '../trace/event.ts';
 import { intentOf } from '../trace/intents.ts';
 import { exposeWills, fromWill } from '../trace/legacy-will.ts';
 import type { TraceFilter, TraceLog } from '../trace/log.ts';
@@ -26,7 +27,7 @@ export function slowStartIn(pods: readonly Pod[], now: Instant | number): string
   return pod && `pod ${pod.metadata.name} is starting slowly because it is emulated`;
 }
 
-type ReleasedEvent = TraceEvent & { will?: string };
+type ReleasedEvent<G extends Gate = Gate> = EventAt<G> & { will?: string };
 
 export interface Look {
   /**
@@ -39,7 +40,7 @@ export interface Look {
   /** The items of a collection; [] if the server does not know it. */
   list<T>(path: string): Promise<T[]>;
   /** Events have `will` for checks that were written for release 0.5. New checks read `intents`. */
-  trace: { events(filter?: TraceFilter, limit?: number): ReleasedEvent[] } & TraceLog;
+  trace: { events<G extends Gate = Gate>(filter?: TraceFilter<G>, limit?: number): ReleasedEvent<G>[] } & TraceLog;
   /** The newest event when the lesson began: `trace.events({ afterSeq: began })` is what happened since. */
   began: number;
   cluster: Cluster;
@@ -135,4 +136,4 @@ export async function labelled<T extends { metadata: ObjectMeta }>(
 export const ownWrites = (context: Look, subject: { kind: string; namespace?: string; name?: string }): number =>
   context.trace
     .events({ gates: ['committed'], subject, afterSeq: context.began })
-    .filter(({ detail }) => (detail as { user?: string } | undefined)?.user === 'kubernetes-admin').length;
+    .filter(({ detail }) => detail?.user === 'kubernetes-admin').length;

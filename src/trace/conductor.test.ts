@@ -13,7 +13,7 @@ function looping(names: string[]) {
     const trace = simulation.gates(name)!;
     conductor.attach(name, { hold: (gates) => trace.hold(gates), release: (id) => trace.release(id) });
     const loop = async (t: Trace) => {
-      const held = t.gate({ gate: 'reconcile', detail: name });
+      const held = t.gate({ gate: 'reconcile', saw: name });
       if (held) await held;
       passed.push(name);
       env.clock.after(1000, () => void loop(t));
@@ -36,7 +36,7 @@ describe('Conductor', () => {
     conductor.pause();
     await simulation.run(5000);
     expect(passed).toEqual([]);
-    expect(conductor.state.waiting.map((gate) => gate.event.detail)).toEqual(['a', 'b']);
+    expect(conductor.state.waiting.map((gate) => gate.event.saw)).toEqual(['a', 'b']);
     conductor.step();
     await simulation.run(10);
     expect(passed).toEqual(['a']);

@@ -1,15 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { UnplacedEvent } from './event.ts';
 import { TraceLog } from './log.ts';
+import { event as baseEvent } from './testing/event.ts';
 
-const event = (spanId: string, change: Partial<UnplacedEvent> = {}): UnplacedEvent => ({
-  gate: 'reconcile',
-  component: 'test',
-  time: 0,
-  traceId: 't',
-  spanId,
-  ...change,
-});
+const event = (spanId: string, change: Partial<UnplacedEvent> = {}): UnplacedEvent =>
+  baseEvent({ component: 'test', spanId, ...change });
 
 const committed = (spanId: string, parentSpanId: string, resourceVersion: string) =>
   event(spanId, { gate: 'committed', parentSpanId, subject: { kind: 'Pod', name: 'p', resourceVersion } });

@@ -9,7 +9,7 @@
 import { qualifiedKind } from '../api/qualified-kind.ts';
 import type { Cause, Gate, ObjectReference } from '../env/trace.ts';
 import { pushTo } from '../lib/maps.ts';
-import type { TraceEvent, UnplacedEvent } from './event.ts';
+import type { EventAt, TraceEvent, UnplacedEvent } from './event.ts';
 import { isWriteOf } from './intents.ts';
 
 /**
@@ -21,8 +21,8 @@ const skew = 250;
 /** Gates that a timer can also trigger. */
 const timerGates: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
 
-export interface TraceFilter {
-  gates?: readonly Gate[];
+export interface TraceFilter<G extends Gate = Gate> {
+  gates?: readonly G[];
   component?: string;
   traceId?: string;
   /** Matches subjects by kind, namespace and name as far as given. */
@@ -92,8 +92,8 @@ export class TraceLog {
   }
 
   /** Matching events, oldest first. `limit` keeps the newest. */
-  events(filter: TraceFilter = {}, limit = Number.POSITIVE_INFINITY): TraceEvent[] {
-    const found: TraceEvent[] = [];
+  events<G extends Gate = Gate>(filter: TraceFilter<G> = {}, limit = Number.POSITIVE_INFINITY): EventAt<G>[] {
+    const found: EventAt<G>[] = [];
     for (let i = this.#events.length - 1; i >= 0 && found.length < limit; i--) {
       const event = this.#events[i] as TraceEvent;
       if (filter.afterSeq !== undefined && event.seq <= filter.afterSeq) break;
@@ -220,7 +220,7 @@ export class TraceLog {
 
 function isOutcome({ gate, detail }: UnplacedEvent): boolean {
   if (gate === 'committed') return true;
-  const status = gate === 'request' ? (detail as { responseStatus?: number } | undefined)?.responseStatus : undefined;
+  const status = gate === 'request' ? detail?.responseStatus : undefined;
   return status === 403 || status === 422;
 }
 
@@ -234,8 +234,9 @@ function lastBefore(span: readonly TraceEvent[], event: UnplacedEvent & { seq?: 
   return arrived[arrived.length - 1] ?? span.findLast((other) => other.time <= event.time + skew) ?? span[0];
 }
 
-function matches(event: TraceEvent, filter: TraceFilter): boolean {
-  if (filter.gates && !filter.gates.includes(event.gate)) return false;
+function matches<G extends Gate>(event: TraceEvent, filter: TraceFilter<G>): event is EventAt<G> {
+  const gates: readonly Gate[] | undefined = filter.gates;
+  if (gates && !gates.includes(event.gate)) return false;
   if (filter.component && event.component !== filter.component) return false;
   if (filter.traceId && event.traceId !== filter.traceId) return false;
   const wanted = filter.subject;

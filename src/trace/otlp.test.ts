@@ -1,16 +1,12 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from './event.ts';
 import { toOtlp } from './otlp.ts';
+import { event as unplaced } from './testing/event.ts';
 
 const id = (digit: string, length = 16) => digit.repeat(length);
 const event = (change: Partial<TraceEvent>): TraceEvent => ({
   seq: 1,
-  gate: 'reconcile',
-  component: 'kube-controller-manager-1',
-  time: 1_766_000_000_000,
-  traceId: id('a', 32),
-  spanId: id('1'),
-  ...change,
+  ...unplaced({ time: 1_766_000_000_000, traceId: id('a', 32), spanId: id('1'), ...change }),
 });
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1', resourceVersion: '7' };
 
@@ -30,10 +26,11 @@ const log: TraceEvent[] = [
     traceId: id('b', 32),
     spanId: id('3'),
     causes: [{ resourceVersion: '7' }, { resourceVersion: '1' }, { spanId: id('1') }, { reason: 'timer' }],
-    saw: { feasible: 2, rejected: ['node-1'] },
+    saw: { feasible: 2, rejected: 1 },
     intents: [{ type: 'bind', node: 'node-2' }],
   }),
-  event({ saw: 0.5, detail: true }),
+  event({ saw: 0.5 }),
+  event({ saw: true }),
 ];
 
 /** The fields that trace.proto and common.proto name, in JSON's spelling, and how OTLP writes them. */

@@ -7,20 +7,31 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../src/cluster/cluster.ts';
-import type { TraceRecord } from '../../src/env/trace.ts';
+import type { ReceivedRecord } from '../../src/env/trace.ts';
+import { narrate } from '../../src/explain/narrate/narrate.ts';
+import { describeObserved } from '../../src/explain/narrate/observations.ts';
+import { describeQueue } from '../../src/explain/narrate/queue-and-cache.ts';
+import { scenesOf } from '../../src/explain/narrate/scenes.ts';
+import { wholeTrace } from '../../src/explain/sequence/selection.ts';
+import { buildSequence } from '../../src/explain/sequence/sequence.ts';
+import { TraceIndex } from '../../src/explain/sequence/trace-index.ts';
 import { isKill, lookAt } from '../../src/lessons/check.ts';
 import { Conductor } from '../../src/trace/conductor.ts';
+import type { UnplacedEvent } from '../../src/trace/event.ts';
 import { describeIntents } from '../../src/trace/intent-text.ts';
 import { exposeWills, fromWill, willOf } from '../../src/trace/legacy-will.ts';
 import { TraceLog } from '../../src/trace/log.ts';
 import { toOtlp } from '../../src/trace/otlp.ts';
 import { event } from '../../src/trace/testing/event.ts';
 import { compileCondition } from '../../src/ui/state/trace/expression.ts';
+import { recordOf, weightOf } from '../../src/ui/timeline/describe.ts';
+import { activityOf } from '../../src/ui/views/objects/activity.ts';
+import { attemptsOf, isSchedulingEvent } from '../../src/ui/views/scheduling/attempts.ts';
 
 const rows = readFileSync(new URL('released-trace.jsonl', import.meta.url), 'utf8')
   .trim()
   .split('\n')
-  .map((line) => JSON.parse(line) as TraceRecord & { will: string; shown?: string });
+  .map((line) => JSON.parse(line) as ReceivedRecord & { will: string; shown?: string });
 
 describe.each(rows)('$gate: $will', ({ will, shown = will, intents, ...rest }) => {
   const today = event({ ...rest, intents });
@@ -65,4 +76,53 @@ test("a user's text is recorded and matched as it is", () => {
   const text = 'let go of $& {name}, create 2 Pods';
   const step = event({ intents: [{ type: 'text', text }] });
   expect([willOf(step), describeIntents(step)]).toEqual([text, text]);
+});
+
+describe('readers of the trace', () => {
+  /** Passes records through the narration, the timeline, the views and the export. */
+  function readAll(records: UnplacedEvent[]): void {
+    const log = new TraceLog();
+    // Each record occurs twice, so that it is also described as part of a group.
+    log.append(records.flatMap((record) => [record, record]));
+    const events = log.events();
+    for (const each of events) {
+      for (const read of [narrate, describeObserved, describeQueue, recordOf, weightOf]) read(each);
+      activityOf({ events: [each], source: 'selected', includes: () => true }, log);
+    }
+    scenesOf(events, log);
+    buildSequence(new TraceIndex(events), wholeTrace, { detail: 'all' });
+    attemptsOf(events, log);
+    toOtlp(events);
+  }
+
+  test.each([undefined, {}])('accept records whose `saw` and `detail` are %j', (payload) => {
+    const records = [...rows, { gate: 'watch event' } as const].map((row, i) =>
+      Object.assign(event(row), { spanId: `span-${i}`, saw: payload, detail: payload }),
+    );
+    expect(() => readAll(records)).not.toThrow();
+  });
+
+  test('describe a scheduling cycle of an early release, which has only rejections', () => {
+    const cycle = event({
+      gate: 'schedule',
+      subject: { kind: 'Pod', name: 'web' },
+      intents: [{ type: 'unschedulable' }],
+      detail: { rejected: [{ node: 'node-1', plugin: 'NodeResourcesFit', reasons: ['Insufficient cpu'] }] },
+    });
+    expect(narrate(cycle)).toBe('No node fits Pod web, so it stays Pending: insufficient CPU.');
+    expect(isSchedulingEvent(cycle)).toBe(false);
+  });
+
+  test.each([
+    { saw: null, text: '' },
+    { saw: 0, text: 'It observed: 0.' },
+    { saw: 'two pods', text: 'It observed: two pods.' },
+    { saw: [1, null], text: 'It observed: [1,null].' },
+    { saw: { used: null }, text: 'Recorded usage: nothing.' },
+  ])("accept $saw as the observation of a user's program", ({ saw, text }) => {
+    const record = event({ saw, intents: [{ type: 'text', text: 'wait' }] });
+    expect(describeObserved(record)).toBe(text);
+    expect(compileCondition('saw.replicas > 2')(record)).toBe(false);
+    expect(() => readAll([record])).not.toThrow();
+  });
 });

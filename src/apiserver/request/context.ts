@@ -1,7 +1,8 @@
 // Per-request state: the user, request info, trace span, warnings and audit annotations.
 
 import type { Env } from '../../env/env.ts';
-import type { RequestFacts, TraceContext } from '../../env/trace.ts';
+import type { TraceContext } from '../../env/trace.ts';
+import type { RequestFacts } from '../../env/trace-payloads/payloads.ts';
 import type { RequestAudit } from '../audit/request-audit.ts';
 import type { Flow } from '../flowcontrol/classifier.ts';
 import type { KubeObject } from '../object.ts';

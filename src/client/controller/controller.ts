@@ -9,6 +9,7 @@ import type { Env, Json } from '../../env/env.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
 import type { Cause, ObjectReference, TraceContext } from '../../env/trace.ts';
 import type { Access } from '../../env/trace-payloads/access.ts';
+import type { ReconcileDetail } from '../../env/trace-payloads/payloads.ts';
 import { isConflict } from '../rest/errors.ts';
 import type { WorkQueue } from '../workqueue/work-queue.ts';
 
@@ -18,7 +19,7 @@ interface Plan extends Access {
   /** Small and readable: { replicas: 2, wanted: 3 }. */
   saw?: Json;
   intent: ControllerIntent | ControllerIntent[];
-  detail?: Json;
+  detail?: ReconcileDetail['more'];
 }
 
 export interface ReconcileContext {

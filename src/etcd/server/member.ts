@@ -6,8 +6,9 @@
 
 import type { Cancel } from '../../env/clock.ts';
 import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
-import type { Env, Json } from '../../env/env.ts';
+import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
+import type { RaftState } from '../../env/trace-payloads/payloads.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Member } from '../api/types.ts';
@@ -356,7 +357,7 @@ export class EtcdMember {
     if (this.config.foldsHistory) this.state.store.fold(folding.newest, folding.most);
   }
 
-  private brief(raft: Raft): { [key: string]: Json } {
+  private brief(raft: Raft): RaftState {
     const leader = this.state.attributes.get(raft.leader)?.name ?? '';
     return { role: raft.role, term: raft.term, leader, commit: raft.log.committed, applied: raft.log.applied };
   }

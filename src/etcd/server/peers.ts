@@ -7,6 +7,7 @@ import type { Json } from '../../env/env.ts';
 import type { Channel } from '../../env/network.ts';
 import type { Random } from '../../env/random.ts';
 import type { Trace } from '../../env/trace.ts';
+import type { RaftMessageSummary } from '../../env/trace-payloads/payloads.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -275,8 +276,8 @@ async function readPieces(wire: Extract<Wire, { k: 'raft' }>, clock: Clock): Pro
 }
 
 /** Summarizes a message for the UI. */
-function summary(m: Message): { [key: string]: Json } {
-  const out: { [key: string]: Json } = { type: m.type, term: m.term };
+function summary(m: Message): RaftMessageSummary {
+  const out: RaftMessageSummary = { type: m.type, term: m.term };
   if (m.index !== undefined) out.index = m.index;
   if (m.logTerm !== undefined) out.logTerm = m.logTerm;
   if (m.commit !== undefined) out.commit = m.commit;

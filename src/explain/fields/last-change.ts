@@ -3,7 +3,6 @@
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatDuration, type ObjectKey } from '../explanation.ts';
-import { asRecord } from '../narrate/names.ts';
 
 /** The maximum number of revisions read per lookup. */
 const maxRevisions = 100;
@@ -38,7 +37,7 @@ export async function lastChange(
   let since: number | undefined;
   for (const event of writes) {
     const ago = `${formatDuration(now - event.time)} ago`;
-    const { replaced } = asRecord(event.detail);
+    const replaced = event.detail?.replaced;
     if (!replaced) return { sentence: `It has not changed since the ${kind} was created, ${ago}.`, event };
     const before = await valueAt(Number(replaced)).catch(() => undefined);
     if (before === undefined) break;

@@ -3,10 +3,11 @@
 
 import { pluralize } from '../../lib/pluralize.ts';
 import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
+import { errorOf, observationsOf, userOf } from '../../trace/fields.ts';
 import { intentOf, intentsOf, isElected, isWriteOf } from '../../trace/intents.ts';
 import { formatList } from '../explanation.ts';
-import { terminationReason } from './kubelet.ts';
-import { asRecord, describePods, ownerNameOf, podCount } from './names.ts';
+import { exitedContainers, isForDeletedPod, terminationReason } from './kubelet.ts';
+import { describePods, ownerNameOf, podCount } from './names.ts';
 import {
   describePartition,
   describeProbe,
@@ -30,7 +31,7 @@ export interface Action {
   events: readonly TraceEvent[];
 }
 
-const isNodes = ({ detail }: UnplacedEvent) => String(asRecord(detail)['user']).startsWith('system:node:');
+const isByKubelet = (event: UnplacedEvent) => userOf(event)?.startsWith('system:node:');
 
 /** Cluster ms by which a controller's event may precede the trace of the user's write that caused it. */
 const headStart = 100;
@@ -46,13 +47,13 @@ export const isCounted = (key: string): boolean => key.startsWith('same ');
 
 /** Whether a kubelet starts a container that has ended, and not the next one after it. */
 const isRestart = (event: UnplacedEvent): boolean =>
-  intentsOf(event, 'start').some(({ container }) => asRecord(asRecord(event.saw)['found'])[container] === 'exited');
+  intentsOf(event, 'start').some(({ container }) => exitedContainers(event).includes(container));
 
 const isNoStart = (event: UnplacedEvent): boolean => intentOf(event, 'startFailed') !== undefined;
 
 /** The actions an event may belong to, most likely first. It joins one in progress, or else starts the last. */
 export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
-  const { gate, component, intents = [], subject, saw, detail } = event;
+  const { gate, component, intents = [], subject } = event;
   const [intent] = intents;
   const { kind = '', name = '' } = subject ?? {};
   const set = `${subject?.namespace} ${ownerNameOf(subject)}`;
@@ -62,7 +63,7 @@ export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
   const again = { ...end, after: isRestart };
   switch (intent?.type) {
     case 'write':
-      if (gate !== 'committed' || !isNodes(event)) break;
+      if (gate !== 'committed' || !isByKubelet(event)) break;
       if (isWriteOf(event, 'delete', 'Pod')) return [stop];
       if (isWriteOf(event, 'create', 'Node')) return [{ key: 'join' }];
       break;
@@ -76,7 +77,7 @@ export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
     case 'syncEndpointSlices':
       return [{ key: `slices ${set}` }];
     case 'evict':
-      return [{ key: `evict ${asRecord(saw)['node']}` }];
+      return [{ key: `evict ${observationsOf(event)['node']}` }];
     case 'collect':
       return [{ key: `orphan ${kind} ${set}` }];
     case 'taint':
@@ -109,12 +110,12 @@ export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
   switch (gate) {
     case 'sync pod':
       if (intent?.type === 'retrySync') break;
-      if (asRecord(saw)['deleted'] || terminationReason(event)) return [stop];
+      if (isForDeletedPod(event) || terminationReason(event)) return [stop];
       if (!intentOf(event, 'start')) return [{ ...end, after }, stop];
       if (intentsOf(event, 'stop').some(({ reason }) => reason === 'SpecChanged' || reason === 'Resize')) break;
       return isRestart(event) ? [{ ...unstarted, after: isNoStart }, end] : [{ ...unstarted, after }, start];
     case 'runtime':
-      return asRecord(detail)['error'] ? [unstarted] : [{ ...unstarted, after }, again, start];
+      return errorOf(event) ? [unstarted] : [{ ...unstarted, after }, again, start];
     case 'process':
       return [{ key: `process ${component} ${JSON.stringify(intents)}` }];
     case 'raft':
@@ -177,7 +178,7 @@ const together: Readonly<Record<string, Narrator>> = {
   orphan: (events) => {
     const kind = events[0]?.subject?.kind;
     const count = distinct(events.map(({ subject }) => subject?.name ?? '')).length;
-    const owner = [asRecord(events[0]?.saw)['owners']].flat()[0];
+    const owner = [observationsOf(events[0])['owners']].flat()[0];
     const is =
       intentOf(events[0] as TraceEvent, 'collect')?.owner === 'deleted'
         ? 'was deleted'
@@ -196,10 +197,10 @@ const together: Readonly<Record<string, Narrator>> = {
   },
   evict: (events) => {
     if (podCount(events) < 2) return undefined;
-    return `${describePods(events)} are on ${whereEvicted(events[0]?.saw, 'they do')}, so the taint eviction controller evicted them: only pods with a controller are replaced.`;
+    return `${describePods(events)} are on ${whereEvicted(observationsOf(events[0]), 'they do')}, so the taint eviction controller evicted them: only pods with a controller are replaced.`;
   },
   unstarted: (events) => {
-    const failures = events.filter(({ detail }) => asRecord(detail)['error']);
+    const failures = events.filter(errorOf);
     const failure = failures.at(-1);
     if (!failure) return undefined;
     const sentence = describeStartFailure(failure, formatList(componentsOf(failures)), describePods(failures));
@@ -214,20 +215,16 @@ const together: Readonly<Record<string, Narrator>> = {
   },
   start: (events) => {
     // An init container exits before the next container starts.
-    const over = new Set(
-      events.flatMap(({ saw }) =>
-        Object.entries(asRecord(asRecord(saw)['found'])).flatMap(([name, state]) => (state === 'exited' ? name : [])),
-      ),
-    );
-    const runs = events.filter(
-      ({ gate, detail }) => gate === 'container' && !over.has(`${asRecord(detail)['container']}`),
-    );
-    const containers = distinct(runs.map(({ detail }) => String(asRecord(detail)['container'])));
+    const exited = new Set(events.flatMap(exitedContainers));
+    const starts = events.filter((event) => event.gate === 'container');
+    const runs = starts.filter(({ detail }) => !exited.has(String(detail?.container)));
+    const containers = distinct(runs.map(({ detail }) => String(detail?.container)));
     const all = describePods(events);
     const nodes = componentsOf(events);
     const running = describePods(runs);
     if (runs.length === 0) {
-      const images = distinct(events.flatMap(({ detail }) => asRecord(detail)['image'] ?? []).map(String));
+      const calls = events.filter((event) => event.gate === 'runtime');
+      const images = distinct(calls.flatMap(({ detail }) => detail?.image ?? []));
       return images.length > 0
         ? `${formatList(nodes)} ${verb(nodes, 'pulls', 'pull')} the image ${formatList(images)} for ${all}.`
         : `${formatList(nodes)} ${verb(nodes, 'starts', 'start')} ${all}.`;
@@ -241,7 +238,7 @@ const together: Readonly<Record<string, Narrator>> = {
     const gone = describePods(events.filter(({ gate }) => gate === 'committed'));
     const nodes = componentsOf(events.filter(({ gate }) => gate !== 'committed'));
     const many = podCount(events) > 1;
-    if (!events.some(({ saw }) => asRecord(saw)['deleted'])) {
+    if (!events.some(isForDeletedPod)) {
       const decided = events.findLast(terminationReason);
       return decided && narrate(decided);
     }
@@ -251,8 +248,8 @@ const together: Readonly<Record<string, Narrator>> = {
   },
   end: (events) => {
     const last = events.findLast((event) => intentOf(event, 'containerTerminated'));
-    if (!last) return undefined;
-    const { container, exitCode, reason, stopped } = asRecord(last.detail);
+    if (last?.gate !== 'container') return undefined;
+    const { container, exitCode, reason, stopped } = last.detail ?? {};
     const ends = events.filter((event) => intentOf(event, 'containerTerminated')?.container === container);
     const how =
       reason === 'OOMKilled'
@@ -289,7 +286,7 @@ function pods(verb: 'create' | 'delete', events: readonly TraceEvent[], log: Log
   // A last step that is pending or rejected matters more than the earlier successes.
   if (!latest.some(isDone) || latest.some(({ gate }) => gate === 'request')) return undefined;
   const done = events.flatMap(({ spanId }) => log?.cameOf(spanId) ?? []).filter(isDone);
-  const { wanted } = asRecord(events.at(-1)?.saw);
+  const { wanted } = observationsOf(events.at(-1));
   const action = `${subject?.kind} controller ${verb === 'create' ? 'created' : 'deleted'}`;
   const set = `${subject?.kind} ${subject?.name}`;
   return typeof wanted === 'number'

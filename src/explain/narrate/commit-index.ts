@@ -1,10 +1,10 @@
 // Finds the commits through which a trace event became visible in the API.
 
 import { pushTo } from '../../lib/maps.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { EventAt, TraceEvent } from '../../trace/event.ts';
+import { errorOf } from '../../trace/fields.ts';
 import { intentOf } from '../../trace/intents.ts';
 import type { TraceLog } from '../../trace/log.ts';
-import { asRecord } from './names.ts';
 
 /** The window around a container's change in which its kubelet reports it, in cluster ms. Clocks differ slightly. */
 const reporting = { before: 50, after: 10_000 };
@@ -22,10 +22,12 @@ function statesAfter(event: TraceEvent): string[] {
   return verdict === 'success' ? ['ready'] : ['running'];
 }
 
+type Commit = EventAt<'committed'>;
+
 export class CommitIndex {
   readonly #log: TraceLog;
-  readonly #commits: TraceEvent[];
-  readonly #byPod = new Map<string, TraceEvent[]>();
+  readonly #commits: Commit[];
+  readonly #byPod = new Map<string, Commit[]>();
 
   constructor(log: TraceLog) {
     this.#log = log;
@@ -44,7 +46,6 @@ export class CommitIndex {
 
   /** The commits that carry out a decision or report an observation. */
   effectsOf(event: TraceEvent): TraceEvent[] {
-    const { container, error } = asRecord(event.detail);
     switch (event.gate) {
       case 'committed':
         return [event];
@@ -60,15 +61,16 @@ export class CommitIndex {
       }
       case 'container':
       case 'probe':
-        return this.#report(event, ({ detail }) =>
-          statesAfter(event).includes(String(asRecord(asRecord(detail)['containers'])[String(container)])),
-        );
+        return this.#report(event, (commit) => {
+          const state = commit.detail?.containers?.[event.detail?.container ?? ''];
+          return state !== undefined && statesAfter(event).includes(state);
+        });
       default:
-        return error ? this.#report(event, ({ time }) => time > event.time) : [];
+        return errorOf(event) ? this.#report(event, ({ time }) => time > event.time) : [];
     }
   }
 
-  #report(event: TraceEvent, shows: (commit: TraceEvent) => boolean): TraceEvent[] {
+  #report(event: TraceEvent, shows: (commit: Commit) => boolean): TraceEvent[] {
     const isNear = ({ time }: TraceEvent) =>
       time >= event.time - reporting.before && time <= event.time + reporting.after;
     const commit = this.#byPod.get(podKey(event))?.find((each) => isNear(each) && shows(each));

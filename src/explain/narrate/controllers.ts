@@ -3,9 +3,10 @@
 import type { ControllerIntent } from '../../env/intent.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
+import { controllerOf, observationsOf } from '../../trace/fields.ts';
 import { phraseOf } from '../../trace/intent-text.ts';
 import { intentOf, isWriteOf } from '../../trace/intents.ts';
-import { asRecord, controllerName, objectOf, withShortIds } from './names.ts';
+import { controllerName, objectOf, withShortIds } from './names.ts';
 import { reconcileReason } from './reasons.ts';
 
 interface ControllerAction {
@@ -25,8 +26,8 @@ export function narrateController(
   intent: ControllerIntent | undefined,
   effects: readonly TraceEvent[],
 ): string {
-  const { subject, detail } = event;
-  const who = `the ${controllerName(asRecord(detail)['controller'] ?? subject?.kind ?? event.component)}`;
+  const { subject } = event;
+  const who = `the ${controllerName(controllerOf(event) ?? subject?.kind ?? event.component)}`;
   const first = who.replace('the', 'The');
   if (!intent) return `${first} reconciled ${objectOf(subject)}: no change was needed.`;
   const changes = effects.filter(({ gate, subject: changed }) => gate === 'committed' && changed?.kind !== 'Event');
@@ -58,7 +59,7 @@ function actionOf(
   hasReason: boolean,
 ): ControllerAction {
   const { subject } = event;
-  const saw = asRecord(event.saw);
+  const saw = observationsOf(event);
   const object = objectOf(subject);
   switch (intent.type) {
     case 'text':
@@ -149,11 +150,14 @@ function actionOf(
   }
 }
 
-function recordEndpoints({ subject, saw }: UnplacedEvent): ControllerAction {
-  const { endpoints, ready } = asRecord(saw);
-  const count =
-    typeof endpoints !== 'number' ? 'the endpoints' : endpoints ? pluralize(endpoints, 'endpoint') : 'no endpoints';
+function recordEndpoints(event: UnplacedEvent): ControllerAction {
+  const { endpoints, ready } = observationsOf(event);
+  let count = 'the endpoints';
+  if (typeof endpoints === 'number') count = endpoints ? pluralize(endpoints, 'endpoint') : 'no endpoints';
+  const recorded = `${count} for ${objectOf(event.subject)}`;
+
   const isAllReady = typeof ready !== 'number' || ready >= Number(endpoints);
-  const readiness = endpoints === 1 ? ' (not ready)' : `, ${ready || 'none'} of them ready`;
-  return both('record', `${count} for ${objectOf(subject)}${isAllReady ? '' : readiness}`);
+  if (isAllReady) return both('record', recorded);
+  if (endpoints === 1) return both('record', `${recorded} (not ready)`);
+  return both('record', `${recorded}, ${ready || 'none'} of them ready`);
 }

@@ -6,7 +6,7 @@ import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf, intentsOf, isIdle } from '../../trace/intents.ts';
 import { innermost, missingExecutable } from '../diagnose/pods/start-failure.ts';
 import { formatList, sentence } from '../explanation.ts';
-import { asRecord, objectOf } from './names.ts';
+import { objectOf } from './names.ts';
 
 /** Why a kubelet terminates a pod that was not deleted, by the traced reason. */
 const ownAccount: Readonly<Record<string, string>> = {
@@ -27,6 +27,16 @@ const stopReasons: Readonly<Record<StopReason, string>> = {
 export const terminationReason = ({ causes = [] }: UnplacedEvent): string | undefined =>
   causes.map((cause) => ('reason' in cause ? ownAccount[cause.reason] : undefined)).find(Boolean);
 
+/** Whether a kubelet syncs a pod that has a deletionTimestamp. */
+export const isForDeletedPod = ({ gate, saw }: UnplacedEvent): boolean => gate === 'sync pod' && Boolean(saw?.deleted);
+
+/** The containers that a pod sync found to have exited. */
+export function exitedContainers({ gate, saw }: UnplacedEvent): string[] {
+  if (gate !== 'sync pod') return [];
+  const states = saw?.found ?? {};
+  return Object.keys(states).filter((name) => states[name] === 'exited');
+}
+
 /** The innermost cause of a start failure. */
 export function startError(error: string): string {
   const [, kind, name] = /(configmap|secret) "([^"]+)" not found/i.exec(error) ?? [];
@@ -43,21 +53,25 @@ export function startError(error: string): string {
 }
 
 export function narrateKubelet(event: UnplacedEvent): string {
-  const { component, subject, saw, detail } = event;
+  const { component, subject } = event;
+  const sync = event.gate === 'sync pod' ? event : undefined;
   const pod = objectOf(subject);
   if (isIdle(event)) return `${component} synced ${pod}: no change was needed.`;
-  const { error, message: detailMessage } = asRecord(detail);
-  if (error) return `${component} could not sync ${pod} and will retry: ${startError(String(error))}.`;
-  const { deleted, found, running } = asRecord(saw);
+
+  const { error, message } = sync?.detail ?? {};
+  if (error) return `${component} could not sync ${pod} and will retry: ${startError(error)}.`;
+  const { deleted, running } = sync?.saw ?? {};
   if (deleted) return `${pod} was deleted, so ${component} stops it.`;
   const because = terminationReason(event);
-  // the message of an eviction has its figures
-  const more = because === ownAccount['Evicted'] && detailMessage ? ` ${sentence(String(detailMessage))}` : '';
+  // The message of an eviction states the usage and the threshold.
+  const more = because === ownAccount['Evicted'] && message ? ` ${sentence(message)}` : '';
   if (because) return `${pod} ${because}, so ${component} stops it.${more}`;
-  if (Array.isArray(running))
+  if (running) {
     return running.length === 0
       ? `No container of ${pod} will be restarted, so ${component} tears down its network and volumes.`
-      : `${pod} has finished, so ${component} stops its remaining containers: ${formatList(running.map(String))}.`;
+      : `${pod} has finished, so ${component} stops its remaining containers: ${formatList(running)}.`;
+  }
+
   const starts = intentsOf(event, 'start').map(({ container }) => container);
   const stop = intentOf(event, 'stop');
   if (stop) {
@@ -67,7 +81,7 @@ export function narrateKubelet(event: UnplacedEvent): string {
   if (starts.length === 0) return `${component} will ${describeIntents(event)} for ${pod}.`;
   if (intentOf(event, 'stopOldSandbox'))
     return `${pod} has no ready sandbox, so ${component} recreates it and starts ${formatList(starts)}.`;
-  const ended = starts.filter((each) => asRecord(found)[each] === 'exited');
+  const ended = starts.filter((each) => exitedContainers(event).includes(each));
   if (ended.length === 0) return `${pod} is assigned to ${component}, whose kubelet will start ${formatList(starts)}.`;
   return ended.length === 1
     ? `Container ${ended[0]} in ${pod} has terminated, so ${component} will restart it.`

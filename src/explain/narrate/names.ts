@@ -1,14 +1,10 @@
 // Display names for users, controllers, objects and requests.
 
 import { qualifiedKind } from '../../api/qualified-kind.ts';
-import type { Json } from '../../env/env.ts';
 import type { ObjectReference } from '../../env/trace.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
 import { intentOf } from '../../trace/intents.ts';
 import { addonDisplayNames, explainAddons } from '../addons/registry.ts';
-
-export const asRecord = (value: Json | undefined): Readonly<Record<string, Json>> =>
-  value && typeof value === 'object' && !Array.isArray(value) ? value : {};
 
 /** The unique suffix of an Event's name. */
 const noteId = /\.[0-9a-f]+$/;
@@ -70,8 +66,8 @@ export const describeUserAction = (event: UnplacedEvent): string =>
   `${describeWriteVerb(event)} ${objectOf(event.subject)}`;
 
 /** The display name of an API user, for use inside a sentence. */
-export function describeUser(user: Json | undefined): string {
-  const name = String(user ?? 'an unknown user');
+export function describeUser(user: string | undefined): string {
+  const name = user ?? 'an unknown user';
   if (name === 'kubernetes-admin') return 'you';
   const account = /^system:serviceaccount:([^:]+):(.+)$/.exec(name);
   if (account) return `ServiceAccount ${account[2]}${account[1] === 'default' ? '' : ` in ${account[1]}`}`;
@@ -86,7 +82,7 @@ export function describeUser(user: Json | undefined): string {
 }
 
 /** Capitalized for the start of a sentence. Names are unchanged. */
-export const describeUserCapitalized = (user: Json | undefined): string =>
+export const describeUserCapitalized = (user: string | undefined): string =>
   describeUser(user).replace(/^(the|you|an(?= ))\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
 
 const kinds = [
@@ -117,8 +113,8 @@ const special: Readonly<Record<string, string>> = {
 };
 
 /** "ReplicaSet controller" for "replicaset-controller". */
-export function controllerName(name: Json): string {
-  const short = String(name).replace(/-controller$/, '');
+export function controllerName(name: string): string {
+  const short = name.replace(/-controller$/, '');
   const words = short.split('-').map((word) => named.get(word.toLowerCase()) ?? word);
   return special[short] ?? addonDisplayNames.get(short) ?? `${words.join(' ')} controller`;
 }
@@ -146,29 +142,43 @@ const statusExplanations: Readonly<Record<number, string>> = {
   422: ' It was invalid (422).',
 };
 
+type RequestDetail = NonNullable<EventAt<'request'>['detail']>;
+
 /** Describes an API request and, if it failed, its response. */
-export function describeRequest(detail: ReturnType<typeof asRecord>, path: string): string {
-  const { resource, name, subresource } = asRecord(detail['objectRef']);
-  const verb = String(detail['verb']);
-  const status = Number(detail['responseStatus']);
-  const isTaken = status === 409 && verb === 'create' && !subresource;
-  const outcome = isTaken
-    ? ' The object already exists (409).'
-    : (statusExplanations[status] ?? (status >= 400 ? ` It failed with status ${status}.` : ''));
-  const who = describeUserCapitalized(detail['user']);
+export function describeRequest(detail: RequestDetail, path: string): string {
+  return `${describeUserCapitalized(detail.user)} ${describePurpose(detail, path)}.${describeFailure(detail)}`;
+}
+
+function describePurpose(detail: RequestDetail, path: string): string {
+  const { resource, name, subresource } = detail.objectRef ?? {};
   if (!resource) {
-    if (/^\/(healthz|livez|readyz)/.test(path)) return `${who} checked the health of the API server.${outcome}`;
-    if (/^\/(apis?|openapi|version)\b/.test(path)) return `${who} requested API discovery information.${outcome}`;
-    return `${who} requested ${path} from the API server.${outcome}`;
+    if (/^\/(healthz|livez|readyz)/.test(path)) return 'checked the health of the API server';
+    if (/^\/(apis?|openapi|version)\b/.test(path)) return 'requested API discovery information';
+    return `requested ${path} from the API server`;
   }
-  const short = singular(String(resource));
-  const one = named.get(short) ?? short;
-  const all = named.has(short) ? one.replace(/s?$/, 's') : resource;
-  const target = name
-    ? `${one} ${String(name).replace(resource === 'events' ? noteId : '', '')}`
-    : verb === 'create'
-      ? `${/^[aeio]/i.test(one) ? 'an' : 'a'} ${one}`
-      : all;
-  const what = subresource ? `the ${subresource} of ${target}` : target;
-  return `${who} sent a request to ${name && verb === 'list' ? 'read' : (verbs[verb] ?? verb)} ${what}.${outcome}`;
+
+  const verb = String(detail.verb);
+  const action = name && verb === 'list' ? 'read' : (verbs[verb] ?? verb);
+  const object = describeTarget(verb, resource, name);
+  const target = subresource ? `the ${subresource} of ${object}` : object;
+  return `sent a request to ${action} ${target}`;
+}
+
+/** "Deployment web", "a Deployment" or "Deployments". */
+function describeTarget(verb: string, resource: string, name: string | undefined): string {
+  const knownKind = named.get(singular(resource));
+  const kind = knownKind ?? singular(resource);
+  if (name) {
+    const shortName = resource === 'events' ? name.replace(noteId, '') : name;
+    return `${kind} ${shortName}`;
+  }
+  if (verb === 'create') return /^[aeio]/i.test(kind) ? `an ${kind}` : `a ${kind}`;
+  if (!knownKind) return resource;
+  return kind.endsWith('s') ? kind : `${kind}s`;
+}
+
+function describeFailure({ responseStatus: status, verb, objectRef }: RequestDetail): string {
+  if (status === undefined || status < 400) return '';
+  if (status === 409 && verb === 'create' && !objectRef?.subresource) return ' The object already exists (409).';
+  return statusExplanations[status] ?? ` It failed with status ${status}.`;
 }

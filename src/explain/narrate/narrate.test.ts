@@ -23,7 +23,7 @@ test.each<[string, Partial<UnplacedEvent>]>([
     {
       gate: 'leader',
       intents: [{ type: 'stopLeading', identity: 'manager-1_a1b2' }],
-      detail: { reason: 'released the lease' },
+      causes: [{ reason: 'released the lease' }],
     },
   ],
   [
@@ -79,7 +79,10 @@ test.each<[string, Partial<UnplacedEvent>]>([
       intents: [{ type: 'unschedulable' }],
       subject: pod,
       detail: {
-        rejected: [{ reasons: ['Insufficient cpu'] }, { reasons: ['Insufficient cpu', 'node(s) had a taint'] }],
+        rejected: [
+          { node: 'node-1', plugin: 'NodeResourcesFit', reasons: ['Insufficient cpu'] },
+          { node: 'node-2', plugin: 'NodeResourcesFit', reasons: ['Insufficient cpu', 'node(s) had a taint'] },
+        ],
       },
     },
   ],
@@ -187,12 +190,13 @@ describe("a controller's planned action counts as done only once it is written",
   });
 
   test('the last of several steps, too', () => {
-    const step = (wanted: number, spanId: string): UnplacedEvent => ({
-      ...plan,
-      spanId,
-      intents: [{ type: 'createPods', count: 1 }],
-      saw: { replicas: wanted - 1, wanted },
-    });
+    const step = (wanted: number, spanId: string): UnplacedEvent =>
+      event({
+        subject: plan.subject,
+        spanId,
+        intents: [{ type: 'createPods', count: 1 }],
+        saw: { replicas: wanted - 1, wanted },
+      });
     const log = new TraceLog();
     log.append([step(1, 's'), created, step(2, 't')]);
     const action = { key: 'create pods', events: log.events().filter(({ gate }) => gate === 'reconcile') };

@@ -3,7 +3,8 @@
 
 import type { ControllerIntent, ProcessIntent } from '../../env/intent.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
+import { userOf, verbOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf, isWriteOf, subresourceOf } from '../../trace/intents.ts';
 import type { TraceLog } from '../../trace/log.ts';
@@ -11,7 +12,6 @@ import { formatList } from '../explanation.ts';
 import { narrateController } from './controllers.ts';
 import { narrateKubelet, startError } from './kubelet.ts';
 import {
-  asRecord,
   controllerName,
   describePods,
   describeRequest,
@@ -26,27 +26,23 @@ export type Log = Pick<TraceLog, 'cameOf' | 'causesOf' | 'span'>;
 
 /** Describes an event. Without a log, or for a pending step, its outcome is unknown. */
 export function narrate(event: UnplacedEvent, log?: Log): string {
-  const { gate, subject, intents: [intent] = [] } = event;
+  const { gate, subject, detail, intents: [intent] = [] } = event;
   const component = event.pod ? `Pod ${event.pod}` : event.component;
-  const detail = asRecord(event.detail);
   const object = objectOf(subject);
   const effects = log?.cameOf(event.spanId) ?? [];
-  if (gate === 'watch event') return watched(event, component);
-  if (gate === 'dequeue') return dequeued(event, component);
+
+  if (event.gate === 'watch event') return narrateWatchEvent(event, component);
+  if (event.gate === 'dequeue') return narrateDequeue(event, component);
   if (gate === 'process') return processed(event);
   if (gate === 'sync pod' && !intent) return narrateKubelet(event);
-  if (gate === 'raft' && !intent) return `${component} has committed the Raft log up to index ${detail['commit']}.`;
+  if (gate === 'raft' && !intent) return `${component} has committed the Raft log up to index ${detail?.commit}.`;
   if (!intent) return narrateController(event, intent, effects);
   switch (intent.type) {
     case 'request':
-      return describeRequest(detail, intent.path);
-    case 'write': {
-      if (gate === 'write')
-        return `${detail['user'] === 'kubernetes-admin' ? 'Your request' : `The request from ${describeUser(detail['user'])}`} for ${object} passed admission and validation, and goes to etcd next.`;
-      if (!isPreemption(event)) return committed(event, detail, object);
-      const other = log?.span(event.parentSpanId ?? '')[0]?.subject;
-      return `The scheduler preempted ${object} to make room for ${other ? objectOf(other) : 'a pod'}, which has a higher priority.`;
-    }
+      return describeRequest(gate === 'request' && detail ? detail : {}, intent.path);
+    case 'write':
+      if (gate === 'write') return narratePendingWrite(event);
+      return isPreemption(event) ? narratePreemption(event, log) : narrateCommit(event);
     case 'unschedulable':
       return describeUnschedulable([event]);
     case 'findNode':
@@ -84,8 +80,10 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
     case 'containerStarted':
       return `Container ${intent.container} runs in ${object}.`;
     case 'containerTerminated': {
-      const { exitCode, stopped } = detail;
-      return `Container ${intent.container} terminated in ${object}${typeof exitCode === 'number' ? `, with exit code ${exitCode}` : ''}${stopped ? `: ${component} stopped it` : ''}.`;
+      const exit = gate === 'container' ? detail : undefined;
+      const withCode = typeof exit?.exitCode === 'number' ? `, with exit code ${exit.exitCode}` : '';
+      const cause = exit?.stopped ? `: ${component} stopped it` : '';
+      return `Container ${intent.container} terminated in ${object}${withCode}${cause}.`;
     }
     case 'probe':
       return describeProbe([event]);
@@ -109,22 +107,22 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
       return `${component} has to ${describeIntents(event)}.`;
     case 'sendRaftMessage':
     case 'raftMessageFate':
-      return messaged(detail, intent.messageType);
+      return narrateRaftMessage(event, intent.messageType);
     default:
       // Only `process` events have a ProcessIntent.
       return narrateController(event, intent satisfies ControllerIntent | ProcessIntent as ControllerIntent, effects);
   }
 }
 
-function watched({ subject, saw }: UnplacedEvent, component: string): string {
-  const { type, count } = asRecord(saw);
+function narrateWatchEvent({ subject, saw }: Omit<EventAt<'watch event'>, 'seq'>, component: string): string {
+  const { type, count } = saw ?? {};
   if (type === 'LIST') return `${component} listed all objects of kind ${subject?.kind}: ${count || 'none'}.`;
   const changePhrases: Record<string, string> = { ADDED: 'was added', DELETED: 'was deleted' };
   return `${component} received a watch event: ${objectOf(subject)} ${changePhrases[String(type)] ?? 'was modified'}.`;
 }
 
-function dequeued(event: UnplacedEvent, component: string): string {
-  const { controller, key } = asRecord(event.detail);
+function narrateDequeue(event: Omit<EventAt<'dequeue'>, 'seq'>, component: string): string {
+  const { controller, key } = event.detail ?? {};
   if (controller)
     return `The ${controllerName(controller)} takes ${String(key).replace(/\bdefault\//, '')} from its work queue.`;
   return intentOf(event, 'findNode')
@@ -133,15 +131,16 @@ function dequeued(event: UnplacedEvent, component: string): string {
 }
 
 /** That some nodes could not pull an image or start a container for some pods, without a full stop. */
-export function describeStartFailure({ detail }: UnplacedEvent, nodes: string, pods: string): string {
-  const { container, image, error } = asRecord(detail);
+export function describeStartFailure({ gate, detail }: UnplacedEvent, nodes: string, pods: string): string {
+  const failure = gate === 'runtime' ? detail : undefined;
+  const { container, image, error } = failure ?? {};
   if (container) return `${nodes} could not start container ${container} for ${pods}: ${startError(String(error))}`;
   const why = String(error).replace(/^(failed to [^"]*"[^"]*": )*(\S+: )?/, '');
   return `${nodes} could not pull the image ${image} for ${pods}: ${why}`;
 }
 
 /** Raft messages by type, with the wording for a rejection. */
-const messages: Readonly<Record<string, readonly [yes: string, no?: string]>> = {
+const raftMessages: Readonly<Record<string, readonly [normal: string, rejection?: string]>> = {
   app: ['a log replication request (AppendEntries)'],
   appResp: ['an acknowledgement of the log entries', 'a rejection of the log entries, because its log does not match'],
   heartbeat: ['a heartbeat'],
@@ -158,9 +157,13 @@ const messages: Readonly<Record<string, readonly [yes: string, no?: string]>> = 
   timeoutNow: ['a request to start an election immediately'],
 };
 
-function messaged({ from, to, reject, fate }: ReturnType<typeof asRecord>, type: string): string {
-  const [yes, no] = messages[type] ?? [type];
-  return `${from} sent ${to} ${(reject && no) || yes}${fate === 'dropped' ? '. The message was lost' : ''}.`;
+function narrateRaftMessage({ gate, detail }: UnplacedEvent, type: string): string {
+  const message = gate === 'raft send' ? detail : undefined;
+  const { from, to, reject, fate } = message ?? {};
+  const [normal, rejection] = raftMessages[type] ?? [type];
+  const content = reject && rejection ? rejection : normal;
+  const sentence = `${from} sent ${to} ${content}.`;
+  return fate === 'dropped' ? `${sentence} The message was lost.` : sentence;
 }
 
 function processed(event: UnplacedEvent): string {
@@ -196,12 +199,23 @@ const consequences: readonly (readonly [string, string])[] = [
 ];
 
 export const isPreemption = (event: UnplacedEvent): boolean =>
-  event.gate === 'committed' &&
-  isWriteOf(event, 'delete', 'Pod') &&
-  asRecord(event.detail)['user'] === 'system:kube-scheduler';
+  event.gate === 'committed' && isWriteOf(event, 'delete', 'Pod') && event.detail?.user === 'system:kube-scheduler';
 
-function committed(event: UnplacedEvent, detail: ReturnType<typeof asRecord>, object: string): string {
-  const user = String(detail['user'] ?? event.component);
+function narratePendingWrite(event: UnplacedEvent): string {
+  const user = userOf(event);
+  const request = user === 'kubernetes-admin' ? 'Your request' : `The request from ${describeUser(user)}`;
+  return `${request} for ${objectOf(event.subject)} passed admission and validation, and goes to etcd next.`;
+}
+
+function narratePreemption({ subject, parentSpanId = '' }: UnplacedEvent, log: Log | undefined): string {
+  const scheduled = log?.span(parentSpanId)[0]?.subject;
+  const preemptor = scheduled ? objectOf(scheduled) : 'a pod';
+  return `The scheduler preempted ${objectOf(subject)} to make room for ${preemptor}, which has a higher priority.`;
+}
+
+function narrateCommit(event: UnplacedEvent): string {
+  const object = objectOf(event.subject);
+  const user = userOf(event) ?? event.component;
   const { kind, name } = event.subject ?? {};
   const part = subresourceOf(event);
   if (user === 'kubernetes-admin') return `You ${describeUserAction(event)}.`;
@@ -211,14 +225,15 @@ function committed(event: UnplacedEvent, detail: ReturnType<typeof asRecord>, ob
   if (part === 'status') return `${who} updated the status of ${object}.`;
   if (part === 'binding') return `${object} was bound to a node.`;
   if (user.startsWith('system:node:')) {
-    if (kind === 'Node' && detail['verb'] === 'create') return `${name} joined the cluster.`;
-    if (kind === 'Pod' && detail['verb'] === 'delete') return `${object} is gone: ${who} has stopped its containers.`;
+    if (kind === 'Node' && verbOf(event) === 'create') return `${name} joined the cluster.`;
+    if (kind === 'Pod' && verbOf(event) === 'delete') return `${object} is gone: ${who} has stopped its containers.`;
   }
   return `${who} ${describeUserAction(event)}.`;
 }
 
-function couldTake({ saw }: UnplacedEvent): string {
-  const { feasible, evaluated } = asRecord(saw);
+function couldTake({ gate, saw }: UnplacedEvent): string {
+  const counts = gate === 'schedule' ? saw : undefined;
+  const { feasible, evaluated } = counts ?? {};
   return `${feasible} of ${pluralize(Number(evaluated), 'node')} passed filtering`;
 }
 
@@ -243,20 +258,20 @@ export const describeRejection = (message: string): string =>
 
 /** That no node can take the pods of some events, and why not according to the last. */
 export function describeUnschedulable(events: readonly UnplacedEvent[]): string {
-  const { saw, detail } = events.at(-1) as UnplacedEvent;
+  const { saw, detail } = events.findLast((event) => event.gate === 'schedule') ?? {};
   const pods = describePods(events);
   const so = podCount(events) > 1 ? 'so they stay Pending' : 'so it stays Pending';
-  if (asRecord(saw)['rejected'] === 0) return `There is no node yet for ${pods}, ${so}.`;
-  const { rejected } = asRecord(detail);
+  if (saw?.rejected === 0) return `There is no node yet for ${pods}, ${so}.`;
+
+  const rejected = detail?.rejected ?? [];
   const counts = new Map<string, number>();
-  for (const each of Array.isArray(rejected) ? rejected : [])
-    for (const message of [asRecord(each)['reasons']].flat()) {
-      if (typeof message !== 'string') continue;
-      const reason = describeRejection(message);
-      counts.set(reason, (counts.get(reason) ?? 0) + 1);
-    }
-  // of many nodes only the first are listed
-  const atLeast = Array.isArray(rejected) && Number(asRecord(saw)['rejected']) > rejected.length ? 'at least ' : '';
+  for (const message of rejected.flatMap((node) => node.reasons ?? [])) {
+    const reason = describeRejection(message);
+    counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  }
+
+  // In a large cluster, the record lists only the first rejected nodes.
+  const atLeast = (saw?.rejected ?? 0) > rejected.length ? 'at least ' : '';
   const why =
     counts.size === 1
       ? [...counts.keys()][0]
@@ -266,14 +281,19 @@ export function describeUnschedulable(events: readonly UnplacedEvent[]): string 
 
 /** What some pods' probe found. */
 export function describeProbe(events: readonly UnplacedEvent[]): string {
-  const { probe, verdict } = asRecord(events.at(-1)?.detail);
-  const [pods, many, passes] = [describePods(events), podCount(events) > 1, verdict === 'success'];
-  const their = many ? 'their' : 'its';
-  const sentence = `${pods} ${passes ? 'pass' : 'fail'}${many ? '' : passes ? 'es' : 's'} ${their} ${probe} probe`;
-  if (probe === 'readiness')
-    return passes
-      ? `${sentence}, so Services can route traffic to ${many ? 'them' : 'it'}.`
-      : `${sentence}, so Services send no traffic to ${many ? 'them' : 'it'}.`;
+  const { probe, verdict } = events.findLast((event) => event.gate === 'probe')?.detail ?? {};
+  const passes = verdict === 'success';
+  const words =
+    podCount(events) > 1
+      ? { pass: 'pass their', fail: 'fail their', pronoun: 'them' }
+      : { pass: 'passes its', fail: 'fails its', pronoun: 'it' };
+  const outcome = passes ? words.pass : words.fail;
+  const sentence = `${describePods(events)} ${outcome} ${probe} probe`;
+
+  if (probe === 'readiness') {
+    const effect = passes ? 'can route traffic' : 'send no traffic';
+    return `${sentence}, so Services ${effect} to ${words.pronoun}.`;
+  }
   return passes ? `${sentence}.` : `${sentence}, so the kubelet kills the container.`;
 }
 

@@ -55,8 +55,8 @@ test.each<[string, Partial<UnplacedEvent>]>([
       saw: { feasible: 2, evaluated: 4, rejected: 2 },
       detail: {
         scores: [
-          { node: 'node-1', total: 312 },
-          { node: 'node-4', total: 287 },
+          { node: 'node-1', total: 312, parts: {} },
+          { node: 'node-4', total: 287, parts: {} },
         ],
         rejected: refused,
       },
@@ -64,9 +64,19 @@ test.each<[string, Partial<UnplacedEvent>]>([
   ],
   [
     'Node scores: node-1 694 and node-2 694. Ties are broken at random.',
-    { gate: 'schedule', detail: { scores: ['node-1', 'node-2'].map((node) => ({ node, total: 694 })), rejected: [] } },
+    {
+      gate: 'schedule',
+      detail: { scores: ['node-1', 'node-2'].map((node) => ({ node, total: 694, parts: {} })), rejected: [] },
+    },
   ],
-  ['', { gate: 'schedule', saw: { feasible: 1 }, detail: { scores: [{ node: 'node-1', total: 312 }], rejected: [] } }],
+  [
+    '',
+    {
+      gate: 'schedule',
+      saw: { feasible: 1 },
+      detail: { scores: [{ node: 'node-1', total: 312, parts: {} }], rejected: [] },
+    },
+  ],
   [
     'No container of the pod is on this node yet.',
     { gate: 'sync pod', saw: { wanted: ['main'], found: {}, sandbox: 'none' } },

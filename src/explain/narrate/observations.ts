@@ -2,66 +2,66 @@
 // the event's own description (narrate.ts) already covers.
 
 import type { Json } from '../../env/env.ts';
+import { isObject } from '../../lib/is-object.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
+import { type Observations, observationsOf } from '../../trace/fields.ts';
 import { formatList } from '../explanation.ts';
-import { asRecord } from './names.ts';
 import { describeRejection } from './narrate.ts';
-
-type Facts = ReturnType<typeof asRecord>;
 
 /** What the component saw; '' where there is nothing to add to what it did. */
 export function describeObserved(event: UnplacedEvent): string {
-  const { gate, detail } = event;
-  const saw = asRecord(event.saw);
+  const { gate, saw, detail } = event;
   switch (gate) {
     case 'watch event':
-      return saw['type'] === 'LIST' ? '' : 'Its informer cache reflects the change only from this point on.';
+      return saw?.type === 'LIST' ? '' : 'Its informer cache reflects the change only from this point on.';
     case 'dequeue':
-      return 'attempts' in saw ? queued(saw) : '';
+      return describeSchedulingQueue(saw);
     case 'schedule':
-      return describeScores(asRecord(detail));
+      return describeScores(detail);
     case 'sync pod':
-      return found(saw);
+      return describeContainers(saw);
     case 'sync proxy':
-      return 'networkPolicies' in saw
-        ? `The cluster has ${some(saw['networkPolicies'], 'NetworkPolicy', 'NetworkPolicies')}.`
-        : `The cluster has ${some(saw['services'], 'Service')} and ${some(saw['endpointSlices'], 'EndpointSlice')}.`;
+      return saw?.networkPolicies !== undefined
+        ? `The cluster has ${some(saw.networkPolicies, 'NetworkPolicy', 'NetworkPolicies')}.`
+        : `The cluster has ${some(saw?.services, 'Service')} and ${some(saw?.endpointSlices, 'EndpointSlice')}.`;
     case 'leader':
-      return `The Lease has changed holder ${pluralize(Number(saw['transitions'] ?? 0), 'time')} before.`;
+      return `The Lease has changed holder ${pluralize(saw?.transitions ?? 0, 'time')} before.`;
     default:
       return event.saw === undefined ? '' : compared(event);
   }
 }
 
-function queued({ attempts, active, backoff, unschedulable, gated }: Facts): string {
-  const others = [
-    [active, 'in the active queue'],
-    [backoff, 'in backoff'],
-    [unschedulable, 'unschedulable'],
-    [gated, 'gated'],
-  ].flatMap(([count, how]) => (Number(count) > 0 ? `${count} ${how}` : []));
-  const nth = Number(attempts) > 1 ? `This is attempt ${attempts}.` : 'This is the first attempt.';
-  return `${nth} ${others.length > 0 ? `Other queued pods: ${formatList(others)}.` : 'No other pod is queued.'}`;
+function describeSchedulingQueue(saw: EventAt<'dequeue'>['saw']): string {
+  if (saw?.attempts === undefined) return '';
+  const attempt = saw.attempts > 1 ? `This is attempt ${saw.attempts}.` : 'This is the first attempt.';
+
+  const others: string[] = [];
+  if (saw.active) others.push(`${saw.active} in the active queue`);
+  if (saw.backoff) others.push(`${saw.backoff} in backoff`);
+  if (saw.unschedulable) others.push(`${saw.unschedulable} unschedulable`);
+  if (saw.gated) others.push(`${saw.gated} gated`);
+  if (others.length === 0) return `${attempt} No other pod is queued.`;
+  return `${attempt} Other queued pods: ${formatList(others)}.`;
 }
 
-function describeScores(detail: Facts): string {
-  const [scores, refusals] = [detail['scores'], detail['rejected']].map((list) =>
-    Array.isArray(list) ? list.map(asRecord) : [],
+function describeScores(detail: EventAt<'schedule'>['detail']): string {
+  const { scores = [], rejected = [] } = detail ?? {};
+  const sentences: string[] = [];
+
+  // Scores do not matter with a single feasible node.
+  const [best, second] = scores;
+  if (best && second) {
+    const totals = scores.map(({ node, total }) => `${node} ${total}`);
+    sentences.push(`Node scores: ${formatList(totals)}.`);
+    if (best.total === second.total) sentences.push('Ties are broken at random.');
+  }
+
+  const rejections = rejected.map(
+    ({ node, reasons = [] }) => `${node} was filtered out (${formatList(reasons.map(describeRejection))})`,
   );
-  const points = (scores ?? []).map(({ node, total }) => `${node} ${total}`);
-  const no = (refusals ?? []).map(
-    ({ node, reasons }) =>
-      `${node} was filtered out (${formatList([reasons ?? []].flat().map((each) => describeRejection(String(each))))})`,
-  );
-  return [
-    // Scores do not matter with a single feasible node.
-    points.length > 1 && `Node scores: ${formatList(points)}.`,
-    points.length > 1 && scores?.[0]?.['total'] === scores?.[1]?.['total'] && 'Ties are broken at random.',
-    no.length > 0 && `${formatList(no)}.`,
-  ]
-    .filter(Boolean)
-    .join(' ');
+  if (rejections.length > 0) sentences.push(`${formatList(rejections)}.`);
+  return sentences.join(' ');
 }
 
 const states: Readonly<Record<string, string>> = {
@@ -71,16 +71,21 @@ const states: Readonly<Record<string, string>> = {
   unknown: 'is in an unknown state',
 };
 
-function found({ wanted, found: actual, running }: Facts): string {
-  if (Array.isArray(running)) {
-    const [one] = running;
-    if (running.length < 2) return one === undefined ? 'None of its containers runs.' : `Container ${one} still runs.`;
-    return `Containers ${formatList(running.map(String))} still run.`;
+function describeContainers(saw: EventAt<'sync pod'>['saw']): string {
+  const { wanted, found = {}, running } = saw ?? {};
+  if (running) {
+    if (running.length === 0) return 'None of its containers runs.';
+    if (running.length === 1) return `Container ${running[0]} still runs.`;
+    return `Containers ${formatList(running)} still run.`;
   }
-  if (!Array.isArray(wanted)) return '';
-  const containers = asRecord(actual);
-  if (Object.keys(containers).length === 0) return 'No container of the pod is on this node yet.';
-  return `Of the pod's containers, ${formatList(wanted.map((name) => `${name} ${states[String(containers[String(name)])] ?? 'has not been created yet'}`))}.`;
+
+  if (!wanted) return '';
+  if (Object.keys(found).length === 0) return 'No container of the pod is on this node yet.';
+  const containers = wanted.map((name) => {
+    const state = states[found[name] ?? ''] ?? 'has not been created yet';
+    return `${name} ${state}`;
+  });
+  return `Of the pod's containers, ${formatList(containers)}.`;
 }
 
 /** "no pod is", "1 pod is", "3 pods are" */
@@ -91,19 +96,19 @@ const some = (count: Json | undefined, one: string, many?: string) =>
 const size = (list: Json | undefined) => (Array.isArray(list) ? list.length : 0);
 const names = (list: Json | undefined) => formatList([list ?? []].flat().map(String));
 const inText = (value: Json) => (typeof value === 'string' ? value : JSON.stringify(value));
-const pairs = (facts: Facts) =>
+const pairs = (facts: Observations) =>
   formatList(
     Object.entries(facts).map(([name, value]) => `${name} ${inText(value)}`),
     8,
   );
 
-const behind = ({ endpoints, pods, ready }: Facts) => {
+const behind = ({ endpoints, pods, ready }: Observations) => {
   const all = endpoints ?? pods;
   return `The Service's selector matches ${some(all, 'pod')}${Number(all) === 0 ? '' : `; ${ready || 'none'} of them ${Number(ready) > 1 ? 'are' : 'is'} ready`}.`;
 };
 
 /** Descriptions of what controllers observed. The first entry whose facts are all present is used. */
-const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: string) => string])[] = [
+const comparisons: readonly (readonly [facts: string, words: (saw: Observations, kind: string) => string])[] = [
   [
     'stableAverage panicAverage',
     ({ stableAverage, panicAverage, panicMode, readyPods }) =>
@@ -180,7 +185,13 @@ const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: 
   ['reservedFor', ({ reservedFor }) => `It is still reserved for ${some(reservedFor, 'pod')}.`],
   ['phase', ({ phase }) => `Its phase was ${phase || 'not set'}.`],
   ['podCIDR', () => 'The node has no pod CIDR yet.'],
-  ['used', ({ used }) => `Recorded usage: ${pairs(asRecord(used)) || 'nothing'}.`],
+  [
+    'used',
+    ({ used }) => {
+      const usage = isObject(used) ? pairs(used) : '';
+      return `Recorded usage: ${usage || 'nothing'}.`;
+    },
+  ],
   ['signer requester', ({ signer, requester }) => `${requester} requests a certificate from ${signer}.`],
   ['signer', ({ signer }) => `A certificate is requested from ${signer}.`],
   [
@@ -191,8 +202,9 @@ const comparisons: readonly (readonly [facts: string, words: (saw: Facts, kind: 
   ['storage', ({ storage }) => `The volume's current capacity is ${storage}.`],
 ];
 
-function compared({ saw, subject }: UnplacedEvent): string {
-  const facts = asRecord(saw);
+function compared(event: UnplacedEvent): string {
+  const { saw, subject } = event;
+  const facts = observationsOf(event);
   const known = comparisons.find(([wanted]) => wanted.split(' ').every((name) => name in facts));
   if (known) return known[1](facts, subject?.kind ?? 'object').replace(/(^|\. )no /g, '$1No ');
   // User-written controllers trace arbitrary values.

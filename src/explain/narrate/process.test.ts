@@ -1,18 +1,11 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../trace/event.ts';
+import { event as unplaced } from '../../trace/testing/event.ts';
 import { describeProcess, type ProcessFacts } from './process.ts';
 
 const is = (role: string, name = `${role}-1`, state = 'running') => ({ name, role, state });
-const event = (change: Partial<TraceEvent>): TraceEvent => ({
-  gate: 'request',
-  component: '',
-  time: 0,
-  seq: 1,
-  traceId: 't',
-  spanId: 's',
-  ...change,
-});
-const requestBy = (user: string) => event({ detail: { user } });
+const event = (change: Partial<TraceEvent>): TraceEvent => ({ ...unplaced(change), seq: 1 });
+const requestBy = (user: string) => event({ gate: 'request', detail: { user } });
 const voters = ['etcd-1', 'etcd-2', 'etcd-3'];
 
 test.each<[string, Partial<ProcessFacts> & Pick<ProcessFacts, 'process'>]>([

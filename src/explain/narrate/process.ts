@@ -1,11 +1,12 @@
 // Describes a process's current role and recent activity.
 
 import type { Json } from '../../env/env.ts';
+import { isObject } from '../../lib/is-object.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { isIdle } from '../../trace/intents.ts';
 import type { Process } from '../cluster-reader.ts';
-import { asRecord, describeUser } from './names.ts';
+import { describeUser } from './names.ts';
 
 export interface ProcessFacts {
   process: Process;
@@ -29,7 +30,7 @@ export function describeProcess(facts: ProcessFacts): string {
   if (facts.frozen) return 'It is frozen: it keeps its state but does not execute.';
   switch (process.role) {
     case 'etcd':
-      return member(asRecord(inspection));
+      return member(isObject(inspection) ? inspection : {});
     case 'kube-apiserver':
       return served(recentEvents);
     case 'node':
@@ -43,8 +44,8 @@ export function describeProcess(facts: ProcessFacts): string {
   }
 }
 
-function member(detail: ReturnType<typeof asRecord>): string {
-  const { role, term, leader, revision, endpoint, version, voters, learners, name = '', commit, applied } = detail;
+function member(status: Readonly<Record<string, Json>>): string {
+  const { role, term, leader, revision, endpoint, version, voters, learners, name = '', commit, applied } = status;
   if (typeof endpoint === 'string')
     return version === undefined
       ? `The etcd at ${endpoint} does not report its status.`
@@ -66,12 +67,12 @@ function member(detail: ReturnType<typeof asRecord>): string {
 }
 
 function served(recentEvents: readonly TraceEvent[]): string {
-  const requests = recentEvents.filter(({ gate }) => gate === 'request');
+  const requests = recentEvents.filter((event) => event.gate === 'request');
   const writes = recentEvents.filter(({ gate }) => gate === 'committed').length;
   if (requests.length === 0) return 'It received no requests in the last minute.';
   const askers = new Map<string, number>();
   for (const { detail } of requests) {
-    const who = describeUser(asRecord(detail)['user']);
+    const who = describeUser(detail?.user);
     askers.set(who, (askers.get(who) ?? 0) + 1);
   }
   const [topClient, count] = [...askers].sort(([, a], [, b]) => b - a)[0] ?? [];

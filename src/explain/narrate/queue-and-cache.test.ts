@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
+import { event } from '../../trace/testing/event.ts';
 import { describeCache, describeQueue } from './queue-and-cache.ts';
 
 const about = (gate: UnplacedEvent['gate'], revision: number, time = 0): UnplacedEvent => ({
@@ -27,11 +28,10 @@ test('the cache is as recent as the last watch event delivered before the step',
 });
 
 test('the queue', () => {
-  const description = (more: object) =>
-    describeQueue({ ...about('reconcile', 1), detail: { controller: 'c', key: 'a/web', ...more } });
+  const description = (more: object) => describeQueue(event({ detail: { controller: 'c', key: 'a/web', ...more } }));
   expect(description({})).toBe('It took the key a/web from its work queue, where no other key is waiting.');
   expect(description({ queued: 2, failures: 3 })).toMatch(
     /where 2 more are waiting. Reconciling it has failed 3 times in a row.$/,
   );
-  expect(describeQueue(about('write', 1))).toBe('');
+  expect(describeQueue(about('write', 1))).toBeUndefined();
 });

@@ -4,16 +4,19 @@ import { pluralize } from '../../lib/pluralize.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatDuration } from '../explanation.ts';
-import { asRecord, objectOf } from './names.ts';
+import { objectOf } from './names.ts';
 
 const revisionOf = (event: UnplacedEvent | undefined) => Number(event?.subject?.resourceVersion ?? 0);
 
-/** Of a controller's step; '' of any other. */
-export function describeQueue({ detail }: UnplacedEvent): string {
-  const { controller, key, queued = 0, failures } = asRecord(detail);
-  if (controller === undefined || key === undefined) return '';
-  const again = failures ? ` Reconciling it has failed ${pluralize(Number(failures), 'time')} in a row.` : '';
-  return `It took the key ${key} from its work queue, where ${queued ? pluralize(Number(queued), 'more is waiting', 'more are waiting') : 'no other key is waiting'}.${again}`;
+/** Describes the work queue of the controller that took this step, if one did. */
+export function describeQueue({ gate, detail }: UnplacedEvent): string | undefined {
+  if (gate !== 'dequeue' && gate !== 'reconcile') return undefined;
+  const { controller, key, queued, failures } = detail ?? {};
+  if (controller === undefined || key === undefined) return undefined;
+
+  const others = queued ? pluralize(queued, 'more is waiting', 'more are waiting') : 'no other key is waiting';
+  const sentence = `It took the key ${key} from its work queue, where ${others}.`;
+  return failures ? `${sentence} Reconciling it has failed ${pluralize(failures, 'time')} in a row.` : sentence;
 }
 
 /** '' for a component without a cache. `waiting`: all pending steps, including undelivered watch events. */

@@ -1,13 +1,11 @@
 // Describes why a controller acted, from the facts that it traced. controllers.ts completes the sentence.
 
-import type { Json } from '../../env/env.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
+import { type Observations, observationsOf } from '../../trace/fields.ts';
 import { formatList } from '../explanation.ts';
-import { asRecord, objectOf } from './names.ts';
-
-type Facts = ReturnType<typeof asRecord>;
+import { objectOf } from './names.ts';
 
 /** Why new pods are kept away from a node, or from many. */
 export function whyTainted(taints: readonly string[], many = false): string {
@@ -19,8 +17,7 @@ export function whyTainted(taints: readonly string[], many = false): string {
 }
 
 /** The node that a pod was evicted from, and the condition or taint that caused it. */
-export function whereEvicted(saw: Json | undefined, itDoes: 'it does' | 'they do'): string {
-  const { node, taints } = asRecord(saw);
+export function whereEvicted({ node, taints }: Observations, itDoes: 'it does' | 'they do'): string {
   const evicting = [taints].flat().flatMap((taint) => /^(.+):NoExecute$/.exec(String(taint))?.[1] ?? []);
   if (evicting.includes('node.kubernetes.io/unreachable')) return `${node}, which has been unreachable for too long`;
   if (evicting.includes('node.kubernetes.io/not-ready')) return `${node}, which has not been ready for too long`;
@@ -31,12 +28,9 @@ export function whereEvicted(saw: Json | undefined, itDoes: 'it does' | 'they do
  * The state that made a controller act: "ReplicaSet web specifies 3 replicas and has 2".
  * @param has "had" once the controller's write has changed that state
  */
-export function reconcileReason(
-  { subject, saw }: UnplacedEvent,
-  intent: ControllerIntent,
-  has: 'has' | 'had' = 'has',
-): string {
-  const facts = asRecord(saw);
+export function reconcileReason(event: UnplacedEvent, intent: ControllerIntent, has: 'has' | 'had' = 'has'): string {
+  const { subject } = event;
+  const facts = observationsOf(event);
   const { wanted, replicas, total, completions, succeeded } = facts;
   const object = objectOf(subject);
   const own = byKind[subject?.kind ?? '']?.(object, intent, facts);
@@ -88,7 +82,7 @@ export function reconcileReason(
         : `${object} is owned by ${owner}, which is being deleted in the foreground`;
     }
     case 'evict':
-      return `${object} is on ${whereEvicted(saw, 'it does')}`;
+      return `${object} is on ${whereEvicted(facts, 'it does')}`;
     case 'requestVolume':
     case 'bindVolume':
       return needsVolume;
@@ -99,7 +93,7 @@ export function reconcileReason(
   }
 }
 
-function whyPushed(object: string, { outdated, unconfigured, changedObjects }: Facts): string {
+function whyPushed(object: string, { outdated, unconfigured, changedObjects }: Observations): string {
   if (outdated === 0)
     return unconfigured === 1 ? 'A proxy needs configuration' : `${unconfigured} proxies need configuration`;
   const others = Number(changedObjects) - 1;
@@ -107,7 +101,9 @@ function whyPushed(object: string, { outdated, unconfigured, changedObjects }: F
   return `${object}${others > 0 ? ` and ${pluralize(others, 'other object')}` : ''} changed`;
 }
 
-const byKind: Readonly<Record<string, (object: string, intent: ControllerIntent, saw: Facts) => string | undefined>> = {
+const byKind: Readonly<
+  Record<string, (object: string, intent: ControllerIntent, saw: Observations) => string | undefined>
+> = {
   StatefulSet(object, intent, { wanted, inTurn, pod }) {
     if ((intent.type !== 'create' && intent.type !== 'delete') || intent.kind !== 'Pod') return undefined;
     const { type, name } = intent;

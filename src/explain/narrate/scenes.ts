@@ -7,12 +7,14 @@ import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { significanceOf } from '../../trace/decisions.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
+import { observationsOf, verbOf } from '../../trace/fields.ts';
 import { intentOf, isElected, isForEndpoints, isWriteOf } from '../../trace/intents.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatList } from '../explanation.ts';
 import { type Action, candidateActions, describeAction, findAction, sortTime } from './actions.ts';
 import { CommitIndex, revisionOf } from './commit-index.ts';
-import { asRecord, describeWriteVerb, objectOf } from './names.ts';
+import { isForDeletedPod } from './kubelet.ts';
+import { describeWriteVerb, objectOf } from './names.ts';
 
 export interface Scene {
   text: string;
@@ -80,7 +82,7 @@ export function scenesOf(events: readonly TraceEvent[], log: TraceLog): Scene[] 
 /** Not worth a scene, but visible in the object graph. */
 const writesEmptySlice = (event: TraceEvent): boolean =>
   intentOf(event, 'syncEndpointSlices') !== undefined &&
-  asRecord(event.saw)['endpoints'] === 0 &&
+  observationsOf(event)['endpoints'] === 0 &&
   !isSystemNamespace(event.subject?.namespace);
 
 interface Effect {
@@ -125,8 +127,8 @@ function captionOf(action: SceneAction, log: TraceLog): string {
 function changeOf({ event, commit }: Effect): string {
   if (event.gate === 'bind') return 'scheduled';
   if (event.gate === 'container') return intentOf(event, 'containerStarted') ? 'started' : 'stopped';
-  if (event.gate === 'probe') return asRecord(event.detail)['verdict'] === 'success' ? 'ready' : 'not ready';
-  const { verb } = asRecord(commit.detail);
+  if (event.gate === 'probe') return event.detail?.verdict === 'success' ? 'ready' : 'not ready';
+  const verb = verbOf(commit);
   return verb === 'create' || verb === 'delete' ? `${verb}d` : 'updated';
 }
 
@@ -210,7 +212,7 @@ function same(actions: readonly SceneAction[], before: SceneAction | undefined, 
   const pods = (fits: (event: TraceEvent) => boolean) =>
     new Set(events.filter(fits).map(({ subject }) => subject?.name)).size;
   const started = pods((event) => intentOf(event, 'containerStarted') !== undefined);
-  const stopped = pods(({ gate, saw }) => gate === 'sync pod' && Boolean(asRecord(saw)['deleted']));
+  const stopped = pods(isForDeletedPod);
   if (started + stopped === 0 || actions.every((action) => stageOf(action) === stageOf(last))) {
     const similar = [...(before ? [before] : []), ...actions].filter(({ key }) => key === last.key);
     return describeAction({ key: last.key, events: similar.flatMap((action) => action.events) }, log);
@@ -222,7 +224,7 @@ function same(actions: readonly SceneAction[], before: SceneAction | undefined, 
 
 /** Whether a user who watches from outside would call it a step. */
 function isScene(event: TraceEvent): boolean {
-  const { gate, subject, saw } = event;
+  const { gate, subject } = event;
   if (isSystemNamespace(subject?.namespace) || subject?.kind === 'Lease') return false;
   if (gate === 'committed') return isYours(event);
   if (gate === 'raft') return isElected(event);
@@ -231,7 +233,7 @@ function isScene(event: TraceEvent): boolean {
   // Every namespace is given a few objects at first.
   if (subject?.kind === 'Namespace') return intentOf(event, 'deleteContents', 'collect') !== undefined;
   // A Service begins without any pods.
-  return !isForEndpoints(event) && asRecord(saw)['endpoints'] !== 0;
+  return !isForEndpoints(event) && observationsOf(event)['endpoints'] !== 0;
 }
 
 /** "You created Deployment web and Service web." */

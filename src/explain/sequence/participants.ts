@@ -1,7 +1,8 @@
 // The lifelines of a sequence diagram, and which one an event or a request belongs to.
 
 import type { TraceEvent } from '../../trace/event.ts';
-import { asRecord, controllerName, describeUser } from '../narrate/names.ts';
+import { controllerOf } from '../../trace/fields.ts';
+import { controllerName, describeUser } from '../narrate/names.ts';
 import { type ApiRequest, isInteractive } from './request.ts';
 import type { TraceIndex } from './trace-index.ts';
 
@@ -27,8 +28,9 @@ function controller(title: string): Participant {
   return participant('controller', name, caption);
 }
 
-export function actorOf({ gate, component, pod, detail }: TraceEvent): Participant {
-  const name = asRecord(detail)['controller'];
+export function actorOf(event: TraceEvent): Participant {
+  const { gate, component, pod } = event;
+  const name = controllerOf(event);
   if (name) return controller(controllerName(name));
   if (pod) return participant('controller', 'Pod', pod.split('/')[1]);
   if (gate === 'sync proxy') return participant('proxy', 'kube-proxy', component);

@@ -1,14 +1,14 @@
 // Reads the API server's events of one span as a request with its etcd transactions and its response.
 
-import type { ObjectReference, RequestFacts } from '../../env/trace.ts';
+import type { ObjectReference } from '../../env/trace.ts';
+import type { RequestFacts } from '../../env/trace-payloads/payloads.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
-import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
+import type { EventAt, TraceEvent, UnplacedEvent } from '../../trace/event.ts';
 import { subresourceOf } from '../../trace/intents.ts';
-import { asRecord } from '../narrate/names.ts';
 
 export interface Transaction {
-  write: TraceEvent;
-  commit?: TraceEvent;
+  write: EventAt<'write'>;
+  commit?: EventAt<'committed'>;
 }
 
 export interface ApiRequest {
@@ -22,8 +22,10 @@ export interface ApiRequest {
   status?: number;
 }
 
-export const isServerEvent = ({ gate }: TraceEvent): boolean =>
-  gate === 'write' || gate === 'committed' || gate === 'request';
+export type ServerEvent = EventAt<'write' | 'committed' | 'request'>;
+
+export const isServerEvent = (event: TraceEvent): event is ServerEvent =>
+  event.gate === 'write' || event.gate === 'committed' || event.gate === 'request';
 
 export const objectKey = ({ kind, namespace = '', name }: ObjectReference): string => `${kind}/${namespace}/${name}`;
 
@@ -40,42 +42,45 @@ export const newRequest = (first: TraceEvent): ApiRequest => ({
   transactions: [],
 });
 
-export function addToRequest(request: ApiRequest, event: TraceEvent): void {
-  const { gate, subject } = event;
-  const detail = asRecord(event.detail);
-  if (gate === 'committed') {
-    const transaction = request.transactions.findLast(({ write }) => isSameStep(write, event));
-    if (transaction) transaction.commit = event;
-    return;
-  }
-  request.facts = asRecord(detail['facts']);
-  if (gate === 'write') {
-    request.transactions.push({ write: event });
-    // Admission and allocators write other objects on the way.
-    if (!subject || subject.kind !== request.facts.kind) return;
-    request.object = subject;
-    request.subresource = subresourceOf(event) ?? '';
-  } else {
-    const {
-      resource = '',
-      namespace,
-      name = '',
-      subresource = '',
-      apiGroup,
-      apiVersion,
-    } = asRecord(detail['objectRef']);
-    request.response = event;
-    request.status = Number(detail['responseStatus']);
-    request.subresource = String(subresource);
-    if (!request.object.kind || detail['verb'] === 'deletecollection')
-      request.object = {
-        apiVersion: [apiGroup, apiVersion].filter(Boolean).join('/'),
-        kind: request.facts.kind ?? String(resource),
-        name: String(name),
-        ...(namespace && resource !== 'namespaces' ? { namespace: String(namespace) } : {}),
-      };
-  }
-  request.user = String(detail['user']);
+export function addToRequest(request: ApiRequest, event: ServerEvent): void {
+  if (event.gate === 'write') addWrite(request, event);
+  else if (event.gate === 'committed') addCommit(request, event);
+  else addResponse(request, event);
+}
+
+function addWrite(request: ApiRequest, write: EventAt<'write'>): void {
+  const { subject, detail } = write;
+  request.facts = detail?.facts ?? {};
+  request.transactions.push({ write });
+
+  // Admission and allocators write other objects on the way.
+  if (!subject || subject.kind !== request.facts.kind) return;
+  request.object = subject;
+  request.subresource = subresourceOf(write) ?? '';
+  request.user = String(detail?.user);
+}
+
+function addCommit(request: ApiRequest, commit: EventAt<'committed'>): void {
+  const transaction = request.transactions.findLast(({ write }) => isSameStep(write, commit));
+  if (transaction) transaction.commit = commit;
+}
+
+function addResponse(request: ApiRequest, response: EventAt<'request'>): void {
+  const { user, verb, objectRef, responseStatus, facts } = response.detail ?? {};
+  const { resource = '', namespace, name = '', subresource = '', apiGroup, apiVersion } = objectRef ?? {};
+  request.facts = facts ?? {};
+  request.response = response;
+  request.status = Number(responseStatus);
+  request.subresource = subresource;
+  request.user = String(user);
+
+  if (request.object.kind && verb !== 'deletecollection') return;
+  request.object = {
+    apiVersion: [apiGroup, apiVersion].filter(Boolean).join('/'),
+    kind: request.facts.kind ?? resource,
+    name,
+  };
+  if (namespace && resource !== 'namespaces') request.object.namespace = namespace;
 }
 
 export const isRead = ({ facts }: ApiRequest): boolean => facts.method === 'GET';

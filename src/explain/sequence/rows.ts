@@ -3,10 +3,11 @@
 import type { ObjectReference } from '../../env/trace.ts';
 import { statusText } from '../../lib/http/status-text.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { EventAt, TraceEvent } from '../../trace/event.ts';
+import { errorOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf } from '../../trace/intents.ts';
-import { asRecord, withShortIds } from '../narrate/names.ts';
+import { withShortIds } from '../narrate/names.ts';
 import { actorOf, apiServer, etcd, type Participant } from './participants.ts';
 import {
   type ApiRequest,
@@ -56,8 +57,7 @@ const rv = (revision: string | undefined) => (revision ? `rv ${revision}` : '');
 const withDetails = (text: string, ...details: unknown[]) =>
   details.some(Boolean) ? `${text} (${details.filter(Boolean).join(', ')})` : text;
 
-export const changesOf = (request: ApiRequest): string[] =>
-  [asRecord(ownTransactions(request)[0]?.write.detail)['changes'] ?? []].flat().map(String);
+export const changesOf = (request: ApiRequest): string[] => ownTransactions(request)[0]?.write.detail?.changes ?? [];
 
 function listedText({ count, names }: { count: number; names: string[] }): string {
   if (count === 0) return 'no items';
@@ -74,7 +74,7 @@ function responseText(request: ApiRequest): string {
 }
 
 function transactionText({ write, commit }: Transaction, withResponse: boolean): string {
-  const operation = asRecord(write.detail)['removes'] ? 'delete' : 'put';
+  const operation = write.detail?.removes ? 'delete' : 'put';
   if (commit && !withResponse)
     return `${operation === 'put' ? 'commit' : operation} ${rv(commit.subject?.resourceVersion)}`;
   const [expected] = revisionsCited(write);
@@ -139,9 +139,9 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
   return rows;
 }
 
-export function watchRow(event: TraceEvent, to: Participant): Row {
+export function watchRow(event: EventAt<'watch event'>, to: Participant): Row {
   const { subject = { kind: '', name: '' }, saw } = event;
-  const { type: change, count } = asRecord(saw);
+  const { type: change, count } = saw ?? {};
   const items = typeof count === 'number' && pluralize(count, 'item');
   const gist = `${change} ${nameOf(subject)}`;
   const text = withDetails(gist, rv(subject.resourceVersion), items);
@@ -151,8 +151,7 @@ export function watchRow(event: TraceEvent, to: Participant): Row {
 
 function noteText(event: TraceEvent): string {
   const { gate, component, subject, detail, intents: [intent] = [] } = event;
-  const { key } = asRecord(detail);
-  if (gate === 'dequeue') return key ? `start reconciling ${key}` : `dequeue ${subject?.name}`;
+  if (gate === 'dequeue') return detail?.key ? `start reconciling ${detail.key}` : `dequeue ${subject?.name}`;
   if (!intent) return 'nothing to do';
   if (intent.type === 'bind' && gate === 'schedule') return `filter and score: choose ${intent.node}`;
   if (intent.type === 'changeRole') return `${component} became ${intent.role} in term ${intent.term}`;
@@ -170,7 +169,7 @@ function noteText(event: TraceEvent): string {
 
 export function noteRow(event: TraceEvent): Row {
   const actor = actorOf(event);
-  const error = asRecord(event.detail)['error']?.toString();
+  const error = errorOf(event);
   const failed = error !== undefined || intentOf(event, 'killed', 'failed', 'cut') !== undefined;
   const gist = event.gate === 'schedule' ? intentOf(event, 'bind')?.type : undefined;
   const message: Message = { type: 'note', from: actor, to: actor, text: noteText(event), gist, failed };

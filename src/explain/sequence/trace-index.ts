@@ -2,12 +2,13 @@
 // It leaves out heartbeats, so it reaches further back than the log does once that is trimmed.
 
 import { pushTo } from '../../lib/maps.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { EventAt, TraceEvent } from '../../trace/event.ts';
+import { userOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { isElected } from '../../trace/intents.ts';
 import { processChangeOf } from '../../trace/process-change.ts';
 import { formatList } from '../explanation.ts';
-import { asRecord, objectOf } from '../narrate/names.ts';
+import { objectOf } from '../narrate/names.ts';
 import {
   type ApiRequest,
   addToRequest,
@@ -17,6 +18,7 @@ import {
   isServerEvent,
   newRequest,
   objectKey,
+  type ServerEvent,
 } from './request.ts';
 
 /** The writes of one command, or writes or faults in quick succession. */
@@ -31,22 +33,39 @@ export interface Action {
 
 /** The longest pause between the commands of an action, in cluster ms. */
 const actionGap = 1000;
+const pageUserAgent = /^(Mozilla|$)/;
 const streams = /^(exec|attach|portforward|proxy|log|token)$/;
 
+type WatchEvent = EventAt<'watch event'>;
+
 function isRelevant(event: TraceEvent, allLeases: boolean): boolean {
-  const { gate, subject, detail, parentSpanId } = event;
-  const { user, verb, objectRef, facts, requestURI } = asRecord(detail);
-  const keepsLease = allLeases || user === 'kubernetes-admin';
-  if (gate === 'raft') return isElected(event);
-  if (gate === 'raft send') return false;
-  if (gate !== 'request') return subject?.kind !== 'Lease' || gate === 'leader' || keepsLease;
-  const { resource, subresource } = asRecord(objectRef);
-  if (!resource || verb === 'watch' || (resource === 'leases' && !keepsLease)) return false;
-  if (streams.test(String(subresource)) || /reviews$/.test(String(resource))) return false;
-  if (verb !== 'get' && verb !== 'list') return !/[?&]dryRun=/.test(String(requestURI));
+  const keepsLease = allLeases || userOf(event) === 'kubernetes-admin';
+  switch (event.gate) {
+    case 'raft':
+      return isElected(event);
+    case 'raft send':
+      return false;
+    case 'leader':
+      return true;
+    case 'request':
+      return isRelevantRequest(event, keepsLease);
+    default:
+      return event.subject?.kind !== 'Lease' || keepsLease;
+  }
+}
+
+function isRelevantRequest({ detail, parentSpanId }: EventAt<'request'>, keepsLease: boolean): boolean {
+  const { verb, objectRef, facts, requestURI = '' } = detail ?? {};
+  const { resource, subresource = '' } = objectRef ?? {};
+  if (!resource || verb === 'watch') return false;
+  if (resource === 'leases' && !keepsLease) return false;
+  if (streams.test(subresource) || resource.endsWith('reviews')) return false;
+  if (verb !== 'get' && verb !== 'list') return !/[?&]dryRun=/.test(requestURI);
+  if (parentSpanId !== undefined) return true;
+  if (facts?.returned === undefined) return false;
+
   // The page's own reads, for the inspector or a lesson's checks, are not the user's.
-  const { returned, userAgent } = asRecord(facts);
-  return parentSpanId !== undefined || (returned !== undefined && !/^(Mozilla|$)/.test(String(userAgent)));
+  return !pageUserAgent.test(facts.userAgent);
 }
 
 const processOf = ({ pod, component }: TraceEvent): string => pod ?? component;
@@ -63,8 +82,8 @@ export class TraceIndex {
   readonly actionBySpan = new Map<string, Action>();
   /** The number of events indexed. */
   size = 0;
-  readonly #watchEvents = new Map<string, TraceEvent>();
-  readonly #lists = new Map<string, TraceEvent[]>();
+  readonly #watchEvents = new Map<string, WatchEvent>();
+  readonly #lists = new Map<string, WatchEvent[]>();
   readonly #stopped = new Set<string>();
   readonly #leases: boolean;
 
@@ -81,20 +100,17 @@ export class TraceIndex {
       if (isServerEvent(event)) this.#addServerEvent(event);
       else pushTo(this.steps, event.spanId, event);
       if (event.gate === 'process') this.#addFault(event);
-      if (event.gate === 'watch event' && event.subject?.name) {
-        const key = `${processOf(event)} ${event.subject.resourceVersion}`;
-        if (!this.#watchEvents.has(key)) this.#watchEvents.set(key, event);
-      } else if (event.gate === 'watch event') pushTo(this.#lists, `${processOf(event)} ${event.subject?.kind}`, event);
+      if (event.gate === 'watch event') this.#addWatchEvent(event);
     }
   }
 
   /** The watch event that delivered a revision to the process of `step`. */
-  watchEvent(step: TraceEvent, revision: string): TraceEvent | undefined {
+  watchEvent(step: TraceEvent, revision: string): WatchEvent | undefined {
     return this.#watchEvents.get(`${processOf(step)} ${revision}`);
   }
 
   /** The list from which the process of `step` learned of a revision that was written while it was not watching. */
-  listing(step: TraceEvent, kind: string, revision: string): TraceEvent | undefined {
+  listing(step: TraceEvent, kind: string, revision: string): WatchEvent | undefined {
     return this.#lists
       .get(`${processOf(step)} ${kind}`)
       ?.findLast(({ seq, subject }) => seq < step.seq && Number(subject?.resourceVersion) >= Number(revision));
@@ -105,7 +121,17 @@ export class TraceIndex {
     return this.steps.get(first.parentSpanId ?? '') ?? [];
   }
 
-  #addServerEvent(event: TraceEvent): void {
+  #addWatchEvent(event: WatchEvent): void {
+    const { subject } = event;
+    if (subject?.name) {
+      const key = `${processOf(event)} ${subject.resourceVersion}`;
+      if (!this.#watchEvents.has(key)) this.#watchEvents.set(key, event);
+    } else {
+      pushTo(this.#lists, `${processOf(event)} ${subject?.kind}`, event);
+    }
+  }
+
+  #addServerEvent(event: ServerEvent): void {
     const request = this.requests.get(event.spanId) ?? newRequest(event);
     const wasIdentified = request.object.kind !== '';
     this.requests.set(event.spanId, request);

@@ -3,7 +3,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { instantOf } from '../../lib/async/date-steps.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { hasOnlyHollowNodes, isKill, isUndecided, lookAt, slowStartIn } from '../check.ts';
 import type { TaskView } from '../render/view.ts';
 
@@ -17,9 +17,7 @@ export interface AttemptHost {
 const attemptDelay = 6000;
 
 /** Whether the learner did this: wrote an object or killed a process. */
-export const isLearnerAction = (event: TraceEvent): boolean =>
-  isKill(event) ||
-  (event.gate === 'committed' && (event.detail as { user?: string } | undefined)?.user === 'kubernetes-admin');
+export const isLearnerAction = (event: TraceEvent): boolean => isKill(event) || isYours(event);
 
 /** Whether the open tasks may be failing only because of emulation or a busy computer. */
 export async function isTooEarly(cluster: Cluster, open: readonly TaskView[]): Promise<boolean> {

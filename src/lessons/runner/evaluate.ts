@@ -14,6 +14,7 @@ import {
   type Resource,
 } from '../../kubectl/rest/discovery.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { userOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { willOf } from '../../trace/legacy-will.ts';
 import type { Check, Look, Verdict } from '../check.ts';
@@ -184,11 +185,11 @@ function checkStep(
 ): Verdict {
   const start = name.endsWith('*') ? name.slice(0, -1) : undefined;
   const happened = trace.events({ gates: [gate], afterSeq: began }).some((event) => {
-    const { subject, component, detail } = event;
+    const { subject, component } = event;
     const kinds = subject ? [subject.kind, qualifiedKind(subject)] : [];
     if (kind && !kinds.some((each) => each.toLowerCase() === kind.toLowerCase())) return false;
     if (name && (start === undefined ? subject?.name !== name : !subject?.name.startsWith(start))) return false;
-    const user = (detail as { user?: string } | undefined)?.user;
+    const user = userOf(event);
     if (by && !(by === 'you' ? user === 'kubernetes-admin' : component.startsWith(by))) return false;
     return [willOf(event), describeIntents(event)].some((phrase = '') =>
       phrase.toLowerCase().includes(words.toLowerCase()),

@@ -3,8 +3,8 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { formatQuantity, milliQuantityOf, quantityOf } from '../../api/quantity.ts';
 import { findUntoleratedTaint } from '../../client/index.ts';
-import type { Json } from '../../env/env.ts';
 import type { Intent } from '../../env/intent.ts';
+import type { NodeCounts } from '../../env/trace-payloads/payloads.ts';
 import { type CycleRecord, listRejections, listScores } from '../../env/trace-payloads/scheduling.ts';
 import type { SchedulerCache } from '../cache/cache.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
@@ -25,7 +25,7 @@ export function cycleRecord(
   state: CycleState,
   pod: Pod,
   decision: Decision,
-): { saw: Json; intents: Intent[]; detail: CycleRecord } {
+): { saw: NodeCounts; intents: Intent[]; detail: CycleRecord } {
   const { rejected } = 'nodeName' in decision ? decision : decision.diagnosis;
   const podRejected = 'diagnosis' in decision && decision.diagnosis.preFilterMessage !== '';
   const rejections: CycleRecord['rejected'] = [];

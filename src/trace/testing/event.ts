@@ -1,10 +1,11 @@
 import type { UnplacedEvent } from '../event.ts';
 
-export const event = (change: Partial<UnplacedEvent>): UnplacedEvent => ({
+const defaults = {
   gate: 'reconcile',
   component: 'kube-controller-manager-1',
   time: 0,
   traceId: 't',
   spanId: 's',
-  ...change,
-});
+} as const;
+
+export const event = (change: Partial<UnplacedEvent>): UnplacedEvent => Object.assign({}, defaults, change);

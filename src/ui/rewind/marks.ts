@@ -1,7 +1,8 @@
 // The user's own writes as marks in the history.
 
-import { asRecord, describeUserAction } from '../../explain/narrate/names.ts';
+import { describeUserAction } from '../../explain/narrate/names.ts';
 import type { TraceEvent } from '../../trace/event.ts';
+import { verbOf } from '../../trace/fields.ts';
 import type { Mark } from '../../trace/history.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { fromWill } from '../../trace/legacy-will.ts';
@@ -15,6 +16,6 @@ export const markLabel = ({ kind, text }: Mark): string =>
 export function markOf(event: TraceEvent): Mark {
   const { apiVersion, kind = '', namespace, name = '' } = event.subject ?? {};
   const object = { ...(apiVersion && { apiVersion }), kind, ...(namespace && { namespace }), name };
-  const wrote = { verb: String(asRecord(event.detail)['verb']), object };
+  const wrote = { verb: String(verbOf(event)), object };
   return { time: event.time, kind: 'you', text: `You ${describeUserAction(event)}`, wrote };
 }

@@ -85,19 +85,14 @@ export class Traffic {
         found.push({ from: writer, to: event.component, tone: 'write', heartbeat });
       if (store.leader) found.push({ from: event.component, to: store.leader, tone: 'store', heartbeat });
     } else if (event.gate === 'watch event') {
-      const server = this.#server(event);
-      if (server) found.push({ from: server, to: event.component, tone: 'watch', heartbeat });
+      found.push({ from: apiServer, to: event.component, tone: 'watch', heartbeat });
     } else if (event.gate === 'raft send') {
-      const to = detailOf(event, 'to');
-      const alive = detailOf(event, 'type') === 'MsgHeartbeat';
+      const to = event.detail?.to;
+      const alive = event.detail?.type === 'MsgHeartbeat';
       if (to) found.push({ from: event.component, to, tone: 'raft', heartbeat: alive });
     } else if (!heartbeat && !quiet.has(event.gate) && !(event.gate === 'raft' && !intentOf(event, 'changeRole'))) {
       this.#flash(event.component, this.#describe?.(event) ?? event.gate);
     }
-  }
-
-  #server(event: TraceEvent): string | undefined {
-    return detailOf(event, 'server') ?? 'kube-apiserver-1';
   }
 
   #flash(process: string, what: string): void {
@@ -156,9 +151,5 @@ function isHeartbeat(event: TraceEvent): boolean {
   return kind === 'Lease' || kind === 'Event' || event.gate === 'raft send';
 }
 
-function detailOf(event: TraceEvent, name: string): string | undefined {
-  const detail = event.detail;
-  if (!detail || typeof detail !== 'object' || Array.isArray(detail)) return undefined;
-  const value = detail[name];
-  return typeof value === 'string' ? value : undefined;
-}
+/** Records do not say which API server a client is connected to, so its traffic is drawn to the first. */
+const apiServer = 'kube-apiserver-1';

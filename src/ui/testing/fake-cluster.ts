@@ -5,7 +5,7 @@ import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
 import { Partitions } from '../../cluster/partitions.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { Gate, TraceRecord } from '../../env/trace.ts';
+import type { Gate, ReceivedRecord } from '../../env/trace.ts';
 import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
 
@@ -187,7 +187,7 @@ export class FakeCluster implements Cluster {
   destroy = async () => {};
 
   /** Records an event and, while paused, waits for its gate. */
-  async gate(component: string, record: TraceRecord & { spanId?: string }): Promise<string> {
+  async gate(component: string, record: ReceivedRecord & { spanId?: string }): Promise<string> {
     const spanId = record.spanId ?? String(this.#span++).padStart(16, '0');
     const event = { ...record, component, time: Date.now(), traceId: '1'.repeat(32), spanId };
     if (this.#held.includes(record.gate)) {
@@ -359,7 +359,7 @@ export class FakeCluster implements Cluster {
         gate: 'schedule',
         subject: { kind: 'Pod', namespace, name: pod.metadata.name },
         causes: [{ resourceVersion: pod.metadata.resourceVersion }],
-        saw: { 'node-1': 'fits', 'node-2': 'fits' },
+        saw: { feasible: 2, evaluated: 2, rejected: 0 },
         intents: [{ type: 'bind', node: nodeName }],
       });
       const bound = this.put(

@@ -12,6 +12,7 @@
   import { dueFor } from './due.ts';
   import EventDetails from './EventDetails.svelte';
   import Predict from './Predict.svelte';
+  import { userOf } from '../../trace/fields.ts';
 
   const { breakpoints, connection, layout, lists, namespaceFilter, stepping, timeline } = useFeatures();
   const waiting = $derived(stepping.conductor.waiting);
@@ -36,12 +37,11 @@
           waiting.map((each) => each.event),
         )
       : '';
-    return `${describeQueue(event)} ${cache}`.trim();
+    return `${describeQueue(event) ?? ''} ${cache}`.trim();
   }
 
   function because({ event }: WaitingGate): { key: string; family: string; what: string }[] {
-    if ((event.detail as { user?: string } | undefined)?.user === 'kubernetes-admin')
-      return [{ key: 'you', family: 'server', what: 'You sent the request.' }];
+    if (userOf(event) === 'kubernetes-admin') return [{ key: 'you', family: 'server', what: 'You sent the request.' }];
     const causes = connection.cluster?.trace.causesOf(event) ?? [];
     const outside = (event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : []));
     return [

@@ -1,10 +1,10 @@
 // Short descriptions of trace events, and their importance in the timeline.
 
 import { addonNamespaces, isSystemNamespace } from '../../addons/system-namespaces.ts';
-import type { Json } from '../../env/env.ts';
 import { isPreemption } from '../../explain/narrate/narrate.ts';
 import { significanceOf } from '../../trace/decisions.ts';
 import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
+import { observationsOf, userOf, verbOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf, isForEndpoints, isIdle, subresourceOf } from '../../trace/intents.ts';
 
@@ -23,7 +23,7 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (event.gate === 'leader') return 'main';
   if (kind === 'Lease' || significance === 'heartbeat') return 'heartbeat';
   if (event.gate === 'raft') return significance === 'main' ? 'main' : 'heartbeat';
-  if (event.gate === 'request') return resourceOf(event) === 'leases' ? 'heartbeat' : 'detail';
+  if (event.gate === 'request') return event.detail?.objectRef?.resource === 'leases' ? 'heartbeat' : 'detail';
   if (significance === 'setup') return 'own';
   const isDetail =
     event.gate === 'committed'
@@ -40,19 +40,20 @@ function isRoutine(event: UnplacedEvent): boolean {
   // A new node starts with this taint, and keeps it until it is ready.
   const taint = 'node.kubernetes.io/not-ready:NoSchedule';
   const isNewNode =
-    intentOf(event, 'taint')?.taints.includes(taint) && [plain(event.saw)?.['taints']].flat().includes(taint);
+    intentOf(event, 'taint')?.taints.includes(taint) && [observationsOf(event)['taints']].flat().includes(taint);
   return isNewNode || isForEndpoints(event) || event.subject?.kind === 'ResourceQuota';
 }
 
 /** Whether a write needs its own row. Most follow from a decision that already has one. */
 function needsOwnRow(event: UnplacedEvent): boolean {
-  const { user, verb } = plain(event.detail) ?? {};
+  const user = userOf(event) ?? '';
+  const verb = verbOf(event);
   const kind = event.subject?.kind;
   if (kind === 'Event' || subresourceOf(event)) return false;
-  if (String(user).startsWith('system:node:'))
+  if (user.startsWith('system:node:'))
     return (kind === 'Node' && verb === 'create') || (kind === 'Pod' && verb === 'delete');
-  if (addonNamespaces.some((namespace) => String(user).startsWith(`system:serviceaccount:${namespace}:`))) return false;
-  return !String(user).startsWith('system:') || String(user).startsWith('system:serviceaccount:');
+  if (addonNamespaces.some((namespace) => user.startsWith(`system:serviceaccount:${namespace}:`))) return false;
+  return !user.startsWith('system:') || user.startsWith('system:serviceaccount:');
 }
 
 export function backgroundKindOf(event: UnplacedEvent): BackgroundKind | undefined {
@@ -71,23 +72,23 @@ export function describeEvent(event: UnplacedEvent): string {
   const action = describeIntents(event);
   switch (event.gate) {
     case 'watch event': {
-      const type = plain(event.saw)?.['type'];
+      const type = event.saw?.type;
       return `sees ${subject} ${changes[String(type)] ?? ''}`.trim();
     }
     case 'dequeue': {
-      const queue = wordOf(event, 'controller')?.replace(/-controller$/, '');
-      const key = wordOf(event, 'key');
+      const queue = event.detail?.controller?.replace(/-controller$/, '');
+      const key = event.detail?.key;
       if (queue && key) return `the ${queue} controller dequeues ${key}`;
       return action ? `${action}: ${subject}` : `dequeues ${subject}`;
     }
     case 'container': {
-      const pid = plain(event.detail)?.['pid'];
+      const pid = event.detail?.pid;
       return typeof pid === 'number' && pid > 0 ? `${action} as process ${pid}` : (action ?? subject);
     }
     case 'raft': {
-      const detail = plain(event.detail);
+      const { detail } = event;
       if (action) return action;
-      return detail ? `${String(detail['role'] ?? 'member')}, commit index ${String(detail['commit'] ?? '?')}` : '';
+      return detail ? `${detail.role ?? 'member'}, commit index ${detail.commit ?? '?'}` : '';
     }
     default:
       return action ?? subject;
@@ -147,18 +148,4 @@ export function keyEventsOf(
     }
   }
   return chain.filter((event) => retained.has(event));
-}
-
-function plain(value: Json | undefined): Readonly<Record<string, Json>> | undefined {
-  return value && typeof value === 'object' && !Array.isArray(value) ? value : undefined;
-}
-
-function wordOf(event: UnplacedEvent, name: string): string | undefined {
-  const value = plain(event.detail)?.[name];
-  return typeof value === 'string' ? value : undefined;
-}
-
-function resourceOf(event: UnplacedEvent): string | undefined {
-  const resource = plain(plain(event.detail)?.['objectRef'])?.['resource'];
-  return typeof resource === 'string' ? resource : undefined;
 }

@@ -2,17 +2,12 @@ import { expect, test } from 'vitest';
 import { describeAction } from '../../explain/narrate/actions.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
+import { event } from '../../trace/testing/event.ts';
 import { weightOf } from './describe.ts';
 import { describeBackground, type Row, Rows } from './rows.ts';
 
-const at = (seconds: number, change: Partial<UnplacedEvent>): UnplacedEvent => ({
-  gate: 'reconcile',
-  component: 'kube-controller-manager-1',
-  time: seconds * 1000,
-  traceId: 't',
-  spanId: `s${seconds}`,
-  ...change,
-});
+const at = (seconds: number, change: Partial<UnplacedEvent>): UnplacedEvent =>
+  event({ time: seconds * 1000, spanId: `s${seconds}`, ...change });
 const renewal = (seconds: number) => at(seconds, { gate: 'committed', subject: { kind: 'Lease', name: 'node-1' } });
 const scale = (seconds: number, name = 'web') =>
   at(seconds, { intents: [{ type: 'createPods', count: 1 }], subject: { kind: 'ReplicaSet', name } });

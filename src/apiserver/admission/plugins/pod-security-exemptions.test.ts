@@ -37,9 +37,7 @@ beforeAll(async () => {
       }),
     );
     const { message = '' } = await response.json();
-    const detail = records.filter(({ gate }) => gate === 'request').at(-1)?.detail as
-      | { annotations?: Record<string, string> }
-      | undefined;
+    const detail = records.findLast((record) => record.gate === 'request')?.detail;
     return { code: response.status, message, warning: response.headers.get('warning'), notes: detail?.annotations };
   };
   for (const name of ['plain', 'free', 'open']) {

@@ -3,7 +3,6 @@
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { Replay } from '../../../assignments/protocol.ts';
 import { isReplica } from '../../../assignments/replica-names.ts';
-import { asRecord } from '../../../explain/narrate/names.ts';
 import { isRead, isServerEvent } from '../../../explain/sequence/request.ts';
 import type { Row } from '../../../explain/sequence/rows.ts';
 import { type Detail, wholeTrace } from '../../../explain/sequence/selection.ts';
@@ -22,15 +21,16 @@ import { actorName, withActorNames } from './recording-actors.ts';
 
 /** Without the controller's name, each replica has its own lifeline, on which its faults appear too. */
 function byReplica(event: TraceEvent): TraceEvent {
-  const { controller, ...detail } = asRecord(event.detail);
+  if (event.gate !== 'dequeue' && event.gate !== 'reconcile') return event;
+  const { controller, ...detail } = event.detail ?? {};
   return controller && isReplica(event.component) ? { ...event, detail } : event;
 }
 
-const isNote = ({ gate, detail }: TraceEvent, kind: 'fault' | 'read') => gate === 'process' && kind in asRecord(detail);
+const isNote = ({ gate, detail }: TraceEvent, kind: 'fault' | 'read') => gate === 'process' && detail?.[kind] === true;
 
 /** The user acted on an object that does not exist. Its red row would distract from the program's mistake. */
-const isUserMiss = ({ detail }: TraceEvent) =>
-  asRecord(detail)['responseStatus'] === 404 && asRecord(detail)['user'] === 'kubernetes-admin';
+const isUserMiss = ({ gate, detail }: TraceEvent) =>
+  gate === 'request' && detail?.responseStatus === 404 && detail.user === 'kubernetes-admin';
 
 /** "db-10" does not mention "db-1". */
 const mentions = (line: string, text: string) =>
@@ -62,7 +62,7 @@ export class Recording {
     const { violationSeq, culprit, calls, changes, replicas } = replay;
     // A row would truncate the checker's message, which the dialog's heading shows whole.
     const events = replay.events.map((event) =>
-      event.seq === violationSeq
+      event.gate === 'process' && event.seq === violationSeq
         ? {
             ...event,
             intents: [{ type: 'text', text: 'reports the failure' } as const],

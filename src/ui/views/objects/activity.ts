@@ -3,8 +3,9 @@
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { ObjectReference } from '../../../env/trace.ts';
 import type { Access, PlannedWrite } from '../../../env/trace-payloads/access.ts';
-import { asRecord, controllerName, describeUser } from '../../../explain/narrate/names.ts';
+import { controllerName, describeUser } from '../../../explain/narrate/names.ts';
 import type { UnplacedEvent } from '../../../trace/event.ts';
+import { controllerOf, userOf } from '../../../trace/fields.ts';
 import { intentOf } from '../../../trace/intents.ts';
 import type { TraceLog } from '../../../trace/log.ts';
 import { counted } from '../../common/counted.ts';
@@ -39,12 +40,14 @@ const keyOf = (subject: ObjectReference): ObjectKey => ({
   name: subject.name,
 });
 const isWrite = ({ gate }: UnplacedEvent) => gate === 'write' || gate === 'committed';
-const accessOf = ({ detail }: UnplacedEvent) => asRecord(detail) as Access;
+const accessOf = ({ gate, detail }: UnplacedEvent): Access | undefined => (gate === 'reconcile' ? detail : undefined);
 
-function actorOf({ gate, component, pod, detail }: UnplacedEvent): string {
-  const { controller, user } = asRecord(detail);
+function actorOf(event: UnplacedEvent): string {
+  const { gate, component, pod } = event;
+  const controller = controllerOf(event);
+  const user = userOf(event);
   if (controller) return controllerName(controller);
-  if (user) return describeUser(String(user).replace(/^system:node:/, 'kubelet on ')).replace(/^the /, '');
+  if (user) return describeUser(user.replace(/^system:node:/, 'kubelet on ')).replace(/^the /, '');
   if (gate === 'schedule' || gate === 'bind') return 'scheduler';
   if (gate === 'sync proxy') return `kube-proxy on ${component}`;
   return ['sync pod', 'runtime', 'container', 'probe'].includes(gate) ? `kubelet on ${component}` : (pod ?? component);
@@ -71,7 +74,7 @@ function plannedWrites(event: UnplacedEvent): Write[] {
   if (!subject) return [];
   const node = intentOf(event, 'bind', 'assignNode')?.node;
   if (node) return [{ ...keyOf(subject), verb: 'update', field: 'spec.nodeName', to: node }];
-  return (accessOf(event).writes ?? []).map((write) => ({ ...write, namespace: subject.namespace }));
+  return (accessOf(event)?.writes ?? []).map((write) => ({ ...write, namespace: subject.namespace }));
 }
 
 /** Replaces a plan by the commits that carried it out. One span can hold several plans. */
@@ -87,7 +90,7 @@ function fulfil(plan: Write, commits: readonly Write[]): Write[] {
 function readsOf(event: UnplacedEvent): Activity['reads'] {
   const { gate, subject, causes = [] } = event;
   if (isWrite(event) || gate === 'request') return [];
-  if (subject?.name && gate !== 'sync proxy') return [{ ...keyOf(subject), related: accessOf(event).reads ?? [] }];
+  if (subject?.name && gate !== 'sync proxy') return [{ ...keyOf(subject), related: accessOf(event)?.reads ?? [] }];
   return causes.flatMap((cause) => ('object' in cause && cause.object ? { ...keyOf(cause.object), related: [] } : []));
 }
 

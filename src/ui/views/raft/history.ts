@@ -54,8 +54,8 @@ export function frameFromTrace(
   const terms = current.members.toSorted((a, b) => b.commit - a.commit)[0]?.terms ?? [];
   const members = names.flatMap((name): Member[] => {
     const event = events.findLast((each) => each.component === name && each.time <= time && each.detail);
-    if (!event) return [];
-    const { role, term, leader, commit } = event.detail as Pick<Member, 'role' | 'term' | 'leader' | 'commit'>;
+    if (event?.gate !== 'raft') return [];
+    const { role, term, leader, commit } = { ...unknownMember(name), ...event.detail };
     const state = processes.some((each) => each.name === name && each.state === 'running') ? 'running' : 'stopped';
     const cutFrom = names.filter((other) => cutOff.has(other) !== cutOff.has(name));
     return [{ ...unknownMember(name), state, role, term, leader, commit, lastIndex: commit, terms, cutFrom }];

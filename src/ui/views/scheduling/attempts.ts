@@ -18,15 +18,21 @@ export interface Attempt {
   failure: FailureRecord | undefined;
 }
 
+/** Early releases recorded only the scores and rejections of a cycle, which is too little for this view. */
+const isCompleteCycle = (record: Partial<CycleRecord> | undefined): record is CycleRecord =>
+  record?.filters !== undefined;
+
+const isCompleteFailure = (record: Partial<FailureRecord> | undefined): record is FailureRecord =>
+  record?.stage !== undefined;
+
 /** A scheduler written in the editor runs as a controller, so its record is part of a `reconcile` event. */
 function cycleOf({ gate, detail }: UnplacedEvent): CycleRecord | undefined {
-  const record =
-    gate === 'schedule' ? detail : gate === 'reconcile' && (detail as { more?: { cycle?: unknown } })?.more?.cycle;
-  return (record as CycleRecord | undefined)?.filters ? (record as CycleRecord) : undefined;
+  if (gate === 'reconcile') return detail?.more?.cycle;
+  return gate === 'schedule' && isCompleteCycle(detail) ? detail : undefined;
 }
 
 const failureOf = (event: UnplacedEvent | undefined) =>
-  event?.gate === 'schedule failed' ? (event.detail as FailureRecord) : undefined;
+  event?.gate === 'schedule failed' && isCompleteFailure(event.detail) ? event.detail : undefined;
 
 export const isSchedulingEvent = (event: UnplacedEvent): boolean =>
   event.subject?.kind === 'Pod' && (event.gate === 'schedule failed' || cycleOf(event) !== undefined);
@@ -42,8 +48,8 @@ export function attemptsOf(events: readonly TraceEvent[], log: Pick<TraceLog, 's
     if (!cycle && failure?.stage !== 'cycle') continue;
     const previous = attempts.at(-1);
     // The queue's count includes attempts that have left the trace, but restarts with the scheduler.
-    const dequeue = log.span(event.spanId).find(({ gate }) => gate === 'dequeue');
-    const number = previous ? previous.last + 1 : ((dequeue?.saw as { attempts?: number })?.attempts ?? 1);
+    const dequeue = log.span(event.spanId).find((step) => step.gate === 'dequeue');
+    const number = previous ? previous.last + 1 : (dequeue?.saw?.attempts ?? 1);
     // Preemption starts at a random node, so the order of its lists is not a difference.
     const record = JSON.stringify([cycle, failure?.message, failure?.preemption?.candidates[0]]);
     if (previous && record === previousRecord) {
@@ -64,7 +70,7 @@ export function binderOf({ metadata: { name, uid } }: Pod, log: TraceLog): strin
         subject?.uid === uid &&
         log.span(spanId).some((event) => /\/bindings?$/.test(intentOf(event, 'request')?.path ?? '')),
     );
-  return (commit?.detail as { user?: string } | undefined)?.user;
+  return commit?.detail?.user;
 }
 
 /** "2–4: unschedulable" */

@@ -2,7 +2,8 @@
 
 import { describe, expect, test, vi } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
-import type { TraceRecord } from '../../../env/trace.ts';
+import type { ReceivedRecord } from '../../../env/trace.ts';
+import type { FailureRecord } from '../../../env/trace-payloads/scheduling.ts';
 import { readSchedulerConfiguration } from '../../../scheduler/config/read.ts';
 import { CycleState } from '../../../scheduler/framework/types.ts';
 import { preemptionRecord } from '../../../scheduler/plugins/defaultpreemption/record.ts';
@@ -15,7 +16,7 @@ import { describeCandidate, describeNoAttempt, describeOutcome, describePostFilt
 import { buildTable, nodesLabel } from './table.ts';
 
 /** Each argument holds the records of one span. */
-function traced(...spans: TraceRecord[][]) {
+function traced(...spans: ReceivedRecord[][]) {
   const log = new TraceLog();
   const common = {
     time: 0,
@@ -32,7 +33,7 @@ async function schedule(cluster: SchedulerFixture, incoming: Pod) {
   const state = new CycleState();
   const decision = cluster.decide(incoming, state);
   const { detail } = cycleRecord(cluster, state, incoming, decision);
-  const records: TraceRecord[] = [{ gate: 'schedule', detail }];
+  const records: ReceivedRecord[] = [{ gate: 'schedule', detail }];
   if ('diagnosis' in decision && !decision.diagnosis.preFilterMessage) {
     const { message } = await cluster.framework.postFilter(state, incoming, decision.diagnosis.rejected);
     const preemption = preemptionRecord(state, incoming);
@@ -186,7 +187,10 @@ describe('preemption', () => {
 test('attempts are numbered from the queue, merged if identical, and kept for a deleted pod', async () => {
   const rejected = (await schedule(newFixture({ nodes: [node('a', { taints })] }), pod('web'))).records;
   const placed = (await schedule(newFixture({ nodes: [node('a')] }), pod('web'))).records;
-  const failed = (stage: string): TraceRecord => ({ gate: 'schedule failed', detail: { stage, message: 'timeout' } });
+  const failed = (stage: FailureRecord['stage']): ReceivedRecord => ({
+    gate: 'schedule failed',
+    detail: { stage, message: 'timeout' },
+  });
   const { attempts, events } = traced(
     [{ gate: 'dequeue', saw: { attempts: 3 } }, ...rejected],
     rejected,

@@ -3,7 +3,6 @@
 import axe from 'axe-core';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { CycleRecord } from '../../../env/trace-payloads/scheduling.ts';
 import { rewindOf } from '../../rewind/rewind.svelte.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../../testing/real-cluster.ts';
 
@@ -45,7 +44,8 @@ test('shows the pending decision with the scores of the trace, and then the bind
     conductor.step(pending.id);
   }
   await shows('Not bound yet.');
-  const { scores = [], chosen } = pending.event.detail as CycleRecord;
+  if (pending.event.gate !== 'schedule') throw new Error('The scheduler is not waiting with its choice.');
+  const { scores = [], chosen } = pending.event.detail ?? {};
   expect(texts('.total')).toEqual(scores.map(({ total }) => `${total}`));
   expect(texts('.segment b').map(Number)).toEqual(scores.flatMap(({ parts }) => Object.values(parts).filter(Boolean)));
   expect(all('[data-result="rejected"] [data-verdict]').map(({ title }) => title)).toEqual([
