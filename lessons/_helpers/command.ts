@@ -2,8 +2,9 @@
 // hollow nodes, and give the benefit of the doubt to a command that it does not know.
 
 import type { Container, CoreV1Event, Pod } from '../../src/api/generated/types.ts';
+import type { CommandFiles } from '../../src/cri/hollow/commands/context.ts';
 import { simulate, waitsForInput } from '../../src/cri/hollow/commands/simulate.ts';
-import { unknownProgramEvents } from '../../src/cri/hollow/unknown-programs.ts';
+import { unknownProgramReasons } from '../../src/cri/hollow/unknown-programs.ts';
 import { argvOf, isShell } from '../../src/explain/diagnose/pods/command-line.ts';
 import { expand } from '../../src/kubelet/containers/expansion.ts';
 import type { Look } from '../../src/lessons/check.ts';
@@ -11,6 +12,14 @@ import { since } from '../../src/lib/async/date-steps.ts';
 import { all, must } from './criteria.ts';
 
 const hour = 3_600_000;
+
+/** Accepts every write, because the lesson checks the volumes of the files that are written. */
+const writableFiles: CommandFiles = {
+  resolve: (path) => path,
+  read: () => undefined,
+  canWrite: () => true,
+  canMakeDirectory: (path) => path.startsWith('/'),
+};
 
 export const commandLine = (container: Container): string => argvOf(container).join(' ');
 
@@ -45,14 +54,12 @@ export function effectsOf(container: Container) {
   const envs = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
   const words = argvOf(container).map((word) => expand(word, (name) => envs[name]));
   const argv = words.length > 0 ? words : ['sh'];
-  // The caller checks the volumes of the files that are written.
-  const isWritable = (path: string) => path.startsWith('/');
-  const run = simulate(argv, { envs, hostname: '', now: () => 0, readFile: () => undefined, isWritable });
+  const run = simulate(argv, { envs, hostname: '', isBusyBox: true, now: () => 0, files: writableFiles });
   const writes: { file: string; content: string }[] = [];
   if (stdin && waitsForInput(argv)) return { writes, exits: false };
   for (let elapsed = 0, steps = 0; elapsed < hour && steps < 1000; steps++) {
     const step = run.next();
-    if (step.done) return { writes, exits: step.value !== undefined || undefined, code: step.value };
+    if (step.done) return step.value.ok ? { writes, exits: true, code: step.value.exitCode } : { writes };
     if ('file' in step.value) writes.push(step.value);
     if ('sleepMilliseconds' in step.value) elapsed += step.value.sleepMilliseconds;
   }
@@ -73,12 +80,12 @@ export function staysUp(look: Look, pods: readonly Pod[], container: string): vo
 
 /** Asserts that no pod with these labels waits forever for a command that its hollow node cannot simulate. */
 export async function canFinish(look: Look, matchLabels: Record<string, string>): Promise<void> {
-  const [reason] = unknownProgramEvents.wait;
+  const reason = unknownProgramReasons.wait;
   const events = await look.list<CoreV1Event>(`/api/v1/events?fieldSelector=reason%3D${reason}`);
   for (const { metadata } of await all(look, 'Pod', { matchLabels }))
     must(
       !events.some(({ involvedObject }) => involvedObject.uid === metadata.uid),
-      `The pod ${metadata.name} is on a hollow node, which cannot finish its command. It simulates only simple ones, such as echo.`,
+      `The pod ${metadata.name} is on a hollow node, which cannot finish its command. It simulates only simple ones, such as echo. The Events of the pod name the unsupported part.`,
     );
 }
 

@@ -36,7 +36,7 @@ export class FileStore implements NodeFiles {
     this.#env = env;
   }
 
-  /** Must have resolved before `peek` or `put` is called. */
+  /** Must have resolved before `peek`, `isDirectory` or `put` is called. */
   load(): Promise<void> {
     this.#loaded ??= this.#load();
     return this.#loaded;
@@ -44,6 +44,10 @@ export class FileStore implements NodeFiles {
 
   peek(path: string): Uint8Array | undefined {
     return this.#entries.get(path)?.content;
+  }
+
+  isDirectory(path: string): boolean {
+    return this.#entries.has(path) && !this.peek(path);
   }
 
   /** Creates a file, or a directory if there is no content. It is visible at once, and durable when this resolves. */

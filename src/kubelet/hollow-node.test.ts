@@ -33,7 +33,7 @@ describe('unknown programs on a hollow node', () => {
     await world.create(pods, boundPod('job', migrate, { restartPolicy: 'Never', activeDeadlineSeconds: 60 }));
     await world.until('job', (pod) => pod.status?.reason === 'DeadlineExceeded');
     expect(await world.events('job')).toContainEqual(
-      expect.stringMatching(/^HollowNodeWaiting .* --hollow-unknown-programs=complete/),
+      expect.stringMatching(/^HollowNodeWaiting .* the command "migrate", .* --hollow-unknown-programs=complete/),
     );
   });
 
@@ -52,5 +52,37 @@ describe('unknown programs on a hollow node', () => {
     expect(await world.events('job')).toContainEqual(expect.stringMatching(/^HollowNodeCompleted /));
     for (const name of ['main', 'proxy'])
       expect(status(await world.pod('web'), name)).toMatchObject({ restartCount: 0, state: { running: {} } });
+  });
+});
+
+describe('writes of a simulated command', () => {
+  const volumeMounts = [
+    { name: 'data', mountPath: '/data' },
+    { name: 'data', mountPath: '/readonly', readOnly: true },
+  ];
+  const writer = (name: string, script: string) =>
+    boundPod(
+      name,
+      { image: 'busybox', command: ['sh', '-ec', script], workingDir: '/data', volumeMounts },
+      { restartPolicy: 'Never', activeDeadlineSeconds: 60, volumes: [{ name: 'data', emptyDir: {} }] },
+    );
+
+  test('reach the volume through the working directory and new directories', async () => {
+    const { world } = await sharedWorld();
+    await world.create(pods, writer('tee', 'mkdir -p a/b/; echo 7 | tee a/f /tmp/f /f; exit $(cat /readonly/a/f)'));
+    const pod = await world.until('tee', (each) => each.status?.phase === 'Failed');
+    expect(status(pod)?.state?.terminated?.exitCode).toBe(7);
+  });
+
+  test.each([
+    ['read-only', '/readonly/f'],
+    ['no-parent', '/data/a/f'],
+    ['no-volume', '/site/f'],
+    ['directory', '/data'],
+  ])('are declined if they may fail: %s', async (name, path) => {
+    const { world } = await sharedWorld();
+    await world.create(pods, writer(name, `echo x | tee ${path}`));
+    await world.until(name, (pod) => pod.status?.reason === 'DeadlineExceeded');
+    expect(await world.events(name)).toContainEqual(expect.stringContaining(`cannot simulate writing to "${path}"`));
   });
 });

@@ -1,5 +1,5 @@
-// Parses shell input and detects incomplete commands. Pasted prompts, CRLF line endings and typographic quotes are
-// normalized.
+// Wraps unbash, the shell parser of the terminal and of hollow nodes. For the terminal, it also detects incomplete
+// commands and normalizes pasted text.
 
 import { parse, type Statement } from 'unbash';
 

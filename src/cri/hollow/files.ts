@@ -1,7 +1,9 @@
 // The files that a hollow node's containers see: volumes in memory, and hostPath mounts in the node's file system.
 
+import { cleanPath } from '../../files/path.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import type { FileStore } from '../file-store.ts';
+import { isWithin } from '../node-files.ts';
 import type { VolumeFile } from '../node-os.ts';
 import type { Mount } from '../runtime.ts';
 
@@ -10,6 +12,8 @@ const simulatedVolumes = /^\/(var\/lib\/kubelet\/pods|disks)\//;
 
 export class HollowFiles {
   private readonly files = new Map<string, Uint8Array>();
+  /** Directories that commands have created in the simulated volumes. */
+  private readonly directories = new Set<string>();
   readonly host: FileStore;
 
   constructor(host: FileStore) {
@@ -29,6 +33,21 @@ export class HollowFiles {
   /** Removes a directory recursively. */
   remove(directory: string): void {
     for (const path of this.files.keys()) if (path.startsWith(`${directory}/`)) this.files.delete(path);
+    for (const path of this.directories) if (isWithin(path, directory)) this.directories.delete(path);
+  }
+
+  isDirectory(path: string): boolean {
+    if (this.directories.has(path) || this.host.isDirectory(path)) return true;
+    return [...this.directories, ...this.files.keys()].some((each) => each.startsWith(`${path}/`));
+  }
+
+  /** Creates a directory and its parents at a container path. */
+  makeMountedDirectory(mounts: readonly Mount[], path: string): void {
+    const target = resolveMount(mounts, path);
+    if (!target || target.readonly) return;
+    const hostPath = cleanPath(target.hostPath);
+    if (simulatedVolumes.test(hostPath)) this.directories.add(hostPath);
+    else if (!this.host.isDirectory(hostPath)) this.host.put(hostPath, undefined).catch(() => {}); // as in writeMounted
   }
 
   /** Reads a container path. Null if its volume has no such file; undefined if the path is not simulated. */

@@ -2,6 +2,7 @@
 // Invariant: imageStatus finds exactly the images that pullImage accepts, except those removed and not pulled again.
 
 import { randomHex, seededRandom } from '../../env/random.ts';
+import { basename } from '../../files/path.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../image-reference.ts';
 import { type Image, RuntimeError } from '../runtime.ts';
@@ -62,6 +63,11 @@ export class HollowImages {
     const { name, repository } = this.resolve(text);
     const entry = this.match(name, repository);
     return entry?.command ?? (shellImages.test(repository) ? ['sh'] : undefined);
+  }
+
+  /** The last component of an image's repository, such as "nginx". */
+  shortName(text: string): string {
+    return basename(this.resolve(text).repository);
   }
 
   private resolve(text: string): { name: string; repository: string } {

@@ -4,7 +4,6 @@
 // Invariants: a stopped sandbox has no running container and no IP; a container's state only moves forward, from
 // created to running to exited.
 
-import { hollowNotice } from '../../api/helpers/emulated-node.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -21,7 +20,7 @@ import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
 import { ContainerLog } from './log.ts';
-import { cannotRun, finishedProcess, noTrafficNotice } from './process.ts';
+import { cannotRun, finishedProcess, noTrafficNotice, noticeAbout } from './process.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
 export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
@@ -235,13 +234,13 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
     const container = this.running(containerId);
-    const result = this.commands.runScriptSync(container, command);
+    const result = this.commands.exec(container, command);
     if (result.sleeps && timeoutSeconds > 0 && result.sleeps > timeoutSeconds * 1000)
       throw new RuntimeError('DeadlineExceeded', `timeout ${timeoutSeconds}s exceeded: context deadline exceeded`);
     const encode = (text: string) => new TextEncoder().encode(text);
     // An unsupported command succeeds: probes and hooks must not fail merely because the node is hollow.
-    if (result.exitCode === undefined)
-      return { stdout: new Uint8Array(), stderr: encode(`${hollowNotice}\n`), exitCode: 0 };
+    if (!result.ok)
+      return { stdout: new Uint8Array(), stderr: encode(`${noticeAbout(result.construct)}\n`), exitCode: 0 };
     return { stdout: encode(result.stdout), stderr: encode(result.stderr), exitCode: result.exitCode };
   }
 
@@ -249,10 +248,11 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const container = this.running(containerId);
     const program = this.hosting?.commandFor?.(container.config.image, execProgramName(options.command));
     if (program) return execHosted(program, await this.execHost(containerId), options);
-    const result = this.commands.runScriptSync(container, options.command);
+    const result = this.commands.exec(container, options.command);
+    if (!result.ok) return cannotRun(options.command, result.construct);
+    if (result.sleeps > 0) return cannotRun(options.command, '"sleep" in an exec session');
     const interactive = options.command.length === 1 && result.exitCode === 0 && result.stdout === '';
-    if (result.exitCode === undefined || result.sleeps > 0 || (interactive && (options.stdin || options.tty)))
-      return cannotRun(options.command);
+    if (interactive && (options.stdin || options.tty)) return cannotRun(options.command);
     return finishedProcess(result.stdout, result.stderr, result.exitCode);
   }
 

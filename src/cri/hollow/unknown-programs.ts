@@ -3,12 +3,11 @@
 export const unknownProgramPolicies = ['wait', 'complete'] as const;
 export type UnknownProgramPolicy = (typeof unknownProgramPolicies)[number];
 
-const cause = "This hollow node runs no processes and cannot simulate the container's command";
+export const unknownProgramReasons = { wait: 'HollowNodeWaiting', complete: 'HollowNodeCompleted' };
 
-export const unknownProgramEvents: Record<UnknownProgramPolicy, [reason: string, message: string]> = {
-  wait: [
-    'HollowNodeWaiting',
-    `${cause}, so the container will never exit. To complete such containers, pass --hollow-unknown-programs=complete to drydock serve, or set hollowNodes.unknownPrograms: complete in the cluster configuration`,
-  ],
-  complete: ['HollowNodeCompleted', `${cause}. It reports exit code 0 without doing the work`],
-};
+/** The message of the Event. `construct` is the part of the command that was declined. */
+export function unknownProgramMessage(policy: UnknownProgramPolicy, construct = "the container's command"): string {
+  const cause = `This hollow node runs no processes and cannot simulate ${construct}`;
+  if (policy === 'complete') return `${cause}. It reports exit code 0 without doing the work`;
+  return `${cause}, so the container will never exit. To complete such containers, pass --hollow-unknown-programs=complete to drydock serve, or set hollowNodes.unknownPrograms: complete in the cluster configuration`;
+}

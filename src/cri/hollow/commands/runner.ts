@@ -1,13 +1,15 @@
 // Runs the simulated commands of hollow containers, and applies their effects to logs, volumes and timers.
 
-import { hollowNotice } from '../../../api/helpers/emulated-node.ts';
 import type { Env } from '../../../env/env.ts';
 import { randomInt } from '../../../env/random.ts';
 import type { Container } from '../container.ts';
-import { type HollowFiles, resolveMount } from '../files.ts';
+import type { HollowFiles } from '../files.ts';
 import type { HollowImages } from '../images.ts';
-import { type UnknownProgramPolicy, unknownProgramEvents } from '../unknown-programs.ts';
-import { type Behaviour, simulate, waitsForInput } from './simulate.ts';
+import { noticeAbout } from '../process.ts';
+import { type UnknownProgramPolicy, unknownProgramMessage, unknownProgramReasons } from '../unknown-programs.ts';
+import { ContainerFiles } from './container-files.ts';
+import type { CommandContext, Effect } from './context.ts';
+import { type Simulation, type SimulationResult, simulate, waitsForInput } from './simulate.ts';
 
 interface CommandRunnerParts {
   env: Env;
@@ -17,6 +19,14 @@ interface CommandRunnerParts {
   hostnameOf(container: Container): string;
   end(container: Container, exitCode: number): void;
 }
+
+/** `sleeps` is the total time that the command would sleep, in ms. */
+type ExecResult = SimulationResult & { stdout: string; stderr: string; sleeps: number };
+
+const maxExecEffects = 1000;
+const maxExecSleepMilliseconds = 86_400_000;
+/** Also matches tags, as in nginx:alpine. */
+const busyBoxImage = /busybox|alpine/;
 
 export class CommandRunner {
   private readonly parts: CommandRunnerParts;
@@ -35,45 +45,45 @@ export class CommandRunner {
     else this.runScript(container, simulate(argv, this.context(container)));
   }
 
-  private context(container: Container) {
-    const decoder = new TextDecoder();
+  private context(container: Container): CommandContext {
+    const { env, files, images } = this.parts;
+    const { config } = container;
     return {
-      envs: Object.fromEntries(container.config.envs.map(({ key, value }) => [key, value])),
+      envs: Object.fromEntries(config.envs.map(({ key, value }) => [key, value])),
       hostname: this.parts.hostnameOf(container),
-      now: () => this.parts.env.clock.now(),
-      readFile: (path: string) => {
-        const content = this.parts.files.readMounted(container.config.mounts, path);
-        return content && decoder.decode(content);
-      },
-      isWritable: (path: string) => {
-        const mount = resolveMount(container.config.mounts, path);
-        return mount !== undefined && !mount.readonly;
-      },
+      isBusyBox: busyBoxImage.test(config.image),
+      files: new ContainerFiles(files, config, images.shortName(config.image)),
+      now: () => env.clock.now(),
     };
+  }
+
+  private applyToFiles({ config }: Container, effect: Effect): void {
+    if ('file' in effect) this.parts.files.writeMounted(config.mounts, effect);
+    if ('directory' in effect) this.parts.files.makeMountedDirectory(config.mounts, effect.directory);
   }
 
   /**
    * Runs the interpreter until it exits, stops at an unsupported command, or sleeps. A timer resumes it after a sleep.
    */
-  private runScript(container: Container, behaviour: Behaviour): void {
+  private runScript(container: Container, simulation: Simulation): void {
     const { status, log } = container;
     for (;;) {
       if (status.state !== 'running') return;
-      const step = behaviour.next();
+      const step = simulation.next();
       if (step.done) {
-        if (step.value === undefined) this.unknownProgram(container);
-        else this.exitSoon(container, step.value);
+        if (step.value.ok) this.exitSoon(container, step.value.exitCode);
+        else this.unknownProgram(container, step.value.construct);
         return;
       }
       const effect = step.value;
       if ('write' in effect) log.append(this.parts.env.clock.now(), effect.stream, effect.write);
-      else if ('file' in effect) this.parts.files.writeMounted(container.config.mounts, effect);
+      else if ('file' in effect || 'directory' in effect) this.applyToFiles(container, effect);
       else if ('ignoreTerm' in effect) container.ignoresTerm = true;
       else {
         if (Number.isFinite(effect.sleepMilliseconds))
           container.timer = this.parts.env.clock.after(effect.sleepMilliseconds, () => {
             container.timer = undefined;
-            this.runScript(container, behaviour);
+            this.runScript(container, simulation);
           });
         return;
       }
@@ -81,18 +91,22 @@ export class CommandRunner {
   }
 
   /** A server keeps running. A container that should exit follows the node's policy, and an Event says so. */
-  private unknownProgram(container: Container): void {
+  private unknownProgram(container: Container, construct?: string): void {
     const { startOptions, log } = container;
     const policy = startOptions?.runsToCompletion ? this.parts.unknownPrograms : undefined;
-    if (policy) startOptions?.recordEvent(...unknownProgramEvents[policy]);
+    if (policy) startOptions?.recordEvent(unknownProgramReasons[policy], unknownProgramMessage(policy, construct));
     if (policy === 'complete') {
-      log.append(this.parts.env.clock.now(), 'stderr', `${hollowNotice}; this container's success is simulated\n`);
+      log.append(
+        this.parts.env.clock.now(),
+        'stderr',
+        `${noticeAbout(construct)}; this container's success is simulated\n`,
+      );
       this.exitSoon(container, 0);
-    } else this.keepRunning(container);
+    } else this.keepRunning(container, construct);
   }
 
-  private keepRunning({ log }: Container): void {
-    log.append(this.parts.env.clock.now(), 'stderr', `${hollowNotice}; this container is simulated\n`);
+  private keepRunning({ log }: Container, construct?: string): void {
+    log.append(this.parts.env.clock.now(), 'stderr', `${noticeAbout(construct)}; this container is simulated\n`);
   }
 
   /** A process exits shortly after its start call returns, never during it. */
@@ -104,19 +118,17 @@ export class CommandRunner {
   }
 
   /** Runs a command for exec, adding up its sleeps instead of waiting. */
-  runScriptSync(container: Container, command: string[]) {
-    const behaviour = simulate(command, this.context(container));
-    const result = { stdout: '', stderr: '', sleeps: 0, exitCode: undefined as number | undefined };
-    for (let effects = 0; effects < 1000 && result.sleeps < 86_400_000; effects++) {
-      const step = behaviour.next();
-      if (step.done) {
-        result.exitCode = step.value;
-        break;
-      }
-      if ('write' in step.value) result[step.value.stream] += step.value.write;
-      else if ('file' in step.value) this.parts.files.writeMounted(container.config.mounts, step.value);
-      else if ('sleepMilliseconds' in step.value) result.sleeps += step.value.sleepMilliseconds;
+  exec(container: Container, command: string[]): ExecResult {
+    const simulation = simulate(command, this.context(container));
+    const output = { stdout: '', stderr: '', sleeps: 0 };
+    for (let effects = 0; effects < maxExecEffects && output.sleeps < maxExecSleepMilliseconds; effects++) {
+      const step = simulation.next();
+      if (step.done) return { ...output, ...step.value };
+      const effect = step.value;
+      if ('write' in effect) output[effect.stream] += effect.write;
+      else if ('sleepMilliseconds' in effect) output.sleeps += effect.sleepMilliseconds;
+      else this.applyToFiles(container, effect);
     }
-    return result;
+    return { ...output, ok: false, construct: 'a long-running command in an exec session' };
   }
 }

@@ -1,25 +1,35 @@
 import { expect, test } from 'vitest';
-import { type BehaviourContext, simulate } from './simulate.ts';
+import type { CommandContext } from './context.ts';
+import { simulate } from './simulate.ts';
 
-const context: BehaviourContext = {
-  envs: { NAME: 'web', EMPTY: '' },
+const context: CommandContext = {
+  envs: { NAME: 'web', EMPTY: '', SPACED: ' a  b ', STAR: '*' },
   hostname: 'pod-1',
+  isBusyBox: true,
   now: () => Date.UTC(2026, 0, 2, 3, 4, 5),
-  readFile: (path) => (path === '/etc/app/key' ? 'value\n' : path.startsWith('/etc/app/') ? null : undefined),
-  isWritable: (path) => path.startsWith('/data/'),
+  files: {
+    resolve: (path) => path,
+    read(path) {
+      if (path === '/etc/app/key' || path === '/data/f') return 'value\n';
+      return path.startsWith('/etc/app/') ? null : undefined;
+    },
+    canWrite: (path) => /^\/(data|tmp)\//.test(path),
+    canMakeDirectory: (path) => path.startsWith('/data/'),
+  },
 };
 
 /** Summarizes the command's output, effects and exit code ("runs" if it keeps running). */
 function run(...argv: string[]): string {
-  const behaviour = simulate(argv, context);
+  const simulation = simulate(argv, context);
   let out = '';
   for (let i = 0; i < 20; i++) {
-    const step = behaviour.next();
-    if (step.done) return `${out}=> ${step.value ?? 'runs'}`;
+    const step = simulation.next();
+    if (step.done) return `${out}=> ${step.value.ok ? step.value.exitCode : 'runs'}`;
     const effect = step.value;
     if ('write' in effect) out += `${effect.stream === 'stderr' ? '!' : ''}${effect.write.replaceAll('\n', '|')} `;
     else if ('file' in effect) out += `${effect.file}${effect.append ? '+' : ''}=${effect.content.trim()} `;
     else if ('sleepMilliseconds' in effect) out += `sleep(${effect.sleepMilliseconds / 1000}) `;
+    else if ('directory' in effect) out += `mkdir(${effect.directory}) `;
     else out += 'trap ';
   }
   return `${out}...`;
@@ -39,7 +49,7 @@ test.each([
   [['printenv', 'NONE'], '=> 1'],
   [['cat', '/etc/app/key'], 'value| => 0'],
   [['cat', '/etc/passwd'], '=> runs'],
-  [['cat', '/etc/app/none'], "!cat: can't open '/etc/app/none': No such file or directory|  => 1"],
+  [['cat', '/etc/app/none'], "!cat: can't open '/etc/app/none': No such file or directory| => 1"],
   [['nginx', '-g', 'daemon off;'], '=> runs'],
   [['sh'], '=> 0'],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
@@ -60,9 +70,9 @@ test.each([
   [`echo "$NAME is '$HOSTNAME'" '$NAME' \${NAME}!`, "web is 'pod-1' $NAME web!| => 0"],
   ['echo $(hostname) "$(cat /etc/app/key)"', 'pod-1 value| => 0'],
   ['echo x > /tmp/f; echo y >> /tmp/f; echo z > /dev/null', '/tmp/f=x /tmp/f+=y => 0'],
-  ['mkdir -p /data/a && echo x | tee /data/a/f /dev/stderr', '/data/a/f=x !x| x| => 0'],
+  ['mkdir -p /data/a && echo x | tee /data/a/f /dev/stderr', 'mkdir(/data/a) /data/a/f=x !x| x| => 0'],
   ['echo x | tee -a /data/f > /dev/null', '/data/f+=x => 0'],
-  ['exit 3 | tee; echo next', ' next| => 0'],
+  ['exit 3 | tee; echo next', 'next| => 0'],
   [String.raw`printf '%s: 100%%\n%s' "$NAME"`, 'web: 100%| => 0'],
   ['# comment\necho a # more\n', 'a| => 0'],
   ["trap '' TERM; sleep 9", 'trap sleep(9) => 0'],
@@ -74,28 +84,61 @@ test.each([
   expect(sh(script)).toBe(wanted);
 });
 
+// The expected values are those of BusyBox's sh.
 test.each([
-  'a | b',
-  'echo a | cat',
-  'echo a | tee -i /data/f',
-  'tee f',
-  'echo a | tee /dev/stdout > f',
-  'mkdir -p $EMPTY',
-  'printf %s $(echo a b)',
-  'mkdir /data/a',
-  'mkdir -p "$EMPTY"',
-  'echo a | tee /etc/app/key',
-  'printf %5d 1',
-  'printf %s a b',
-  'sleep 5 &',
-  'if true; then echo x; fi',
-  'echo `date`',
-  'echo "open',
-  'for i in 1 2; do echo $i; done',
-  'cat < /x',
-  'X=1 echo',
-  'while false; do echo x; done',
-  '(echo a)',
-])('unsupported syntax is not simulated: %j', (script) => {
-  expect(sh(script)).toBe('=> runs');
+  ['echo x | tee /tmp/f', '/tmp/f=x x| => 0'],
+  ['echo x | tee /data/f -a', '/data/f+=x x| => 0'],
+  ['echo x | /usr/bin/tee /dev/null', 'x| => 0'],
+  ['echo x | tee /dev/stdout | tee /data/f >/dev/null', '/data/f=x\nx => 0'],
+  ['echo x >&2 | tee /data/f', '!x| /data/f= => 0'],
+  ['false | tee /data/f', '/data/f= => 0'],
+  [': > /data/f', '/data/f= => 0'],
+  ['echo $(cat /data/f) 2 > /data/f', '/data/f=value 2 => 0'],
+  ['cat /etc/app/none 2>/dev/null', '=> 1'],
+  ['echo a 2>&1 >&2', 'a| => 0'],
+  ['false; exit', '=> 1'],
+  [`echo x\${SPACED}y $EMPTY "$SPACED"`, 'x a b y  a  b | => 0'],
+  ['echo `echo a` $(echo ")"; echo b >&2)', '!b| a )| => 0'],
+  ['echo -e "a\\nb"', 'a|b| => 0'],
+  ['echo $constructor', '| => 0'],
+  ['sleep .01', 'sleep(0.01) => 0'],
+])('matches a real shell: %j', (script, wanted) => {
+  expect(sh(script)).toBe(wanted);
+});
+
+test.each([
+  ['a | b', 'a pipe'],
+  ['echo a | cat', 'a pipe'],
+  ['echo a | tee -i /data/f', '"-i"'],
+  ['tee f', 'without a pipe'],
+  ['echo a | tee /dev/stdout > /data/f', 'reopening'],
+  ['echo a | tee /data/f > /data/f', 'twice'],
+  ['cat /data/f | tee /data/f', 'reading and writing'],
+  ['mkdir -p $EMPTY', '"mkdir"'],
+  ['printf %s $(echo a b)', 'more arguments'],
+  ['mkdir /data/a', '"mkdir"'],
+  ['mkdir -p "$EMPTY"', 'creating the directory'],
+  ['echo a | tee /etc/app/key', 'writing to "/etc/app/key"'],
+  ['echo a > /etc/app/key', 'writing to "/etc/app/key"'],
+  ['printf %5d 1', '%5d'],
+  ['printf %s a b', 'more arguments'],
+  ['sleep 5 &', 'background job'],
+  ['echo a; if true; then echo x; fi', '"if"'],
+  ['echo "open', 'unexpected EOF'],
+  ['echo a;; echo b', 'syntax error'],
+  ['echo a; echo $(fi)', 'invalid command substitution'],
+  ['for i in 1 2; do echo $i; done', '"for"'],
+  ['cat < /x', '"<"'],
+  ['X=1 echo', 'assignment'],
+  ['while false; do echo x; done', 'condition'],
+  ['(echo a)', 'subshell'],
+  ['echo $HOME', '$HOME'],
+  ['echo ~', 'tilde'],
+  ['echo $STAR', 'wildcard'],
+  ['exit soon', '"soon"'],
+  ['$(false)', 'command substitution'],
+  ['/app/bin/echo', 'the command "/app/bin/echo"'],
+])('declines %j before any effect, naming %s', (script, construct) => {
+  const { value } = simulate(['sh', '-c', script], context).next();
+  expect(value).toEqual({ ok: false, construct: expect.stringContaining(construct) });
 });

@@ -1,0 +1,52 @@
+// Defines what a simulated command can observe, the effects that it can have, and how it is declined.
+
+/** A container's files. Every method but `resolve` takes a resolved path. */
+export interface CommandFiles {
+  /** Applies the working directory, and normalizes the path. */
+  resolve(path: string): string;
+  /** Null if the file is missing; undefined if the path is not simulated. */
+  read(path: string): string | null | undefined;
+  /** Whether opening the file for writing is known to succeed. */
+  canWrite(path: string): boolean;
+  /** Whether `mkdir -p` is known to succeed. */
+  canMakeDirectory(path: string): boolean;
+}
+
+export interface CommandContext {
+  envs: Record<string, string>;
+  hostname: string;
+  /** Whether the image's `sh` is known to be that of BusyBox. */
+  isBusyBox: boolean;
+  files: CommandFiles;
+  /** Cluster ms. */
+  now(): number;
+}
+
+/** The context of a command, with the settings of the shell that runs it. */
+export interface Scope extends CommandContext {
+  /** False if the container's command is run directly. */
+  hasShell: boolean;
+  /** Whether the shell could be dash, whose `echo` always interprets backslashes and has no -e. */
+  mayBeDash: boolean;
+  errexit: boolean;
+  nounset: boolean;
+}
+
+export type Stream = 'stdout' | 'stderr';
+
+export interface FileWrite {
+  file: string;
+  content: string;
+  append: boolean;
+}
+
+/** A side effect for the caller to perform before it resumes the interpreter. */
+export type Effect =
+  | { write: string; stream: Stream }
+  | FileWrite
+  | { directory: string }
+  | { sleepMilliseconds: number }
+  | { ignoreTerm: true };
+
+/** Stops the simulation. The message is a noun phrase that completes "cannot simulate ...". */
+export class Unsupported extends Error {}

@@ -1,0 +1,222 @@
+// The programs and shell builtins that hollow nodes simulate. Each declines the arguments that it does not know.
+
+import { type Effect, type Scope, type Stream, Unsupported } from './context.ts';
+import { lookUpVariable } from './expand.ts';
+
+export interface Invocation {
+  args: string[];
+  scope: Scope;
+  /** The output of the previous command in a pipeline. */
+  stdin: string | undefined;
+  lastStatus: number;
+  print(stream: Stream, text: string): void;
+  writeFile(path: string, text: string, append: boolean): void;
+}
+
+export interface Outcome {
+  status: number;
+  /** Whether the shell exits. */
+  exits?: boolean;
+}
+
+type Result = Outcome & { effects?: Effect[] };
+type Program = (invocation: Invocation) => Result;
+
+const success = { status: 0 };
+const failure = { status: 1 };
+
+const programs = new Map<string, Program>(
+  Object.entries({
+    cat,
+    date,
+    echo,
+    env,
+    hostname,
+    mkdir,
+    printenv,
+    printf,
+    sleep,
+    sync,
+    tee,
+    true: () => success,
+    false: () => failure,
+  }),
+);
+const shellBuiltins = new Map<string, Program>(Object.entries({ exit, trap, ':': () => success }));
+const binDirectory = /^(\/usr)?\/bin\//;
+
+export function findProgram(name: string, { hasShell }: Scope): Program {
+  const builtin = hasShell ? shellBuiltins.get(name) : undefined;
+  const program = builtin ?? programs.get(name.replace(binDirectory, ''));
+  if (!program) throw new Unsupported(`the command "${name}"`);
+  return program;
+}
+
+function declineArguments(name: string, args: string[]): void {
+  if (args.length > 0) throw new Unsupported(`"${name}" with the argument "${args[0]}"`);
+}
+
+function declineOptions(name: string, args: string[]): void {
+  const options = args.filter((arg) => arg.startsWith('-'));
+  declineArguments(name, options);
+}
+
+function exit({ args, lastStatus }: Invocation): Result {
+  const [code = String(lastStatus), ...extra] = args;
+  declineArguments('exit', extra);
+  if (!/^\d{1,9}$/.test(code)) throw new Unsupported(`"exit" with the argument "${code}"`);
+  return { status: Number(code) % 256, exits: true };
+}
+
+const commonSignal = /^(SIG)?(TERM|INT|HUP|QUIT|PIPE|USR[12])$/;
+
+function trap({ args: [action, ...signals] }: Invocation): Result {
+  const ignoresTerm = action === '' && signals.some((signal) => signal.endsWith('TERM'));
+  if (!ignoresTerm) throw new Unsupported('a "trap" other than one that ignores TERM');
+  const unknown = signals.filter((signal) => !commonSignal.test(signal));
+  declineArguments('trap', unknown);
+  return { status: 0, effects: [{ ignoreTerm: true }] };
+}
+
+const escapes: Record<string, string> = { '\\n': '\n', '\\t': '\t', '\\\\': '\\', '%%': '%' };
+
+function decodeEscape(name: string, sequence: string): string {
+  const text = escapes[sequence];
+  if (text === undefined) throw new Unsupported(`"${sequence}" in "${name}"`);
+  return text;
+}
+
+const echoOption = /^-[neE]+$/;
+
+function echo({ args, scope, print }: Invocation): Result {
+  const words = [...args];
+  let options = '';
+  while (echoOption.test(words[0] ?? '')) options += words.shift();
+  let text = words.join(' ');
+
+  const isPortable = (options === '' || options === '-n') && !text.includes('\\');
+  if (scope.mayBeDash && !isPortable)
+    throw new Unsupported('"echo" with options or backslashes, on which shells differ');
+  if (options.includes('E')) throw new Unsupported('"echo -E"');
+
+  if (options.includes('e')) text = text.replace(/\\.?/gs, (sequence) => decodeEscape('echo', sequence));
+  print('stdout', options.includes('n') ? text : `${text}\n`);
+  return success;
+}
+
+const printfDirective = /\\.?|%[-\d.]*.?/gs;
+
+function printf({ args: [format, ...values], print }: Invocation): Result {
+  if (format === undefined) throw new Unsupported('"printf" without a format');
+  declineOptions('printf', [format]);
+  const text = format.replace(printfDirective, (directive) => {
+    if (directive === '%s') return values.shift() ?? '';
+    return decodeEscape('printf', directive);
+  });
+  if (values.length > 0) throw new Unsupported('"printf" with more arguments than its format takes');
+  print('stdout', text);
+  return success;
+}
+
+function cat({ args, scope: { files }, print }: Invocation): Result {
+  if (args.length === 0) throw new Unsupported('"cat" without a file');
+  declineOptions('cat', args);
+  let status = 0;
+  for (const path of args) {
+    const content = files.read(files.resolve(path));
+    if (content === undefined) throw new Unsupported(`reading "${path}"`);
+    if (content === null) {
+      print('stderr', `cat: can't open '${path}': No such file or directory\n`);
+      status = 1;
+    } else {
+      print('stdout', content);
+    }
+  }
+  return { status };
+}
+
+function tee({ args, stdin, print, writeFile }: Invocation): Result {
+  if (stdin === undefined) throw new Unsupported('"tee" without a pipe');
+  const paths = args.filter((arg) => arg !== '-a');
+  declineOptions('tee', paths);
+  for (const path of paths) writeFile(path, stdin, args.includes('-a'));
+  print('stdout', stdin);
+  return success;
+}
+
+function mkdir({ args: [option, ...paths], scope: { files } }: Invocation): Result {
+  if (option !== '-p' || paths.length === 0) throw new Unsupported('"mkdir" other than "mkdir -p DIRECTORY"');
+  declineOptions('mkdir', paths);
+  const effects = paths.map((path) => {
+    const directory = files.resolve(path);
+    if (!files.canMakeDirectory(directory)) throw new Unsupported(`creating the directory "${path}"`);
+    return { directory };
+  });
+  return { status: 0, effects };
+}
+
+const duration = /^(?<amount>\d*\.?\d+)(?<unit>[smhd])?$/;
+const secondsPerUnit: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400 };
+/** Options and notations for numbers that only some versions of sleep accept. */
+const unportableDuration = /^([-+\s]|0x|inf|nan|[\d.]+e[-+\d]|\d+\.[smhd]?$)/i;
+
+function sleep({ args, print }: Invocation): Result {
+  if (args.length === 0) {
+    print('stderr', 'sleep: missing operand\n');
+    return failure;
+  }
+  let seconds = 0;
+  for (const arg of args) {
+    const { amount, unit = 's' } = duration.exec(arg)?.groups ?? {};
+    if (amount !== undefined) {
+      seconds += Number(amount) * (secondsPerUnit[unit] ?? 1);
+    } else if (arg === 'infinity' || arg === 'inf') {
+      seconds = Number.POSITIVE_INFINITY;
+    } else if (unportableDuration.test(arg)) {
+      throw new Unsupported(`"sleep" with the argument "${arg}"`);
+    } else {
+      print('stderr', `sleep: invalid number '${arg}'\n`);
+      return failure;
+    }
+  }
+  return { status: 0, effects: [{ sleepMilliseconds: seconds * 1000 }] };
+}
+
+function sync({ args }: Invocation): Result {
+  declineArguments('sync', args);
+  return success;
+}
+
+function hostname({ args, scope, print }: Invocation): Result {
+  declineArguments('hostname', args);
+  print('stdout', `${scope.hostname}\n`);
+  return success;
+}
+
+function date({ args, scope, print }: Invocation): Result {
+  declineArguments('date', args);
+  const zone = lookUpVariable('TZ', scope);
+  if (zone && zone !== 'UTC') throw new Unsupported(`"date" in the time zone ${zone}`);
+  const [weekday, day = '', month, year, time] = new Date(scope.now()).toUTCString().replace(',', '').split(' ');
+  const paddedDay = day.replace(/^0/, ' ');
+  print('stdout', `${weekday} ${month} ${paddedDay} ${time} UTC ${year}\n`);
+  return success;
+}
+
+function env({ args, scope, print }: Invocation): Result {
+  declineArguments('env', args);
+  const lines = Object.entries(scope.envs).map(([name, value]) => `${name}=${value}\n`);
+  print('stdout', lines.join(''));
+  return success;
+}
+
+function printenv(invocation: Invocation): Result {
+  const [name, ...extra] = invocation.args;
+  if (name === undefined) return env(invocation);
+  declineOptions('printenv', [name]);
+  declineArguments('printenv', extra);
+  const value = lookUpVariable(name, invocation.scope);
+  if (value === undefined) return failure;
+  invocation.print('stdout', `${value}\n`);
+  return success;
+}
