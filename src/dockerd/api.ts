@@ -199,8 +199,12 @@ export const repositoryOf = (name: string): string => name.replace(/(:[\w.-]+)?(
 /** The registry host of a full name. */
 export const hostOf = (name: string): string => name.replace(/\/.*/, '');
 
-export const credentialsFor = (logins: Logins, name: string): Credentials[] =>
-  Object.entries(logins).flatMap(([host, credentials]) => (host === hostOf(name) ? [credentials] : []));
+export function credentialsFor(logins: Logins, name: string): Credentials[] {
+  const credentials = new Map(Object.entries(logins)).get(hostOf(name));
+  return credentials ? [credentials] : [];
+}
+
+export const hasRestartPolicy = ({ restart }: ContainerOptions): boolean => (restart?.policy ?? 'no') !== 'no';
 
 /** Running, or about to be restarted. */
 export const isActive = ({ status, restarting }: ContainerRecord): boolean => status.state === 'running' || restarting;

@@ -25,6 +25,7 @@ export async function saveArchive(source: ImageSource, images: SavedImage[], for
     files.set(pathOf(descriptor), bytes);
     return descriptor;
   };
+
   const manifests: Descriptor[] = [];
   const dockerManifests: object[] = [];
   for (const { names, ...image } of images) {
@@ -36,6 +37,7 @@ export async function saveArchive(source: ImageSource, images: SavedImage[], for
       layers.push(await add(gzip, `${mediaTypes.layer}+gzip`));
     }
     const manifest = await add(manifestOf(config, layers), mediaTypes.manifest);
+
     for (const name of names) {
       const reference = format === 'oci-archive' ? name : name.slice(name.lastIndexOf(':') + 1);
       manifests.push({
@@ -62,17 +64,19 @@ export async function saveArchive(source: ImageSource, images: SavedImage[], for
 /** Rejects unless the layers are safe, fit the size limit and are those that the configuration names. */
 export async function verifyImage(config: { rootfs?: { diff_ids?: string[] } }, layers: Bytes[]): Promise<void> {
   const expected = config.rootfs?.diff_ids;
-  if (expected?.length !== layers.length)
+  if (expected?.length !== layers.length) {
     throw new Error(
       `invalid manifest, layers length mismatch: expected ${expected?.length ?? 0}, got ${layers.length}`,
     );
+  }
   let remainingBytes = maxImageSize;
   for (const [index, layer] of layers.entries()) {
     const archive = await unpackBytes(layer, remainingBytes);
     remainingBytes -= archive.length;
     const found = await digestOf(archive);
-    if (found !== expected[index])
+    if (found !== expected[index]) {
       throw new Error(`invalid diffID for layer ${index}: expected "${expected[index]}", got "${found}"`);
+    }
     await readEntries(archive);
   }
 }

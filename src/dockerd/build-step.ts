@@ -1,12 +1,11 @@
 // Executes a RUN instruction in a container, and reads its changes from the upper directory of its overlay.
 
 import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
-import { chunksOf } from '../cri/wire/processes.ts';
 import type { DockerdContainers } from '../dockerd/containers.ts';
 import { attemptedEgress } from '../dockerd/network.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
-import { hintFor, noInternet } from '../image-builder/hints.ts';
+import { noInternet } from '../image-builder/hints.ts';
 import type { RunStep } from '../image-builder/host.ts';
 import {
   type Entry,
@@ -20,6 +19,7 @@ import { baseName, cleanPath, parentOf } from '../image-store/patterns.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { bodyOf, formatMegabytes } from '../lib/encoding/bytes.ts';
 import { type Agent, exitCodeOf } from '../machine/agent.ts';
+import { StepOutput } from './build-output.ts';
 
 interface StepHost {
   env: Env;
@@ -29,7 +29,6 @@ interface StepHost {
 
 /** Includes the files that the step writes, because the node's disk is in memory. */
 const memory = 384 * 2 ** 20;
-const maxOutput = { characters: 200_000, lines: 2000 };
 /** npm prints nothing until it is done, which can take minutes. */
 const progressIntervalMs = 20_000;
 /** The runtime creates these mount points. */
@@ -39,36 +38,41 @@ const runtimePaths = ['proc', 'sys', 'dev', 'etc/hosts', 'etc/hostname', 'etc/re
 const listScript = `cd "$1/upper" && du -sb . && printf '\\0' && find . -type d -print0 |
   { cd ../rootfs && xargs -0 sh -c 'for d; do printf "%s\\0" "$d"/* "$d"/.*; done' sh; }`;
 
+function checkSize(size: number): void {
+  if (size > maxLayerSize) {
+    throw new Error(`the step wrote more than ${formatMegabytes(maxLayerSize)}, the limit for a layer`);
+  }
+}
+
+/** Runs a command on the node, and resolves with its standard output. */
+async function outputOf(agent: Agent, command: string[], signal: AbortSignal) {
+  const stream = agent.exec({ command });
+  const unsubscribe = onAbort(signal, () => stream.close());
+  try {
+    const [bytes, errors] = await Promise.all([
+      bodyOf(new Response(stream.stdout), checkSize),
+      new Response(stream.stderr).text(),
+    ]);
+    if (exitCodeOf(await stream.result) !== 0) throw new Error(`failed to read the step's changes: ${errors}`);
+    return bytes;
+  } finally {
+    unsubscribe();
+    stream.close();
+  }
+}
+
 /** The layer with a stopped container's changes to `lower`. */
 async function changes(agent: Agent, bundle: string, { tree: lower, mounts, signal }: RunStep): Promise<Entry[]> {
-  const checkSize = (size: number) => {
-    if (size > maxLayerSize)
-      throw new Error(`the step wrote more than ${formatMegabytes(maxLayerSize)}, the limit for a layer`);
-  };
-  const output = async (command: string[]) => {
-    const stream = agent.exec({ command });
-    const unsubscribe = onAbort(signal, () => stream.close());
-    try {
-      const [bytes, errors] = await Promise.all([
-        bodyOf(new Response(stream.stdout), checkSize),
-        new Response(stream.stderr).text(),
-      ]);
-      if (exitCodeOf(await stream.result) !== 0) throw new Error(`failed to read the step's changes: ${errors}`);
-      return bytes;
-    } finally {
-      unsubscribe();
-      stream.close();
-    }
-  };
-  const [size = '', ...names] = new TextDecoder()
-    .decode(await output(['/bin/sh', '-c', listScript, 'sh', bundle]))
-    .split('\0');
+  const listing = await outputOf(agent, ['/bin/sh', '-c', listScript, 'sh', bundle], signal);
+  const [size = '', ...names] = new TextDecoder().decode(listing).split('\0');
   checkSize(Number.parseInt(size, 10));
   const present = new Set(names.map(cleanPath));
+
   const mountPoints = new Set([...runtimePaths, ...mounts.map(({ target }) => lower.resolve(target))]);
-  const written = (await readEntries(await output(['/bin/tar', '-cf', '-', '-C', `${bundle}/upper`, '.']))).filter(
-    ({ header }) => header.name && present.has(header.name) && !mountPoints.has(header.name),
-  );
+  const archive = await outputOf(agent, ['/bin/tar', '-cf', '-', '-C', `${bundle}/upper`, '.'], signal);
+  const upper = await readEntries(archive);
+  const written = upper.filter(({ header: { name } }) => name && present.has(name) && !mountPoints.has(name));
+
   // Comparing listings finds both of overlayfs's ways to delete: whiteout devices and opaque directories.
   const directories = new Set(['', ...written.filter(isDirectory).map(({ header }) => header.name)]);
   const whiteouts = [...lower.entries.keys()]
@@ -89,55 +93,28 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
     mounts,
   );
   const { status, bundle, podSandbox } = container.runtime;
-  const left = { ...maxOutput };
-  const isClipped = () => left.lines <= 0 || left.characters <= 0;
-  const hints = new Set<string>();
-  const notes = new Set<string>();
-  const printNotes = async () => {
-    for (const note of packages.takeNotes(podSandbox.status.ip)) {
-      if (notes.has(note)) continue;
-      notes.add(note);
-      await print(note);
-    }
-  };
-  let linesAtLastCheck = left.lines;
-  const stopProgress = every(host.env.clock, progressIntervalMs, () => {
-    // Printing fails once the client has disconnected.
-    if (left.lines === linesAtLastCheck) print('drydock: still running on the emulated CPU').catch(() => {});
-    linesAtLastCheck = left.lines;
-  });
-  const relay = async (stream: ReadableStream<Uint8Array>) => {
-    const decoder = new TextDecoder();
-    let partial = '';
-    for await (const chunk of chunksOf(stream)) {
-      if (isClipped()) continue;
-      const lines = (partial + decoder.decode(chunk, { stream: true })).split('\n');
-      partial = lines.pop() ?? '';
-      for (const hint of lines.map(hintFor)) if (hint) hints.add(hint);
-      for (const line of lines.slice(0, left.lines)) if (!notes.has(line)) await print(line);
-      await printNotes();
-      left.lines -= lines.length;
-      left.characters -= chunk.length;
-      if (isClipped()) await print('[output clipped, log limit reached]');
-    }
-    if (partial && !isClipped()) await print(partial);
-  };
+
+  const output = new StepOutput(print, () => packages.takeNotes(podSandbox.status.ip));
+  const stopProgress = every(host.env.clock, progressIntervalMs, () => output.reportIfSilent());
   let unsubscribe = () => {};
   try {
     const process = await containers.start(container, true);
     unsubscribe = onAbort(signal, () => process.kill());
-    await Promise.all([relay(process.stdout), relay(process.stderr)]);
+    await Promise.all([output.relay(process.stdout), output.relay(process.stderr)]);
     signal.throwIfAborted();
     await container.exited;
-    await printNotes();
+    await output.printNotes();
     if (status.exitCode === 0) return await changes(containers.agent, bundle, step);
-    const causes = [
-      `process ${JSON.stringify(command.join(' '))} did not complete successfully: exit code: ${status.exitCode}`,
-    ];
-    if (status.reason === 'OOMKilled')
+
+    const quoted = JSON.stringify(command.join(' '));
+    const causes = [`process ${quoted} did not complete successfully: exit code: ${status.exitCode}`];
+    if (status.reason === 'OOMKilled') {
       causes.push(`A step may use ${memory / 2 ** 20} MiB of memory, including the files that it writes.`);
-    else if (hints.size > 0) causes.push(...hints);
-    else if (await attemptedEgress(containers.agent, podSandbox.status.ip)) causes.push(noInternet);
+    } else if (output.hints.size > 0) {
+      causes.push(...output.hints);
+    } else if (await attemptedEgress(containers.agent, podSandbox.status.ip)) {
+      causes.push(noInternet);
+    }
     throw new Error(causes.join('\n'));
   } finally {
     unsubscribe();

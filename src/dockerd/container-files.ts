@@ -78,7 +78,9 @@ export function copyCommand(container: Container, mounts: Mount[], terminal: str
     .map((each) => `attach ${quote(each.hostPath)} ${quote(each.containerPath)} ${each.readonly ? 'ro' : 'rw'}`);
   if (terminal) lines.push(noLinks(terminal));
   if (container.config.securityContext.readonlyRootfs) lines.push(noLinks('"$root"', 'ro'));
-  const [local, inside] = [terminal ? `${terminal}/source` : '', `${container.bundle}/rootfs`];
+
+  const local = terminal ? `${terminal}/source` : '';
+  const inside = `${container.bundle}/rootfs`;
   const paths = inward ? [local, from, inside, to] : [inside, from, local, to];
   const missing = inward
     ? `lstat ${from}: no such file or directory`

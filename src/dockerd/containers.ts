@@ -1,11 +1,9 @@
 // The containers of `docker run` and of build steps. They use the node's runtime code with separate state, as Docker
 // uses its own containerd namespace, so the kubelet neither sees nor collects them.
 
-import { isIp } from '../api/names.ts';
-import { plainContainer, plainSandbox } from '../cri/plain-config.ts';
 import type { Process } from '../cri/runtime.ts';
 import type { Container } from '../cri/v86/containers/containers.ts';
-import { asProcess, dial } from '../cri/v86/containers/process.ts';
+import { asProcess } from '../cri/v86/containers/process.ts';
 import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
 import { started, type V86Runtime } from '../cri/v86/runtime.ts';
 import { sleep } from '../env/clock.ts';
@@ -17,25 +15,28 @@ import type { ImageSource } from '../image-store/bundled-registry.ts';
 import { packEntries } from '../image-store/file-tree.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
 import { imageUser } from '../image-store/image-user.ts';
-import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
+import type { OciImage } from '../image-store/oci-image.ts';
 import { since } from '../lib/async/date-steps.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
-import type { Duplex } from '../lib/socket.ts';
-import type { Agent } from '../machine/agent.ts';
+import type { Agent, ExecRequest } from '../machine/agent.ts';
+import { type ContainerOptions, type ContainerRecord, type DockerdProcesses, isActive, usesVolume } from './api.ts';
 import {
-  type ContainerOptions,
-  type ContainerRecord,
-  type DockerdProcesses,
-  isActive,
-  isTerminalMount,
-  usesVolume,
-} from './api.ts';
+  chooseName,
+  containerConfig,
+  effectiveConfig,
+  parseHost,
+  parseSignal,
+  sandboxConfig,
+  sigkill,
+  validateContainer,
+} from './container-config.ts';
 import { monitorHealth } from './health.ts';
 import { ContainerMounts, type MountNode } from './mounts.ts';
-import { type DockerdNetworks, defaultGateway, dns } from './network.ts';
+import type { DockerdNetworks } from './network.ts';
+import { assignPorts, publishPorts } from './ports.ts';
 
-interface DockerdContainer {
+export interface DockerdContainer {
   record: ContainerRecord;
   runtime: Container;
   storage: ContainerMounts;
@@ -57,14 +58,8 @@ interface ContainerNode extends MountNode {
 }
 
 const maxContainers = 100;
-const maxProcesses = 512;
-const firstEphemeralPort = 32768;
 /** Docker's restart delay doubles, and starts over after a run that lasted `resetAfter`. In ms. */
 const backoff = { first: 100, max: 60_000, resetAfter: 10_000 };
-/** The kernel does not learn of the editor's changes to a bind mount, so the common file watchers are told to poll. */
-const pollingEnvironment = ['CHOKIDAR_USEPOLLING=1', 'CHOKIDAR_INTERVAL=1000', 'WATCHFILES_FORCE_POLLING=1'];
-const adjectives = 'brave calm eager gentle happy keen lucid modest quirky serene'.split(' ');
-const surnames = 'babbage curie dijkstra hamilton hopper knuth lamport liskov noether ritchie'.split(' ');
 
 export class DockerdContainers {
   readonly agent: Agent;
@@ -96,8 +91,9 @@ export class DockerdContainers {
 
   findRunning(reference: string): Container {
     const { runtime, record } = this.find(reference);
-    if (record.restarting)
+    if (record.restarting) {
       throw new Error(`Container ${runtime.status.id} is restarting, wait until the container is running`);
+    }
     if (runtime.status.state !== 'running') throw new Error(`container ${runtime.status.id} is not running`);
     return runtime;
   }
@@ -106,21 +102,18 @@ export class DockerdContainers {
     return this.changes.run(async (): Promise<DockerdContainer> => {
       const { env, agent, store, source, runtime, networks } = this.node;
       if (this.all.size >= maxContainers) throw new Error(`a node may have ${maxContainers} containers: remove some`);
-      const name = this.chooseName(options.name);
+      const others = this.list().map(({ record }) => record);
+      const name = chooseName(options.name, others, env);
       const config = effectiveConfig(image.document.config ?? {}, options);
       // As in BuildKit, a build step sees only the directories that earlier steps created.
       if (!image.id) delete config.Volumes;
-      const [program] = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
-      if (!program) throw new Error('no command specified');
-      if (image.layers.length === 0) throw new Error(`exec: "${program}": no such file or directory`);
-      if (options.stopSignal) parseSignal(options.stopSignal);
-      if (options.autoRemove && (options.restart?.policy ?? 'no') !== 'no')
-        throw new Error('conflicting options: cannot specify both --restart and --rm');
+      validateContainer(image, config, options);
+
       const hostAliases = (options.extraHosts ?? []).map(parseHost);
       const endpoints = networks.endpoints(options.networks?.length ? options.networks : [{ name: 'bridge' }]);
       const hostNetwork = Object.hasOwn(endpoints, 'host');
       if (hostNetwork) options.ports = [];
-      else this.assignPorts(options, config);
+      else assignPorts(options, config, others);
 
       const uid = randomHex(env.random, 64);
       const directory = `/run/docker/${uid}`;
@@ -135,38 +128,14 @@ export class DockerdContainers {
         this.releaseIdleLayers = release;
       };
       try {
-        for (const [i, { entries }] of mounts.entries())
-          await agent.untar(`${directory}/${i}`, streamOf(await packEntries(entries)));
-        sandbox = await runtime.runPodSandbox(
-          plainSandbox(name, uid, {
-            metadata: { name, namespace: 'moby', uid, attempt: 0 },
-            hostname: options.hostname || uid.slice(0, 12),
-            dns,
-            hostAliases,
-            hostNetwork,
-            cgroupParent: `/docker-${uid}`,
-            resources: { pids: maxProcesses },
-          }),
-        );
-        const container = plainContainer(`sha256:${uid}`, [], {
-          stdin: options.stdin ?? false,
-          stdinOnce: !options.tty,
-          tty: options.tty ?? false,
-          mounts: mounts.map(({ target, readonly }, i) => ({
-            containerPath: target,
-            hostPath: `${directory}/${i}/source`,
-            readonly,
-          })),
-          // if the node runs out of memory, these are killed before its pods
-          resources: {
-            oomScoreAdj: 1000,
-            memoryLimitInBytes: options.memory ?? 0,
-            cpuQuota: Math.round((options.cpus ?? 0) * 1e5),
-            cpuPeriod: 1e5,
-          },
-        });
+        const container = containerConfig(`sha256:${uid}`, options);
+        for (const [index, { entries, target, readonly }] of mounts.entries()) {
+          await agent.untar(`${directory}/${index}`, streamOf(await packEntries(entries)));
+          container.mounts.push({ containerPath: target, hostPath: `${directory}/${index}/source`, readonly });
+        }
+        sandbox = await runtime.runPodSandbox(sandboxConfig(name, uid, options, { hostAliases, hostNetwork }));
         container.mounts.push(...(await storage.create()));
-        container.securityContext.readonlyRootfs = options.readOnly ?? false;
+
         const created = runtime.containers.find(await runtime.createContainer(sandbox, container));
         const { status, podSandbox, user } = created;
         const record = {
@@ -199,10 +168,12 @@ export class DockerdContainers {
   start(container: DockerdContainer, attach = false): Promise<Process | undefined> {
     const { record } = container;
     const { status, options } = record;
-    const open = () =>
-      attach
-        ? asProcess(this.agent.open(['attach', 'id', status.id, 'stdin', options.stdin ? '1' : '0'], true))
-        : undefined;
+    const open = () => {
+      if (!attach) return undefined;
+      const request = ['attach', 'id', status.id, 'stdin', options.stdin ? '1' : '0'];
+      return asProcess(this.agent.open(request, true));
+    };
+
     return this.changes.run(async () => {
       if (record.restarting && attach) throw new Error('You cannot attach to a restarting container');
       if (isActive(record)) return open();
@@ -214,7 +185,7 @@ export class DockerdContainers {
       };
       try {
         await this.node.networks.attach(record);
-        await this.publishPorts(record, running.signal);
+        await publishPorts(this.node, record, running.signal);
         await container.storage.beginRun(container.runtime);
         record.restartCount = 0;
         container.halt = new AbortController();
@@ -240,6 +211,7 @@ export class DockerdContainers {
     const starting = runtime.startContainer(status.id);
     const process = open?.();
     await starting;
+
     const { clock, ended } = container;
     const running = new AbortController();
     void ended?.then(() => {
@@ -264,13 +236,16 @@ export class DockerdContainers {
       });
       return true;
     };
-    for (let delay = 0; ; ) {
+
+    let delay: number | undefined;
+    while (true) {
       await container.runtime.ended;
       const { exitCode, startedAt } = record.status;
       const mayRetry = exitCode !== 0 && record.restartCount < (maxRetries || Infinity);
       if (halted.aborted || policy === 'no' || (policy === 'on-failure' && !mayRetry)) return;
-      if (since(clock, startedAt) >= backoff.resetAfter) delay = 0;
-      delay = Math.min(delay * 2 || backoff.first, backoff.max);
+
+      if (delay === undefined || since(clock, startedAt) >= backoff.resetAfter) delay = backoff.first;
+      else delay = Math.min(delay * 2, backoff.max);
       record.restarting = true;
       record.restartCount++;
       container.resumed = resume(delay).catch(() => false); // stopped, or it cannot start
@@ -293,22 +268,28 @@ export class DockerdContainers {
     const container = this.find(reference);
     if (container.record.restarting) return this.stop(container, 0);
     const { stream } = this.findRunning(reference);
-    if (number === 9 || number === signalNumber(container.record.config.StopSignal)) container.halt?.abort();
+    const stopSignal = signalNumber(container.record.config.StopSignal);
+    if (number === sigkill || number === stopSignal) container.halt?.abort();
     stream?.control('signal', 'number', String(number));
-    if (number === 9) await container.exited;
+    if (number === sigkill) await container.exited;
   }
 
   readonly exec: DockerdProcesses['exec'] = async (reference, { command, tty, stdin, env, user, workdir }) => {
     const container = this.findRunning(reference);
-    const request = this.node.runtime.containers.execRequest(container, command, tty);
-    const stream = this.agent.exec({
-      ...request,
-      ...(user && { ...(await imageUser(this.agent, { ...container.image, config: { User: user } })), groups: [] }),
-      ...(tty && { terminal: { columns: 80, rows: 24 } }),
-      env: formatEnvironment(environmentOf({ Env: [...request.env, ...env] })),
-      cwd: workdir || request.cwd,
+    const defaults = this.node.runtime.containers.execRequest(container, command, tty);
+    const request: ExecRequest = {
+      ...defaults,
+      env: formatEnvironment(environmentOf({ Env: [...defaults.env, ...env] })),
+      cwd: workdir || defaults.cwd,
       stdin,
-    });
+    };
+    if (user) {
+      const { uid, gid } = await imageUser(this.agent, { ...container.image, config: { User: user } });
+      Object.assign(request, { uid, gid, groups: [] });
+    }
+    if (tty) request.terminal = { columns: 80, rows: 24 };
+
+    const stream = this.agent.exec(request);
     await started(stream, command);
     return asProcess(stream);
   };
@@ -327,90 +308,16 @@ export class DockerdContainers {
 
   /** Call within `changes`. */
   async removeVolume(name: string): Promise<void> {
-    const users = this.list().flatMap(({ record }) => (usesVolume(record, name) ? record.status.id : []));
+    const users = this.list()
+      .filter(({ record }) => usesVolume(record, name))
+      .map(({ record }) => record.status.id);
     if (users.length > 0) throw new Error(`remove ${name}: volume is in use - [${users.join(', ')}]`);
     await this.node.volumes.remove(name);
   }
 
   private async removeAnonymousVolumes({ mounts = [] }: ContainerOptions): Promise<void> {
-    for (const { anonymous, source = '' } of mounts) if (anonymous) await this.removeVolume(source).catch(() => {}); // in use
-  }
-
-  private chooseName(wanted = ''): string {
-    const owner = (name: string) => this.list().find(({ record }) => record.name === name)?.record.status.id;
-    if (owner(wanted))
-      throw new Error(
-        `Conflict. The container name "/${wanted}" is already in use by container "${owner(wanted)}". You have to remove (or rename) that container to be able to reuse that name.`,
-      );
-    if (!/^([a-zA-Z0-9][\w.-]{0,127})?$/.test(wanted))
-      throw new Error(`Invalid container name (${wanted}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`);
-    const pick = (words: string[]) => words[Number.parseInt(randomHex(this.node.env.random, 4), 16) % words.length];
-    let name = wanted;
-    while (!name || owner(name)) name = `${pick(adjectives)}_${pick(surnames)}`;
-    return name;
-  }
-
-  private assignPorts(options: ContainerOptions, { ExposedPorts }: DockerConfig): void {
-    const ports = options.ports ?? [];
-    for (const port of Object.keys((options.publishAll && ExposedPorts) || {}))
-      if (port.endsWith('/tcp')) ports.push({ host: 0, container: Number.parseInt(port, 10) });
-    options.ports = ports;
-    const all = [...ports, ...this.list().flatMap(({ record }) => record.options.ports ?? [])];
-    let free = firstEphemeralPort;
-    for (const port of ports) {
-      while (all.some(({ host }) => host === free)) free++;
-      port.host ||= free;
+    for (const { anonymous, source = '' } of mounts) {
+      if (anonymous) await this.removeVolume(source).catch(() => {}); // another container uses it
     }
   }
-
-  /** Relays connections from the node's ports, as docker-proxy does. */
-  private async publishPorts(record: ContainerRecord, signal: AbortSignal): Promise<void> {
-    for (const { host, container } of record.options.ports ?? []) {
-      const relay = async (client: Duplex) => {
-        const server = record.ip && (await dial(this.agent, record.ip, container).catch(() => undefined));
-        await Promise.allSettled(
-          server
-            ? [client.readable.pipeTo(server.writable), server.readable.pipeTo(client.writable)]
-            : [client.writable.close(), client.readable.cancel()],
-        );
-      };
-      await this.node.os.ports.accept(host, signal, relay).catch(() => {
-        throw new Error(`Bind for 0.0.0.0:${host} failed: port is already allocated`);
-      });
-    }
-  }
-}
-
-function parseSignal(signal: string): number {
-  const number = signalNumber(signal);
-  if (number === 15 && !/^((SIG)?TERM|15)$/i.test(signal)) throw new Error(`invalid signal: ${signal}`);
-  return number;
-}
-
-function parseHost(entry: string) {
-  const [, name = '', address = ''] = /^([\w.-]+)[:=]\[?(.*?)\]?$/.exec(entry) ?? [];
-  const ip = address === 'host-gateway' ? defaultGateway : address;
-  if (!isIp(ip))
-    throw new Error(name ? `invalid IP address in add-host: "${ip}"` : `bad format for add-host: "${entry}"`);
-  return { ip, hostnames: [name] };
-}
-
-function effectiveConfig(
-  image: DockerConfig,
-  { entrypoint, args = [], env, user, workdir, labels, expose = [], stopSignal, healthcheck, mounts }: ContainerOptions,
-): DockerConfig {
-  const overrides = Object.entries(healthcheck ?? {}).filter(([, value]) => value?.length ?? value);
-  const polling = mounts?.some(isTerminalMount) ? pollingEnvironment : [];
-  return {
-    ...image,
-    ...(entrypoint && { Entrypoint: entrypoint }),
-    ...((entrypoint || args.length > 0) && { Cmd: args }),
-    Env: formatEnvironment(environmentOf({ Env: [...polling, ...(image.Env ?? []), ...env] })),
-    User: user || image.User || '',
-    WorkingDir: workdir || image.WorkingDir || '',
-    ...(stopSignal && { StopSignal: stopSignal }),
-    ...(overrides.length > 0 && { Healthcheck: { ...image.Healthcheck, ...Object.fromEntries(overrides) } }),
-    ExposedPorts: { ...image.ExposedPorts, ...Object.fromEntries(expose.map((port) => [port, {}])) },
-    Labels: { ...image.Labels, ...labels },
-  };
 }

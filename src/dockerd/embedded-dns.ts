@@ -10,17 +10,24 @@ import { type ContainerRecord, endpointOf, isPredefined, shortId } from './api.t
 /** Must be assigned to lo: the socket is bound to all addresses, and would otherwise reply from 127.0.0.1. */
 export const resolverAddress = '127.0.0.11';
 const nxdomain = 3;
+const ttlSeconds = 600;
+
+/** A container is known by its name, short ID, hostname and aliases, each optionally followed by the network. */
+function hasName(record: ContainerRecord, aliases: string[], network: string, name: string): boolean {
+  const matches = (candidate: string) => candidate.toLowerCase() === name.toLowerCase();
+  const names = [record.name, shortId(record.status.id), record.options.hostname, ...aliases];
+  return names.some((each) => each && (matches(each) || matches(`${each}.${network}`)));
+}
 
 /** The running containers with that name, on the first of the client's networks that has any. */
 export function addressesOf(name: string, client: ContainerRecord, all: ContainerRecord[]): string[] {
   for (const network of Object.keys(client.networks).filter((each) => !isPredefined(each))) {
-    const found = all.flatMap((record) => {
-      const endpoint = record.status.state === 'running' && endpointOf(record, network);
-      if (!endpoint) return [];
-      const names = [record.name, shortId(record.status.id), record.options.hostname ?? '', ...endpoint.aliases];
-      const forms = names.flatMap((each) => (each ? [each, `${each}.${network}`] : []));
-      return (forms.some((each) => each.toLowerCase() === name.toLowerCase()) && endpoint.ip) || [];
-    });
+    const found: string[] = [];
+    for (const record of all) {
+      const endpoint = endpointOf(record, network);
+      if (record.status.state !== 'running' || !endpoint?.ip) continue;
+      if (hasName(record, endpoint.aliases, network, name)) found.push(endpoint.ip);
+    }
     if (found.length > 0) return found;
   }
   return [];
@@ -38,17 +45,21 @@ export async function serveNames(
     const { id = 0, questions = [] } = decode(query);
     const { name = '', type } = questions[0] ?? {};
     const found = lookUp(name);
-    found.push(...found.splice(0, randomInt(random, found.length || 1)));
-    const answers = type === 'A' ? found.map((data) => ({ type, name, ttl: 600, data })) : [];
+    // Starting at a random address spreads clients over the containers that share a name.
+    const first = randomInt(random, found.length || 1);
+    const rotated = [...found.slice(first), ...found.slice(0, first)];
+    const answers = type === 'A' ? rotated.map((data) => ({ type, name, ttl: ttlSeconds, data })) : [];
     const flags = RECURSION_DESIRED | RECURSION_AVAILABLE | (found.length > 0 ? 0 : nxdomain);
     return encode({ type: 'response', id, flags, questions, answers });
   };
+
   const port = await openDatagrams(agent, 53, signal, ['netns', netns]);
   const serve = async () => {
-    for await (const datagram of port.received)
+    for await (const datagram of port.received) {
       try {
         if (datagram.address.startsWith('127.')) port.send({ ...datagram, payload: respond(datagram.payload) });
       } catch {} // a malformed query
+    }
   };
   serve().catch(() => {}); // the machine stopped
 }

@@ -4,6 +4,7 @@ import type { ContainerClock } from '../cri/container-clock.ts';
 import { ProbeClock } from '../cri/probe-clock.ts';
 import type { ExecResult } from '../cri/runtime.ts';
 import { type Clock, sleep } from '../env/clock.ts';
+import type { HealthConfig } from '../image-store/oci-image.ts';
 import { concat } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { ContainerRecord, Health } from './api.ts';
@@ -16,6 +17,32 @@ interface HealthHost {
 
 /** The least ms before a failure that came too early is tried again. */
 const minRetryMs = 1000;
+const maxOutputBytes = 4096;
+const maxLogEntries = 5;
+
+const toMs = (nanoseconds?: number) => (nanoseconds ?? 0) / 1e6;
+
+/** Applies Docker's defaults, and converts durations to ms. */
+function settingsOf(check: HealthConfig) {
+  return {
+    timeout: toMs(check.Timeout) || 30_000,
+    interval: toMs(check.Interval) || 30_000,
+    startPeriod: toMs(check.StartPeriod),
+    startInterval: toMs(check.StartInterval) || 5000,
+    retries: check.Retries || 3,
+  };
+}
+
+async function runCheck(exec: HealthHost['exec'], command: string[], timeoutSeconds: number, deadline: AbortSignal) {
+  try {
+    const { exitCode, stdout, stderr } = await exec(command, timeoutSeconds, deadline);
+    const output = concat([stdout, stderr]).subarray(0, maxOutputBytes);
+    return { exitCode, output: new TextDecoder().decode(output) };
+  } catch (error) {
+    const output = deadline.aborted ? `Health check exceeded timeout (${timeoutSeconds}s)` : messageOf(error);
+    return { exitCode: -1, output };
+  }
+}
 
 /** Updates `record.health` until `signal` aborts, and then rejects. Resolves at once if there is no check. */
 export async function monitorHealth(
@@ -28,45 +55,49 @@ export async function monitorHealth(
   if (kind !== 'CMD' && kind !== 'CMD-SHELL') return;
   const health: Health = { status: 'starting', failingStreak: 0, log: record.health?.log ?? [] };
   record.health = health;
-  const timeout = (check.Timeout || 30e9) / 1e6;
-  const probe = async (deadline: AbortSignal) => {
-    try {
-      const { exitCode, stdout, stderr } = await exec(
-        kind === 'CMD' ? words : [...Shell, ...words],
-        timeout / 1000,
-        deadline,
-      );
-      return { exitCode, output: new TextDecoder().decode(concat([stdout, stderr]).subarray(0, 4096)) };
-    } catch (error) {
-      return {
-        exitCode: -1,
-        output: deadline.aborted ? `Health check exceeded timeout (${timeout / 1000}s)` : messageOf(error),
-      };
-    }
-  };
+
+  const { timeout, interval, startPeriod, startInterval, retries } = settingsOf(check);
+  const command = kind === 'CMD' ? words : [...Shell, ...words];
+  const probe = (deadline: AbortSignal) => runCheck(exec, command, timeout / 1000, deadline);
+
   /** Container time at the last result that counted. */
   let age = 0;
-  const inStartPeriod = () => health.status === 'starting' && age < (check.StartPeriod ?? 0) / 1e6;
-  const nextInterval = () => (inStartPeriod() ? check.StartInterval || 5e9 : check.Interval || 30e9) / 1e6;
+  const inStartPeriod = () => health.status === 'starting' && age < startPeriod;
+  const nextInterval = () => (inStartPeriod() ? startInterval : interval);
   const probeClock = new ProbeClock(clock, nextInterval(), () => {});
+
+  function recordResult(entry: Health['log'][number]): void {
+    health.log = [...health.log, entry].slice(-maxLogEntries);
+    if (entry.exitCode === 0) {
+      probeClock.reset();
+      health.status = 'healthy';
+      health.failingStreak = 0;
+    } else if (!inStartPeriod()) {
+      health.failingStreak++;
+      if (health.failingStreak >= retries) health.status = 'unhealthy';
+    }
+  }
+
   try {
-    for (let delay = nextInterval(); ; ) {
+    let delay = nextInterval();
+    while (true) {
       await sleep(clock.node, delay, signal);
       const start = date.now();
       const result = await probeClock.withTimeout(timeout, probe);
-      const before = age;
+      const previousAge = age;
       age += nextInterval();
-      const earlyBy = result.exitCode && (await probeClock.earlyBy(nextInterval(), health.status === 'healthy'));
+
+      // A failure does not count until a whole interval has passed in container time.
+      let earlyBy = 0;
+      if (result.exitCode !== 0) earlyBy = await probeClock.earlyBy(nextInterval(), health.status === 'healthy');
       signal.throwIfAborted();
-      if (earlyBy > 0) age = before;
-      else {
-        health.log = [...health.log.slice(-4), { start, end: date.now(), ...result }];
-        if (result.exitCode === 0) {
-          probeClock.reset();
-          Object.assign(health, { status: 'healthy', failingStreak: 0 });
-        } else if (!inStartPeriod() && ++health.failingStreak >= (check.Retries || 3)) health.status = 'unhealthy';
+      if (earlyBy > 0) {
+        age = previousAge;
+        delay = Math.min(Math.max(earlyBy, minRetryMs), nextInterval());
+      } else {
+        recordResult({ start, end: date.now(), ...result });
+        delay = nextInterval();
       }
-      delay = Math.min(earlyBy > 0 ? Math.max(earlyBy, minRetryMs) : Infinity, nextInterval());
     }
   } finally {
     probeClock.reset();

@@ -40,6 +40,12 @@ const namesFor = (name: string, podman: boolean) => (podman ? [`localhost/${fami
 /** Other errors may be temporary, and must not make an image look unusable. */
 const ignoreDamage = (error: unknown) => (error instanceof DigestMismatchError ? undefined : Promise.reject(error));
 
+function substitutionNote(reference: string, mapped?: string, nearest?: string): string | undefined {
+  if (mapped) return `The cluster's image map replaces "${reference}" with "${mapped}"`;
+  if (nearest) return `There is no build of "${reference}" here: the nearest, ${nearest}, is used instead`;
+  return undefined;
+}
+
 const maxBaseLayers = 6;
 
 export class DockerdImages implements BuildImages {
@@ -63,9 +69,10 @@ export class DockerdImages implements BuildImages {
     const { images, repoDigests } = await this.state();
     const entries = [...(await this.blobs.loaded()), ...images];
     const records = new Map<string, ImageRecord>();
-    const taken = new Set(['']);
+    const taken = new Set<string>();
     for (const { name, descriptor: manifest } of entries) {
-      const content = stored.has(manifest.digest) && (await source.manifest(manifest.digest).catch(ignoreDamage));
+      if (!stored.has(manifest.digest)) continue;
+      const content = await source.manifest(manifest.digest).catch(ignoreDamage);
       if (!content) continue;
       const { config, layers } = content;
       if (![config, ...layers].every(({ digest }) => stored.has(digest))) continue;
@@ -80,7 +87,7 @@ export class DockerdImages implements BuildImages {
         repoDigests: repoDigests?.[id] ?? [],
         document,
       };
-      if (!taken.has(name)) record.names.push(name);
+      if (name && !taken.has(name)) record.names.push(name);
       taken.add(name);
       records.set(id, record);
     }
@@ -97,11 +104,11 @@ export class DockerdImages implements BuildImages {
       const pulled = (await this.state()).images.find((each) => each.name === matched);
       return { ...image, matched, note: pulled?.note };
     }
-    const repoDigest = repositoryOf(name) + name.replace(/^[^@]*/, '');
-    const matches = all.filter(
-      ({ id, repoDigests }) =>
-        repoDigests.includes(repoDigest) || id.startsWith(`sha256:${reference.replace(/^sha256:/, '')}`),
-    );
+
+    const digestSuffix = name.replace(/^[^@]*/, '');
+    const repoDigest = repositoryOf(name) + digestSuffix;
+    const idPrefix = reference.startsWith('sha256:') ? reference : `sha256:${reference}`;
+    const matches = all.filter(({ id, repoDigests }) => repoDigests.includes(repoDigest) || id.startsWith(idPrefix));
     return matches.length === 1 ? matches[0] : undefined;
   }
 
@@ -121,6 +128,7 @@ export class DockerdImages implements BuildImages {
     const loaded = (await this.blobs.loaded()).find((image) => image.name === name);
     const keepLoaded = async (digest: string) => ({ ...(await this.get(name)), digest });
     if (loaded && !localhostPortOf(name)) return keepLoaded(loaded.descriptor.digest);
+
     const mapped = loaded ? undefined : mappedImage(this.imageMap, reference);
     const wanted = mapped ?? reference;
     const { choice, source, inLocalRegistry } = await this.registry.open(
@@ -129,6 +137,7 @@ export class DockerdImages implements BuildImages {
     );
     const { digest } = choice.descriptor;
     if (loaded && !inLocalRegistry) return keepLoaded(digest);
+
     const before = await this.find(name);
     const stored = await this.blobs.digests();
     const { config, layers } = await source.manifest(digest);
@@ -137,24 +146,27 @@ export class DockerdImages implements BuildImages {
       await this.addRepoDigest(before.id, `${repositoryOf(name)}@${digest}`);
       return keepLoaded(digest);
     }
-    // an image of the daemon has its blobs in this store, whereas a source may cache them elsewhere
+
+    // The daemon's images have their blobs in this store, whereas a source may cache them elsewhere.
     await this.blobs.get(config.digest, () => source.blob(config.digest));
-    if (document.rootfs.diff_ids.length !== layers.length)
+    if (document.rootfs.diff_ids.length !== layers.length) {
       throw new Error('mismatched image rootfs and manifest layers');
+    }
     for (const { digest } of layers) {
-      if (!stored.has(digest)) await this.blobs.get(digest, () => source.blob(digest));
-      await progress(`${shortId(digest)}: ${stored.has(digest) ? 'Already exists' : 'Pull complete'}`);
+      const isStored = stored.has(digest);
+      if (!isStored) await this.blobs.get(digest, () => source.blob(digest));
+      const outcome = isStored ? 'Already exists' : 'Pull complete';
+      await progress(`${shortId(digest)}: ${outcome}`);
     }
     const descriptor = await this.keep(manifestOf(config, layers), mediaTypes.manifest);
     await this.blobs.requireComplete([{ name, descriptor }]);
-    const note = mapped
-      ? `The cluster's image map replaces "${reference}" with "${mapped}"`
-      : choice.insteadOf &&
-        `There is no build of "${reference}" here: the nearest, ${choice.insteadOf}, is used instead`;
+
+    const note = substitutionNote(reference, mapped, choice.insteadOf);
     await this.update(async (state) => {
       state.images = [...state.images.filter((image) => image.name !== name), { name, descriptor, note }];
-      if (inLocalRegistry && before && before.id !== config.digest)
+      if (inLocalRegistry && before && before.id !== config.digest) {
         state.images.push({ name: '', descriptor: before.manifest });
+      }
       if (loaded) await this.blobs.removeLoaded([name]);
     });
     await this.addRepoDigest(config.digest, `${repositoryOf(name)}@${digest}`);
@@ -163,11 +175,13 @@ export class DockerdImages implements BuildImages {
 
   /** Pulled images outlive a reload, so `docker run` and FROM would keep using a course's earlier image. */
   async forgetRepublished(store: Pick<ImageStore, 'isRepublished'>): Promise<void> {
-    for (const { name, descriptor } of (await this.state()).images)
-      if (name && (await store.isRepublished(name, descriptor.digest)))
+    for (const { name, descriptor } of (await this.state()).images) {
+      if (name && (await store.isRepublished(name, descriptor.digest))) {
         await this.update((state) => {
           state.images = state.images.filter((image) => image.name !== name);
         });
+      }
+    }
   }
 
   addRepoDigest(id: string, reference: string): Promise<void> {
@@ -191,10 +205,12 @@ export class DockerdImages implements BuildImages {
       const replaced = (await this.blobs.loadedExcept([])).filter(({ name }) => names.includes(name));
       await this.blobs.addLoaded([...new Set(names)].map((name) => ({ name, descriptor })));
       if (names.length === 0) await this.blobs.requireComplete([{ name: '', descriptor }]);
+
       const untagged = names.length > 0 ? replaced.map((image) => image.descriptor) : [descriptor];
       const all = [...state.images, ...untagged.map((each) => ({ name: '', descriptor: each }))];
       const entries = all.map((image) => (names.includes(image.name) ? { ...image, name: '' } : image));
-      state.images = [...new Map(entries.map((image) => [image.name + image.descriptor.digest, image])).values()];
+      const distinct = new Map(entries.map((image) => [image.name + image.descriptor.digest, image]));
+      state.images = [...distinct.values()];
     });
   }
 
@@ -205,7 +221,9 @@ export class DockerdImages implements BuildImages {
     await this.update(async (state) => {
       if (isLast) delete state.repoDigests?.[image.id];
       const stored = await this.blobs.digests();
-      for (const entry of state.images.splice(0)) {
+      const entries = state.images;
+      state.images = [];
+      for (const entry of entries) {
         if (!stored.has(entry.descriptor.digest) || names.includes(entry.name)) continue;
         // a saved and loaded image has the same ID but another manifest
         const manifest = await this.blobs.source().manifest(entry.descriptor.digest).catch(ignoreDamage);
@@ -214,7 +232,10 @@ export class DockerdImages implements BuildImages {
       await this.blobs.removeLoaded(names);
     });
     await this.deleteUnused(unused);
-    return [...names.map((name) => `Untagged: ${familiarName(name)}`), ...(isLast ? [`Deleted: ${image.id}`] : [])];
+
+    const lines = names.map((name) => `Untagged: ${familiarName(name)}`);
+    if (isLast) lines.push(`Deleted: ${image.id}`);
+    return lines;
   }
 
   /** Removes an image that `list` omits, whose name would otherwise stay taken. Resolves with the lines to print. */
@@ -225,9 +246,10 @@ export class DockerdImages implements BuildImages {
     const image = entries.find(({ name }) => names.includes(name));
     if (!image) return [];
     await this.update(async (state) => {
-      state.images = state.images.filter(
-        ({ name, descriptor }) => name !== image.name && (name || descriptor.digest !== image.descriptor.digest),
-      );
+      state.images = state.images.filter(({ name, descriptor }) => {
+        const isUntaggedCopy = !name && descriptor.digest === image.descriptor.digest;
+        return name !== image.name && !isUntaggedCopy;
+      });
       await this.blobs.removeLoaded([image.name]);
     });
     await this.deleteUnused(await this.blobs.blobsOf([image]));
@@ -242,7 +264,9 @@ export class DockerdImages implements BuildImages {
 
   async cachedStep(key: string): Promise<CachedStep | undefined> {
     const step = (await this.state()).steps.find((each) => each.key === key);
-    return step && (await this.blobs.digests()).has(step.layer.digest) ? this.touch(step) : undefined;
+    if (!step) return undefined;
+    const stored = await this.blobs.digests();
+    return stored.has(step.layer.digest) ? this.touch(step) : undefined;
   }
 
   async cacheStep(key: string, archive: Bytes, created: string): Promise<CachedStep> {
@@ -254,16 +278,11 @@ export class DockerdImages implements BuildImages {
     return this.retainSteps(() => []);
   }
 
+  /** Marks a step as the most recently used, and evicts those that exceed the cache's limits. */
   private async touch(step: CachedStep): Promise<CachedStep> {
-    let size = 0;
     // An older layer for the same key stays, because a concurrent build may be about to commit it.
     const isOther = ({ key, layer }: CachedStep) => key !== step.key || layer.digest !== step.layer.digest;
-    await this.retainSteps((steps) =>
-      [step, ...steps.filter(isOther)].filter(({ layer }, index) => {
-        size += layer.size;
-        return index < maxCachedSteps && size <= maxImageSize;
-      }),
-    );
+    await this.retainSteps((steps) => withinCacheLimits([step, ...steps.filter(isOther)]));
     return step;
   }
 
@@ -274,7 +293,8 @@ export class DockerdImages implements BuildImages {
       state.steps = select(state.steps);
       for (const { layer } of state.steps) dropped.delete(layer.digest);
     });
-    return (await this.deleteUnused([...dropped.keys()])).reduce((sum, digest) => sum + (dropped.get(digest) ?? 0), 0);
+    const deleted = await this.deleteUnused([...dropped.keys()]);
+    return deleted.reduce((sum, digest) => sum + (dropped.get(digest) ?? 0), 0);
   }
 
   private async deleteUnused(digests: string[]): Promise<string[]> {
@@ -305,4 +325,14 @@ export class DockerdImages implements BuildImages {
       await this.blobs.put(dockerdKey, state);
     });
   }
+}
+
+function withinCacheLimits(newestFirst: CachedStep[]): CachedStep[] {
+  const kept: CachedStep[] = [];
+  let size = 0;
+  for (const step of newestFirst.slice(0, maxCachedSteps)) {
+    size += step.layer.size;
+    if (size <= maxImageSize) kept.push(step);
+  }
+  return kept;
 }

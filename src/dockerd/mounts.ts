@@ -27,7 +27,9 @@ export interface MountNode {
 type Release = () => Promise<void>;
 
 /** Unmounting fails if the machine has stopped, or another node has taken a volume over. */
-const releaseAll = async (releases: Release[]) => void (await Promise.allSettled(releases.map((each) => each())));
+async function releaseAll(releases: Release[]): Promise<void> {
+  await Promise.allSettled(releases.map((release) => release()));
+}
 
 export class ContainerMounts {
   private readonly node: MountNode;
@@ -67,7 +69,7 @@ export class ContainerMounts {
   async beginRun(container: Container): Promise<void> {
     await this.open(container, this.runReleases);
     for (const [index, { type, tmpfs = '', target, cached }] of this.mounts.entries()) {
-      if (cached) this.runReleases.push(this.disconnect(String(index)));
+      if (cached) this.runReleases.push(() => this.disconnect(String(index)));
       if (type !== 'tmpfs') continue;
       const path = `${this.directory}/${index}`;
       await this.node.agent.batch(['mkdir', path, '755', 'mount', 'tmpfs', path, 'tmpfs', tmpfs]).catch(() => {
@@ -84,9 +86,15 @@ export class ContainerMounts {
 
   /** Mounts the 9P server at the other end of `server`, unless that mount is connected already. */
   connect(key: string, server: Duplex): void {
-    if (this.links.has(key)) return void server.writable.close();
-    const [path, socket] = [`${this.directory}/${key}`, `${this.directory}/${key}.s`];
-    const options = [...sharedMountOptions, ...(this.mounts[Number(key)]?.cached ? ['cache=loose', 'sync'] : [])];
+    if (this.links.has(key)) {
+      void server.writable.close();
+      return;
+    }
+    const path = `${this.directory}/${key}`;
+    const socket = `${path}.s`;
+    const options = [...sharedMountOptions];
+    if (this.mounts[Number(key)]?.cached) options.push('cache=loose', 'sync');
+
     const closed = new AbortController();
     const mounted = this.changes.run(async () => {
       await this.node.agent.batch(['remove', socket, 'mkdir', path, '755']);
@@ -99,6 +107,7 @@ export class ContainerMounts {
       });
       await this.run({ command: ['/bin/mount', '-t', '9p', '-o', options.join(), socket, path] });
     });
+
     this.links.set(key, { mounted, closed });
     mounted.catch(() => closed.abort());
     onAbort(closed.signal, () => {
@@ -108,8 +117,14 @@ export class ContainerMounts {
   }
 
   async copy(container: Container, options: CopyOptions): Promise<Process> {
-    const releases = [this.disconnect(options.terminal ?? '')];
-    await this.open(container, releases).catch((error) => releaseAll(releases).then(() => Promise.reject(error)));
+    const releases = [() => this.disconnect(options.terminal ?? '')];
+    try {
+      await this.open(container, releases);
+    } catch (error) {
+      await releaseAll(releases);
+      throw error;
+    }
+
     const mounts = this.runtimeMounts(({ type }) => type !== 'tmpfs');
     const terminal = options.terminal && `${this.directory}/${options.terminal}`;
     const process = asProcess(this.node.agent.exec(copyCommand(container, mounts, terminal, options)));
@@ -122,7 +137,9 @@ export class ContainerMounts {
     return this.endRun();
   }
 
-  private readonly disconnect = (key: string) => async () => this.links.get(key)?.closed.abort();
+  private async disconnect(key: string): Promise<void> {
+    this.links.get(key)?.closed.abort();
+  }
 
   /** Makes the sources available on the node, and adds to `releases` what undoes that. */
   private async open(container: Container, releases: Release[]): Promise<void> {
@@ -137,12 +154,22 @@ export class ContainerMounts {
   }
 
   private runtimeMounts(isWanted: (mount: MountOptions) => boolean): Mount[] {
-    return this.mounts.flatMap((mount, index) => {
-      const { type, source = '', target, readOnly = false, onNode } = mount;
-      const own = `${this.directory}/${index}`;
-      const paths = { volume: `${volumeDirectory(source)}/_data`, bind: onNode ? source : `${own}/source`, tmpfs: own };
-      return isWanted(mount) ? [{ containerPath: cleanPath(target), hostPath: paths[type], readonly: readOnly }] : [];
-    });
+    const mounts: Mount[] = [];
+    for (const [index, mount] of this.mounts.entries()) {
+      if (!isWanted(mount)) continue;
+      mounts.push({
+        containerPath: cleanPath(mount.target),
+        hostPath: this.hostPathOf(mount, index),
+        readonly: mount.readOnly ?? false,
+      });
+    }
+    return mounts;
+  }
+
+  private hostPathOf({ type, source = '', onNode }: MountOptions, index: number): string {
+    if (type === 'volume') return `${volumeDirectory(source)}/_data`;
+    if (type === 'tmpfs') return `${this.directory}/${index}`;
+    return onNode ? source : `${this.directory}/${index}/source`;
   }
 
   private async run(request: ExecRequest): Promise<void> {

@@ -28,25 +28,32 @@ const bridgeOf = ({ name, id }: NetworkRecord) => (name === 'bridge' ? 'docker0'
 const withPrefix = (ip: string, { subnet }: NetworkRecord) => subnet.replace(/.*\//, `${ip}/`);
 
 function overlap(first: string, second: string): boolean {
-  const [a, b] = [parseCidrBlock(first), parseCidrBlock(second)];
-  return !!a && !!b && (cidrContains(a, b.ip) || cidrContains(b, a.ip));
+  const a = parseCidrBlock(first);
+  const b = parseCidrBlock(second);
+  if (!a || !b) return false;
+  return cidrContains(a, b.ip) || cidrContains(b, a.ip);
 }
 
-const rules = (bridges: string[]) => `table ip docker {
+/** Accepts traffic within a bridge, drops it between bridges, and records and rejects egress. */
+function isolationRules(bridges: string[]): string {
+  const allBridges = bridges.map((name) => `"${name}"`).join(',');
+  const acceptWithinBridge = bridges.map((name) => `iifname "${name}" oifname "${name}" accept`).join('\n');
+  return `table ip docker {
   set egress { type ipv4_addr; flags dynamic, timeout; timeout 1h; size 1024; }
   chain forward { type filter hook forward priority -10; }
 }
 flush chain ip docker forward
 table ip docker {
   chain forward {
-    iifname != { ${bridges.map((name) => `"${name}"`)} } accept
-    ${bridges.map((name) => `iifname "${name}" oifname "${name}" accept`).join('\n')}
-    oifname { ${bridges.map((name) => `"${name}"`)} } drop
+    iifname != { ${allBridges} } accept
+    ${acceptWithinBridge}
+    oifname { ${allBridges} } drop
     update @egress { ip saddr }
     reject
   }
 }
 `;
+}
 
 interface Member {
   sandbox: PodSandboxRecord;
@@ -77,18 +84,22 @@ export class DockerdNetworks {
   }
 
   find(reference: string): NetworkRecord {
-    const byId = this.all.filter(({ id }) => reference && id.startsWith(reference));
-    const found = this.all.find(({ name }) => name === reference) ?? (byId.length === 1 && byId[0]);
-    if (!found) throw new Error(`network ${reference} not found`);
-    return found;
+    const named = this.all.find(({ name }) => name === reference);
+    if (named) return named;
+    const [match, ...others] = this.all.filter(({ id }) => reference && id.startsWith(reference));
+    if (!match || others.length > 0) throw new Error(`network ${reference} not found`);
+    return match;
   }
 
   async create(name: string, labels: Record<string, string> = {}): Promise<NetworkRecord> {
-    if (isPredefined(name) || name === 'default')
+    if (isPredefined(name) || name === 'default') {
       throw new Error(`operation is not permitted on predefined ${name} network`);
-    if (!/^[a-zA-Z0-9][\w.-]{0,127}$/.test(name))
+    }
+    if (!/^[a-zA-Z0-9][\w.-]{0,127}$/.test(name)) {
       throw new Error(`invalid network name (${name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`);
+    }
     if (this.all.some((each) => each.name === name)) throw new Error(`network with name ${name} already exists`);
+
     const { stdout } = await this.agent.run({ command: ['/bin/ip', '-4', 'route'] });
     const routes = new TextDecoder().decode(stdout).match(/^[\d.]+\/\d+/gm) ?? [];
     const subnet = subnets.find((each) => !routes.some((route) => overlap(route, each)));
@@ -102,8 +113,9 @@ export class DockerdNetworks {
     const { name, id } = network;
     if (isPredefined(name)) throw new Error(`${name} is a pre-defined network and cannot be removed`);
     const users = [...this.members.keys()].filter(({ networks }) => Object.hasOwn(networks, name));
-    if (users.some(isActive))
+    if (users.some(isActive)) {
       throw new Error(`error while removing network: network ${name} id ${id} has active endpoints`);
+    }
     for (const record of users) await this.unplug(record, name);
     await this.agent.batch(['link-delete', bridgeOf(network)]);
     this.all = this.all.filter((each) => each !== network);
@@ -115,10 +127,12 @@ export class DockerdNetworks {
     const entries = wanted.map(({ name, aliases = [] }) => {
       const network = this.find(name === 'default' ? 'bridge' : name);
       const mode = [...present, network.name].find((each) => each === 'host' || each === 'none');
-      if (mode && present.length + wanted.length > 1)
+      if (mode && present.length + wanted.length > 1) {
         throw new Error(`container cannot be connected to multiple networks with one of them in ${mode} mode`);
-      if (isPredefined(network.name) && aliases.length > 0)
+      }
+      if (isPredefined(network.name) && aliases.length > 0) {
         throw new Error('network-scoped aliases are only supported for user-defined networks');
+      }
       return [network.name, { ip: '', aliases }];
     });
     return Object.fromEntries(entries);
@@ -126,7 +140,8 @@ export class DockerdNetworks {
 
   add(record: ContainerRecord, sandbox: PodSandboxRecord): void {
     const { id, ip } = sandbox.status;
-    const links = new Map(ip ? [['bridge', { host: `veth${id.slice(0, 8)}`, device: 'eth0' }]] : []);
+    const links: Member['links'] = new Map();
+    if (ip) links.set('bridge', { host: `veth${id.slice(0, 8)}`, device: 'eth0' });
     this.members.set(record, { sandbox, links });
   }
 
@@ -134,14 +149,17 @@ export class DockerdNetworks {
     const member = this.members.get(record);
     member?.resolver?.abort();
     // The kernel destroys a namespace lazily, but these addresses are reused at once.
-    for (const name of member?.links.keys() ?? []) if (name !== 'bridge') await this.unplug(record, name);
+    for (const name of member?.links.keys() ?? []) {
+      if (name !== 'bridge') await this.unplug(record, name);
+    }
     this.members.delete(record);
   }
 
   async connect(record: ContainerRecord, reference: string, aliases: string[]): Promise<void> {
     const { name } = this.find(reference);
-    if (Object.hasOwn(record.networks, name))
+    if (Object.hasOwn(record.networks, name)) {
       throw new Error(`endpoint with name ${record.name} already exists in network ${name}`);
+    }
     if (name === 'host') throw new Error('container cannot be connected to the host network');
     Object.assign(record.networks, this.endpoints([{ name, aliases }], Object.keys(record.networks)));
     if (isActive(record)) await this.attach(record);
@@ -149,8 +167,9 @@ export class DockerdNetworks {
 
   async disconnect(record: ContainerRecord, reference: string): Promise<void> {
     const name = Object.hasOwn(record.networks, reference) ? reference : this.find(reference).name;
-    if (!Object.hasOwn(record.networks, name))
+    if (!Object.hasOwn(record.networks, name)) {
       throw new Error(`container ${record.status.id} is not connected to network ${name}`);
+    }
     if (name === 'host') throw new Error('container cannot be disconnected from the host network');
     delete record.networks[name];
     await this.unplug(record, name);
@@ -167,21 +186,21 @@ export class DockerdNetworks {
       .map(([name, endpoint]) => ({ network: this.find(name), endpoint }))
       .filter(({ network }) => network.subnet);
     if (!wanted.some(({ network }) => network.name === 'bridge')) await this.unplug(record, 'bridge');
+
+    // Commands for `ip` in the container's network namespace.
     const inside: string[] = [];
     for (const { network, endpoint } of wanted) {
       endpoint.ip ||= network.name === 'bridge' ? sandbox.status.ip : this.freeAddress(network);
       if (links.has(network.name)) continue;
-      const host = `veth${randomHex(this.env.random, 8)}`;
-      const devices = [...links.values()].map((link) => link.device);
-      const device = firstFree(0, (n) => `eth${n}`, devices);
-      const peer = `peer name ${device} address ${macAddress(endpoint.ip)} netns ${directory}/net`;
-      await runWithInput(this.agent, ipBatch, `link add ${host} up master ${bridgeOf(network)} type veth ${peer}\n`);
-      links.set(network.name, { host, device });
+      const device = await this.plug(member, network, endpoint.ip);
       inside.push(`address add ${withPrefix(endpoint.ip, network)} brd + dev ${device}`, `link set ${device} up`);
     }
+
     const [first] = wanted;
     const ip = first?.endpoint.ip ?? '';
-    const steps = ip === record.ip ? [] : ['file', `${directory}/hosts`, '644', hostsFile(config, ip || '127.0.1.1')];
+    const steps: string[] = [];
+    if (ip !== record.ip) steps.push('file', `${directory}/hosts`, '644', hostsFile(config, ip || '127.0.1.1'));
+
     if (!member.resolver && wanted.some(({ network }) => network.name !== 'bridge')) {
       member.resolver = new AbortController();
       const lookUp = (name: string) => addressesOf(name, record, [...this.members.keys()]);
@@ -190,12 +209,24 @@ export class DockerdNetworks {
       inside.push(`address add ${resolverAddress}/32 dev lo`);
       steps.push('file', `${directory}/resolv.conf`, '644', `nameserver ${resolverAddress}\noptions ndots:0\n`);
     }
+
     if (first && (inside.length > 0 || ip !== record.ip)) {
       inside.push(`route replace default via ${first.network.gateway}\n`);
       await runWithInput(this.agent, ['nsenter', `-n${directory}/net`, ...ipBatch], inside.join('\n'));
     }
     record.ip = ip;
     if (steps.length > 0) await this.agent.batch(steps);
+  }
+
+  /** Creates a veth pair between a container and a network's bridge. Resolves with the container's device. */
+  private async plug({ sandbox, links }: Member, network: NetworkRecord, ip: string): Promise<string> {
+    const host = `veth${randomHex(this.env.random, 8)}`;
+    const devices = [...links.values()].map((link) => link.device);
+    const device = firstFree(0, (n) => `eth${n}`, devices);
+    const peer = `peer name ${device} address ${macAddress(ip)} netns ${sandbox.directory}/net`;
+    await runWithInput(this.agent, ipBatch, `link add ${host} up master ${bridgeOf(network)} type veth ${peer}\n`);
+    links.set(network.name, { host, device });
+    return device;
   }
 
   private async unplug(record: ContainerRecord, name: string): Promise<void> {
@@ -213,7 +244,9 @@ export class DockerdNetworks {
   }
 
   private describe(name: string, driver: NetworkRecord['driver'], subnet = ''): NetworkRecord {
-    const [id, gateway] = [randomHex(this.env.random, 64), subnet.replace(/0\/\d+$/, '1')];
+    const id = randomHex(this.env.random, 64);
+    // The subnet's first address: 172.19.0.1 for 172.19.0.0/16.
+    const gateway = subnet.replace(/0\/\d+$/, '1');
     return { name, id, driver, subnet, gateway, labels: {}, createdAt: this.env.clock.now() };
   }
 
@@ -229,14 +262,17 @@ export class DockerdNetworks {
   }
 
   private isolate(): Promise<void> {
-    return applyNftables(this.agent, rules(this.all.filter(({ subnet }) => subnet).map(bridgeOf)));
+    const bridges = this.all.filter(({ subnet }) => subnet).map(bridgeOf);
+    return applyNftables(this.agent, isolationRules(bridges));
   }
 }
 
 const ipBatch = ['ip', '-batch', '-'];
 
 function firstFree(from: number, format: (n: number) => string, used: (string | undefined)[]): string {
-  return used.includes(format(from)) ? firstFree(from + 1, format, used) : format(from);
+  let n = from;
+  while (used.includes(format(n))) n++;
+  return format(n);
 }
 
 export async function attemptedEgress(agent: Agent, ip: string): Promise<boolean> {

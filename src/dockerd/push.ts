@@ -9,7 +9,7 @@ import { mediaTypes } from '../image-store/image-archive.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
 import { PullError } from '../image-store/pull-error.ts';
 import { RegistryClient, type RegistryFetch } from '../image-store/registry-client.ts';
-import { collect, streamOf } from '../lib/encoding/bytes.ts';
+import { collect, isGzip, isZstd, streamOf } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import { statusText } from '../lib/http/status-text.ts';
 import { credentialsFor, hostOf, type Logins, repositoryOf, shortId } from './api.ts';
@@ -35,8 +35,8 @@ export async function login(registries: Registries, host: string, credentials: C
   const url = `http://${host}/v2/`;
   const client = new RegistryClient(await connect(registries, host), `${host}/`, [credentials]);
   await client.request(url).then(discard, (error) => {
-    const status = error instanceof PullError && error.status;
-    throw status ? new Error(`login attempt to ${url} failed with status: ${status} ${statusText(status)}`) : error;
+    if (!(error instanceof PullError) || !error.status) throw error;
+    throw new Error(`login attempt to ${url} failed with status: ${error.status} ${statusText(error.status)}`);
   });
 }
 
@@ -65,10 +65,11 @@ export function pullFailure(name: string, error: unknown): unknown {
 
 /** Built layers are stored as plain archives. The media type of a loaded layer may not be true. */
 async function compressed(bytes: Bytes): Promise<{ bytes: Bytes; mediaType: string }> {
-  const startsWith = (...magic: number[]) => magic.every((byte, i) => bytes[i] === byte);
-  if (startsWith(0x28, 0xb5, 0x2f, 0xfd)) return { bytes, mediaType: `${mediaTypes.layer}+zstd` };
-  const gzip = () => collect(streamOf(bytes).pipeThrough(new CompressionStream('gzip')));
-  return { bytes: startsWith(0x1f, 0x8b) ? bytes : await gzip(), mediaType: `${mediaTypes.layer}+gzip` };
+  if (isZstd(bytes)) return { bytes, mediaType: `${mediaTypes.layer}+zstd` };
+  const mediaType = `${mediaTypes.layer}+gzip`;
+  if (isGzip(bytes)) return { bytes, mediaType };
+  const gzipped = await collect(streamOf(bytes).pipeThrough(new CompressionStream('gzip')));
+  return { bytes: gzipped, mediaType };
 }
 
 /** `source` is a repository of the same registry that may have the blob. Resolves with the outcome to print. */
@@ -77,15 +78,31 @@ async function upload(client: RegistryClient, digest: string, body: Bytes, signa
     if (!(error instanceof PullError && error.status === 404)) throw error;
   });
   if (isPresent) return 'Layer already exists';
+
   const query = source ? `?mount=${digest}&from=${source}` : '';
   const started = await client.request(`blobs/uploads/${query}`, {}, { method: 'POST', signal });
   await discard(started);
   if (started.status === 201) return `Mounted from ${source}`;
+
   const session = started.headers.get('location') ?? '';
-  const url = `${session}${session.includes('?') ? '&' : '?'}digest=${digest}`;
+  const separator = session.includes('?') ? '&' : '?';
+  const url = `${session}${separator}digest=${digest}`;
   const headers = { 'content-type': 'application/octet-stream' };
   await discard(await client.request(url, headers, { method: 'PUT', body, signal }));
   return 'Pushed';
+}
+
+/** The registry's other repositories that are known to have layers, which a push can mount instead of uploading. */
+async function siblingRepositories(images: DockerdImages, host: string, repository: string) {
+  const siblings: { path: string; diffIds: string[] }[] = [];
+  for (const { repoDigests, document } of await images.list()) {
+    for (const other of repoDigests.map(repositoryOf)) {
+      if (other === repository || localhostPortOf(other) !== localhostPortOf(host)) continue;
+      const path = other.slice(hostOf(other).length + 1);
+      siblings.push({ path, diffIds: document.rootfs.diff_ids });
+    }
+  }
+  return siblings;
 }
 
 /** Pushes the image with this ID under a full name. */
@@ -94,17 +111,14 @@ export async function push(
   { id, name, logins }: { id: string; name: string; logins: Logins },
   { stdout, signal }: TaskIo,
 ): Promise<void> {
-  const [host, repository] = [hostOf(name), repositoryOf(name)];
+  const host = hostOf(name);
+  const repository = repositoryOf(name);
   const tag = name.slice(repository.length + 1);
   const image = await images.get(id);
   const blobs = images.blobs.source();
   const client = new RegistryClient(await connect(registries, host), repository, credentialsFor(logins, name));
-  const siblings = (await images.list()).flatMap(({ repoDigests, document }) =>
-    repoDigests
-      .map(repositoryOf)
-      .filter((other) => localhostPortOf(other) === localhostPortOf(host) && other !== repository)
-      .map((other) => ({ path: other.slice(hostOf(other).length + 1), diffIds: document.rootfs.diff_ids })),
-  );
+  const siblings = await siblingRepositories(images, host, repository);
+
   const topFirst = image.layers
     .map(({ digest }, i) => ({ stored: digest, diffId: image.document.rootfs.diff_ids[i] ?? digest }))
     .reverse();
@@ -115,11 +129,14 @@ export async function push(
       const { bytes, mediaType } = await compressed(await blobs.blob(stored));
       const digest = await digestOf(bytes);
       const source = siblings.find(({ diffIds }) => diffIds.includes(diffId))?.path;
-      await stdout(`${shortId(diffId)}: ${await upload(client, digest, bytes, signal, source)}\n`);
+      const outcome = await upload(client, digest, bytes, signal, source);
+      await stdout(`${shortId(diffId)}: ${outcome}\n`);
       layers.unshift({ mediaType, digest, size: bytes.length });
     }
+
     const config = await blobs.blob(id);
     await upload(client, id, config, signal);
+
     const body = manifestOf({ mediaType: mediaTypes.config, digest: id, size: config.length }, layers);
     const headers = { 'content-type': mediaTypes.manifest };
     await discard(await client.request(`manifests/${tag}`, headers, { method: 'PUT', body, signal }));

@@ -27,8 +27,12 @@ export async function writeChunks(
 
 /** If `work` rejects, the process prints the message and exits with 1. */
 export async function task(work: (io: TaskIo) => Promise<void>): Promise<Process> {
-  const [stdin, stdout, stderr] = [pipe(), pipe(), pipe()];
-  const [out, errors] = [stdout.writable.getWriter(), stderr.writable.getWriter()];
+  const stdin = pipe();
+  const stdout = pipe();
+  const stderr = pipe();
+  const out = stdout.writable.getWriter();
+  const errors = stderr.writable.getWriter();
+
   const killed = new AbortController();
   const { signal } = killed;
   const io: TaskIo = {

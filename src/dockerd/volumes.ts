@@ -14,6 +14,8 @@ import { encodeJson } from './images.ts';
 type StoredVolume = VolumeRecord & { id: string };
 
 const listDisk = 'docker-volumes';
+/** The list's disk starts with the length of its JSON, as a little-endian integer. */
+const headerSize = 4;
 const maxListSize = 1 << 20;
 const capacity = 4 * 2 ** 30;
 const isValidName = (name: unknown) => typeof name === 'string' && /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name);
@@ -46,10 +48,11 @@ export class DockerdVolumes {
     return this.withList(async (volumes, save) => {
       const existing = volumes.find((volume) => volume.name === name);
       if (existing) return existing;
-      if (name && !isValidName(name))
+      if (name && !isValidName(name)) {
         throw new Error(
           `create ${name}: "${name}" includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed. If you intended to pass a host directory, use absolute path`,
         );
+      }
       const id = randomHex(this.env.random, 64);
       const volume = { id, name: name || id, labels, anonymous: !name, createdAt: this.env.clock.now() };
       await save([...volumes, volume]);
@@ -70,26 +73,35 @@ export class DockerdVolumes {
   /** Mounts the volume at its `volumeDirectory`, until the result is called. */
   async mount(name: string): Promise<() => Promise<void>> {
     const disk = diskOf(await this.create(name));
-    const count = (change: number) => this.users.set(disk, (this.users.get(disk) ?? 0) + change).get(disk);
+    const userCount = () => this.users.get(disk) ?? 0;
     await this.changes.run(async () => {
       await this.os.stageDisk({ name: disk, bytes: capacity, block: false, path: volumeDirectory(name) });
-      count(1);
+      this.users.set(disk, userCount() + 1);
     });
-    return () => this.changes.run(async () => (count(-1) === 0 ? this.os.unstageDisk(disk) : undefined));
+
+    const release = async () => {
+      this.users.set(disk, userCount() - 1);
+      if (userCount() === 0) await this.os.unstageDisk(disk);
+    };
+    return () => this.changes.run(release);
   }
 
   /** The list is read each time, because another node may have changed it. */
   private withList<T>(work: (volumes: StoredVolume[], save: (next: StoredVolume[]) => Promise<void>) => Promise<T>) {
     return this.changes.run(async () => {
       const device = await this.env.blocks.open(listDisk);
+      const save = async (volumes: StoredVolume[]) => {
+        const list = encodeJson({ format: 1, volumes });
+        if (list.length > maxListSize) throw new Error('there are too many volumes or labels: remove some');
+        await device.write(0, concat([wordBytes([list.length]), list]));
+        await device.flush();
+      };
+
       try {
-        const size = Math.min(new DataView((await device.read(0, 4)).buffer).getUint32(0, true), maxListSize);
-        return await work(size ? parseList(await device.read(4, size)) : [], async (volumes) => {
-          const list = encodeJson({ format: 1, volumes });
-          if (list.length > maxListSize) throw new Error('there are too many volumes or labels: remove some');
-          await device.write(0, concat([wordBytes([list.length]), list]));
-          await device.flush();
-        });
+        const header = await device.read(0, headerSize);
+        const size = Math.min(new DataView(header.buffer).getUint32(0, true), maxListSize);
+        const volumes = size > 0 ? parseList(await device.read(headerSize, size)) : [];
+        return await work(volumes, save);
       } finally {
         await device.close().catch(() => {}); // a change has been flushed or reported
       }

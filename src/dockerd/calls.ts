@@ -1,0 +1,92 @@
+import { fullName } from '../cri/image-reference.ts';
+import { type DockerdCalls, familiarName, isActive, shortId } from './api.ts';
+import type { Daemon } from './daemon.ts';
+import { login } from './push.ts';
+
+export function callsOf(daemon: Daemon): DockerdCalls {
+  const { env, images, registries, containers, networks, volumes, runtime, packages } = daemon;
+  const records = () => containers.list().map(({ record }) => record);
+  const usersOf = (id: string) => records().filter(({ imageId }) => imageId === id);
+
+  async function removeImage(reference: string, force: boolean): Promise<string[]> {
+    const image = await images.get(reference);
+    const names = image.matched ? [image.matched] : image.names;
+    if (force) return images.remove(image, names);
+
+    const subject = image.matched ? familiarName(image.matched) : shortId(image.id);
+    const conflict = `conflict: unable to delete ${subject} (must be forced)`;
+    const removesAllNames = names.length === image.names.length;
+    const [user] = usersOf(image.id);
+    if (removesAllNames && user) {
+      const container = shortId(user.status.id);
+      throw new Error(`${conflict} - container ${container} is using its referenced image ${shortId(image.id)}`);
+    }
+    if (names.length > 1) throw new Error(`${conflict} - image is referenced in multiple repositories`);
+    return images.remove(image, names);
+  }
+
+  return {
+    version: async () => ({ node: env.name, ...(await runtime.version()) }),
+    images: () => images.list(),
+    findImage: (reference, podman) => images.find(reference, podman),
+    tag: async (reference, name) => images.tag((await images.get(reference)).manifest, [fullName(name)]),
+    login: (host, credentials) => login(registries, host, credentials),
+    removeImage,
+    removeUnusableImage: (reference, podman) => images.removeUnusable(reference, podman),
+    async pruneImages(all) {
+      const lines: string[] = [];
+      for (const image of await images.list()) {
+        const isSelected = all || image.names.length === 0;
+        if (!isSelected || usersOf(image.id).length > 0) continue;
+        const removed = await images.remove(image, image.names);
+        lines.push(...removed);
+      }
+      return lines;
+    },
+    pruneCache: () => packages.clearCache().then(() => images.pruneCache()),
+
+    containers: async () => records(),
+    container: async (reference) => containers.find(reference).record,
+    async create(id, options) {
+      const image = await images.get(id);
+      const { record } = await containers.create(image, options);
+      return record;
+    },
+    async start(reference) {
+      await containers.start(containers.find(reference));
+    },
+    stop: async (reference, seconds) => containers.stop(containers.find(reference), seconds),
+    kill: (reference, signal) => containers.kill(reference, signal),
+    async wait(reference, final) {
+      const { record, runtime, exited } = containers.find(reference);
+      await runtime.ended;
+      if (final || !record.restarting) await exited;
+      return record.status.exitCode;
+    },
+    async remove(reference, force, anonymousVolumes) {
+      const container = containers.find(reference);
+      const { name, restarting } = container.record;
+      if (isActive(container.record) && !force) {
+        const state = restarting ? 'restarting' : 'running';
+        throw new Error(
+          `cannot remove container "/${name}": container is ${state}: stop the container before removing or force remove`,
+        );
+      }
+      await containers.remove(container, anonymousVolumes);
+    },
+
+    networks: async () => networks.all,
+    network: async (reference) => networks.find(reference),
+    createNetwork: (name, { labels }) => containers.changes.run(() => networks.create(name, labels)),
+    removeNetwork: (name) => containers.changes.run(() => networks.remove(name)),
+    connectNetwork: (network, reference, aliases) =>
+      containers.changes.run(() => networks.connect(containers.find(reference).record, network, aliases)),
+    disconnectNetwork: (network, reference) =>
+      containers.changes.run(() => networks.disconnect(containers.find(reference).record, network)),
+
+    // Waits for a container that is being removed, with its anonymous volumes.
+    volumes: () => containers.changes.run(() => volumes.list()),
+    createVolume: (name, { labels }) => volumes.create(name, labels),
+    removeVolume: (name) => containers.changes.run(() => containers.removeVolume(name)),
+  };
+}

@@ -1,0 +1,135 @@
+// Validates the options of a new container, and turns them into its name and its Docker and CRI configurations.
+
+import { isIp } from '../api/names.ts';
+import { plainContainer, plainSandbox } from '../cri/plain-config.ts';
+import type { ContainerConfig, PodSandboxConfig } from '../cri/runtime.ts';
+import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
+import type { Env } from '../env/env.ts';
+import { randomHex } from '../env/random.ts';
+import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
+import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
+import { type ContainerOptions, type ContainerRecord, hasRestartPolicy, isTerminalMount, shortId } from './api.ts';
+import { defaultGateway, dns } from './network.ts';
+
+export const sigkill = 9;
+const sigterm = 15;
+const maxProcesses = 512;
+const cpuPeriodMicroseconds = 100_000;
+
+const validName = /^[a-zA-Z0-9][\w.-]{0,127}$/;
+/** NAME:IP or NAME=IP. The address may be in brackets. */
+const hostEntry = /^(?<name>[\w.-]+)[:=]\[?(?<address>.*?)\]?$/;
+
+/** The kernel does not learn of the editor's changes to a bind mount, so the common file watchers are told to poll. */
+const pollingEnvironment = ['CHOKIDAR_USEPOLLING=1', 'CHOKIDAR_INTERVAL=1000', 'WATCHFILES_FORCE_POLLING=1'];
+const adjectives = 'brave calm eager gentle happy keen lucid modest quirky serene'.split(' ');
+const surnames = 'babbage curie dijkstra hamilton hopper knuth lamport liskov noether ritchie'.split(' ');
+
+/** Checks the wanted name, or else generates a free one. */
+export function chooseName(wanted: string | undefined, others: ContainerRecord[], { random }: Env): string {
+  const ownerOf = (name: string) => others.find((record) => record.name === name);
+  if (wanted) {
+    const owner = ownerOf(wanted);
+    if (owner) {
+      throw new Error(
+        `Conflict. The container name "/${wanted}" is already in use by container "${owner.status.id}". You have to remove (or rename) that container to be able to reuse that name.`,
+      );
+    }
+    if (validName.test(wanted)) return wanted;
+    throw new Error(`Invalid container name (${wanted}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`);
+  }
+
+  const pick = (words: string[]) => words[Number.parseInt(randomHex(random, 4), 16) % words.length];
+  while (true) {
+    const name = `${pick(adjectives)}_${pick(surnames)}`;
+    if (!ownerOf(name)) return name;
+  }
+}
+
+export function parseSignal(signal: string): number {
+  const number = signalNumber(signal);
+  // `signalNumber` falls back to SIGTERM for a name that it does not know.
+  const isUnknown = number === sigterm && !/^((SIG)?TERM|15)$/i.test(signal);
+  if (isUnknown) throw new Error(`invalid signal: ${signal}`);
+  return number;
+}
+
+/** Parses a value of --add-host. */
+export function parseHost(entry: string) {
+  const { name, address = '' } = hostEntry.exec(entry)?.groups ?? {};
+  if (!name) throw new Error(`bad format for add-host: "${entry}"`);
+  const ip = address === 'host-gateway' ? defaultGateway : address;
+  if (!isIp(ip)) throw new Error(`invalid IP address in add-host: "${ip}"`);
+  return { ip, hostnames: [name] };
+}
+
+/** A health check field that is zero or empty takes the image's value. */
+const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value));
+
+/** Applies a container's options to its image's configuration. */
+export function effectiveConfig(image: DockerConfig, options: ContainerOptions): DockerConfig {
+  const { entrypoint, args = [], expose = [] } = options;
+  const config = { ...image };
+  if (entrypoint) config.Entrypoint = entrypoint;
+  if (entrypoint || args.length > 0) config.Cmd = args;
+
+  const polling = options.mounts?.some(isTerminalMount) ? pollingEnvironment : [];
+  const variables = [...polling, ...(image.Env ?? []), ...options.env];
+  config.Env = formatEnvironment(environmentOf({ Env: variables }));
+  config.User = options.user || image.User || '';
+  config.WorkingDir = options.workdir || image.WorkingDir || '';
+  if (options.stopSignal) config.StopSignal = options.stopSignal;
+
+  const overrides = Object.entries(options.healthcheck ?? {}).filter(([, value]) => isSet(value));
+  if (overrides.length > 0) config.Healthcheck = { ...image.Healthcheck, ...Object.fromEntries(overrides) };
+
+  const exposed = Object.fromEntries(expose.map((port) => [port, {}]));
+  config.ExposedPorts = { ...image.ExposedPorts, ...exposed };
+  config.Labels = { ...image.Labels, ...options.labels };
+  return config;
+}
+
+export function validateContainer(image: OciImage, config: DockerConfig, options: ContainerOptions): void {
+  const program = config.Entrypoint?.[0] ?? config.Cmd?.[0];
+  if (!program) throw new Error('no command specified');
+  if (image.layers.length === 0) throw new Error(`exec: "${program}": no such file or directory`);
+  if (options.stopSignal) parseSignal(options.stopSignal);
+  if (options.autoRemove && hasRestartPolicy(options)) {
+    throw new Error('conflicting options: cannot specify both --restart and --rm');
+  }
+}
+
+export function sandboxConfig(
+  name: string,
+  uid: string,
+  options: ContainerOptions,
+  network: Pick<PodSandboxConfig, 'hostAliases' | 'hostNetwork'>,
+): PodSandboxConfig {
+  return plainSandbox(name, uid, {
+    metadata: { name, namespace: 'moby', uid, attempt: 0 },
+    hostname: options.hostname || shortId(uid),
+    dns,
+    ...network,
+    cgroupParent: `/docker-${uid}`,
+    resources: { pids: maxProcesses },
+  });
+}
+
+/** The caller adds the mounts. */
+export function containerConfig(imageId: string, options: ContainerOptions): ContainerConfig {
+  const container = plainContainer(imageId, [], {
+    stdin: options.stdin ?? false,
+    stdinOnce: !options.tty,
+    tty: options.tty ?? false,
+    mounts: [],
+    resources: {
+      // If the node runs out of memory, these containers are killed before its pods.
+      oomScoreAdj: 1000,
+      memoryLimitInBytes: options.memory ?? 0,
+      cpuQuota: Math.round((options.cpus ?? 0) * cpuPeriodMicroseconds),
+      cpuPeriod: cpuPeriodMicroseconds,
+    },
+  });
+  container.securityContext.readonlyRootfs = options.readOnly ?? false;
+  return container;
+}

@@ -1,0 +1,51 @@
+// Publishes a container's ports on its node.
+
+import { dial } from '../cri/v86/containers/process.ts';
+import type { NodeInternals } from '../cri/v86/index.ts';
+import type { DockerConfig } from '../image-store/oci-image.ts';
+import type { Duplex } from '../lib/socket.ts';
+import type { Agent } from '../machine/agent.ts';
+import type { ContainerOptions, ContainerRecord } from './api.ts';
+
+const firstEphemeralPort = 32768;
+
+/** Completes `options.ports`: adds those of --publish-all, and chooses a free host port wherever none is given. */
+export function assignPorts(options: ContainerOptions, config: DockerConfig, others: ContainerRecord[]): void {
+  options.ports ??= [];
+  const { ports } = options;
+  if (options.publishAll) {
+    for (const port of Object.keys(config.ExposedPorts ?? {})) {
+      if (port.endsWith('/tcp')) ports.push({ host: 0, container: Number.parseInt(port, 10) });
+    }
+  }
+
+  const all = [...ports, ...others.flatMap((record) => record.options.ports ?? [])];
+  let free = firstEphemeralPort;
+  for (const port of ports) {
+    while (all.some(({ host }) => host === free)) free++;
+    port.host ||= free;
+  }
+}
+
+/** Relays connections from the node's ports until `signal` aborts, as docker-proxy does. */
+export async function publishPorts(
+  { agent, os }: Pick<NodeInternals, 'agent' | 'os'>,
+  record: ContainerRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const { host, container } of record.options.ports ?? []) {
+    const onConnection = (client: Duplex) => relay(agent, client, record.ip, container);
+    await os.ports.accept(host, signal, onConnection).catch(() => {
+      throw new Error(`Bind for 0.0.0.0:${host} failed: port is already allocated`);
+    });
+  }
+}
+
+async function relay(agent: Agent, client: Duplex, ip: string, port: number): Promise<void> {
+  const server = ip ? await dial(agent, ip, port).catch(() => undefined) : undefined;
+  if (server) {
+    await Promise.allSettled([client.readable.pipeTo(server.writable), server.readable.pipeTo(client.writable)]);
+  } else {
+    await Promise.allSettled([client.writable.close(), client.readable.cancel()]);
+  }
+}
