@@ -57,16 +57,16 @@ export class Build {
   async solve(): Promise<OciImage> {
     const { globalArgs, stages } = this.dockerfile;
     const { target, labels } = this.options;
-    for (const each of globalArgs)
+    for (const each of globalArgs) {
       await this.at(each, async () => this.declareArgs(each.rest, this.globalArgs, this.expandGlobal));
+    }
+
     const stage = stages.findLast(({ name }) => !target || name === target.toLowerCase());
     if (!stage) throw new Error(`target stage "${target}" could not be found`);
     const builder = await this.buildStage(stage);
     const { image } = builder;
-    const programs = (this.options.madeExecutable ?? [])
-      .flatMap((name) => this.host.context.stat(name) ?? [])
-      .filter(({ data }) => this.used.has(data));
-    for (const text of await modeWarnings(programs, this.dockerfile, () => builder.files())) await this.host.warn(text);
+    await this.warnAboutModes(builder);
+
     const { config = {} } = image.document;
     if (Object.keys(labels).length > 0) config.Labels = { ...config.Labels, ...labels };
     this.host.signal.throwIfAborted();
@@ -76,7 +76,9 @@ export class Build {
   declareArgs(text: string, scope: Map<string, string>, expandDefault: (text: string) => string): void {
     const given = new Map(Object.entries(this.options.args));
     for (const [name, fallback] of splitWords(text, this.dockerfile.escapeCharacter).map(splitAssignment)) {
-      const value = given.get(name) ?? (fallback === undefined ? this.globalArgs.get(name) : expandDefault(fallback));
+      let value = given.get(name);
+      if (fallback === undefined) value ??= this.globalArgs.get(name);
+      else value ??= expandDefault(fallback);
       if (value !== undefined) scope.set(name, value);
     }
   }
@@ -85,7 +87,9 @@ export class Build {
   async filesOf(from: string): Promise<FileTree> {
     if (!from) return this.host.context;
     const stage = this.stageNamed(from);
-    return (stage ? await this.buildStage(stage) : new StageBuilder(this, await this.pull(from, 'FROM'))).files();
+    if (stage) return (await this.buildStage(stage)).files();
+    const image = await this.pull(from, 'FROM');
+    return new StageBuilder(this, image).files();
   }
 
   markUsed(entries: readonly Entry[]): void {
@@ -114,6 +118,16 @@ export class Build {
     return this.log(`DONE ${this.elapsed(1)}s`);
   }
 
+  private async warnAboutModes(builder: StageBuilder): Promise<void> {
+    const programs: Entry[] = [];
+    for (const name of this.options.madeExecutable ?? []) {
+      const entry = this.host.context.stat(name);
+      if (entry && this.used.has(entry.data)) programs.push(entry);
+    }
+    const warnings = await modeWarnings(programs, this.dockerfile, () => builder.files());
+    for (const warning of warnings) await this.host.warn(warning);
+  }
+
   private elapsed(digits: number): string {
     return ((this.clock.now() - this.step.startedAt) / 1000).toFixed(digits);
   }
@@ -137,11 +151,32 @@ export class Build {
   private async pull(name: string, title: string): Promise<OciImage> {
     await this.begin(`${title} ${fullName(name)}`);
     const local = this.options.pull ? undefined : await this.images.find(name, this.options.podman);
-    const image =
-      local ?? (await this.images.pull(name, async () => this.host.signal.throwIfAborted(), this.options.logins));
+    const checkCancelled = async () => this.host.signal.throwIfAborted();
+    const image = local ?? (await this.images.pull(name, checkCancelled, this.options.logins));
     if (image.note) await this.log(image.note);
     await this.done();
     return image;
+  }
+
+  /** Applies FROM, which names an earlier stage, an image or "scratch". */
+  private async startStage(stage: Stage, title: string): Promise<StageBuilder> {
+    const base = this.expandGlobal(stage.base);
+    if (!base) throw new Error(`base name (${stage.base}) should not be blank`);
+    for (const wanted of flagValues(stage.from, 'platform').map(this.expandGlobal)) {
+      if (wanted === platform.PLATFORM) continue;
+      await this.host.print(`WARNING: --platform=${wanted} has no effect: the nodes are ${platform.PLATFORM}\n`);
+    }
+
+    const { stages } = this.dockerfile;
+    const earlier = stages.slice(0, stages.indexOf(stage));
+    const parent = earlier.findLast(({ name }) => name === base.toLowerCase());
+    if (parent) return new StageBuilder(this, await this.buildStage(parent));
+
+    const image = base === 'scratch' ? scratch : await this.pull(base, title);
+    const builder = new StageBuilder(this, image);
+    const { config = {} } = builder.image.document;
+    if (officialImage(base) && !config.Volumes) config.Labels = { [baseImageLabel]: base, ...config.Labels };
+    return builder;
   }
 
   private async buildStage(stage: Stage): Promise<StageBuilder> {
@@ -152,6 +187,8 @@ export class Build {
     const label = stage.name ?? `stage-${index}`;
     if (this.stages.has(stage)) throw new Error(`circular dependency detected on stage: ${label}`);
     this.stages.set(stage, undefined);
+
+    // The stages that this one copies from are built first.
     for (const instruction of stage.instructions) {
       const source = this.stageNamed(flagValues(instruction, 'from').at(-1) ?? '');
       if (source) await this.at(instruction, () => this.buildStage(source));
@@ -159,27 +196,16 @@ export class Build {
 
     const total = stage.instructions.filter(addsLayer).length + 1;
     let count = 1;
-    const position = () => `[${stages.length > 1 ? `${label} ` : ''}${count}/${total}]`;
-    const builder = await this.at(stage.from, async () => {
-      const base = this.expandGlobal(stage.base);
-      if (!base) throw new Error(`base name (${stage.base}) should not be blank`);
-      for (const wanted of flagValues(stage.from, 'platform').map(this.expandGlobal))
-        if (wanted !== platform.PLATFORM)
-          await this.host.print(`WARNING: --platform=${wanted} has no effect: the nodes are ${platform.PLATFORM}\n`);
-      const parent = stages.slice(0, index).findLast(({ name }) => name === base.toLowerCase());
-      if (parent) return new StageBuilder(this, await this.buildStage(parent));
-      const started = new StageBuilder(
-        this,
-        base === 'scratch' ? scratch : await this.pull(base, `${position()} FROM`),
-      );
-      const { config = {} } = started.image.document;
-      if (officialImage(base) && !config.Volumes) config.Labels = { [baseImageLabel]: base, ...config.Labels };
-      return started;
-    });
-    for (const trigger of builder.image.document.config?.OnBuild?.splice(0) ?? [])
-      await this.at(stage.from, () =>
-        builder.apply(parseInstruction(trigger, stage.from.line), `${position()} ONBUILD ${trigger}`),
-      );
+    const prefix = stages.length > 1 ? `${label} ` : '';
+    const position = () => `[${prefix}${count}/${total}]`;
+    const builder = await this.at(stage.from, () => this.startStage(stage, `${position()} FROM`));
+
+    // The base image's triggers run once, and are not inherited.
+    const triggers = builder.image.document.config?.OnBuild?.splice(0) ?? [];
+    for (const trigger of triggers) {
+      const title = `${position()} ONBUILD ${trigger}`;
+      await this.at(stage.from, () => builder.apply(parseInstruction(trigger, stage.from.line), title));
+    }
     for (const instruction of stage.instructions) {
       if (addsLayer(instruction)) count++;
       await this.at(instruction, () => builder.apply(instruction, `${position()} ${instruction.text}`));
@@ -189,14 +215,21 @@ export class Build {
   }
 }
 
+const contextLines = 2;
+const maxExcerptWidth = 500;
+
 /** A build's error, after the lines around its cause. */
 export function describeFailure(error: unknown, { dockerfile, filename }: SolveOptions): string {
   const summary = `ERROR: failed to solve: ${messageOf(error)}\n`;
   if (!(error instanceof DockerfileError)) return summary;
-  const excerpt = dockerfile
-    .split('\n')
-    .map((text, i) => `${String(i + 1).padStart(4)} | ${i + 1 === error.line ? '>>>' : '   '} ${text.slice(0, 500)}`)
-    .slice(Math.max(0, error.line - 3), error.line + 2);
+
+  const excerpt: string[] = [];
+  for (const [index, text] of dockerfile.split('\n').entries()) {
+    const line = index + 1;
+    if (Math.abs(line - error.line) > contextLines) continue;
+    const marker = line === error.line ? '>>>' : '   ';
+    excerpt.push(`${String(line).padStart(4)} | ${marker} ${text.slice(0, maxExcerptWidth)}`);
+  }
   const rule = '-'.repeat(20);
   return [`${filename}:${error.line}`, rule, ...excerpt, rule, summary].join('\n');
 }

@@ -1,5 +1,6 @@
 // BuildKit's build checks: warnings about a Dockerfile that builds, but probably does not do what was meant.
 
+import { pluralize } from '../lib/pluralize.ts';
 import { type Dockerfile, jsonArray, type Stage } from './dockerfile.ts';
 
 /** An explicit SHELL, in the stage or one that it extends, shows that the shell form is intended. */
@@ -11,15 +12,17 @@ function setsShell(stages: readonly Stage[], stage: Stage, before = Infinity): b
 
 /** The summary that follows a build; empty if there are no warnings. */
 export function buildWarnings({ stages }: Dockerfile): string {
-  const warnings = stages.flatMap((stage) =>
-    stage.instructions
-      .filter(({ keyword, rest }) => /^(CMD|ENTRYPOINT)$/.test(keyword) && rest && !jsonArray(rest))
-      .filter(({ line }) => !setsShell(stages, stage, line))
-      .map(
-        ({ keyword, line }) =>
-          ` - JSONArgsRecommended: JSON arguments recommended for ${keyword} to prevent unintended behavior related to OS signals (line ${line})\n`,
-      ),
-  );
-  const { length } = warnings;
-  return length > 0 ? `\n ${length} warning${length === 1 ? '' : 's'} found:\n${warnings.join('')}` : '';
+  const warnings: string[] = [];
+  for (const stage of stages) {
+    for (const { keyword, rest, line } of stage.instructions) {
+      if (keyword !== 'CMD' && keyword !== 'ENTRYPOINT') continue;
+      const isShellForm = rest !== '' && !jsonArray(rest);
+      if (!isShellForm || setsShell(stages, stage, line)) continue;
+      warnings.push(
+        ` - JSONArgsRecommended: JSON arguments recommended for ${keyword} to prevent unintended behavior related to OS signals (line ${line})\n`,
+      );
+    }
+  }
+  if (warnings.length === 0) return '';
+  return `\n ${pluralize(warnings.length, 'warning')} found:\n${warnings.join('')}`;
 }

@@ -21,6 +21,29 @@ export interface Source {
 
 const renamed = ({ header, data }: Entry, name: string): Entry => ({ header: { ...header, name }, data });
 
+function matchingPaths(tree: FileTree, pattern: string): string[] {
+  const hasWildcard = /[*?[]/.test(pattern);
+  if (!hasWildcard) return [cleanPath(pattern)];
+  const matches = globMatcher(pattern);
+  return [...tree.entries.keys()].filter((path) => path !== '' && matches(path));
+}
+
+/** The number of leading directories that --parents drops: "a/./b/c" keeps only those after the dot. */
+function pivotDepth(pattern: string): number {
+  const pivot = pattern.indexOf('/./');
+  if (pivot === -1) return 0;
+  const dropped = cleanPath(pattern.slice(0, pivot + 1));
+  return dropped === '' ? 0 : dropped.split('/').length;
+}
+
+/** The entries below a directory, moved to `prefix`. */
+function contentsOf(tree: FileTree, directory: string, prefix: string): Entry[] {
+  return tree.below(directory).map((entry) => {
+    const relativePath = entry.header.name.slice(directory.length);
+    return renamed(entry, cleanPath(`${prefix}/${relativePath}`));
+  });
+}
+
 /** A wildcard may match nothing, but a plain path must exist. */
 export function findSources(
   tree: FileTree,
@@ -28,21 +51,13 @@ export function findSources(
   { exclude = [] as string[], parents = false } = {},
 ): Source[] {
   const isExcluded = ignoreMatcher(exclude);
-  const paths = /[*?[]/.test(pattern)
-    ? [...tree.entries.keys()].filter(Boolean).filter(globMatcher(pattern))
-    : [cleanPath(pattern)];
-  // with --parents, "a/./b/c" keeps the directories after the dot
-  const pivot = cleanPath(pattern.slice(0, pattern.indexOf('/./') + 1))
-    .split('/')
-    .filter(Boolean).length;
-  return paths.map((path) => {
+  const pivot = pivotDepth(pattern);
+  return matchingPaths(tree, pattern).map((path) => {
     const found = tree.stat(path);
     if (!found) throw new Error(`failed to compute cache key: failed to calculate checksum: "/${path}": not found`);
     const prefix = parents ? path.split('/').slice(pivot).join('/') : '';
     const { name } = found.header;
-    const entries = isDirectory(found)
-      ? tree.below(name).map((entry) => renamed(entry, cleanPath(`${prefix}/${entry.header.name.slice(name.length)}`)))
-      : [renamed(found, prefix || baseName(path))];
+    const entries = isDirectory(found) ? contentsOf(tree, name, prefix) : [renamed(found, prefix || baseName(path))];
     return {
       isFile: !isDirectory(found) && !parents,
       entries: entries.filter(({ header }) => !isExcluded(header.name)),
@@ -55,43 +70,66 @@ export async function extracted(source: Source): Promise<Source> {
   const [entry] = source.entries;
   if (!source.isFile || !entry?.data) return source;
   const { name } = entry.header;
-  if (/\.t(ar\.)?(xz|bz2?)$/.test(name))
+  if (/\.t(ar\.)?(xz|bz2?)$/.test(name)) {
     throw new Error(`${name}: ADD does not support xz and bzip2 here: use COPY and RUN tar`);
+  }
   const archive = await unpackBytes(entry.data as Bytes, maxLayerSize).catch((error) => {
-    throw new Error(`${name} ${error instanceof TooLargeError ? 'is too large when extracted' : 'is damaged'}`);
+    const problem = error instanceof TooLargeError ? 'is too large when extracted' : 'is damaged';
+    throw new Error(`${name} ${problem}`);
   });
   if (!isTar(archive)) return source;
   return { isFile: false, entries: new FileTree().apply(await readEntries(archive)).below('') };
 }
 
+/** Finds a name in the image's passwd or group file. `primaryGroup` has a meaning only for a user. */
+function lookUp(tree: FileTree, kind: 'user' | 'group', name: string): { id: number; primaryGroup: number } {
+  if (name === 'root') return { id: 0, primaryGroup: 0 };
+  if (/^\d+$/.test(name)) return { id: Number(name), primaryGroup: Number(name) };
+
+  const file = kind === 'user' ? 'passwd' : 'group';
+  const lines = new TextDecoder().decode(tree.stat(`etc/${file}`)?.data).split('\n');
+  const line = lines.find((each) => each.startsWith(`${name}:`));
+  if (!line) throw new Error(`unable to find ${kind} ${name}: no matching entries in ${file} file`);
+  const [_name, _password, id, primaryGroup] = line.split(':');
+  return { id: Number(id), primaryGroup: Number(primaryGroup) };
+}
+
 /** Resolves USER[:GROUP] in the image's own files. */
 function ownerOf(tree: FileTree, text: string): { uid: number; gid: number } {
-  const lookUp = (kind: 'user' | 'group', name: string): string[] => {
-    if (/^(\d+|root)$/.test(name)) return Array(2).fill(name.replace('root', '0'));
-    const file = kind === 'user' ? 'passwd' : 'group';
-    const lines = new TextDecoder().decode(tree.stat(`etc/${file}`)?.data).split('\n');
-    const line = lines.find((each) => each.startsWith(`${name}:`));
-    if (!line) throw new Error(`unable to find ${kind} ${name}: no matching entries in ${file} file`);
-    return line.split(':').slice(2);
-  };
-  const [user, group] = text.split(':');
-  const [uid, gid] = lookUp('user', user || 'root');
-  return { uid: Number(uid), gid: Number(group ? lookUp('group', group)[0] : gid) };
+  const [userName, groupName] = text.split(':');
+  const user = lookUp(tree, 'user', userName || 'root');
+  const gid = groupName ? lookUp(tree, 'group', groupName).id : user.primaryGroup;
+  return { uid: user.id, gid };
+}
+
+const octalMode = /^0?[0-7]{1,4}$/;
+const symbolicClause = /^(?<who>[ugoa]*)(?<operator>[-+=])(?<permissions>[rwxX]*)$/;
+const modeMasks: Record<string, number> = { u: 0o700, g: 0o070, o: 0o007, a: 0o777, r: 0o444, w: 0o222, x: 0o111 };
+
+function maskOf(letters: string): number {
+  let mask = 0;
+  for (const letter of letters) mask |= modeMasks[letter] ?? 0;
+  return mask;
 }
 
 /** Applies an octal or symbolic mode. */
 function changeMode(entry: Entry, chmod: string): number {
-  if (/^0?[0-7]{1,4}$/.test(chmod)) return Number.parseInt(chmod, 8);
-  return chmod.split(',').reduce((mode, clause) => {
-    const [, who, operator, what = ''] = /^([ugoa]*)([-+=])([rwxX]*)$/.exec(clause) ?? [];
+  if (octalMode.test(chmod)) return Number.parseInt(chmod, 8);
+  let mode = entry.header.mode ?? 0o644;
+  for (const clause of chmod.split(',')) {
+    const { who, operator, permissions = '' } = symbolicClause.exec(clause)?.groups ?? {};
     if (!operator) throw new Error(`invalid chmod parameter: '${chmod}'`);
-    const X = isDirectory(entry) || mode & 0o111 ? 0o111 : 0;
-    const masks: Record<string, number> = { u: 0o700, g: 0o70, o: 0o7, a: 0o777, r: 0o444, w: 0o222, x: 0o111, X };
-    const mask = (letters: string) => [...letters].reduce((all, letter) => all | (masks[letter] ?? 0), 0);
-    const scope = mask(who || 'a');
-    const bits = scope & mask(what);
-    return operator === '-' ? mode & ~bits : (operator === '=' ? mode & ~scope : mode) | bits;
-  }, entry.header.mode ?? 0o644);
+
+    // X means x for directories and for files that someone may already execute.
+    const isExecutable = isDirectory(entry) || (mode & maskOf('x')) !== 0;
+    const letters = permissions.replaceAll('X', isExecutable ? 'x' : '');
+    const scope = maskOf(who || 'a');
+    const bits = scope & maskOf(letters);
+    if (operator === '+') mode |= bits;
+    else if (operator === '-') mode &= ~bits;
+    else mode = (mode & ~scope) | bits;
+  }
+  return mode;
 }
 
 /** The layer that copies `sources` to `destination` in `tree`. A trailing slash makes the destination a directory. */
@@ -111,16 +149,20 @@ export function copyLayer(
     if (!isDirectory(entry)) throw new Error(`cannot copy to non-directory: /${path}`);
     layer.set(path, entry);
   };
+
   const intoDirectory = destination.endsWith('/') || isDirectory(tree.stat(destination));
-  if (!intoDirectory && sources.filter(({ isFile }) => isFile).length > 1)
+  if (!intoDirectory && sources.filter(({ isFile }) => isFile).length > 1) {
     throw new Error('with more than one source file, the destination must be a directory and end with a /');
+  }
+
   for (const { isFile, entries } of sources) {
     if (!isFile) addDirectory(tree.resolve(destination));
     for (const entry of entries) {
       const target = isFile && !intoDirectory ? destination : `${destination}/${entry.header.name}`;
       const name = tree.resolve(target, isDirectory(entry));
-      if (!isDirectory(entry) && isDirectory(layer.get(name) ?? tree.entries.get(name)))
+      if (!isDirectory(entry) && isDirectory(layer.get(name) ?? tree.entries.get(name))) {
         throw new Error(`cannot replace directory /${name} with a file`);
+      }
       addDirectory(parentOf(name));
       const mode = chmod ? { mode: changeMode(entry, chmod) } : {};
       if (name) layer.set(name, { header: { ...entry.header, name, ...owner, ...mode }, data: entry.data });

@@ -10,7 +10,7 @@ interface Heredoc {
 export interface Instruction {
   /** In upper case. */
   keyword: string;
-  flags: [name: string, value: string][];
+  flags: { name: string; value: string }[];
   /** What follows the flags, with continuation lines joined. */
   rest: string;
   heredocs: Heredoc[];
@@ -54,11 +54,20 @@ const flagsByKeyword = new Map<string, string[]>([
 ]);
 const maxLineLength = 65_535;
 
+const flagPattern = /^--(?<name>[^=]+)(?:=(?<value>.*))?$/;
+const commentOrBlank = /^\s*(#|$)/;
+const heredocMarker = /^\d*<<(?<dash>-?)(?<quote>["']?)(?<name>[^<"']+)\k<quote>$/;
+const spaceAfterHeredocOperator = /(?<operator><<-?)\s+(?=["'A-Za-z_])/g;
+const parserDirectives = /^(?:# *(?:syntax|escape|check) *=.*\n)*/i;
+const escapeDirective = /escape *= *(?<character>\S+)/i;
+const fromOperands = /^(?<base>\S+)(?:\s+as\s+(?<name>\S+))?$/i;
+const validStageName = /^[a-z][\w.-]*$/i;
+
 const parseError = (line: number, message: string) =>
   new DockerfileError(line, `dockerfile parse error on line ${line}: ${message}`);
 
 export const flagValues = ({ flags }: Instruction, name: string): string[] =>
-  flags.flatMap(([each, value]) => (each === name ? [value] : []));
+  flags.filter((flag) => flag.name === name).map(({ value }) => value);
 
 /** The exec form, `["a", "b"]`. Anything else is the shell form. */
 export function jsonArray(text: string): string[] | undefined {
@@ -73,7 +82,11 @@ export function jsonArray(text: string): string[] | undefined {
 /** Splits at white space outside quotes, and keeps quotes and escapes. */
 export function splitWords(text: string, escapeCharacter = '\\'): string[] {
   const escaped = `\\${escapeCharacter}`;
-  return text.match(new RegExp(`(?:${escaped}.|"(?:${escaped}.|[^"${escaped}])*"?|'[^']*'?|\\S)+`, 'g')) ?? [];
+  // A quote that is not closed extends to the end of the text.
+  const doubleQuoted = `"(?:${escaped}.|[^"${escaped}])*"?`;
+  const singleQuoted = `'[^']*'?`;
+  const word = new RegExp(`(?:${escaped}.|${doubleQuoted}|${singleQuoted}|\\S)+`, 'g');
+  return text.match(word) ?? [];
 }
 
 export function parseInstruction(text: string, line: number): Instruction {
@@ -81,81 +94,121 @@ export function parseInstruction(text: string, line: number): Instruction {
   const keyword = word.toUpperCase();
   const known = flagsByKeyword.get(keyword);
   if (!known) throw parseError(line, `unknown instruction: ${word}`);
+
   const flags: Instruction['flags'] = [];
   let rest = text.slice(word.length).trim();
   for (const flag of splitWords(rest)) {
-    const [, name, value = 'true'] = /^--([^=]+)(?:=(.*))?$/.exec(flag) ?? [];
+    const { name, value = 'true' } = flagPattern.exec(flag)?.groups ?? {};
     if (!name) break;
     if (!known.includes(name)) throw parseError(line, `unknown flag: --${name}`);
-    flags.push([name, value]);
+    flags.push({ name, value });
     rest = rest.slice(flag.length).trim();
   }
-  if (/^(COPY|ADD)$/.test(keyword) && (jsonArray(rest) ?? splitWords(rest)).length < 2)
+
+  if (/^(COPY|ADD)$/.test(keyword) && (jsonArray(rest) ?? splitWords(rest)).length < 2) {
     throw parseError(line, `${keyword} requires at least two arguments. Destination could not be determined`);
+  }
   if (!rest && !/^(CMD|ENTRYPOINT)$/.test(keyword)) throw parseError(line, `${keyword} requires at least one argument`);
   return { keyword, flags, rest, heredocs: [], text, line };
 }
 
+interface Cursor {
+  lines: string[];
+  /** The number of lines that have been read. */
+  position: number;
+}
+
+/** Reads a line and its continuations, without comments. `start` is the number of the first one. */
+function readLogicalLine(cursor: Cursor, escapeCharacter: string): { text: string; start: number } {
+  let text = '';
+  let start = 0;
+  while (cursor.position < cursor.lines.length) {
+    const line = (cursor.lines[cursor.position] ?? '').trimEnd();
+    cursor.position++;
+    if (commentOrBlank.test(line)) continue;
+    start ||= cursor.position;
+
+    const continues = line.endsWith(escapeCharacter) && line.at(-2) !== escapeCharacter;
+    text += continues ? line.slice(0, -1) : line;
+    if (text.length > maxLineLength) {
+      throw parseError(start, `dockerfile line greater than max allowed size of ${maxLineLength}`);
+    }
+    if (!continues) break;
+  }
+  return { text: text.trim(), start };
+}
+
+/** Reads the bodies of the here-documents that an instruction opens. */
+function readHeredocs(cursor: Cursor, { rest, line }: Instruction): Heredoc[] {
+  const heredocs: Heredoc[] = [];
+  for (const word of heredocWords(rest)) {
+    const { dash, quote, name } = heredocMarker.exec(word)?.groups ?? {};
+    if (!name) continue;
+
+    let following = cursor.lines.slice(cursor.position);
+    if (dash) following = following.map((text) => text.replace(/^\t+/, ''));
+    const end = following.indexOf(name);
+    if (end === -1) throw parseError(line, `unterminated heredoc: no line is exactly "${name}", without spaces`);
+
+    const body = following.slice(0, end).map((text) => `${text}\n`);
+    heredocs.push({ name, content: body.join(''), expand: !quote });
+    cursor.position += end + 1;
+  }
+  return heredocs;
+}
+
 function* readInstructions(lines: string[], escapeCharacter: string): Generator<Instruction> {
-  for (let next = 0; next < lines.length; ) {
-    let [text, start] = ['', 0];
-    for (let continues = true; continues && next < lines.length; ) {
-      const line = (lines[next++] ?? '').trimEnd();
-      if (/^\s*(#|$)/.test(line)) continue;
-      start ||= next;
-      continues = line.endsWith(escapeCharacter) && line.at(-2) !== escapeCharacter;
-      text += continues ? line.slice(0, -1) : line;
-      if (text.length > maxLineLength)
-        throw parseError(start, `dockerfile line greater than max allowed size of ${maxLineLength}`);
-    }
-    if (!text.trim()) continue;
-    const instruction = parseInstruction(text.trim(), start);
-    const takesHeredocs = /^(RUN|COPY|ADD)$/.test(instruction.keyword) && !jsonArray(instruction.rest);
-    for (const word of takesHeredocs ? heredocWords(instruction.rest) : []) {
-      const [, dash, quote, name] = /^\d*<<(-?)(["']?)([^<"']+)\2$/.exec(word) ?? [];
-      if (!name) continue;
-      const body = lines.slice(next).map((line) => (dash ? line.replace(/^\t+/, '') : line));
-      const length = body.indexOf(name);
-      if (length < 0) throw parseError(start, `unterminated heredoc: no line is exactly "${name}", without spaces`);
-      instruction.heredocs.push({ name, content: [...body.slice(0, length), ''].join('\n'), expand: !quote });
-      next += length + 1;
-    }
+  const cursor = { lines, position: 0 };
+  while (cursor.position < lines.length) {
+    const { text, start } = readLogicalLine(cursor, escapeCharacter);
+    if (!text) continue;
+    const instruction = parseInstruction(text, start);
+    const takesHeredocs = ['RUN', 'COPY', 'ADD'].includes(instruction.keyword) && !jsonArray(instruction.rest);
+    if (takesHeredocs) instruction.heredocs = readHeredocs(cursor, instruction);
     yield instruction;
   }
 }
 
 /** Like `splitWords`, but `<< EOF` is one word. */
-export const heredocWords = (text: string): string[] => splitWords(text.replace(/(<<-?)\s+(?=["'A-Za-z_])/g, '$1'));
+export const heredocWords = (text: string): string[] =>
+  splitWords(text.replace(spaceAfterHeredocOperator, '$<operator>'));
 
 /** The sources of COPY or ADD, and then the destination. */
 export const copyOperands = ({ rest, heredocs }: Instruction, escapeCharacter: string): string[] =>
   jsonArray(rest) ?? (heredocs.length > 0 ? heredocWords(rest) : splitWords(rest, escapeCharacter));
 
+function escapeCharacterOf(source: string): string {
+  const directives = parserDirectives.exec(source)?.[0] ?? '';
+  const character = escapeDirective.exec(directives)?.groups?.character ?? '\\';
+  if (character === '\\' || character === '`') return character;
+  throw parseError(1, `invalid escape token '${character}' does not match \` or \\`);
+}
+
+function parseStage(from: Instruction): Stage {
+  const { base, name } = fromOperands.exec(from.rest)?.groups ?? {};
+  if (!base) throw parseError(from.line, 'FROM requires either one or three arguments');
+  if (name && !validStageName.test(name)) {
+    const message = `invalid name for build stage: "${name}", name can't start with a number or contain symbols`;
+    throw parseError(from.line, message);
+  }
+  return { from, base, name: name?.toLowerCase(), instructions: [] };
+}
+
 /** `source` has no byte order mark and uses "\n" line endings. */
 export function parseDockerfile(source: string): Dockerfile {
-  const [directives = ''] = /^(?:# *(?:syntax|escape|check) *=.*\n)*/i.exec(source) ?? [];
-  const escapeCharacter = /escape *= *(\S+)/i.exec(directives)?.[1] ?? '\\';
-  if (!['\\', '`'].includes(escapeCharacter))
-    throw parseError(1, `invalid escape token '${escapeCharacter}' does not match \` or \\`);
+  const escapeCharacter = escapeCharacterOf(source);
   const globalArgs: Instruction[] = [];
   const stages: Stage[] = [];
   for (const instruction of readInstructions(source.split('\n'), escapeCharacter)) {
-    const { keyword, rest, line } = instruction;
+    const { keyword, line } = instruction;
     const stage = stages.at(-1);
-    if (keyword === 'FROM') {
-      const [, base, name] = /^(\S+)(?:\s+as\s+(\S+))?$/i.exec(rest) ?? [];
-      if (!base) throw parseError(line, 'FROM requires either one or three arguments');
-      if (name && !/^[a-z][\w.-]*$/i.test(name))
-        throw parseError(
-          line,
-          `invalid name for build stage: "${name}", name can't start with a number or contain symbols`,
-        );
-      stages.push({ from: instruction, base, name: name?.toLowerCase(), instructions: [] });
-    } else if (stage) stage.instructions.push(instruction);
+    if (keyword === 'FROM') stages.push(parseStage(instruction));
+    else if (stage) stage.instructions.push(instruction);
     else if (keyword === 'ARG') globalArgs.push(instruction);
     else throw new DockerfileError(line, 'no build stage in current context');
   }
-  if (stages.length === 0)
+  if (stages.length === 0) {
     throw new Error(source.trim() ? 'dockerfile contains no stages to build' : 'the Dockerfile cannot be empty');
+  }
   return { escapeCharacter, globalArgs, stages };
 }

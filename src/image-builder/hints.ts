@@ -3,44 +3,49 @@
 export const noInternet =
   'This step needs the internet. Builds reach only the Python, npm and Debian registries, through the default settings of pip, npm and apt-get in the bundled images. COPY the files instead, or build the image on a Docker host.';
 
-const hints: [RegExp, string][] = [
-  [
-    /nothing can be installed from inside this cluster|this cluster has no way out/,
-    'The base image is from an earlier release of Drydock, which could not install these packages. Repeat the build with --pull.',
-  ],
-  [
-    /command '[\w-]*(gcc|g\+\+|cc)' failed|No such file or directory: '[\w-]*(gcc|g\+\+|\bcc|c\+\+)'|gyp ERR!|Unknown compiler|pg_config executable not found|Rust compiler|Cargo, the Rust|\b(gcc|g\+\+|cc|make): (command )?not found/,
-    'This step needs a compiler, which this image lacks. Use a version of the package that is prebuilt for linux/386. `apt-get install build-essential` adds a compiler, but it is slow here: for more than a few files, build the image on a Docker host.',
-  ],
-  [
-    /requires a different Python|No module named '(distutils|imp|cgi)'/,
-    'The python image runs Python 3.13, whichever version FROM names. Use versions of the packages that support it, or build the image on a Docker host.',
-  ],
-  [
-    /Cannot find module '@rolldown\/binding-|not yet supported by the native Rollup build/,
-    "Vite 5 and later need a bundler that has no build for the nodes' architecture, linux/386. Use Vite 4: change the Dockerfile's installation step to `RUN npm install -D vite@4`. For React, add @vitejs/plugin-react@4 to that line.",
-  ],
-  [
-    /EBADPLATFORM|not a supported wheel on this platform|linux-ia32/,
-    "A package does not support the nodes' architecture, linux/386. Build the image on a Docker host.",
-  ],
-  [
-    /^npm error code (E404|ETARGET)/,
-    'Check the name and version of the package. Offline, npm sees only bundled and cached versions.',
-  ],
+const hints: { pattern: RegExp; hint: string }[] = [
+  {
+    pattern: /nothing can be installed from inside this cluster|this cluster has no way out/,
+    hint: 'The base image is from an earlier release of Drydock, which could not install these packages. Repeat the build with --pull.',
+  },
+  {
+    pattern:
+      /command '[\w-]*(gcc|g\+\+|cc)' failed|No such file or directory: '[\w-]*(gcc|g\+\+|\bcc|c\+\+)'|gyp ERR!|Unknown compiler|pg_config executable not found|Rust compiler|Cargo, the Rust|\b(gcc|g\+\+|cc|make): (command )?not found/,
+    hint: 'This step needs a compiler, which this image lacks. Use a version of the package that is prebuilt for linux/386. `apt-get install build-essential` adds a compiler, but it is slow here: for more than a few files, build the image on a Docker host.',
+  },
+  {
+    pattern: /requires a different Python|No module named '(distutils|imp|cgi)'/,
+    hint: 'The python image runs Python 3.13, whichever version FROM names. Use versions of the packages that support it, or build the image on a Docker host.',
+  },
+  {
+    pattern: /Cannot find module '@rolldown\/binding-|not yet supported by the native Rollup build/,
+    hint: "Vite 5 and later need a bundler that has no build for the nodes' architecture, linux/386. Use Vite 4: change the Dockerfile's installation step to `RUN npm install -D vite@4`. For React, add @vitejs/plugin-react@4 to that line.",
+  },
+  {
+    pattern: /EBADPLATFORM|not a supported wheel on this platform|linux-ia32/,
+    hint: "A package does not support the nodes' architecture, linux/386. Build the image on a Docker host.",
+  },
+  {
+    pattern: /^npm error code (E404|ETARGET)/,
+    hint: 'Check the name and version of the package. Offline, npm sees only bundled and cached versions.',
+  },
   // The image lacks the package manager.
-  [/No module named pip\b|\b(pip3?|np[mx]|cpanm?|pecl): (command )?not found/, noInternet],
+  { pattern: /No module named pip\b|\b(pip3?|np[mx]|cpanm?|pecl): (command )?not found/, hint: noInternet },
 ];
+
+const unsatisfied = /satisfies the requirement (?<requirement>.+) \(from versions: (?<listed>.*)\)/;
+const pinnedRequirement = /^(?<name>[^\s<>=!~]+)==[\w.]+$/;
 
 /** For pip's report of a requirement that no listed version satisfies. */
 function versionHint(line: string): string | undefined {
-  const [, requirement, listed = ''] = /satisfies the requirement (.+) \(from versions: (.*)\)/.exec(line) ?? [];
+  const { requirement, listed = '' } = unsatisfied.exec(line)?.groups ?? {};
   if (!requirement) return undefined;
   const scope =
     'pip sees only the files for Python 3.13 on linux/386, whichever version FROM names, and offline only bundled and cached ones.';
-  if (listed === 'none')
+  if (listed === 'none') {
     return `Check the name of the package. ${scope} If it has no such file, build the image on a Docker host.`;
-  const name = /^([^\s<>=!~]+)==[\w.]+$/.exec(requirement)?.[1];
+  }
+  const name = pinnedRequirement.exec(requirement)?.groups?.name;
   // Of several versions, only the mirror knows which have wheels.
   return name && !listed.includes(',')
     ? `Change ${requirement} to ${name}==${listed}. ${scope}`
@@ -48,4 +53,4 @@ function versionHint(line: string): string | undefined {
 }
 
 export const hintFor = (line: string): string | undefined =>
-  versionHint(line) ?? hints.find(([pattern]) => pattern.test(line))?.[1];
+  versionHint(line) ?? hints.find(({ pattern }) => pattern.test(line))?.hint;

@@ -14,12 +14,26 @@ export interface CopiedPath {
   hasVariable: boolean;
 }
 
+const mountOrigin = /(?:^|,)from=(?<from>[^,]+)/;
+const heredocOrUrl = /^(<<|https?:\/\/|git@)/;
+
+/** The stages and images that an instruction reads through --from and --mount. */
+function originsOf(instruction: Instruction): string[] {
+  const origins = flagValues(instruction, 'from');
+  for (const mount of flagValues(instruction, 'mount')) {
+    const from = mountOrigin.exec(mount)?.groups?.from;
+    if (from) origins.push(from);
+  }
+  return origins;
+}
+
 /** The inputs of the last stage and those that it needs, with default arguments. Throws for invalid syntax. */
 export function inputsOf(text: string): { images: string[]; copied: CopiedPath[] } {
   const { globalArgs, stages, escapeCharacter } = parseDockerfile(text);
   const declare = (scope: Map<string, string>, { rest }: Instruction) => {
-    for (const [name, value] of splitWords(rest, escapeCharacter).map(splitAssignment))
+    for (const [name, value] of splitWords(rest, escapeCharacter).map(splitAssignment)) {
       if (value !== undefined) scope.set(name, expand(value, scope, escapeCharacter));
+    }
   };
   const globals = new Map<string, string>(platformArgs);
   for (const instruction of globalArgs) declare(globals, instruction);
@@ -30,9 +44,12 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
   /** Returns the variables of a stage. */
   function visit(from: string, candidates: Stage[]): Map<string, string> | undefined {
     const stage = candidates.find(({ name }, index) => name === from.toLowerCase() || String(index) === from);
-    if (stage && !scopes.has(stage)) readStage(stage);
-    if (!stage && from !== 'scratch') images.push(from);
-    return stage && scopes.get(stage);
+    if (!stage) {
+      if (from !== 'scratch') images.push(from);
+      return undefined;
+    }
+    if (!scopes.has(stage)) readStage(stage);
+    return scopes.get(stage);
   }
 
   function readStage(stage: Stage): void {
@@ -41,17 +58,19 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
     const expanded = (word: string) => expand(word, scope, escapeCharacter);
     const inherited = visit(expanded(stage.base), stages.slice(0, stages.indexOf(stage)));
     for (const [name, value] of inherited ?? []) scope.set(name, value);
+
     for (const instruction of stage.instructions) {
       const { keyword, line } = instruction;
       if (keyword === 'ARG' || (keyword === 'ENV' && /^\w+=/.test(instruction.rest))) declare(scope, instruction);
-      const mounted = flagValues(instruction, 'mount').flatMap((mount) => /(?:^|,)from=([^,]+)/.exec(mount)?.[1] ?? []);
-      const origins = [...flagValues(instruction, 'from'), ...mounted];
+
+      const origins = originsOf(instruction);
       for (const from of origins) visit(expanded(from), stages);
       if (origins.length > 0 || !/^(COPY|ADD)$/.test(keyword)) continue;
+
       const exclude = flagValues(instruction, 'exclude').map(expanded);
       for (const word of copyOperands(instruction, escapeCharacter).slice(0, -1)) {
         const path = expanded(word);
-        if (!/^(<<|https?:\/\/|git@)/.test(path)) copied.push({ path, exclude, line, hasVariable: word.includes('$') });
+        if (!heredocOrUrl.test(path)) copied.push({ path, exclude, line, hasVariable: word.includes('$') });
       }
     }
   }

@@ -33,28 +33,53 @@ function pairsOf({ keyword, rest }: Instruction, { expand, escapeCharacter }: Le
     return [[expand(first), expand(rest.slice(first.length).trim())]];
   }
   return words.map(splitAssignment).map(([name, value]) => {
-    if (value === undefined)
+    if (value === undefined) {
       throw new Error(`Syntax error - can't find = in "${name}". Must be of the form: name=value`);
+    }
     if (!name) throw new Error(`${keyword} names can not be blank`);
     return [expand(name), expand(value)];
   });
 }
 
+const portRange = /^(?:.*:)?(?<from>\d+)(?:-(?<to>\d+))?(?:\/(?<protocol>tcp|udp|sctp))?$/;
+const maxPort = 65_535;
+const nanosecondsPerMs = 1e6;
+
+/** Expands an operand of EXPOSE: "80-81" gives "80/tcp" and "81/tcp". */
 function portsOf(text: string): string[] {
-  const [, from, to = from, protocol = 'tcp'] =
-    /^(?:.*:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp))?$/.exec(text.toLowerCase()) ?? [];
-  if (!(Number(from) <= Number(to) && Number(to) <= 65535)) throw new Error(`invalid containerPort: ${text}`);
-  return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => `${Number(from) + i}/${protocol}`);
+  const { from, to, protocol = 'tcp' } = portRange.exec(text.toLowerCase())?.groups ?? {};
+  const first = Number(from);
+  const last = Number(to ?? from);
+  if (!from || first > last || last > maxPort) throw new Error(`invalid containerPort: ${text}`);
+
+  const ports: string[] = [];
+  for (let port = first; port <= last; port++) ports.push(`${port}/${protocol}`);
+  return ports;
 }
+
+/** A number of retries, or a duration in nanoseconds. Undefined if the value is invalid. */
+function parseHealthFlag(name: string, value: string): number | undefined {
+  if (name === 'retries') return /^\d+$/.test(value) ? Number(value) : undefined;
+  const ms = parseDuration(value);
+  if (ms === undefined || ms < 0) return undefined;
+  return Math.round(ms * nanosecondsPerMs);
+}
+
+/** "StartPeriod" for "start-period". */
+const pascalCase = (name: string) => name.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase());
 
 function healthcheckOf({ rest, flags }: Instruction): object {
   if (/^none$/i.test(rest)) return { Test: ['NONE'] };
-  const [, command] = /^cmd\s+(.+)/i.exec(rest) ?? [];
-  if (!command) throw new Error(`Unknown type "${rest.split(/\s/)[0]}" in HEALTHCHECK (try CMD)`);
-  const options = flags.map(([name, value]) => {
-    const number = name === 'retries' ? Number(/^\d+$/.test(value) ? value : -1) : (parseDuration(value) ?? -1) * 1e6;
-    if (number < 0) throw new Error(`invalid value "${value}" for --${name}`);
-    return [name.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase()), Math.round(number)];
+  const command = /^cmd\s+(?<command>.+)/i.exec(rest)?.groups?.command;
+  if (!command) {
+    const [type] = rest.split(/\s/);
+    throw new Error(`Unknown type "${type}" in HEALTHCHECK (try CMD)`);
+  }
+
+  const options = flags.map(({ name, value }) => {
+    const number = parseHealthFlag(name, value);
+    if (number === undefined) throw new Error(`invalid value "${value}" for --${name}`);
+    return [pascalCase(name), number];
   });
   const words = jsonArray(command);
   return { Test: words ? ['CMD', ...words] : ['CMD-SHELL', command], ...Object.fromEntries(options) };
@@ -87,8 +112,9 @@ export function configChange(instruction: Instruction, config: DockerConfig, lex
       return { Healthcheck: healthcheckOf(instruction) };
     case 'ONBUILD': {
       const trigger = parseInstruction(rest, line).keyword;
-      if (/^(ONBUILD|FROM|MAINTAINER)$/.test(trigger))
+      if (/^(ONBUILD|FROM|MAINTAINER)$/.test(trigger)) {
         throw new Error(`${trigger} isn't allowed as an ONBUILD trigger`);
+      }
       return { OnBuild: [...(config.OnBuild ?? []), rest] };
     }
     case 'SHELL': {

@@ -2,17 +2,24 @@
 
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import { baseName, globMatcher } from '../image-store/patterns.ts';
+import { sameBytes } from '../lib/encoding/bytes.ts';
 import { attempt } from '../lib/errors.ts';
 import type { Dockerfile, Instruction } from './dockerfile.ts';
 
-const isSame = ({ data: a }: Entry, { data: b }: Entry) =>
-  a?.length === b?.length && a?.every((byte, i) => byte === b?.[i]);
+const commandSeparator = /[;&|\n]+/;
+/** White space, and the punctuation of the exec form. */
+const wordSeparator = /[\s"',[\]]+/;
 
-/** The words of each command in a RUN, in shell or exec form. */
-const commandsOf = ({ rest, heredocs }: Instruction) =>
-  [rest, ...heredocs.map(({ content }) => content)]
-    .flatMap((script) => script.split(/[;&|\n]+/))
-    .map((command) => command.split(/[\s"',[\]]+/).filter((word) => word && !word.includes('=')));
+function containsCopy(tree: FileTree, file: Entry): boolean {
+  return tree.below('').some(({ data }) => data && file.data && sameBytes(data, file.data));
+}
+
+/** The words of each command in a RUN, in shell or exec form, without assignments. */
+function commandsOf({ rest, heredocs }: Instruction): string[][] {
+  const scripts = [rest, ...heredocs.map(({ content }) => content)];
+  const commands = scripts.flatMap((script) => script.split(commandSeparator));
+  return commands.map((command) => command.split(wordSeparator).filter((word) => word && !word.includes('=')));
+}
 
 /** `files` are the context's entries that were copied without --chmod, or mounted. */
 export async function modeWarnings(
@@ -29,10 +36,11 @@ export async function modeWarnings(
     const covers = (operand: string) => attempt(() => name.split('/').some(globMatcher(baseName(operand))));
     if (commands.some(([program, ...args]) => program === 'chmod' && args.some(covers))) continue;
     const isRun = commands.some(([program = '']) => baseName(program) === baseName(name));
-    if (isRun || (await imageFiles()).below('').some((each) => isSame(each, file)))
+    if (isRun || containsCopy(await imageFiles(), file)) {
       warnings.push(
         `WARNING: ${name} is not executable and gets mode 755. Docker would keep 644: run chmod +x on it.\n`,
       );
+    }
   }
   return warnings;
 }

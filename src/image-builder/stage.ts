@@ -26,6 +26,19 @@ import { commandOf, configChange, environmentOf, formatEnvironment, splitAssignm
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
+/** A destination of COPY that ends in "/" or "/.", or is ".". */
+const directoryTarget = /(^|\/)\.?$/;
+const remoteSource = /^(https?:\/\/|git@)/;
+
+function checkSizes(entries: Entry[], { layers }: OciImage): void {
+  const size = entries.reduce((sum, { header }) => sum + header.size, 0);
+  if (size > maxLayerSize) {
+    throw new Error(`a layer may have ${formatMegabytes(maxLayerSize)}, not ${formatMegabytes(size)}`);
+  }
+  const imageSize = layers.reduce((sum, layer) => sum + layer.size, size);
+  if (imageSize > maxImageSize) throw new TooLargeError('the image is too large');
+}
+
 /** What identifies files in a cache key. Modification times do not count. */
 const fingerprint = (entries: Entry[]) =>
   Promise.all(
@@ -59,8 +72,9 @@ export class StageBuilder {
 
   /** Layers are read only when needed, which a fully cached stage never does. */
   async files(): Promise<FileTree> {
-    for (const layer of this.image.layers.slice(this.layersInTree))
+    for (const layer of this.image.layers.slice(this.layersInTree)) {
       this.tree.apply(await this.build.images.entriesOf(layer));
+    }
     this.layersInTree = this.image.layers.length;
     return this.tree;
   }
@@ -71,17 +85,13 @@ export class StageBuilder {
     const { document } = this.image;
     if (keyword === 'RUN') return this.run(instruction, title);
     if (keyword === 'COPY' || keyword === 'ADD') return this.copy(instruction, title);
-    if (keyword === 'WORKDIR') {
-      const path = this.absolute(this.expand(rest));
-      const chown = this.config.User ?? '';
-      this.config.WorkingDir = path;
-      return this.addLayer(title, `WORKDIR ${path}`, chown, async (tree) =>
-        tree.stat(path) ? [] : copyLayer(tree, [{ isFile: false, entries: [] }], path, { chown }),
-      );
-    }
+    if (keyword === 'WORKDIR') return this.workdir(instruction, title);
+
     if (keyword === 'ARG') this.build.declareArgs(rest, this.args, this.expand);
     else if (keyword === 'MAINTAINER') document.author = rest;
     else Object.assign(this.config, configChange(instruction, this.config, this));
+
+    // ENTRYPOINT resets a CMD that comes from the base image.
     this.hasOwnCmd ||= keyword === 'CMD';
     if (keyword === 'ENTRYPOINT' && !this.hasOwnCmd) delete this.config.Cmd;
     this.record(text, { empty_layer: true });
@@ -92,7 +102,8 @@ export class StageBuilder {
   }
 
   private absolute(path: string): string {
-    return `/${cleanPath(path.startsWith('/') ? path : `${this.config.WorkingDir ?? ''}/${path}`)}`;
+    const joined = path.startsWith('/') ? path : `${this.config.WorkingDir ?? ''}/${path}`;
+    return `/${cleanPath(joined)}`;
   }
 
   private record(createdBy: string, fields = {}): void {
@@ -100,6 +111,7 @@ export class StageBuilder {
     document.history = [...(document.history ?? []), { created: document.created, created_by: createdBy, ...fields }];
   }
 
+  /** Takes a layer from the cache, or computes and caches it. `inputs` is all that `compute` reads besides the image. */
   private async addLayer(
     title: string,
     createdBy: string,
@@ -109,20 +121,21 @@ export class StageBuilder {
     const { images, options, clock } = this.build;
     const { document, layers } = this.image;
     if (layers.length >= maxLayers) throw new Error(`max depth exceeded: an image may have ${maxLayers} layers`);
-    const key = await digestOf(toBytes(JSON.stringify([this.cacheKey, document.rootfs, createdBy, inputs])) as Bytes);
+    const identity = JSON.stringify([this.cacheKey, document.rootfs, createdBy, inputs]);
+    const key = await digestOf(toBytes(identity) as Bytes);
+
     await this.build.begin(title);
     let step = options.noCache ? undefined : await images.cachedStep(key);
-    if (step) await this.build.log('CACHED');
-    else {
+    if (step) {
+      await this.build.log('CACHED');
+    } else {
       const entries = await compute(await this.files());
-      const size = entries.reduce((sum, { header }) => sum + header.size, 0);
-      if (size > maxLayerSize)
-        throw new Error(`a layer may have ${formatMegabytes(maxLayerSize)}, not ${formatMegabytes(size)}`);
-      if (layers.reduce((sum, layer) => sum + layer.size, size) > maxImageSize)
-        throw new TooLargeError('the image is too large');
-      step = await images.cacheStep(key, await packEntries(entries, clock.now()), new Date(clock.now()).toISOString());
+      checkSizes(entries, this.image);
+      const archive = await packEntries(entries, clock.now());
+      step = await images.cacheStep(key, archive, new Date(clock.now()).toISOString());
       await this.build.done();
     }
+
     this.cacheKey = key;
     layers.push(step.layer);
     document.rootfs.diff_ids.push(step.layer.digest);
@@ -130,35 +143,63 @@ export class StageBuilder {
     this.record(createdBy);
   }
 
-  private async copy(instruction: Instruction, title: string): Promise<void> {
-    const { keyword, text } = instruction;
-    const flag = (name: string) => this.expand(flagValues(instruction, name).at(-1) ?? '');
+  private workdir({ rest }: Instruction, title: string): Promise<void> {
+    const path = this.absolute(this.expand(rest));
+    const chown = this.config.User ?? '';
+    this.config.WorkingDir = path;
+    return this.addLayer(title, `WORKDIR ${path}`, chown, async (tree) => {
+      if (tree.stat(path)) return [];
+      const emptyDirectory = { isFile: false, entries: [] };
+      return copyLayer(tree, [emptyDirectory], path, { chown });
+    });
+  }
+
+  /** The expanded value of a flag's last occurrence; empty if it has none. */
+  private flag(instruction: Instruction, name: string): string {
+    return this.expand(flagValues(instruction, name).at(-1) ?? '');
+  }
+
+  /** Reads the files that the source operands of COPY or ADD name. */
+  private async sourcesOf(instruction: Instruction, operands: string[]): Promise<Source[]> {
+    const isAdd = instruction.keyword === 'ADD';
     const heredocs = [...instruction.heredocs];
-    const words = copyOperands(instruction, this.escapeCharacter);
-    const target = this.expand(words.pop() ?? '');
-    const destination = this.absolute(target) + (/(^|\/)\.?$/.test(target) ? '/' : '');
     const filter = {
       exclude: flagValues(instruction, 'exclude').map(this.expand),
-      parents: flag('parents') === 'true',
+      parents: this.flag(instruction, 'parents') === 'true',
     };
+
     const sources: Source[] = [];
-    for (const word of words) {
-      const heredoc = word.startsWith('<<') && heredocs.shift();
-      const path = this.expand(word);
+    for (const operand of operands) {
+      const path = this.expand(operand);
+      const heredoc = operand.startsWith('<<') ? heredocs.shift() : undefined;
       if (heredoc) {
         const content = heredoc.expand ? expand(heredoc.content, this.variables(), '\\', true) : heredoc.content;
         sources.push({ isFile: true, entries: [fileEntry(heredoc.name, toBytes(content))] });
-      } else if (/^(https?:\/\/|git@)/.test(path))
-        throw new Error(
-          keyword === 'ADD' ? `failed to download ${path}\n${noInternet}` : "source can't be a URL for COPY",
-        );
-      else if (flag('checksum')) throw new Error("checksum can't be specified for non-HTTP(S) sources");
-      else
-        for (const source of findSources(await this.build.filesOf(flag('from')), path, filter))
-          sources.push(keyword === 'ADD' ? await extracted(source) : source);
+        continue;
+      }
+      if (remoteSource.test(path)) {
+        throw new Error(isAdd ? `failed to download ${path}\n${noInternet}` : "source can't be a URL for COPY");
+      }
+      if (this.flag(instruction, 'checksum')) throw new Error("checksum can't be specified for non-HTTP(S) sources");
+
+      const tree = await this.build.filesOf(this.flag(instruction, 'from'));
+      for (const source of findSources(tree, path, filter)) sources.push(isAdd ? await extracted(source) : source);
     }
-    const options = { chown: flag('chown'), chmod: flag('chmod') };
-    if (!options.chmod) for (const { entries } of sources) this.build.markUsed(entries);
+    return sources;
+  }
+
+  private async copy(instruction: Instruction, title: string): Promise<void> {
+    const { text } = instruction;
+    const operands = copyOperands(instruction, this.escapeCharacter);
+    const target = this.expand(operands.at(-1) ?? '');
+    let destination = this.absolute(target);
+    if (directoryTarget.test(target)) destination += '/';
+
+    const sources = await this.sourcesOf(instruction, operands.slice(0, -1));
+    const options = { chown: this.flag(instruction, 'chown'), chmod: this.flag(instruction, 'chmod') };
+    if (!options.chmod) {
+      for (const { entries } of sources) this.build.markUsed(entries);
+    }
     const files = await Promise.all(sources.map(async ({ isFile, entries }) => [isFile, await fingerprint(entries)]));
     await this.addLayer(title, text, [destination, options, files], async (tree) =>
       copyLayer(tree, sources, destination, options),
@@ -167,13 +208,17 @@ export class StageBuilder {
 
   private async mountOf(text: string): Promise<TemporaryMount> {
     const fields = Object.fromEntries(this.expand(text).split(',').map(splitAssignment));
-    const { type = 'bind', from = '', src = '.', source = src, dst, destination = dst, target = destination } = fields;
+    const { type = 'bind', from = '' } = fields;
+    const source = fields.source ?? fields.src ?? '.';
+    const target = fields.target ?? fields.destination ?? fields.dst;
     if (!['bind', 'cache', 'tmpfs'].includes(type)) throw new Error(`RUN --mount=type=${type} is not supported here`);
     if (!target) throw new Error('invalid mount target ""');
-    const entries =
-      type === 'bind'
-        ? copyLayer(new FileTree(), findSources(await this.build.filesOf(from), source), 'source')
-        : [directoryEntry('source', { mode: 0o1777 })];
+
+    let entries = [directoryEntry('source', { mode: 0o1777 })];
+    if (type === 'bind') {
+      const sources = findSources(await this.build.filesOf(from), source);
+      entries = copyLayer(new FileTree(), sources, 'source');
+    }
     this.build.markUsed(entries);
     const readonly = type === 'bind' && !('rw' in fields || 'readwrite' in fields);
     return { target: this.absolute(target), entries, readonly };
@@ -184,20 +229,22 @@ export class StageBuilder {
     const mounts: TemporaryMount[] = [];
     for (const text of flagValues(instruction, 'mount')) mounts.push(await this.mountOf(text));
     if (flagValues(instruction, 'network').includes('host')) throw new Error('network.host is not allowed');
+
+    // A here-document that stands alone is the script. Otherwise the shell reads the here-documents itself.
     const script = heredocWords(rest).length === 1 ? heredocs[0]?.content : undefined;
-    let command = commandOf(
-      script ?? [rest, ...heredocs.map(({ name, content }) => content + name)].join('\n'),
-      this.config,
-    );
+    const bodies = heredocs.map(({ name, content }) => content + name);
+    let command = commandOf(script ?? [rest, ...bodies].join('\n'), this.config);
     if (script?.startsWith('#!')) {
       const target = '/dev/pipes/script';
       mounts.push({ target, entries: [fileEntry('source', toBytes(script), 0o755)], readonly: true });
       command = [target];
     }
+
     const env = formatEnvironment(this.variables());
     const files = await Promise.all(
       mounts.map(async (mount) => ({ ...mount, entries: await fingerprint(mount.entries) })),
     );
+    // The history lists build arguments as Docker does: "RUN |2 A=1 B=2 /bin/sh -c ...".
     const args = this.args.size > 0 ? [`|${this.args.size}`, ...formatEnvironment(this.args)] : [];
     const inputs = [command, env, this.config.User, this.config.WorkingDir, files];
     await this.addLayer(title, ['RUN', ...args, ...command].join(' '), inputs, (tree) =>
