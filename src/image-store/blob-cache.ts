@@ -43,8 +43,8 @@ export class BlobCache {
 
   /** Returns the cached blob, or fetches and caches it. */
   async get(digest: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>): Promise<Uint8Array<ArrayBuffer>> {
-    const blobCache = await this.store.get(digest).catch(() => undefined);
-    if (blobCache) return blobCache as Uint8Array<ArrayBuffer>;
+    const cached = await this.store.get(digest).catch(() => undefined);
+    if (cached) return cached as Uint8Array<ArrayBuffer>;
     const bytes = await fetch();
     await this.keep(digest, bytes).catch(() => {});
     return bytes;
@@ -63,23 +63,12 @@ export class BlobCache {
       const order = new Set([...listed, ...stored].filter((name) => name.startsWith('sha256:') && !blobs.has(name)));
       const added = [...blobs].filter(([digest]) => !stored.has(digest));
       const needed = await this.requireComplete(images, blobs);
-      let pinned: Set<string> | undefined;
-      const withEviction = async (write: () => Promise<void>): Promise<void> => {
-        try {
-          await write();
-        } catch (cause) {
-          pinned ??= new Set([...needed, ...(await this.pinned())]);
-          const oldest = [...order].find((digest) => !pinned?.has(digest));
-          if (!oldest) throw storageError(cause);
-          await this.store.delete(oldest);
-          order.delete(oldest);
-          await withEviction(write);
-        }
-      };
+      const withEviction = this.evictingWriter(order, needed);
+
       try {
         // A stored blob is written again only if it is damaged.
         for (const [digest, bytes] of blobs) {
-          const old = stored.has(digest) && (await this.store.get(digest).catch(() => undefined));
+          const old = stored.has(digest) ? await this.store.get(digest).catch(() => undefined) : undefined;
           if (!old || !sameBytes(old, bytes)) await withEviction(() => this.store.put(digest, bytes));
         }
         await withEviction(() => this.put(orderKey, [...order, ...blobs.keys()]));
@@ -91,6 +80,27 @@ export class BlobCache {
         throw error;
       }
     });
+  }
+
+  /**
+   * Returns a function that retries a failed write after evicting the oldest blob from the store and from `order`.
+   * Pinned and `needed` blobs stay.
+   */
+  private evictingWriter(order: Set<string>, needed: string[]) {
+    let pinned: Set<string> | undefined;
+    return async (write: () => Promise<void>): Promise<void> => {
+      while (true) {
+        try {
+          return await write();
+        } catch (cause) {
+          pinned ??= new Set([...needed, ...(await this.pinned())]);
+          const oldest = [...order].find((digest) => !pinned?.has(digest));
+          if (!oldest) throw storageError(cause);
+          await this.store.delete(oldest);
+          order.delete(oldest);
+        }
+      }
+    };
   }
 
   /** Resolves with the blobs of the images. Rejects if one is neither stored nor `pending`. */
@@ -118,7 +128,8 @@ export class BlobCache {
 
   /** Unlike `loaded`, rejects if storage is unavailable. */
   async loadedExcept(names: readonly string[]): Promise<LoadedImage[]> {
-    return ((await this.json<LoadedImage[]>(namesKey)) ?? []).filter(({ name }) => !names.includes(name));
+    const images = (await this.json<LoadedImage[]>(namesKey)) ?? [];
+    return images.filter(({ name }) => !names.includes(name));
   }
 
   /** Rejects if an image is incomplete. */
@@ -136,7 +147,9 @@ export class BlobCache {
 
   async delete(digests: readonly string[]): Promise<void> {
     for (const digest of digests) await this.store.delete(digest);
-    await this.put(orderKey, (await this.json<string[]>(orderKey))?.filter((each) => !digests.includes(each)) ?? []);
+    const order = (await this.json<string[]>(orderKey)) ?? [];
+    const remaining = order.filter((digest) => !digests.includes(digest));
+    await this.put(orderKey, remaining);
   }
 
   /** An ImageSource backed by this cache. */

@@ -82,9 +82,11 @@ export class BundledRegistry implements ImageSource {
   async pending(): Promise<Descriptor[]> {
     const read = async (): Promise<Descriptor[]> =>
       JSON.parse((await this.loadIndex()).annotations?.['dev.drydock.pending'] ?? '[]');
-    // Offline, the last index stays in use.
-    const fresh = (await read()).length > 0 && (await this.fetchIndex().catch(() => undefined));
-    if (fresh) this.index = Promise.resolve(fresh);
+    if ((await read()).length > 0) {
+      // Offline, the last index stays in use.
+      const fresh = await this.fetchIndex().catch(() => undefined);
+      if (fresh) this.index = Promise.resolve(fresh);
+    }
     return read();
   }
 
@@ -121,8 +123,11 @@ export class BundledRegistry implements ImageSource {
   private fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
     const read = async (get: FetchFile) => {
       const parts: Uint8Array<ArrayBuffer>[] = [];
-      for (const { name, start } of blobParts({ digest, size: this.layerSizes.get(digest) ?? 0 }))
-        parts.push(await bodyOf(await get(`${blobFolder}/${name}`), (sum) => onBytes?.(start + sum)));
+      const size = this.layerSizes.get(digest) ?? 0;
+      for (const { name, start } of blobParts({ digest, size })) {
+        const response = await get(`${blobFolder}/${name}`);
+        parts.push(await bodyOf(response, (sum) => onBytes?.(start + sum)));
+      }
       return verifyDigest(concat(parts), digest);
     };
     return download(read, { fetchFile: this.fetchAsset }).catch((error) => {
@@ -153,8 +158,9 @@ export class DigestMismatchError extends Error {}
 /** Returns the bytes if they match the digest, or rejects with containerd's error. */
 export async function verifyDigest(bytes: Uint8Array<ArrayBuffer>, digest: string): Promise<Uint8Array<ArrayBuffer>> {
   const found = await digestOf(bytes);
-  if (found !== digest)
+  if (found !== digest) {
     throw new DigestMismatchError(`failed commit on ref: unexpected digest ${found}, expected ${digest}`);
+  }
   return bytes;
 }
 

@@ -32,7 +32,9 @@ const mirrors: readonly [RegExp, string][] = [
 
 /** Resolves a mirror: "public.ecr.aws/docker/library/nginx" becomes "docker.io/library/nginx". */
 export function originalRepository(repository: string): string {
-  for (const [pattern, original] of mirrors) if (pattern.test(repository)) return repository.replace(pattern, original);
+  for (const [pattern, original] of mirrors) {
+    if (pattern.test(repository)) return repository.replace(pattern, original);
+  }
   return repository;
 }
 
@@ -47,29 +49,53 @@ export const tagsOf = (entry: Descriptor) =>
  * Other repositories that it substitutes for, with their own version range after an optional "@":
  * "docker.io/library/ubuntu@12.04-26.10".
  */
-const othersOf = (entry: Descriptor) => words(annotation(entry, 'dev.drydock.names')).map((each) => each.split('@'));
-export const namesOf = (entry: Descriptor) => [repositoryOf(entry), ...othersOf(entry).map(([name = '']) => name)];
+function othersOf(entry: Descriptor) {
+  return words(annotation(entry, 'dev.drydock.names')).map((word) => {
+    const [name = '', range] = word.split('@');
+    return { name, range };
+  });
+}
+
+export const namesOf = (entry: Descriptor) => [repositoryOf(entry), ...othersOf(entry).map(({ name }) => name)];
 const isNamed = (entry: Descriptor, repository: string) => namesOf(entry).includes(repository);
+
 /** The version ranges published upstream for one of its repositories: "1.7-1.31". */
-const rangesOf = (entry: Descriptor, repository: string) =>
-  words(othersOf(entry).find(([name]) => name === repository)?.[1] ?? annotation(entry, 'dev.drydock.versions'));
+function rangesOf(entry: Descriptor, repository: string): string[] {
+  const other = othersOf(entry).find(({ name }) => name === repository);
+  return words(other?.range ?? annotation(entry, 'dev.drydock.versions'));
+}
+
 /** "nginx" of "docker.io/library/nginx". */
 const shortName = (repository: string) => repository.slice(repository.lastIndexOf('/') + 1);
 
 const numbers = (version: string) => version.split('.').map(Number);
 
 /** Tag suffixes for variants of the same program: base image, flavour or build date. */
-const variant =
-  /^(?:alpine|slim|perl|otel|debian|ubuntu|wheezy|jessie|stretch|buster|bullseye|bookworm|trixie|trusty|xenial|bionic|focal|jammy|noble|resolute|apache|cli|fpm|zts|php|glibc|musl|uclibc|stable|mainline|latest|lts|edge|current|oracle|oraclelinux|ubi|argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod|amd|blue|green|purple|linux|minimal|full|standard|g[\da-f]{7,}|[a-z]{0,2})[\d.]*$/;
+const variantNames = [
+  'alpine|slim|perl|otel|debian|ubuntu|oracle|oraclelinux|ubi|glibc|musl|uclibc',
+  'wheezy|jessie|stretch|buster|bullseye|bookworm|trixie', // Debian
+  'trusty|xenial|bionic|focal|jammy|noble|resolute', // Ubuntu
+  'apache|cli|fpm|zts|php', // PHP
+  'argon|boron|carbon|dubnium|erbium|fermium|gallium|hydrogen|iron|jod', // Node.js
+  'stable|mainline|latest|lts|edge|current',
+  'amd|blue|green|purple|linux|minimal|full|standard',
+  'g[0-9a-f]{7,}', // a Git commit
+  '[a-z]{0,2}', // a date, or a revision such as "r1"
+].join('|');
+const variant = new RegExp(`^(?:${variantNames})[0-9.]*$`);
+
+/** "v1.2", "1.2-alpine" or "alpine": both parts are optional. */
+const tagPattern = /^(?:v(?=\d))?(?<version>\d+(?:\.\d+)*)?(?:(?:^|[-_])(?<rest>.*))?$/;
+const versionWithSuffix = /^v?(?<version>\d+(?:\.\d+)*)-(?<suffix>.+)$/;
 
 /**
  * The version that a tag names ("1.18.0" of "1.18.0-alpine", "" of "alpine"), or undefined if the tag follows no known
  * form. `own`: variants of this image alone.
  */
 export function versionInTag(tag: string, own: string[] = []): string | undefined {
-  const parts = /^(?:v(?=\d))?(\d+(?:\.\d+)*)?(?:(?:^|[-_])(.*))?$/.exec(tag);
+  const parts = tagPattern.exec(tag)?.groups;
   if (!parts) return undefined;
-  const [, version = '', rest = ''] = parts;
+  const { version = '', rest = '' } = parts;
   const isVariant = (word: string) => variant.test(word) || own.includes(word.replace(/[\d.]+$/, ''));
   const known = rest === '' || rest.split(/[-_]/).every(isVariant);
   return known ? version : undefined;
@@ -77,7 +103,9 @@ export function versionInTag(tag: string, own: string[] = []): string | undefine
 
 /** Compares two versions up to the length of the shorter. */
 function compare(a: number[], b: number[]): number {
-  for (let i = 0; i < Math.min(a.length, b.length); i++) if (a[i] !== b[i]) return (a[i] ?? 0) - (b[i] ?? 0);
+  for (let i = 0; i < Math.min(a.length, b.length); i++) {
+    if (a[i] !== b[i]) return (a[i] ?? 0) - (b[i] ?? 0);
+  }
   return 0;
 }
 
@@ -89,6 +117,7 @@ function existed(version: string, ranges: string[]): boolean {
   });
 }
 
+/** The entry whose version differs least, at the first component that differs. The newer one wins a tie. */
 function nearest(entries: Descriptor[], version: string): Descriptor {
   const wanted = version === '' ? [] : numbers(version);
   const distance = (entry: Descriptor) => {
@@ -97,10 +126,10 @@ function nearest(entries: Descriptor[], version: string): Descriptor {
     return first < 0 ? steps : steps.slice(0, first + 1);
   };
   return entries.reduce((best, entry) => {
-    const closer = compare(distance(entry), distance(best));
-    return closer < 0 || (closer === 0 && compare(numbers(versionOf(entry)), numbers(versionOf(best))) > 0)
-      ? entry
-      : best;
+    const order = compare(distance(entry), distance(best));
+    const isNewer = compare(numbers(versionOf(entry)), numbers(versionOf(best))) > 0;
+    const isBetter = order < 0 || (order === 0 && isNewer);
+    return isBetter ? entry : best;
   });
 }
 
@@ -138,23 +167,18 @@ export function chooseBundledImage(
   const exact = digest === '' ? undefined : candidates.find((entry) => entry.digest === digest);
   if (exact) return { descriptor: exact };
   if (candidates.length === 0) return undefined;
+
   const version = versionAmong(candidates, tag);
-  const pool = matchingVariant(candidates, tag);
-  const tagged = (name: string) => pool.find((entry) => tagsOf(entry).includes(name));
-  const descriptor =
-    candidates.find((entry) => tagsOf(entry).includes(tag)) ??
-    (version === undefined ? undefined : tagged(version || 'latest')) ??
-    byVersion(pool, original, version);
+  const descriptor = withTag(candidates, tag) ?? byVersion(matchingVariant(candidates, tag), original, version);
   if (!descriptor) return undefined;
-  if (annotation(descriptor, 'dev.drydock.stand-in'))
+  if (annotation(descriptor, 'dev.drydock.stand-in')) {
     return { descriptor, insteadOf: "Drydock's own implementation, whose output differs" };
-  const same =
-    digest === '' &&
-    shortName(original) === shortName(repositoryOf(descriptor)) &&
-    (!version || compare(numbers(version), numbers(versionOf(descriptor))) === 0);
-  return same
-    ? { descriptor }
-    : { descriptor, insteadOf: `${shortName(repositoryOf(descriptor))} ${versionOf(descriptor)}` };
+  }
+
+  const program = shortName(repositoryOf(descriptor));
+  const isSameVersion = !version || compare(numbers(version), numbers(versionOf(descriptor))) === 0;
+  if (digest === '' && program === shortName(original) && isSameVersion) return { descriptor };
+  return { descriptor, insteadOf: `${program} ${versionOf(descriptor)}` };
 }
 
 /**
@@ -162,8 +186,8 @@ export function chooseBundledImage(
  * "0.4-plain-text".
  */
 function versionAmong(candidates: Descriptor[], tag: string): string | undefined {
-  const [, version, suffix = ''] = /^v?(\d+(?:\.\d+)*)-(.+)$/.exec(tag) ?? [];
-  if (candidates.some((entry) => tagsOf(entry).includes(suffix))) return version;
+  const { version, suffix = '' } = versionWithSuffix.exec(tag)?.groups ?? {};
+  if (withTag(candidates, suffix)) return version;
   const variants = candidates.flatMap((entry) => words(annotation(entry, 'dev.drydock.variants')));
   return versionInTag(tag, variants);
 }
@@ -175,8 +199,12 @@ function matchingVariant(candidates: Descriptor[], tag: string): Descriptor[] {
   return matching.length > 0 ? matching : candidates;
 }
 
+const withTag = (entries: Descriptor[], tag: string) => entries.find((entry) => tagsOf(entry).includes(tag));
+
 function byVersion(candidates: Descriptor[], repository: string, version: string | undefined): Descriptor | undefined {
   if (version === undefined) return undefined;
+  const tagged = withTag(candidates, version || 'latest');
+  if (tagged) return tagged;
   const known = candidates.filter((entry) => version === '' || existed(version, rangesOf(entry, repository)));
   return known.length > 0 ? nearest(known, version) : undefined;
 }
@@ -201,16 +229,20 @@ export function suggestAlternatives(
     const versions = [...ranges].map((range) => range.replace('-', ' to ')).join(', ') || tags.join(', ');
     return { kind: 'specific', text: `${name} has no tag "${tag}"; available versions: ${versions}` };
   }
+
   const why = absent[original.replace(/^docker\.io\//, '')] ?? absent[name];
   if (why) return { kind: 'specific', text: why };
+
   const names = [...new Set(entries.flatMap(namesOf))];
   const close = names.find((each) => shortName(each) === name);
   if (close) return { kind: 'renamed', image: familiarName(close) };
-  const typo = names
-    .map((each) => ({ each, steps: editDistance(shortName(each), name, { transpositions: true }) }))
-    .sort((a, b) => a.steps - b.steps)[0];
-  if (typo && typo.steps <= Math.min(2, Math.floor(name.length / 3)))
-    return { kind: 'typo', image: familiarName(typo.each) };
+
+  const [closest] = names
+    .map((image) => ({ image, edits: editDistance(shortName(image), name, { transpositions: true }) }))
+    .sort((a, b) => a.edits - b.edits);
+  const maxEdits = Math.min(2, Math.floor(name.length / 3));
+  if (closest && closest.edits <= maxEdits) return { kind: 'typo', image: familiarName(closest.image) };
+
   const official = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));
   return { kind: 'list', images: `${official.map(shortName).join(', ')} and more` };
 }

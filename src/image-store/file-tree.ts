@@ -22,10 +22,11 @@ export const maxLayerSize = 256e6;
 const maxContextFiles = 10_000;
 
 export function checkContextSize(bytes: number, files: number): void {
-  if (bytes > maxLayerSize || files > maxContextFiles)
+  if (bytes > maxLayerSize || files > maxContextFiles) {
     throw new Error(
       `the build context exceeds ${formatMegabytes(maxLayerSize)} or ${maxContextFiles} files: exclude some in .dockerignore`,
     );
+  }
 }
 
 export const isDirectory = (entry: Entry | undefined): boolean => entry?.header.type === 'directory';
@@ -39,30 +40,30 @@ export const fileEntry = (name: string, data: Uint8Array, mode = 0o644): Entry =
   data,
 });
 
+function checkEntryName(path: string): void {
+  if (path.split('/').includes('..')) throw new Error(`invalid entry name "${path}": it leaves the archive`);
+}
+
 /** Reads a tar archive, which may be compressed. Rejects if a name contains "..". */
 export async function readEntries(archive: Bytes, limit?: number): Promise<Entry[]> {
-  const entries = await unpackTar(withEndBlocks(await unpackBytes(archive, limit)), { strict: true });
+  const tar = withEndBlocks(await unpackBytes(archive, limit));
+  const entries = await unpackTar(tar, { strict: true });
   return entries.map(({ header: { pax: _, ...header }, data }) => {
-    for (const path of [header.name, (header.type === 'link' && header.linkname) || ''])
-      if (path.split('/').includes('..')) throw new Error(`invalid entry name "${path}": it leaves the archive`);
+    checkEntryName(header.name);
+    if (header.type === 'link' && header.linkname) checkEntryName(header.linkname);
     return { header: { ...header, name: cleanPath(header.name) }, data };
   });
 }
 
 /** `time` is for the entries that have none. */
-export const packEntries = (entries: Iterable<Entry>, time = 0) =>
-  packTar(
-    [...entries].map(({ header, data }) => ({
-      header: {
-        mtime: new Date(time),
-        ...header,
-        name: header.name + (header.type === 'directory' ? '/' : ''),
-        uname: '',
-        gname: '',
-      },
-      ...(data?.length ? { body: data } : {}),
-    })),
-  ) as Promise<Bytes>;
+export function packEntries(entries: Iterable<Entry>, time = 0): Promise<Bytes> {
+  const members = [...entries].map((entry) => {
+    const name = isDirectory(entry) ? `${entry.header.name}/` : entry.header.name;
+    const header = { mtime: new Date(time), ...entry.header, name, uname: '', gname: '' };
+    return entry.data?.length ? { header, body: entry.data } : { header };
+  });
+  return packTar(members) as Promise<Bytes>;
+}
 
 export class FileTree {
   /** A directory comes before its contents. */
@@ -72,7 +73,8 @@ export class FileTree {
   apply(layer: readonly Entry[]): this {
     const isWhiteout = ({ header }: Entry) => baseName(header.name).startsWith(whiteoutPrefix);
     for (const { header } of layer.filter(isWhiteout)) {
-      const [parent, name] = [parentOf(header.name), baseName(header.name)];
+      const parent = parentOf(header.name);
+      const name = baseName(header.name);
       const isOpaque = name === opaqueWhiteout;
       const path = isOpaque ? parent : cleanPath(`${parent}/${name.slice(whiteoutPrefix.length)}`);
       this.empty(path);
@@ -81,7 +83,8 @@ export class FileTree {
     for (const entry of layer) {
       const { name, type, linkname = '' } = entry.header;
       if (!name || isWhiteout(entry)) continue;
-      const { header, data } = (type === 'link' && this.entries.get(cleanPath(linkname))) || entry;
+      const linked = type === 'link' ? this.entries.get(cleanPath(linkname)) : undefined;
+      const { header, data } = linked ?? entry;
       this.add({ header: { ...header, name: this.resolve(name, false) }, data });
     }
     return this;
@@ -91,15 +94,21 @@ export class FileTree {
   resolve(path: string, followLast = true): string {
     const remaining = path.split('/').filter(Boolean);
     let resolved = '';
-    for (let links = 0; remaining.length > 0; ) {
-      const next = cleanPath(`${resolved}/${remaining.shift()}`);
+    let links = 0;
+    while (remaining.length > 0) {
+      const segment = remaining.shift();
+      const next = cleanPath(`${resolved}/${segment}`);
       const { type, linkname = '' } = this.entries.get(next)?.header ?? {};
-      if (type !== 'symlink' || (remaining.length === 0 && !followLast)) resolved = next;
-      else {
-        if (++links > maxSymlinks) throw new Error(`${path}: too many levels of symbolic links`);
-        if (linkname.startsWith('/')) resolved = '';
-        remaining.unshift(...linkname.split('/').filter(Boolean));
+      const shouldFollow = type === 'symlink' && (followLast || remaining.length > 0);
+      if (!shouldFollow) {
+        resolved = next;
+        continue;
       }
+
+      links++;
+      if (links > maxSymlinks) throw new Error(`${path}: too many levels of symbolic links`);
+      if (linkname.startsWith('/')) resolved = '';
+      remaining.unshift(...linkname.split('/').filter(Boolean));
     }
     return resolved;
   }
@@ -110,7 +119,7 @@ export class FileTree {
 
   below(directory: string): Entry[] {
     if (!isDirectory(this.entries.get(directory))) return [];
-    const prefix = directory && `${directory}/`;
+    const prefix = directory ? `${directory}/` : '';
     return [...this.entries.values()].filter(({ header }) => header.name !== '' && header.name.startsWith(prefix));
   }
 

@@ -83,17 +83,20 @@ export async function readImageArchive(
 
 /** The best build of every image name. */
 function selectBuilds(archive: Archive, fallback: string): Build[] {
-  if (!archive.has('manifest.json') && !archive.has('index.json'))
+  if (!archive.has('manifest.json') && !archive.has('index.json')) {
     throw new Error(
       'this is not an image: the archive has neither a manifest.json (docker save) nor an index.json (OCI)',
     );
+  }
   const configOf = ({ config }: Build) => archive.json<Platform>(config);
   const platformOf = (build: Build) => platformName(configOf(build));
   const runsHere = (build: Build) => platformOf(build) === nodePlatform;
+
   const listed = archive.has('manifest.json') ? dockerBuilds(archive, fallback) : [];
   // manifest.json lists one platform per image, usually that of the machine that saved it; index.json lists them all
   const needsIndex = archive.has('index.json') && (listed.length === 0 || !listed.every(runsHere));
   const indexed = needsIndex ? ociBuilds(archive, 'index.json', fallback, fallback) : [];
+
   // attestations and signatures are stored as images without a platform
   const builds = (indexed.length > 0 ? indexed : listed).filter((build) => !platformOf(build).endsWith('/unknown'));
   if (builds.length === 0) throw new Error('the archive contains no complete image');
@@ -130,13 +133,23 @@ function ociBuilds(archive: Archive, path: string, name: string, fallback: strin
   return (manifests ?? []).flatMap((child) => {
     const { annotations } = child;
     const reference = annotations?.['io.containerd.image.name'] ?? annotations?.['org.opencontainers.image.ref.name'];
-    // the outermost name wins
-    const own = name === fallback && reference && (/[/:]/.test(reference) ? reference : `${fallback}:${reference}`);
-    return ociBuilds(archive, pathOf(child), own || name, fallback);
+    // The outermost name wins.
+    if (name !== fallback || !reference) return ociBuilds(archive, pathOf(child), name, fallback);
+    const isOnlyTag = !/[/:]/.test(reference);
+    const childName = isOnlyTag ? `${fallback}:${reference}` : reference;
+    return ociBuilds(archive, pathOf(child), childName, fallback);
   });
 }
 
-async function openArchive(bytes: Bytes) {
+/** `tar` is undefined if the archive could not be decompressed. */
+function describeDamage(error: unknown, tar: Bytes | undefined): string {
+  if (!tar) return 'truncated or damaged';
+  const cause = messageOf(error);
+  return cause.includes('truncated') ? 'truncated' : `damaged (${cause})`;
+}
+
+/** Reads an archive's files, and the targets of its links, by path. */
+async function extractArchive(bytes: Bytes) {
   const files = new Map<string, Bytes>();
   const links = new Map<string, string>();
   const relative = (path: string) => path.replace(/^(?:\.{0,2}\/)+/, '');
@@ -144,17 +157,21 @@ async function openArchive(bytes: Bytes) {
   try {
     tar = await unpackBytes(bytes);
     // a repeated layer is stored as a link: "../<id>/layer.tar"
-    for (const { header, data } of await unpackTar(withEndBlocks(tar), { strict: true }))
+    for (const { header, data } of await unpackTar(withEndBlocks(tar), { strict: true })) {
       if (header.name.split('/').includes('..')) throw new Error(`invalid entry name "${header.name}"`);
       else if (header.linkname) links.set(relative(header.name), relative(header.linkname));
       else if (data) files.set(relative(header.name), data as Bytes);
+    }
   } catch (error) {
     if (error instanceof TooLargeError) throw error;
     if (tar && !isTar(tar)) throw new Error('this is not an image: it is not a tar archive');
-    const cause = messageOf(error);
-    const fault = !tar ? 'truncated or damaged' : cause.includes('truncated') ? 'truncated' : `damaged (${cause})`;
-    throw new Error(`the archive is ${fault}: save or download it again`);
+    throw new Error(`the archive is ${describeDamage(error, tar)}: save or download it again`);
   }
+  return { files, links };
+}
+
+async function openArchive(bytes: Bytes) {
+  const { files, links } = await extractArchive(bytes);
   const find = (path: string) => files.get(links.get(path) ?? path);
   const read = (path: string): Bytes => {
     const found = find(path);
@@ -163,7 +180,8 @@ async function openArchive(bytes: Bytes) {
   };
   let reads = 0;
   const json = <T>(path: string): T => {
-    if (++reads > maxDocumentReads) throw new Error('the archive has too many manifests, or a cycle of them');
+    reads++;
+    if (reads > maxDocumentReads) throw new Error('the archive has too many manifests, or a cycle of them');
     const text = new TextDecoder().decode(read(path));
     return withErrorContext(`${path} in the archive is not valid JSON`, () => JSON.parse(text) ?? {});
   };

@@ -56,26 +56,21 @@ export class ImageLocator {
   ): Promise<Located> {
     const { name, repository, tag, digest } = wanted;
     const { blobCache, outboundFetch } = this.sources;
-    const unresolved = (why: string, missing: boolean, reason?: PullError['reason']) =>
-      new PullError(`failed to resolve reference "${name}": ${why}`, missing, { reason });
-    const refused = (error: unknown, advice?: string) => {
-      const { missing = false, reason = undefined } = error instanceof PullError ? error : {};
-      const why = reason === 'no-manifest' ? `${name}: ${messageOf(error)}` : messageOf(error);
-      // Without a build for the platform the image still exists, so other names would not help.
-      if (!advice || reason === 'no-platform') return unresolved(why, missing, reason);
-      return unresolved(`${why} ${advice}`, missing, 'not-bundled');
+    const resolveIn = async (fetch: RegistryFetch, auth: PullOptions['credentials']): Promise<Located> => {
+      const client = new RegistryClient(fetch, repository, auth, blobCache);
+      const found = await client.resolve(digest || tag, this.canEmulate);
+      return { choice: found, source: found.source };
     };
+
     const local = await this.localRegistry(name);
-    if (local)
+    if (local) {
       try {
-        const found = await new RegistryClient(local, repository, logins, blobCache).resolve(
-          digest || tag,
-          this.canEmulate,
-        );
-        return { choice: found, source: found.source, inLocalRegistry: true };
+        return { ...(await resolveIn(local, logins)), inLocalRegistry: true };
       } catch (error) {
-        throw refused(error);
+        throw refused(name, error);
       }
+    }
+
     const loaded = await this.imported(wanted);
     if (blobCache && loaded) return { choice: loaded, source: blobCache.source() };
 
@@ -85,25 +80,22 @@ export class ImageLocator {
       pending = await this.registry.pending();
       entries = await this.registry.manifests();
     } catch (error) {
-      throw unresolved(`failed to do request: ${messageOf(error)}`, false);
+      throw unresolved(name, `failed to do request: ${messageOf(error)}`, false);
     }
     const choice = chooseImage(entries, wanted);
     if (choice) return { choice, source: this.registry };
     const notBuilt = chooseImage(pending, wanted)?.descriptor.annotations?.['dev.drydock.reason'];
-    if (notBuilt) throw unresolved(notBuilt, false);
+    if (notBuilt) throw unresolved(name, notBuilt, false);
 
     const alternatives = suggestAlternatives([...entries, ...pending], wanted, await this.registry.absent());
     const notFound = (noEgress?: string) =>
-      unresolved(`${name}: not found ${formatImageAdvice(alternatives, noEgress)}`, true, 'not-bundled');
+      unresolved(name, `${name}: not found ${formatImageAdvice(alternatives, noEgress)}`, true, 'not-bundled');
     if (!outboundFetch) throw notFound();
     try {
-      const found = await new RegistryClient(outboundFetch, repository, credentials, blobCache).resolve(
-        digest || tag,
-        this.canEmulate,
-      );
-      return { choice: found, source: found.source };
+      return await resolveIn(outboundFetch, credentials);
     } catch (error) {
-      throw error instanceof NoEgressError ? notFound(error.message) : refused(error, formatImageAdvice(alternatives));
+      if (error instanceof NoEgressError) throw notFound(error.message);
+      throw refused(name, error, formatImageAdvice(alternatives));
     }
   }
 
@@ -111,7 +103,9 @@ export class ImageLocator {
     const found = (await this.sources.blobCache?.loaded())?.find(
       (image) => image.name === name || image.descriptor.digest === digest,
     );
-    return found && (digest !== '' || (await this.platformUse(found)) !== 'superseded') ? found : undefined;
+    if (!found || digest !== '') return found;
+    const use = await this.platformUse(found);
+    return use === 'superseded' ? undefined : found;
   }
 
   /** Omits damaged images, and those that pods do not use. */
@@ -120,11 +114,13 @@ export class ImageLocator {
     if (!blobCache) return [];
     const source = blobCache.source();
     const read = async (image: LoadedImage) => {
-      if ((await this.platformUse(image)) === 'superseded') return [];
+      if ((await this.platformUse(image)) === 'superseded') return undefined;
       const { digest: id } = (await source.manifest(image.descriptor.digest)).config;
       return { name: image.name, id, created: createdAt(await source.config(id)) };
     };
-    return (await Promise.all((await blobCache.loaded()).map((image) => read(image).catch(() => [])))).flat();
+    const loaded = await blobCache.loaded();
+    const images = await Promise.all(loaded.map((image) => read(image).catch(() => undefined)));
+    return images.filter((image) => image !== undefined);
   }
 
   /** Undefined for a damaged image, whose pull reports the error. */
@@ -132,4 +128,18 @@ export class ImageLocator {
     const source = this.sources.blobCache?.source();
     return source && platformUse(image, source, this.registry).catch(() => undefined);
   }
+}
+
+function unresolved(name: string, why: string, missing: boolean, reason?: PullError['reason']): PullError {
+  return new PullError(`failed to resolve reference "${name}": ${why}`, missing, { reason });
+}
+
+/** Wraps the error of a request to a registry. `advice` suggests bundled images. */
+function refused(name: string, error: unknown, advice?: string): PullError {
+  const missing = error instanceof PullError && error.missing;
+  const reason = error instanceof PullError ? error.reason : undefined;
+  const why = reason === 'no-manifest' ? `${name}: ${messageOf(error)}` : messageOf(error);
+  // Without a build for the platform the image still exists, so other names would not help.
+  if (!advice || reason === 'no-platform') return unresolved(name, why, missing, reason);
+  return unresolved(name, `${why} ${advice}`, missing, 'not-bundled');
 }

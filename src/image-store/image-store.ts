@@ -61,6 +61,12 @@ const guestRoot = '/var/lib/images';
 /** Resolves with the layer's directory on the node. */
 type Unpack = (diffId: string, layer: Descriptor, onBytes: OnBytes) => Promise<string>;
 
+/** The hexadecimal part of a layer's diff ID, which names its directory. */
+function diffIdOf({ rootfs }: ImageDocument, index: number, layer: Descriptor): string {
+  const digest = rootfs.diff_ids[index] ?? layer.digest;
+  return digest.slice('sha256:'.length);
+}
+
 export class ImageStore {
   readonly locator: ImageLocator;
   private readonly agent: Agent;
@@ -109,9 +115,11 @@ export class ImageStore {
       const { choice, source, inLocalRegistry } = await this.locator.locate(wanted, options);
       const image = await this.store(choice, wanted, source, this.unpacker(source, layers), options.progress);
       const reference = `${wanted.repository}@${choice.descriptor.digest}`;
-      if (inLocalRegistry)
+      if (inLocalRegistry) {
         image.repoDigests = new Map(image.repoDigests).set(name, reference).set(reference, reference);
-      else image.repoDigests?.delete(name);
+      } else {
+        image.repoDigests?.delete(name);
+      }
       return image;
     } catch (error) {
       // The layers of a partial image would never be garbage-collected.
@@ -140,7 +148,7 @@ export class ImageStore {
 
   /** Unpacks an image that `get(id)` finds but `list` omits. Resolves with the function that releases it. */
   async lease(id: string, descriptors: Descriptor[], document: ImageDocument, source: ImageSource) {
-    const { rootfs, architecture, config = {} } = document;
+    const { architecture, config = {} } = document;
     await this.loadPreloaded();
     const lease: string[] = [];
     const release = () => {
@@ -149,15 +157,18 @@ export class ImageStore {
       return this.removeUnused(lease);
     };
     this.leases.add(lease);
+
     const unpack = this.unpacker(source, lease);
     const layers: string[] = [];
     try {
-      for (const [i, layer] of descriptors.entries())
-        layers.unshift(await unpack((rootfs.diff_ids[i] ?? layer.digest).slice('sha256:'.length), layer, () => {}));
+      for (const [i, layer] of descriptors.entries()) {
+        layers.unshift(await unpack(diffIdOf(document, i, layer), layer, () => {}));
+      }
     } catch (error) {
       await release();
       throw error;
     }
+
     const unnamed = { reference: id, repository: '', tags: new Set<string>(), substitutions: new Map(), size: 0 };
     this.leasedImages.set(id, { ...unnamed, id, config, architecture, layers: [...new Set(layers)] });
     return release;
@@ -193,13 +204,16 @@ export class ImageStore {
     const wanted = this.resolve(text);
     await this.loadPreloaded();
     const byId = this.stored.get(text) ?? this.leasedImages.get(text);
-    return byId ?? ((await this.isLocal(text)) ? this.pull(text) : this.find(wanted));
+    if (byId) return byId;
+    if (await this.isLocal(text)) return this.pull(text);
+    return this.find(wanted);
   }
 
   /** Whether a name refers to an image that was built or loaded here. */
   async isLocal(text: string): Promise<boolean> {
     const wanted = this.resolve(text);
-    return (await this.locator.imported(wanted)) !== undefined && !(await this.locator.localRegistry(wanted.name));
+    if (!(await this.locator.imported(wanted))) return false;
+    return !(await this.locator.localRegistry(wanted.name));
   }
 
   /** The digest reference for a container that uses the image under this name. */
@@ -231,7 +245,8 @@ export class ImageStore {
   }
 
   private async removeUnused(layers: readonly string[]): Promise<void> {
-    const used = new Set([...this.stored.values()].flatMap((other) => other.layers).concat(...this.leases));
+    const imageLayers = [...this.stored.values()].flatMap((image) => image.layers);
+    const used = new Set(imageLayers.concat(...this.leases));
     for (const directory of layers) {
       if (used.has(directory)) continue;
       this.unpacked.delete(directory.slice(directory.lastIndexOf('/') + 1));
@@ -247,8 +262,9 @@ export class ImageStore {
 
   private resolve(text: string): ImageRequest & { name: string } {
     const parsed = parseImageReference(text);
-    if ('error' in parsed)
+    if ('error' in parsed) {
       throw new RuntimeError('InvalidArgument', `failed to parse image name "${text}": ${parsed.error}`);
+    }
     const { tag, digest } = parsed;
     return { name: formatImageReference(parsed), repository: imageRepository(parsed), tag, digest };
   }
@@ -256,12 +272,16 @@ export class ImageStore {
   /** Preloaded images are present under every name that resolves to them. */
   private async find(wanted: ImageRequest & { name: string }): Promise<StoredImage | undefined> {
     const { name, repository, digest } = wanted;
-    for (const image of this.stored.values())
-      if (image.tags.has(name) || image.reference === name || image.repoDigests?.has(`${repository}@${digest}`))
+    for (const image of this.stored.values()) {
+      if (image.tags.has(name) || image.reference === name || image.repoDigests?.has(`${repository}@${digest}`)) {
         return image;
+      }
+    }
     if (this.preloadedIds.size === 0 || (await this.locator.localRegistry(name))) return undefined;
     const choice = chooseImage(await this.registry.manifests(), wanted);
-    const image = choice && this.stored.get(this.preloadedIds.get(choice.descriptor.digest) ?? '');
+    if (!choice) return undefined;
+    const id = this.preloadedIds.get(choice.descriptor.digest);
+    const image = id ? this.stored.get(id) : undefined;
     if (image) this.tag(image, name, choice);
     return image;
   }
@@ -277,20 +297,24 @@ export class ImageStore {
     const manifest = await source.manifest(digest);
     const known = this.stored.get(manifest.config.digest);
     if (known) return this.tag(known, name, choice);
-    if (manifest.layers.length > maxLayers)
+    if (manifest.layers.length > maxLayers) {
       throw new PullError(
         `max depth exceeded: the image has ${manifest.layers.length} layers, and the limit is ${maxLayers}`,
         true,
       );
+    }
+
     const config = await source.config(manifest.config.digest);
     const layers: string[] = [];
     const total = manifest.layers.reduce((sum, layer) => sum + layer.size, 0);
     let done = 0;
     const onBytes = (sum: number) => progress?.(pullProgress(done + sum, total));
     for (const [i, layer] of manifest.layers.entries()) {
-      layers.unshift(await unpack((config.rootfs.diff_ids[i] ?? layer.digest).slice('sha256:'.length), layer, onBytes));
+      layers.unshift(await unpack(diffIdOf(config, i, layer), layer, onBytes));
       done += layer.size;
     }
+
+    // A concurrent pull may have stored the image meanwhile.
     const image: StoredImage = this.stored.get(manifest.config.digest) ?? {
       id: manifest.config.digest,
       reference: `${repository}@${digest}`,
@@ -310,7 +334,9 @@ export class ImageStore {
   }
 
   private tag(image: StoredImage, name: string, { insteadOf }: ImageChoice): StoredImage {
-    for (const other of this.stored.values()) if (other !== image) other.tags.delete(name);
+    for (const other of this.stored.values()) {
+      if (other !== image) other.tags.delete(name);
+    }
     image.tags.add(name);
     if (insteadOf) image.substitutions.set(name, insteadOf);
     else image.substitutions.delete(name);
@@ -345,26 +371,28 @@ export class ImageStore {
   }
 
   private loadPreloaded(): Promise<void> {
-    this.ready ??= (async () => {
-      if (this.preloaded.length === 0) return;
-      const entries = await this.registry.manifests();
-      for (const descriptor of entries) {
-        if (!this.preloaded.includes(descriptor.digest)) continue;
-        const repository = repositoryOf(descriptor);
-        const [tag = 'latest'] = tagsOf(descriptor);
-        const wanted = { name: `${repository}:${tag}`, repository, tag, digest: '' };
-        const image = await this.store({ descriptor }, wanted, this.registry, async (diffId) => {
-          const directory = `${guestRoot}/${diffId}`;
-          this.unpacked.set(diffId, Promise.resolve(directory));
-          return directory;
-        });
-        if (findCourseImage(entries, wanted)) image.tags.delete(wanted.name);
-        this.preloadedIds.set(descriptor.digest, image.id);
-      }
-    })().catch(() => {
-      this.ready = undefined; // offline: the next call tries again, and pulls say why
+    this.ready ??= this.registerPreloaded().catch(() => {
+      this.ready = undefined; // offline: the next call tries again, and pulls report the cause
     });
     return this.ready;
+  }
+
+  private async registerPreloaded(): Promise<void> {
+    if (this.preloaded.length === 0) return;
+    const entries = await this.registry.manifests();
+    for (const descriptor of entries) {
+      if (!this.preloaded.includes(descriptor.digest)) continue;
+      const repository = repositoryOf(descriptor);
+      const [tag = 'latest'] = tagsOf(descriptor);
+      const wanted = { name: `${repository}:${tag}`, repository, tag, digest: '' };
+      const image = await this.store({ descriptor }, wanted, this.registry, async (diffId) => {
+        const directory = `${guestRoot}/${diffId}`;
+        this.unpacked.set(diffId, Promise.resolve(directory));
+        return directory;
+      });
+      if (findCourseImage(entries, wanted)) image.tags.delete(wanted.name);
+      this.preloadedIds.set(descriptor.digest, image.id);
+    }
   }
 }
 

@@ -4,6 +4,17 @@ import { RuntimeError } from '../cri/runtime.ts';
 import type { Agent } from '../machine/agent.ts';
 import type { ImageConfig } from './bundled-registry.ts';
 
+const isNumeric = (text: string) => /^\d+$/.test(text);
+
+/** Finds a name or ID in a passwd or group file. `primaryGroup` has a meaning only for a user. */
+function findEntry(file: Uint8Array | undefined, nameOrId: string) {
+  for (const line of new TextDecoder().decode(file).split('\n')) {
+    const [name, _password, id, primaryGroup] = line.split(':');
+    if (name === nameOrId || id === nameOrId) return { id, primaryGroup };
+  }
+  return undefined;
+}
+
 /** Numbers for an image's User ("101", "nginx", "101:101", "nginx:nginx"), read from its own passwd and group files. */
 export async function imageUser(
   agent: Agent,
@@ -11,20 +22,18 @@ export async function imageUser(
 ): Promise<{ uid: number; gid: number }> {
   const [user = '', group = ''] = (image.config.User ?? '').split(':');
   if (user === '' || user === '0' || user === 'root') return { uid: 0, gid: Number(group) || 0 };
-  if (/^\d+$/.test(user) && /^\d+$/.test(group)) return { uid: Number(user), gid: Number(group) };
+  if (isNumeric(user) && isNumeric(group)) return { uid: Number(user), gid: Number(group) };
+
+  // The results alternate between the two files. Each is taken from the uppermost layer that has it.
   const files = await agent.read(image.layers.flatMap((layer) => [`${layer}/etc/passwd`, `${layer}/etc/group`]));
-  const text = (index: number) => {
-    for (let i = index; i < files.length; i += 2) if (files[i]) return new TextDecoder().decode(files[i]);
-    return '';
-  };
-  const entry = (content: string, name: string) =>
-    content
-      .split('\n')
-      .map((line) => line.split(':'))
-      .find((fields) => fields[0] === name || fields[2] === name);
-  const passwd = entry(text(0), user);
-  if (!passwd && !/^\d+$/.test(user))
+  const passwdFile = files.find((file, index) => file && index % 2 === 0);
+  const groupFile = files.find((file, index) => file && index % 2 === 1);
+
+  const account = findEntry(passwdFile, user);
+  if (!account && !isNumeric(user)) {
     throw new RuntimeError('InvalidArgument', `failed to get user "${user}": no users found`);
-  const named = group === '' ? passwd?.[3] : (entry(text(1), group)?.[2] ?? group);
-  return { uid: Number(passwd?.[2] ?? user), gid: Number(named ?? 0) };
+  }
+  const uid = Number(account?.id ?? user);
+  if (group === '') return { uid, gid: Number(account?.primaryGroup ?? 0) };
+  return { uid, gid: Number(findEntry(groupFile, group)?.id ?? group) };
 }

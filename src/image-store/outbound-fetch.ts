@@ -20,16 +20,21 @@ export function outboundFetchVia(
   fetchServer = (url: URL, init: RequestInit) => fetch(url, init),
 ): OutboundFetch {
   let isStatic = false;
-  const scope = restricted === 'packages' ? '&packages' : restricted ? '&restricted' : '';
+  let scope = '';
+  if (restricted === 'packages') scope = '&packages';
+  else if (restricted) scope = '&restricted';
+
   return async (url, headers = {}, { signal } = {}) => {
-    const refusal = restricted === true && egressRefusal(new URL(url));
-    if (refusal) throw new NoEgressError(refusal);
-    const init: RequestInit = { headers, signal, ...(restricted && { redirect: 'error' }) };
+    if (restricted === true) {
+      const refusal = egressRefusal(new URL(url));
+      if (refusal) throw new NoEgressError(refusal);
+    }
+    const init: RequestInit = { headers, signal };
+    if (restricted) init.redirect = 'error';
     if (isStatic) return directly(url, init);
-    const response = await fetchServer(new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base), {
-      headers,
-      signal,
-    });
+
+    const proxyUrl = new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base);
+    const response = await fetchServer(proxyUrl, { headers, signal });
     const outcome = response.headers.get('x-drydock-fetch');
     if (outcome === 'answered') return response;
     if (outcome === 'refused' || outcome === 'failed') throw new Error((await response.text()).trim());

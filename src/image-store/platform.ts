@@ -20,7 +20,9 @@ export const platformName = ({ os = 'linux', architecture = 'unknown' }: Platfor
 export function bestBuild<T>(builds: readonly T[], platformOf: (build: T) => Platform): T | undefined {
   const named = (name: string) => builds.filter((build) => platformName(platformOf(build)) === name);
   const level = (build: T) => platformOf(build).variant ?? 'v1';
-  return named(nodePlatform)[0] ?? named(emulatedPlatform).sort((a, b) => level(a).localeCompare(level(b)))[0];
+  const [native] = named(nodePlatform);
+  if (native) return native;
+  return named(emulatedPlatform).sort((a, b) => level(a).localeCompare(level(b)))[0];
 }
 
 /**
@@ -32,15 +34,20 @@ export async function platformUse(
   source: ImageSource,
   bundled: Pick<BundledRegistry, 'manifests'>,
 ): Promise<'native' | 'emulated' | 'superseded'> {
-  const { architecture } = await source.config((await source.manifest(descriptor.digest)).config.digest);
+  const manifest = await source.manifest(descriptor.digest);
+  const { architecture } = await source.config(manifest.config.digest);
   if (architecture !== 'amd64') return 'native';
   const parsed = parseImageReference(name);
   // Without the index, no bundled image can be pulled.
   const entries = await bundled.manifests().catch(() => []);
-  const choice = !('error' in parsed) && chooseImage(entries, { ...parsed, repository: imageRepository(parsed) });
+  if ('error' in parsed) return 'emulated';
+  const choice = chooseImage(entries, { ...parsed, repository: imageRepository(parsed) });
   return choice && !isCourseImage(choice.descriptor) ? 'superseded' : 'emulated';
 }
 
 /** `name` is the short form of a superseded image's name. No bundled image matches the suggested tag. */
-export const supersededNotice = (name: string): string =>
-  `Pods that use ${name} run the bundled 386 image, not this amd64 one. To run it, give it another tag: docker tag ${name} ${name.replace(/(:[^:/@]*)?(@.*)?$/, '')}:imported`;
+export function supersededNotice(name: string): string {
+  const tagAndDigest = /(:[^:/@]*)?(@.*)?$/;
+  const repository = name.replace(tagAndDigest, '');
+  return `Pods that use ${name} run the bundled 386 image, not this amd64 one. To run it, give it another tag: docker tag ${name} ${repository}:imported`;
+}

@@ -49,12 +49,16 @@ async function serverMessage(response: Response): Promise<string> {
 export async function unexpectedStatus(url: string, response: Response, method = 'GET'): Promise<string> {
   const { status, headers } = response;
   const message = await serverMessage(response);
-  const retryAfter = headers.get('retry-after')?.replace(/^\d+$/, '$& s');
-  return [
-    `unexpected status from ${method} request to ${url}: ${status} ${statusText(status)}`,
-    ...(message ? [`Server message: ${message}`] : []),
-    ...(retryAfter ? [`Retry after ${retryAfter}`] : []),
-  ].join(' - ');
+  const parts = [`unexpected status from ${method} request to ${url}: ${status} ${statusText(status)}`];
+  if (message) parts.push(`Server message: ${message}`);
+
+  const retryAfter = headers.get('retry-after');
+  if (retryAfter) {
+    // The header has either a number of seconds or a date.
+    const unit = /^\d+$/.test(retryAfter) ? ' s' : '';
+    parts.push(`Retry after ${retryAfter}${unit}`);
+  }
+  return parts.join(' - ');
 }
 
 /** The error for a failed request for a manifest or blob. */
@@ -62,15 +66,18 @@ export async function responseError(url: string, response: Response, method = 'G
   const { status } = response;
   if (status === 404 && ['GET', 'HEAD'].includes(method)) {
     await response.body?.cancel();
-    if (/\/blobs\/[^/]+$/.test(url))
+    if (/\/blobs\/[^/]+$/.test(url)) {
       return new PullError(`could not fetch content: ${url} not found`, true, { status });
+    }
     return new PullError('not found', true, { status, reason: 'no-manifest' });
   }
-  // a 403 may as well come from a web filter or a quota
+  // A 403 gets no advice about credentials, because it may also come from a web filter or a quota.
   if (status !== 401) return new PullError(await unexpectedStatus(url, response, method), status === 403, { status });
+
   const message = await serverMessage(response);
+  const detail = message ? `: server message: ${message}` : '';
   return new PullError(
-    `pull access denied, repository does not exist or may require authorization${message && `: server message: ${message}`}${pullSecretAdvice}`,
+    `pull access denied, repository does not exist or may require authorization${detail}${pullSecretAdvice}`,
     true,
     { status },
   );

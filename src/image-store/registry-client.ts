@@ -6,7 +6,8 @@
 import { emulationOff } from '../api/emulation.ts';
 import { imageSizeLimit, notJson } from '../api/node-messages.ts';
 import type { Credentials } from '../cri/runtime.ts';
-import { bodyOf, formatMegabytes } from '../lib/encoding/bytes.ts';
+import { base64OfBytes } from '../lib/encoding/base64.ts';
+import { bodyOf, formatMegabytes, toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { BlobCache } from './blob-cache.ts';
 import {
@@ -98,12 +99,15 @@ export class RegistryClient {
       descriptor = { mediaType: ours.mediaType, digest: ours.digest, size: bytes.length };
       manifest = parse(bytes) as Manifest;
     }
+
     const found = manifest as Manifest;
-    if (!found.config || !Array.isArray(found.layers))
+    if (!found.config || !Array.isArray(found.layers)) {
       throw new PullError(`unsupported manifest media type ${descriptor.mediaType}`, true);
+    }
     const total = found.layers.reduce((sum, layer) => sum + layer.size, 0);
-    if (total > maxImageSize)
+    if (total > maxImageSize) {
       throw new PullError(`the image is ${formatMegabytes(total)}: ${imageSizeLimit(maxImageSize)}`, true);
+    }
     const config = await this.config(found.config);
     await chooseBuild([config], (platform) => platform, canEmulate);
 
@@ -129,7 +133,8 @@ export class RegistryClient {
         if (query && error instanceof PullError && [400, 404, 405].includes(error.status ?? 0)) return undefined;
         throw error;
       });
-      const { tags } = (response ? parse(await read(response, largestDocument)) : {}) as { tags?: string[] };
+      if (!response) return [...found];
+      const { tags } = parse(await read(response, largestDocument)) as { tags?: string[] };
       if (!Array.isArray(tags) || tags.every((tag) => found.has(tag))) return [...found];
       for (const tag of tags) found.add(tag);
       query = `&last=${encodeURIComponent(tags.at(-1)!)}`;
@@ -160,8 +165,9 @@ export class RegistryClient {
   blob({ digest, size }: Descriptor, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
     return this.cache.get(digest, async () => {
       const bytes = await read(await this.request(`blobs/${digest}`, { accept: '*/*' }), size, onBytes);
-      if (bytes.length !== size)
+      if (bytes.length !== size) {
         throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, false);
+      }
       return verifyDigest(bytes, digest);
     });
   }
@@ -180,6 +186,7 @@ export class RegistryClient {
       if (first.ok) return first;
       const refusal = await responseError(url, first, method);
       if (first.status !== 401) throw refusal;
+
       const challenge = first.headers.get('x-authenticate') ?? first.headers.get('www-authenticate') ?? '';
       const failures: PullError[] = [];
       for (const credentials of this.credentials) {
@@ -196,31 +203,33 @@ export class RegistryClient {
           failures.push(error);
         }
       }
-      if (/^basic/i.test(challenge) && failures.every(({ status }) => status === 401))
+
+      if (/^basic/i.test(challenge) && failures.every(({ status }) => status === 401)) {
         throw basicAuthError(url, failures.length > 0);
+      }
       // that other credentials were refused must not hide a rate limit, an outage or a missing tag
-      throw failures.find(({ missing, status }) => !missing || status === 404) ?? failures[0] ?? refusal;
+      const mostSpecific = failures.find(({ missing, status }) => !missing || status === 404);
+      throw mostSpecific ?? failures[0] ?? refusal;
     } catch (error) {
       if (error instanceof PullError || error instanceof NoEgressError) throw error;
-      throw new PullError(
-        `failed to do request: ${method[0]}${method.slice(1).toLowerCase()} "${url}": ${messageOf(error)}`,
-        false,
-      );
+      // Go's HTTP client writes GET as "Get".
+      const operation = method[0] + method.slice(1).toLowerCase();
+      throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, false);
     }
   }
 
   /** The value of Authorization that a challenge asks for. */
   private async authorize(challenge: string, login: Credentials | undefined): Promise<string | undefined> {
-    const basic =
-      login && `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${login.username}:${login.password}`)))}`;
+    const basic = login && basicAuthorization(login);
     if (/^basic/i.test(challenge)) return basic;
+
     const url = tokenUrl(challenge, this.repository.slice(this.repository.indexOf('/') + 1));
     if (!url) return undefined;
-    const failed = `failed to authorize: failed to fetch ${login ? 'oauth' : 'anonymous'} token`;
+    const kind = login ? 'oauth' : 'anonymous';
+    const failed = `failed to authorize: failed to fetch ${kind} token`;
     const response = await this.outboundFetch(url, basic ? { authorization: basic } : {}).catch((error: unknown) => {
-      throw error instanceof NoEgressError
-        ? error
-        : new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, false);
+      if (error instanceof NoEgressError) throw error;
+      throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, false);
     });
     if (!response.ok) {
       const isDenied = response.status === 401 || response.status === 403;
@@ -233,12 +242,22 @@ export class RegistryClient {
   }
 }
 
+function basicAuthorization({ username, password }: Credentials): string {
+  const pair = toBytes(`${username}:${password}`);
+  return `Basic ${base64OfBytes(pair)}`;
+}
+
 async function chooseBuild<T>(builds: T[], platformOf: (build: T) => Platform, canEmulate: () => Promise<boolean>) {
   const best = bestBuild(builds, platformOf);
-  if (best && (platformName(platformOf(best)) !== emulatedPlatform || (await canEmulate()))) return best;
+  if (best) {
+    const needsEmulation = platformName(platformOf(best)) === emulatedPlatform;
+    if (!needsEmulation || (await canEmulate())) return best;
+  }
+
+  const advice = best ? `; ${emulationOff}` : '';
   const others = [...new Set(builds.map(platformOf).map(platformName))].join(', ') || 'none at all';
   throw new PullError(
-    `no match for platform in manifest: not found (it is built for ${others}; these nodes are ${nodePlatform}${best ? `; ${emulationOff}` : ''})`,
+    `no match for platform in manifest: not found (it is built for ${others}; these nodes are ${nodePlatform}${advice})`,
     true,
     { reason: 'no-platform' },
   );
@@ -255,8 +274,9 @@ function parse(bytes: Uint8Array): unknown {
 /** Reads a body of at most `limit` bytes. */
 function read(response: Response, limit: number, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
   return bodyOf(response, (sum) => {
-    if (sum > limit)
+    if (sum > limit) {
       throw new PullError(`failed size validation: more than ${limit} bytes received: failed precondition`, false);
+    }
     onBytes?.(sum);
   });
 }
