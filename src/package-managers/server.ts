@@ -19,18 +19,6 @@ export type PackageServer = ReturnType<typeof createPackageServer>;
 
 /** `toolsFolder` is in the machine's shared files. */
 export function createPackageServer(host: PackageHost, toolsFolder: string) {
-  /** Calls `load` once for each key. A failure is not cached. */
-  function once<T>(load: (key: string) => Promise<T>) {
-    const results = new Map<string, Promise<T>>();
-    return (key: string) =>
-      getOrInsert(results, key, () =>
-        load(key).catch((error) => {
-          results.delete(key);
-          throw new Error(`${key} could not be downloaded from Drydock's site: ${messageOf(error)}`);
-        }),
-      );
-  }
-
   async function open(name: string) {
     const { choice, source } = await host.images.open(`drydock.dev/${name}`);
     return { source, ...(await source.manifest(choice.descriptor.digest)) };
@@ -47,12 +35,14 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
 
   const openOnce = once(open);
   const debianLayer = once(async (digest) => {
-    const entries = await readEntries(await (await openOnce('debian-packages')).source.blob(digest));
+    const { source } = await openOnce('debian-packages');
+    const entries = await readEntries(await source.blob(digest));
     return new Map(entries.map((entry) => [entry.header.name, entry]));
   });
   // The lower layers of this image are large, and only some packages need them.
   const bundled: FindFile = async (path) => {
-    for (const { digest } of (await openOnce('debian-packages')).layers.toReversed()) {
+    const { layers } = await openOnce('debian-packages');
+    for (const { digest } of layers.toReversed()) {
       const entry = (await debianLayer(digest)).get(path);
       if (entry) return entry;
     }
@@ -65,13 +55,18 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
     await host.machine.files.unpack(`${toolsFolder}/${name}`, await packEntries(entries));
   });
   const filesOf = withImage(async (files) => new Map(files.map(({ header, data }) => [header.name, data as Bytes])));
-  const bundle =
-    (name: string): Bundle =>
-    (client) =>
-      filesOf(name).catch((error) => {
+
+  /** A bundle that cannot be downloaded counts as empty, with a note to the client. */
+  function bundle(name: string): Bundle {
+    return async (client) => {
+      try {
+        return await filesOf(name);
+      } catch (error) {
         client.note(messageOf(error));
         return new Map();
-      });
+      }
+    };
+  }
 
   const upstream = new Upstream(host.clock, host);
   const npm = new NpmRegistry(upstream, bundle('npm-packages'));
@@ -80,6 +75,7 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
     debianWheel(archive, project, client),
   );
   const control = new PackageControl(npm, installTool);
+
   async function respondToApt({ body, signal }: RequestInit): Promise<Response> {
     const report = await new Response(body).text();
     return respondWith(await runPackageCommand(report, { archive, bundled }, signal ?? new AbortController().signal));
@@ -91,4 +87,16 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
         target === '/apt' ? respondToApt(init) : control.respond(target, init),
     },
   };
+}
+
+/** Calls `load` once for each key. A failure is not cached. */
+function once<T>(load: (key: string) => Promise<T>) {
+  const results = new Map<string, Promise<T>>();
+  return (key: string) =>
+    getOrInsert(results, key, () =>
+      load(key).catch((error) => {
+        results.delete(key);
+        throw new Error(`${key} could not be downloaded from Drydock's site: ${messageOf(error)}`);
+      }),
+    );
 }

@@ -74,11 +74,12 @@ export function checkSizes(stanzas: string[]): void {
   const limit = `${formatMegabytes(limits.fileBytes)}, the limit for a package`;
   if (large) throw new MirrorError(413, `${field(large, 'Package')} is larger than ${limit}`);
   const total = stanzas.reduce((sum, each) => sum + Number(field(each, 'Installed-Size')) * 1024, 0);
-  if (total > maxInstalledSize)
+  if (total > maxInstalledSize) {
     throw new MirrorError(
       413,
       `these packages need ${formatMegabytes(total)}, and one command may install ${formatMegabytes(maxInstalledSize)}: install fewer at a time`,
     );
+  }
 }
 
 export async function unpack(repository: Repository, names: string[]): Promise<Unpacked[]> {

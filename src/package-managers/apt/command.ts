@@ -18,8 +18,23 @@ const withoutEffect = /^(update|(dist-|full-)?upgrade|(auto|dist-?)?clean|check|
 /** Debian's web servers expect this user, which comes with base-passwd. */
 const addWebUser = `grep -q ^www-data: /etc/passwd || { echo www-data:x:33:33::/var/www:/bin/false >> /etc/passwd; echo www-data:x:33: >> /etc/group; }`;
 
-const print = (lines: string[]) =>
-  lines.length === 0 ? ':' : `printf '%s\\n' ${lines.flatMap((line) => line.split('\n').map(shellQuote)).join(' ')}`;
+const installOperation = /^(install|reinstall|add)$/;
+const removeOperation = /^((auto)?(remove|purge)|del)$/;
+const listOperation = /^(list|info)$/;
+const packageOperand = /^(?<name>[a-z\d][a-z\d+._-]*)(?::i386)?(?:=(?<version>\S+))?$/;
+const removableName = /^\w[\w+.-]*$/;
+const compilers = ['gcc', 'clang', 'golang-go', 'rustc'];
+const webServers = ['nginx', 'apache2', 'lighttpd'];
+
+/** Shell code that prints the messages, and has no line break of its own. */
+function print(messages: string[]): string {
+  if (messages.length === 0) return ':';
+  const lines = messages.flatMap((message) => message.split('\n'));
+  return `printf '%s\\n' ${lines.map(shellQuote).join(' ')}`;
+}
+
+const printError = (messages: string[]) => `${print(messages)} >&2`;
+const uninstall = (names: string[]) => `uninstall ${names.map(shellQuote).join(' ')}`;
 
 function readOperands(args: string[]): string[] {
   const refused = args.find((arg) => unsupported.test(arg));
@@ -28,9 +43,10 @@ function readOperands(args: string[]): string[] {
 }
 
 export function readPackage(operand: string, isAlpine: boolean): Wanted {
-  const [, name, version] = /^([a-z\d][a-z\d+._-]*)(?::i386)?(?:=(\S+))?$/.exec(operand) ?? [];
-  if (!name)
+  const { name, version } = packageOperand.exec(operand)?.groups ?? {};
+  if (!name) {
     throw new Error(`Unable to locate package ${operand}\nDrydock installs packages only by their exact names.`);
+  }
   return { name: debianName(name, isAlpine), version };
 }
 
@@ -49,8 +65,11 @@ export async function runPackageCommand(report: string, sources: Sources, signal
   const isAlpine = tool === 'apk';
   const notes = new Set<string>();
   const client: Client = { signal, note: (text) => notes.add(`drydock: ${text}`) };
-  const respond = (code: string[], archive = new Uint8Array()) =>
-    concat([toBytes(`${[`${print([...notes])} >&2`, ...code].join('; ')}\n`), archive]);
+
+  function respond(code: string[], archive = new Uint8Array()): Bytes {
+    const line = [printError([...notes]), ...code].join('; ');
+    return concat([toBytes(`${line}\n`), archive]);
+  }
 
   async function add(wanted: Wanted[]): Promise<Bytes> {
     const existing = readListing(listing);
@@ -58,36 +77,38 @@ export async function runPackageCommand(report: string, sources: Sources, signal
     const lines = present.map(({ name }) => `${name} is already the newest version.`);
     if (packages.length === 0) return respond([print(lines)]);
     if (user !== '0') throw new Error('Unable to install packages: Permission denied, are you root?');
+
     const names = packages.map(({ name }) => name);
-    if (names.some((name) => /^(gcc|clang|golang-go|rustc)$/.test(name)))
+    if (names.some((name) => compilers.includes(name))) {
       client.note('compilers are slow on the emulated CPU: seconds for a small file, and hours for a large project');
+    }
     const incomplete = packages.filter(needsScript).map(({ name }) => name);
-    if (incomplete.length > 0)
+    if (incomplete.length > 0) {
       client.note(`maintainer scripts do not run, so users and services are not set up for ${incomplete.join(', ')}`);
+    }
+
     const code = [
       print([...lines, 'The following NEW packages will be installed:', `  ${names.toSorted().join(' ')}`]),
-      `tar -x -C / || { uninstall ${names.map(shellQuote).join(' ')}; exit 100; }`,
-      ...(names.some((name) => /^(nginx|apache2|lighttpd)$/.test(name)) ? [addWebUser] : []),
-      print(packages.map(({ name, version }) => `Setting up ${name} (${version}) ...`)),
+      `tar -x -C / || { ${uninstall(names)}; exit 100; }`,
     ];
+    if (names.some((name) => webServers.includes(name))) code.push(addWebUser);
+    code.push(print(packages.map(({ name, version }) => `Setting up ${name} (${version}) ...`)));
     return respond(code, await packEntries(place(packages, existing)));
   }
 
   try {
     const [operation = '', ...operands] = readOperands(args);
     if (withoutEffect.test(operation)) return respond([print(['Reading package lists... Done'])]);
-    if (/^(install|reinstall|add)$/.test(operation))
-      return await add(operands.map((each) => readPackage(each, isAlpine)));
-    if (/^((auto)?(remove|purge)|del)$/.test(operation)) {
-      const names = operands.filter((each) => /^\w[\w+.-]*$/.test(each)).map((each) => debianName(each, isAlpine));
-      return respond([`uninstall ${names.map(shellQuote).join(' ')}`]);
+    if (installOperation.test(operation)) return await add(operands.map((each) => readPackage(each, isAlpine)));
+    if (removeOperation.test(operation)) {
+      const names = operands.filter((each) => removableName.test(each)).map((each) => debianName(each, isAlpine));
+      return respond([uninstall(names)]);
     }
-    if (/^(list|info)$/.test(operation)) return respond(['echo busybox', `ls /${recordDirectory} 2> /dev/null || :`]);
+    if (listOperation.test(operation)) return respond(['echo busybox', `ls /${recordDirectory} 2> /dev/null || :`]);
     throw new Error(`Invalid operation ${operation}\nDrydock's ${tool} can install, remove and list packages.`);
   } catch (error) {
-    return respond([
-      `${print([`${isAlpine ? 'ERROR' : 'E'}: ${messageOf(error)}`])} >&2`,
-      `exit ${isAlpine ? 1 : 100}`,
-    ]);
+    const prefix = isAlpine ? 'ERROR' : 'E';
+    const exitCode = isAlpine ? 1 : 100;
+    return respond([printError([`${prefix}: ${messageOf(error)}`]), `exit ${exitCode}`]);
   }
 }

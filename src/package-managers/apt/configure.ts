@@ -52,16 +52,24 @@ const generated = new Map<string, (entries: Entry[]) => Entry[]>([
 /** Some scripts name their programs in /bin, which on Debian is /usr/bin. */
 const merged = (path: string) => path.replace(/^(s?bin|lib)\//, 'usr/$1/');
 
+/** The operands LINK NAME TARGET of update-alternatives. */
+const alternative = /--(?:install|slave)\s+\/(?<link>[\w./+-]+)\s+\S+\s+\/(?<target>[\w./+-]+)\s/g;
+const javaProgram = /^usr\/lib\/jvm\/[^/]+\/bin\/(?<program>\w+)$/;
+
 export function configure({ name, entries, postinst }: Unpacked): Entry[] {
-  const alternatives = postinst
-    .replaceAll('\\\n', ' ')
-    .matchAll(/--(?:install|slave)\s+\/([\w./+-]+)\s+\S+\s+\/([\w./+-]+)\s/g);
-  const links = [...alternatives].map(([, link = '', target = '']) => linkEntry(merged(link), `/${merged(target)}`));
-  const runtime = entries.flatMap(({ header }) => {
-    const program = /^usr\/lib\/jvm\/[^/]+\/bin\/(\w+)$/.exec(header.name)?.[1];
-    return program ? linkEntry(`usr/bin/${program}`, `/${header.name}`) : [];
-  });
-  return [...links, ...runtime, ...(generated.get(name)?.(entries) ?? [])];
+  const links: Entry[] = [];
+  const script = postinst.replaceAll('\\\n', ' ');
+  for (const match of script.matchAll(alternative)) {
+    const { link = '', target = '' } = match.groups ?? {};
+    links.push(linkEntry(merged(link), `/${merged(target)}`));
+  }
+  for (const { header } of entries) {
+    const program = javaProgram.exec(header.name)?.groups?.program;
+    if (program) links.push(linkEntry(`usr/bin/${program}`, `/${header.name}`));
+  }
+
+  const generate = generated.get(name);
+  return generate ? [...links, ...generate(entries)] : links;
 }
 
 /** Whether the package relies on a script that creates a user or starts a service. */

@@ -9,10 +9,16 @@ export const field = (stanza: string, name: string): string =>
   new RegExp(`^${name}:(.*(?:\\n[ \\t].*)*)`, 'm').exec(stanza)?.[1]?.trim() ?? '';
 
 /** "a (>= 1), b:any | c" gives [[a], [b, c]]. Versions are ignored: a stable suite is consistent. */
-const relations = (value: string): string[][] =>
-  value === ''
-    ? []
-    : value.split(',').map((group) => group.split('|').map((each) => each.trim().replace(/[\s:(].*/s, '')));
+function relations(value: string): string[][] {
+  if (value === '') return [];
+  const nameOf = (relation: string) => relation.trim().replace(/[\s:(].*/s, '');
+  return value.split(',').map((group) => group.split('|').map(nameOf));
+}
+
+const dependenciesOf = (stanza: string) => [
+  ...relations(field(stanza, 'Pre-Depends')),
+  ...relations(field(stanza, 'Depends')),
+];
 
 /** Parses a field whose lines are "hash size name". */
 export const checksums = (value: string) =>
@@ -31,8 +37,9 @@ export class PackageIndex {
       if (field(stanza, 'Extra-Source-Only') === 'yes') continue;
       const name = field(stanza, 'Package');
       this.stanzas.set(name, stanza);
-      for (const virtual of relations(field(stanza, 'Provides')).flat())
+      for (const virtual of relations(field(stanza, 'Provides')).flat()) {
         this.providers.set(virtual, [...(this.providers.get(virtual) ?? []), name]);
+      }
     }
   }
 
@@ -53,14 +60,16 @@ export class PackageIndex {
    */
   withDependencies(names: string[], isProvided = (_: string) => false): string[] {
     const chosen = new Set(names);
-    for (const name of chosen)
-      for (const group of ['Pre-Depends', 'Depends'].flatMap((kind) => relations(field(this.get(name), kind)))) {
+    // The loop also visits the packages that it adds.
+    for (const name of chosen) {
+      for (const group of dependenciesOf(this.get(name))) {
         const candidates = group.flatMap((each) => [each, ...(this.providers.get(each) ?? [])]);
         if (candidates.some(isProvided)) continue;
         const pick = candidates.find((each) => chosen.has(each)) ?? candidates.find((each) => this.stanzas.has(each));
         if (!pick) throw new Error(`${name} depends on ${group.join(' | ')}, which Debian does not have`);
         chosen.add(pick);
       }
+    }
     return [...chosen];
   }
 }
@@ -76,12 +85,14 @@ export async function decompress(name: string, bytes: Uint8Array): Promise<Bytes
 /** "data.tar" or "control.tar" of a .deb, which is an ar archive. */
 export async function memberOf(deb: Uint8Array, member: string): Promise<Bytes> {
   const headerSize = 60;
-  for (let at = '!<arch>\n'.length; at + headerSize <= deb.length; ) {
+  let at = '!<arch>\n'.length;
+  while (at + headerSize <= deb.length) {
     const header = byteString(deb.subarray(at, at + headerSize));
     const name = header.slice(0, 16).replace(/\/? *$/, '');
     const size = Number(header.slice(48, 58));
     at += headerSize;
     if (name.startsWith(member)) return decompress(name, deb.subarray(at, at + size));
+    // Members are padded to an even length.
     at += size + (size % 2);
   }
   throw new Error(`not a Debian package: no ${member}`);

@@ -18,17 +18,24 @@ export interface Wanted {
   version?: string | undefined;
 }
 
-const fits = ({ version }: Wanted, available: string) =>
-  !version || (version.endsWith('*') ? available.startsWith(version.slice(0, -1)) : available === version);
+function fits({ version }: Wanted, available: string): boolean {
+  if (!version) return true;
+  if (version.endsWith('*')) return available.startsWith(version.slice(0, -1));
+  return available === version;
+}
+
+const offers = (index: PackageIndex, wanted: Wanted) =>
+  index.candidates(wanted.name).some((name) => fits(wanted, field(index.get(name), 'Version')));
 
 /** The real package for a name, which may be virtual. */
 function candidate(index: PackageIndex, wanted: Wanted): string {
   const [name, ...others] = index.candidates(wanted.name);
   if (!name) throw new Error(`Unable to locate package ${wanted.name}`);
-  if (others.length > 0)
+  if (others.length > 0) {
     throw new Error(
       `Package '${wanted.name}' has no installation candidate\nChoose one of: ${name} ${others.join(' ')}`,
     );
+  }
   const version = field(index.get(name), 'Version');
   if (fits(wanted, version)) return name;
   throw new Error(`Version '${wanted.version}' for '${name}' was not found\nDebian 13 has ${name}=${version}`);
@@ -47,8 +54,10 @@ export async function install(wanted: Wanted[], existing: ReadonlySet<string>, s
   const packages: Unpacked[] = [];
   const isInstalled = (name: string) =>
     existing.has(`${recordDirectory}/${name}`) || packages.some((each) => each.name === name);
-  const addFrom = async (repository: Repository, these: Wanted[]) =>
-    packages.push(...(await unpack(repository, resolve(repository.index, these, isInstalled))));
+  const addFrom = async (repository: Repository, these: Wanted[]) => {
+    const names = resolve(repository.index, these, isInstalled);
+    packages.push(...(await unpack(repository, names)));
+  };
 
   const present = wanted.filter(
     ({ name, version }) => !version && (isInstalled(name) || markersOf(name).some((path) => existing.has(path))),
@@ -57,10 +66,9 @@ export async function install(wanted: Wanted[], existing: ReadonlySet<string>, s
   if (missing.length === 0) return { present, packages };
 
   const { selections, course, unpack: unpackBundled } = await openBundle(sources.bundled);
-  const inCourse = missing.filter((each) =>
-    course.index.candidates(each.name).some((name) => fits(each, field(course.index.get(name), 'Version'))),
-  );
+  const inCourse = missing.filter((each) => offers(course.index, each));
   await addFrom(course, inCourse);
+
   const remote: Wanted[] = [];
   for (const each of missing.filter((one) => !inCourse.includes(one))) {
     const selection = selections.get(each.name);
@@ -72,17 +80,23 @@ export async function install(wanted: Wanted[], existing: ReadonlySet<string>, s
   const repository = await sources.archive.open(client).catch((error) => {
     const hasProgram = (name: string) => existing.has(`bin/${name}`) || existing.has(`usr/bin/${name}`);
     const needed = remote.find(({ name, version }) => version || !hasProgram(substituteFor(name)));
-    if (needed && !(error instanceof MirrorError && error.status === 504)) throw error;
-    if (needed)
-      throw new Error(
-        `Unable to locate package ${needed.name}\nBundled packages: ${[...selections.keys()].join(' ')}\nOthers need Drydock's local server and the internet, or an entry under "packages" in the course.`,
-      );
-    for (const { name } of remote)
-      client.note(
-        `skipped ${name}, which is not bundled: many images work without it${name === 'vim' ? '. vim-tiny is bundled' : ''}`,
-      );
-    return undefined;
+    if (!needed) {
+      for (const { name } of remote) client.note(skippedNote(name));
+      return undefined;
+    }
+
+    const isUnreachable = error instanceof MirrorError && error.status === 504;
+    if (!isUnreachable) throw error;
+    const bundledNames = [...selections.keys()].join(' ');
+    throw new Error(
+      `Unable to locate package ${needed.name}\nBundled packages: ${bundledNames}\nOthers need Drydock's local server and the internet, or an entry under "packages" in the course.`,
+    );
   });
   if (repository) await addFrom(repository, remote);
   return { present, packages };
+}
+
+function skippedNote(name: string): string {
+  const note = `skipped ${name}, which is not bundled: many images work without it`;
+  return name === 'vim' ? `${note}. vim-tiny is bundled` : note;
 }

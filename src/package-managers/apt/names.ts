@@ -1,16 +1,43 @@
 // Translates the package names that Dockerfiles use into those of Debian 13, and relates them to what the images have.
 
-const table = (text: string) => new Map(text.split(/\s+/).map((pair) => pair.split('=') as [string, string]));
+const table = (entries: Record<string, string>) => new Map(Object.entries(entries));
 
 /** Names of older releases and of Ubuntu, whose tags all run Debian 13. */
-const formerNames = table(`dnsutils=bind9-dnsutils libgl1-mesa-glx=libgl1 mysql-client=mariadb-client
-  netcat=netcat-openbsd python=python-is-python3 python-dev=python3-dev python-pip=python3-pip`);
+const formerNames = table({
+  dnsutils: 'bind9-dnsutils',
+  'libgl1-mesa-glx': 'libgl1',
+  'mysql-client': 'mariadb-client',
+  netcat: 'netcat-openbsd',
+  python: 'python-is-python3',
+  'python-dev': 'python3-dev',
+  'python-pip': 'python3-pip',
+});
 
-const alpineNames = table(`bind-tools=bind9-dnsutils build-base=build-essential busybox-extras=busybox gcompat=libc6
-  iputils=iputils-ping jpeg-dev=libjpeg-dev libc-dev=libc6-dev libc6-compat=libc6 libpq=libpq5 libstdc++=libstdc++6
-  linux-headers=linux-libc-dev mariadb-dev=libmariadb-dev musl-dev=libc6-dev openssh=openssh-client
-  openssl-dev=libssl-dev postgresql-dev=libpq-dev postgresql-libs=libpq5 procps-ng=procps redis=redis-server
-  shadow=passwd sqlite=sqlite3 xz=xz-utils zlib-dev=zlib1g-dev`);
+const alpineNames = table({
+  'bind-tools': 'bind9-dnsutils',
+  'build-base': 'build-essential',
+  'busybox-extras': 'busybox',
+  gcompat: 'libc6',
+  iputils: 'iputils-ping',
+  'jpeg-dev': 'libjpeg-dev',
+  'libc-dev': 'libc6-dev',
+  'libc6-compat': 'libc6',
+  libpq: 'libpq5',
+  'libstdc++': 'libstdc++6',
+  'linux-headers': 'linux-libc-dev',
+  'mariadb-dev': 'libmariadb-dev',
+  'musl-dev': 'libc6-dev',
+  openssh: 'openssh-client',
+  'openssl-dev': 'libssl-dev',
+  'postgresql-dev': 'libpq-dev',
+  'postgresql-libs': 'libpq5',
+  'procps-ng': 'procps',
+  redis: 'redis-server',
+  shadow: 'passwd',
+  sqlite: 'sqlite3',
+  xz: 'xz-utils',
+  'zlib-dev': 'zlib1g-dev',
+});
 
 export function debianName(name: string, isAlpine: boolean): string {
   if (!isAlpine) return formerNames.get(name) ?? name;
@@ -18,14 +45,32 @@ export function debianName(name: string, isAlpine: boolean): string {
   return alpineNames.get(translated) ?? debianName(translated, false);
 }
 
-const markers = table(`busybox=bin/busybox gettext-base=usr/bin/envsubst libc6=lib/libc.so.6
-  python-is-python3=usr/bin/python python3-pip=usr/local/bin/pip python3-venv=usr/local/bin/pip`);
+const markers = table({
+  busybox: 'bin/busybox',
+  'gettext-base': 'usr/bin/envsubst',
+  libc6: 'lib/libc.so.6',
+  'python-is-python3': 'usr/bin/python',
+  'python3-pip': 'usr/local/bin/pip',
+  'python3-venv': 'usr/local/bin/pip',
+});
 
 /** The images have no dpkg database. One of these files shows that an image includes the package. */
 export const markersOf = (name: string): string[] => [markers.get(name) ?? `usr/bin/${name}`, `usr/sbin/${name}`];
 
-const substitutes = table(`apt-transport-https=sh gettext=envsubst gnupg=sh gnupg2=sh inetutils-ping=ping lsb-release=sh
-  ncat=nc net-tools=netstat netcat-traditional=nc tzdata=sh vim=vi vim-nox=vi`);
+const substitutes = table({
+  'apt-transport-https': 'sh',
+  gettext: 'envsubst',
+  gnupg: 'sh',
+  gnupg2: 'sh',
+  'inetutils-ping': 'ping',
+  'lsb-release': 'sh',
+  ncat: 'nc',
+  'net-tools': 'netstat',
+  'netcat-traditional': 'nc',
+  tzdata: 'sh',
+  vim: 'vi',
+  'vim-nox': 'vi',
+});
 
 /** Without Debian's archive, a package is skipped if the image has this program, since most Dockerfiles then work. */
 export const substituteFor = (name: string): string =>
@@ -38,7 +83,10 @@ export const omitted = new Set(
 );
 
 /** Undeclared dependencies: the C headers, which apt installs as recommended, and every system's terminal descriptions. */
-export const implied = table('gcc=libc6-dev libtinfo6=ncurses-base');
+export const implied = table({
+  gcc: 'libc6-dev',
+  libtinfo6: 'ncurses-base',
+});
 
 /** The images have stubs of these libraries (`standIns` in their recipes), which a package's real ones must override. */
 export const stubbedLibrary =

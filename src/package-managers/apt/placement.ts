@@ -14,6 +14,21 @@ const libraries = 'usr/lib/i386-linux-gnu';
 /** What slim images leave out, the marker that would turn pip off, and a debugging tool of GCC that takes 38 MB. */
 const unwanted = /^usr\/share\/(doc\/(?![^/]+\/copyright$)|(man|info|locale|lintian)\/)|\/EXTERNALLY-MANAGED$|lto-dump/;
 
+/** Removal leaves configuration, and what bundled packages share: libraries in /lib and the terminal descriptions. */
+const keptOnRemoval = /^(etc|lib|usr\/share\/terminfo)\//;
+
+/**
+ * Replaces a library that the image has with a link to it. The loader prefers Debian's directory to /lib, and the
+ * image's programs must keep their C library.
+ */
+function preferImageLibrary(entry: Entry, existing: ReadonlySet<string>): Entry {
+  const { name } = entry.header;
+  if (!name.startsWith(`${libraries}/`)) return entry;
+  const library = name.slice(libraries.length + 1);
+  const isInImage = existing.has(`lib/${library}`) && !stubbedLibrary.test(library);
+  return isInImage ? linkEntry(name, `/lib/${library}`) : entry;
+}
+
 /** `existing` has the container's paths, without the links that may be replaced. */
 export function place(packages: Unpacked[], existing: ReadonlySet<string>): Entry[] {
   const placed = new Map<string, Entry>();
@@ -24,15 +39,13 @@ export function place(packages: Unpacked[], existing: ReadonlySet<string>): Entr
       const { name } = entry.header;
       if (!name || existing.has(name) || placed.has(name) || unwanted.test(name)) return;
       placed.set(name, entry);
-      // Bundled packages share their libraries in /lib, and the terminal descriptions.
-      if (!isDirectory(entry) && !/^(etc|lib|usr\/share\/terminfo)\//.test(name)) removable.push(`/${name}\0`);
+      if (!isDirectory(entry) && !keptOnRemoval.test(name)) removable.push(`/${name}\0`);
     };
-    for (const entry of new FileTree().apply([...each.entries, ...configure(each)]).entries.values()) {
+
+    const tree = new FileTree().apply([...each.entries, ...configure(each)]);
+    for (const entry of tree.entries.values()) {
       const { name } = entry.header;
-      const library = name.startsWith(`${libraries}/`) ? name.slice(libraries.length + 1) : '';
-      // The loader prefers this directory to /lib, and the image's programs must keep their C library.
-      const isInImage = library && existing.has(`lib/${library}`) && !stubbedLibrary.test(library);
-      add(isInImage ? linkEntry(name, `/lib/${library}`) : entry);
+      add(preferImageLibrary(entry, existing));
       // On Debian, /bin, /sbin and /lib are links into /usr.
       const isProgram = /^usr\/s?bin\/[^/]+$/.test(name);
       if (isProgram || name === libraries) add(linkEntry(name.slice('usr/'.length), `/${name}`));

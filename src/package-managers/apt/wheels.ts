@@ -9,12 +9,18 @@ import { type DebianArchive, type Repository, unpack } from './archive.ts';
 import { configure } from './configure.ts';
 import { field } from './deb.ts';
 
-/** By project: the module that it is imported as, and its Debian packages. */
-const projects = new Map([
-  ['numpy', ['numpy', 'python3-numpy']],
-  ['pandas', ['pandas', 'python3-pandas', 'python3-pandas-lib']],
-  ['pillow', ['PIL', 'python3-pil']],
-  ['scipy', ['scipy', 'python3-scipy']],
+interface Recipe {
+  /** The name that Python code imports. */
+  module: string;
+  debianPackage: string;
+  extraPackages?: string[];
+}
+
+const projects = new Map<string, Recipe>([
+  ['numpy', { module: 'numpy', debianPackage: 'python3-numpy' }],
+  ['pandas', { module: 'pandas', debianPackage: 'python3-pandas', extraPackages: ['python3-pandas-lib'] }],
+  ['pillow', { module: 'PIL', debianPackage: 'python3-pil' }],
+  ['scipy', { module: 'scipy', debianPackage: 'python3-scipy' }],
 ]);
 
 /** Not "1debian", which marks the bundled wheels. */
@@ -23,7 +29,18 @@ const tag = 'cp313-cp313-linux_i686';
 const sitePackages = 'usr/lib/python3/dist-packages/';
 const inImage = /^lib(c6|gcc-s1|stdc\+\+6|zstd1|python.*)$/;
 
-/** The loader reuses a library that is already loaded under the wanted name. Each round loads those whose own are. */
+const libraryPath = /^usr\/lib\/i386-linux-gnu\/(?<library>[^/]+\.so\.\d+)$/;
+const copyrightPath = /^usr\/share\/doc\/(?<owner>[^/]+)\/copyright$/;
+const metadataPath = /^[^/]+-info\/(METADATA|PKG-INFO)$/;
+/** The position before a module's first import, apart from those of `__future__`. */
+const beforeFirstImport = /^(?=(import|from) (?!__future__)\S+( import |$| as ))/m;
+/** "2.2.4" of "1:2.2.4+ds-1". */
+const upstreamVersion = /^(?:\d+:)?(?<version>[\d.]*\d)/;
+
+/**
+ * The loader reuses a library that is already loaded under the wanted name. Each round loads the libraries whose
+ * dependencies are loaded.
+ */
 const preloader = `import ctypes, glob, os
 pending = glob.glob(os.path.join(glob.escape(os.path.dirname(__file__)), '.libs', '*'))
 for path in pending * len(pending):
@@ -33,34 +50,45 @@ for path in pending * len(pending):
         pass
 `;
 
-async function buildWheel(repository: Repository, stem: string, version: string, [module, ...names]: string[]) {
+/** Where a file of a Debian package goes, if the wheel includes it. `info` is the .dist-info directory. */
+function pathInWheel(path: string, module: string, info: string): string | undefined {
+  const library = libraryPath.exec(path)?.groups?.library;
+  if (library) return `${module}/.libs/${library}`;
+  const owner = copyrightPath.exec(path)?.groups?.owner;
+  if (owner) return `${info}/licenses/${owner}`;
+
+  if (!path.startsWith(sitePackages)) return undefined;
+  const name = path.slice(sitePackages.length);
+  if (metadataPath.test(name)) return `${info}/METADATA`;
+  if (name.startsWith(`${module}/`) && !name.includes('/tests/')) return name;
+  return undefined;
+}
+
+async function buildWheel(repository: Repository, stem: string, version: string, recipe: Recipe) {
+  const { module, debianPackage, extraPackages = [] } = recipe;
+  const names = [debianPackage, ...extraPackages];
   const isProvided = (name: string) => !name.startsWith('lib') || inImage.test(name);
   const packages = await unpack(repository, repository.index.withDependencies(names, isProvided));
   const tree = new FileTree().apply(packages.flatMap((each) => [...each.entries, ...configure(each)]));
+
   const info = `${stem}.dist-info`;
   const files: Record<string, Uint8Array> = {};
   for (const path of tree.entries.keys()) {
     const { header, data = new Uint8Array() } = tree.stat(path) ?? {};
     if (header?.type !== 'file') continue;
-    const library = /^usr\/lib\/i386-linux-gnu\/([^/]+\.so\.\d+)$/.exec(path)?.[1];
-    const name = path.startsWith(sitePackages) ? path.slice(sitePackages.length) : '';
-    if (library) files[`${module}/.libs/${library}`] = data;
-    else if (/^usr\/share\/doc\/[^/]+\/copyright$/.test(path)) files[`${info}/licenses/${path.split('/')[3]}`] = data;
-    else if (/^[^/]+-info\/(METADATA|PKG-INFO)$/.test(name)) files[`${info}/METADATA`] = data;
-    else if (name.startsWith(`${module}/`) && !name.includes('/tests/')) files[name] = data;
+    const name = pathInWheel(path, module, info);
+    if (name) files[name] = data;
   }
+
   const edit = (name: string, pattern: RegExp, replacement: string) => {
     files[name] = toBytes(new TextDecoder().decode(files[name]).replace(pattern, replacement));
   };
   edit(`${info}/METADATA`, /^Version: .*/m, `Version: ${version}`);
-  edit(
-    `${module}/__init__.py`,
-    /^(?=(import|from) (?!__future__)\S+( import |$| as ))/m,
-    'from . import _drydock_libs\n',
-  );
+  edit(`${module}/__init__.py`, beforeFirstImport, 'from . import _drydock_libs\n');
   files[`${module}/_drydock_libs.py`] = toBytes(preloader);
   files[`${info}/WHEEL`] = toBytes(`Wheel-Version: 1.0\nRoot-Is-Purelib: false\nBuild: ${buildTag}\nTag: ${tag}\n`);
-  files[`${info}/RECORD`] = toBytes([...Object.keys(files), `${info}/RECORD`].map((name) => `${name},,\n`).join(''));
+  const recorded = [...Object.keys(files), `${info}/RECORD`];
+  files[`${info}/RECORD`] = toBytes(recorded.map((name) => `${name},,\n`).join(''));
   // Not deflated: a node inflates slowly.
   return zipSync(files, { level: 0, mtime: new Date(2000, 0) }) as Bytes;
 }
@@ -68,10 +96,19 @@ async function buildWheel(repository: Repository, stem: string, version: string,
 /** The wheel of Debian's one version, if the project is among these and the archive can be read. */
 export async function debianWheel(archive: DebianArchive, project: string, client: Client) {
   const recipe = projects.get(project);
-  const repository = recipe && (await archive.open(client).catch((error) => void client.note(messageOf(error))));
-  const [name] = (recipe?.[1] && repository?.index.candidates(recipe[1])) || [];
-  if (!recipe || !repository || !name) return undefined;
-  const version = /^(?:\d+:)?([\d.]*\d)/.exec(field(repository.index.get(name), 'Version'))?.[1] ?? '';
+  if (!recipe) return undefined;
+  let repository: Repository;
+  try {
+    repository = await archive.open(client);
+  } catch (error) {
+    client.note(messageOf(error));
+    return undefined;
+  }
+  const [name] = repository.index.candidates(recipe.debianPackage);
+  if (!name) return undefined;
+
+  const debianVersion = field(repository.index.get(name), 'Version');
+  const version = upstreamVersion.exec(debianVersion)?.groups?.version ?? '';
   const stem = `${project}-${version}`;
   const build = () => {
     client.note(`${project} ${version} is Debian's build, which has only this version`);

@@ -23,8 +23,10 @@ export class PackageCache {
   /** `age` is in ms. Sandboxes have different clocks, so it may be negative. */
   async get(url: string): Promise<{ bytes: Bytes; age: number } | undefined> {
     const entry = (await this.#entries()).find((each) => each.url === url);
-    const bytes = entry && (await this.#store?.get(entry.key).catch(() => undefined));
-    return entry && bytes && { bytes: bytes as Bytes, age: this.#clock.now() - entry.time };
+    if (!entry) return undefined;
+    const bytes = await this.#store?.get(entry.key).catch(() => undefined);
+    if (!bytes) return undefined;
+    return { bytes: bytes as Bytes, age: this.#clock.now() - entry.time };
   }
 
   /** Evicts the oldest entries beyond the capacity. */
@@ -34,7 +36,8 @@ export class PackageCache {
       if (entry.url !== url) total += entry.size;
       if (entry.url === url || total > this.#capacity) await this.#store?.delete(entry.key).catch(() => {});
     }
-    await this.#store?.put(`${Math.round(this.#clock.now())} ${bytes.length} ${url}`, bytes).catch(() => {});
+    const key = `${Math.round(this.#clock.now())} ${bytes.length} ${url}`;
+    await this.#store?.put(key, bytes).catch(() => {});
   }
 
   /** Newest first. */

@@ -8,9 +8,10 @@ import { type PythonIndex, simpleJson } from '../pip/package-index.ts';
 import { type Client, MirrorError } from './upstream.ts';
 
 // No npm package starts with an underscore.
-const pythonPath = /^\/_pypi\/simple\/([a-zA-Z\d][\w.-]{0,199})\/([^/]*)$/;
-const npmPath = new RegExp(`^/(${npmName})$`);
-const pinsPath = /^\/_pypi\/pins\/((?:[a-zA-Z\d][\w.-]{0,199}==[\d.]{1,50}(?:,|$)){1,200})$/;
+const pythonPath = /^\/_pypi\/simple\/(?<project>[a-zA-Z\d][\w.-]{0,199})\/(?<filename>[^/]*)$/;
+const npmPath = new RegExp(`^/(?<name>${npmName})$`);
+/** "/_pypi/pins/flask==3.0,redis==5.0". */
+const pinsPath = /^\/_pypi\/pins\/(?<pins>(?:[a-zA-Z\d][\w.-]{0,199}==[\d.]{1,50}(?:,|$)){1,200})$/;
 
 const maxClients = 256;
 const maxNotes = 20;
@@ -48,7 +49,9 @@ export class PackageMirror {
     if (target === '/_notes') return respondWith([...this.takeNotes(ip), ''].join('\n'));
     const note = (text: string) => {
       const notes = this.#notes.get(ip) ?? new Set<string>();
-      if (notes.size < maxNotes) setNewest(this.#notes, ip, notes.add(text), maxClients);
+      if (notes.size >= maxNotes) return;
+      notes.add(text);
+      setNewest(this.#notes, ip, notes, maxClients);
     };
     try {
       const path = decodeURIComponent(target.replace(/\?.*/, ''));
@@ -63,16 +66,19 @@ export class PackageMirror {
   }
 
   async #route(path: string, client: Client): Promise<Response> {
-    const pins = pinsPath.exec(path)?.[1]?.match(/[^,]+/g);
-    if (pins) return json(await this.#python.checkPins(pins, client));
-    const [, project, filename] = pythonPath.exec(path) ?? [];
-    if (project && filename === 'bundled')
+    const pins = pinsPath.exec(path)?.groups?.pins;
+    if (pins) return json(await this.#python.checkPins(pins.split(',').filter(Boolean), client));
+
+    const { project, filename } = pythonPath.exec(path)?.groups ?? {};
+    if (project && filename === 'bundled') {
       return json(await this.#python.bundledPage(project, client), 200, simpleJson);
+    }
     if (project && filename) return respondWith(await this.#python.file(project, filename, client));
     if (project) return json(await this.#python.page(project, client), 200, simpleJson);
+
     const release = parseTarballPath(path);
     if (release) return respondWith(await this.#npm.tarball(release.name, release.version, client));
-    const name = npmPath.exec(path)?.[1];
+    const name = npmPath.exec(path)?.groups?.name;
     if (!name) throw new MirrorError(404, "Drydock's package mirror only serves packages");
     return json(await this.#npm.packument(name, client));
   }

@@ -63,8 +63,9 @@ export class Upstream {
     const cached = await this.#cache.get(url);
     const known: T[] = cached ? JSON.parse(new TextDecoder().decode(cached.bytes)) : [];
     // Until this node has reached the registry, a fresh listing may name files that it cannot download.
-    if (cached && Math.abs(cached.age) < listingLifetimeMs && this.#contacted.has(new URL(url).host))
-      return { items: known };
+    const isFresh = cached !== undefined && Math.abs(cached.age) < listingLifetimeMs;
+    if (isFresh && this.#contacted.has(new URL(url).host)) return { items: known };
+
     try {
       const { bytes, source } = await this.#download(url, accept, client);
       const items = await parse(new TextDecoder().decode(bytes), source);
@@ -88,7 +89,11 @@ export class Upstream {
   async file(url: string, verify: ((bytes: Bytes) => Promise<unknown>) | undefined, client: Client): Promise<Bytes> {
     if (!verify) return (await this.#download(url, '*/*', client)).bytes;
     const cached = await this.cachedFile(url);
-    if (cached && (await Promise.allSettled([verify(cached)]))[0].status === 'fulfilled') return cached;
+    if (cached) {
+      const [verification] = await Promise.allSettled([verify(cached)]);
+      if (verification.status === 'fulfilled') return cached;
+    }
+
     const { bytes } = await this.#download(url, '*/*', client);
     await verify(bytes).catch((error) => {
       throw new MirrorError(502, `${url} was rejected: ${messageOf(error)}`);
@@ -104,7 +109,9 @@ export class Upstream {
       const silent = new MirrorError(504, `${host} sent nothing for ${idleTimeoutMs / 1000} s`);
       client.signal.throwIfAborted();
       if (!fetch) throw new MirrorError(504, 'this sandbox is isolated from the package registries');
-      if (this.#clock.now() - (this.#timedOutAt.get(host) ?? -Infinity) < 2 * idleTimeoutMs) throw silent;
+      const timedOutAt = this.#timedOutAt.get(host);
+      const timedOutRecently = timedOutAt !== undefined && this.#clock.now() - timedOutAt < 2 * idleTimeoutMs;
+      if (timedOutRecently) throw silent;
       this.#countRequest();
 
       const stop = new AbortController();
@@ -119,6 +126,7 @@ export class Upstream {
         if (response.status !== 200 && response.status !== 404) this.#contacted.delete(host);
         checkStatus(url, response);
         checkSize(url, Number(response.headers.get('content-length')));
+
         let counted = 0;
         const bytes = await bodyOf(response, (size) => {
           this.#usage.bytes += size - counted;
@@ -132,8 +140,9 @@ export class Upstream {
         client.signal.throwIfAborted();
         if (error instanceof MirrorError) throw error;
         this.#contacted.delete(host);
-        if (!stop.signal.aborted)
+        if (!stop.signal.aborted) {
           throw new MirrorError(504, `the page's request to ${host} failed: ${messageOf(error)}`);
+        }
         this.#timedOutAt.set(host, this.#clock.now());
         throw silent;
       } finally {
@@ -153,11 +162,13 @@ export class Upstream {
   #countRequest(): void {
     const minute = Math.floor(this.#clock.now() / 60_000);
     if (minute !== this.#usage.minute) this.#usage = { minute, requests: 0, bytes: 0 };
-    if (++this.#usage.requests > limits.requestsPerMinute || this.#usage.bytes > limits.bytesPerMinute)
+    this.#usage.requests++;
+    if (this.#usage.requests > limits.requestsPerMinute || this.#usage.bytes > limits.bytesPerMinute) {
       throw new MirrorError(
         429,
         `a node may make ${limits.requestsPerMinute} requests and download ${formatMegabytes(limits.bytesPerMinute)} a minute: try again in a minute`,
       );
+    }
   }
 }
 
@@ -169,6 +180,7 @@ function checkStatus(url: string, { status }: Response): void {
 }
 
 function checkSize(url: string, size: number): void {
-  if (size > limits.fileBytes)
+  if (size > limits.fileBytes) {
     throw new MirrorError(413, `${url} is larger than ${formatMegabytes(limits.fileBytes)}, the limit for a package`);
+  }
 }

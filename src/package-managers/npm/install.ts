@@ -2,7 +2,8 @@
 
 import { type Bytes, type Entry, fileEntry } from '../../image-store/file-tree.ts';
 import { baseName, cleanPath } from '../../image-store/patterns.ts';
-import { assume, assumeNone, type Invocation, type PackageJson } from './invocation.ts';
+import { pluralize } from '../../lib/pluralize.ts';
+import { assume, assumeNone, type Invocation, isCleanInstall, type PackageJson } from './invocation.ts';
 import { dependenciesOf, fitsPlatform, type Locked, type LockedTree, reachable, readLockFile } from './lock.ts';
 import { readTarball } from './tarball.ts';
 import { fitsEngines } from './versions.ts';
@@ -20,48 +21,68 @@ export const isForOtherPlatform = (locked: Locked): boolean => Boolean(locked.op
 export const assumeNoScripts = ({ scripts }: PackageJson): void =>
   assumeNone(scripts, `${installScripts} prepublish preprepare prepare postprepare dependencies`);
 
-function plan({ args: [command, ...flags], files, manifest, manifestText, lockFile, isProduction }: Invocation) {
+/** Checks that the shortcut applies, and selects the locked packages to install. */
+function plan(invocation: Invocation) {
+  const { args, files, manifest, manifestText, lockFile, isProduction } = invocation;
+  const flags = args.slice(1);
   assume(manifestText !== undefined, 'package.json');
   for (const file of files) assume(['package-lock.json', 'yarn.lock'].includes(file), `no ${file}`);
   for (const flag of flags) assume(isSupportedFlag(flag), `no ${flag}`);
   assumeNone(manifest, 'overrides os cpu libc');
   assumeNoScripts(manifest);
+
   const { version, tree } = readLockFile(lockFile);
-  assume(version > 1 || command?.startsWith('c'), 'a lock file that npm would not upgrade');
+  assume(version > 1 || isCleanInstall(invocation), 'a lock file that npm would not upgrade');
   assume(reachable(tree, manifest, true).size === tree.size, 'a lock file without unused packages');
+
   const withDev = !isProduction && !flags.some((flag) => omitsDev.test(flag));
   const wanted = reachable(tree, manifest, withDev, isForOtherPlatform);
   return { tree, wanted };
 }
 
+const textOf = (file: Entry | undefined) => new TextDecoder().decode(file?.data);
+const ordinaryProgramName = /^\w[\w.-]*$/;
+const windowsShebang = /^#!.*\r/;
+
+/** Makes the programs of the package at `path` executable, and returns their links in .bin. */
+function linkPrograms(path: string, programs: Record<string, string>, files: Map<string, Entry>): Entry[] {
+  const folder = path.replace(/^(.*\/)?node_modules\//, '');
+  const nodeModules = path.slice(0, -folder.length);
+  const links: Entry[] = [];
+  for (const [program, target] of Object.entries(programs)) {
+    const file = files.get(cleanPath(target));
+    assume(file && ordinaryProgramName.test(program) && !windowsShebang.test(textOf(file)), 'ordinary programs');
+    file.header.mode = 0o755;
+    const linkname = `../${folder}/${file.header.name}`;
+    links.push({ header: { name: `${nodeModules}.bin/${program}`, type: 'symlink', size: 0, linkname } });
+  }
+  return links;
+}
+
 /** A package's files at `path`, and the links to its programs. */
 function place(tree: LockedTree, path: string, name: string, entries: Entry[]): Entry[] {
   const files = new Map(entries.map((entry) => [entry.header.name, entry]));
-  const textOf = (file: string) => new TextDecoder().decode(files.get(file)?.data);
-  const manifest: PackageJson = JSON.parse(textOf('package.json'));
+  const manifest: PackageJson = JSON.parse(textOf(files.get('package.json')));
   assumeNone(manifest.scripts, installScripts);
   assumeNone(manifest, 'libc');
   assume(fitsPlatform(manifest) && !files.has('binding.gyp'), 'portable packages');
-  assume(manifest.bin ? !Array.isArray(manifest.bin) : !manifest.directories?.bin, 'programs that are listed by name');
+  const listsProgramsByName = manifest.bin ? !Array.isArray(manifest.bin) : !manifest.directories?.bin;
+  assume(listsProgramsByName, 'programs that are listed by name');
   // Version 1 of the lock file does not record peers.
   dependenciesOf(tree, path, manifest);
 
   const { bin = {} } = manifest;
-  const folder = path.replace(/^(.*\/)?node_modules\//, '');
-  const programs = Object.entries(typeof bin === 'string' ? { [baseName(name)]: bin } : bin);
-  const links = programs.map(([program, target]): Entry => {
-    const file = files.get(cleanPath(target));
-    assume(file && /^\w[\w.-]*$/.test(program) && !/^#!.*\r/.test(textOf(file.header.name)), 'ordinary programs');
-    file.header.mode = 0o755;
-    const link = `${path.slice(0, -folder.length)}.bin/${program}`;
-    return { header: { name: link, type: 'symlink', size: 0, linkname: `../${folder}/${file.header.name}` } };
-  });
-  const placed = [...files].flatMap(([original, { header, data = new Uint8Array() }]) => {
+  const programs = typeof bin === 'string' ? { [baseName(name)]: bin } : bin;
+  const links = linkPrograms(path, programs, files);
+
+  const placed: Entry[] = [];
+  for (const [original, { header, data = new Uint8Array() }] of files) {
+    // npm renames .gitignore to .npmignore, or drops it if that exists.
     const file = original.replace(/(^|\/)\.gitignore$/, '$1.npmignore');
-    return file !== original && files.has(file)
-      ? []
-      : fileEntry(`${path}/${file}`, data, 0o644 | ((header.mode ?? 0) & 0o111));
-  });
+    if (file !== original && files.has(file)) continue;
+    const executeBits = (header.mode ?? 0) & 0o111;
+    placed.push(fileEntry(`${path}/${file}`, data, 0o644 | executeBits));
+  }
   return [...placed, ...links];
 }
 
@@ -76,6 +97,7 @@ export async function unpack(tree: LockedTree, wanted: LockedTree, download: Dow
     const { dependencies } = locked;
     for (const needed of dependenciesOf(tree, path, { dependencies })) assume(wanted.has(needed), needed);
   }
+
   let size = 0;
   const packages = await Promise.all(
     [...wanted]
@@ -87,14 +109,17 @@ export async function unpack(tree: LockedTree, wanted: LockedTree, download: Dow
         return place(tree, path, locked.name, entries);
       }),
   );
+
   // Of two programs with one name, the first is linked.
   const entries = new Map<string, Entry>();
-  for (const entry of packages.flat()) if (!entries.has(entry.header.name)) entries.set(entry.header.name, entry);
+  for (const entry of packages.flat()) {
+    if (!entries.has(entry.header.name)) entries.set(entry.header.name, entry);
+  }
   return [...entries.values()];
 }
 
 export const summarize = (count: number): string =>
-  count === 0 ? 'up to date' : `added ${count} package${count === 1 ? '' : 's'}`;
+  count === 0 ? 'up to date' : `added ${pluralize(count, 'package')}`;
 
 export async function installLocked(invocation: Invocation, download: Download) {
   const { tree, wanted } = plan(invocation);

@@ -33,6 +33,9 @@ export interface Invocation {
   listing: string[];
 }
 
+/** Whether an installation command is `npm ci` or `npm clean-install`. */
+export const isCleanInstall = ({ args }: Invocation): boolean => args[0]?.startsWith('c') ?? false;
+
 export const hasInstallScript = ({ scripts }: PackageJson): boolean =>
   Boolean(scripts?.preinstall || scripts?.install || scripts?.postinstall);
 
@@ -41,6 +44,7 @@ export function assume(condition: unknown, what: string): asserts condition {
   if (!condition) throw new Error(`the shortcut needs ${what}`);
 }
 
+/** Declines if the object has one of the `keys`, which are separated by spaces. */
 export function assumeNone(object: object | undefined, keys: string): void {
   for (const key of keys.split(' ')) assume(!(object && key in object), `no "${key}"`);
 }
@@ -52,9 +56,11 @@ export function readInvocation(body: string): Invocation {
   const manifestText = text === 'absent' ? undefined : text.replace(/^\uFEFF/, '');
   const manifest: PackageJson = JSON.parse(manifestText ?? '{}');
   const files = lines(listed);
+
   assume(!/^export npm_config_/im.test(exports), 'the default configuration');
   assume(!files.some((name) => /(npmrc|package\.json)$/.test(name)), 'no .npmrc or enclosing project');
   assumeNone(manifest, 'workspaces devEngines');
+
   const isProduction = /^export NODE_ENV='production'$/m.test(exports);
   return {
     directory: directory.slice(0, -1),

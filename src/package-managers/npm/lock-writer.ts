@@ -27,81 +27,127 @@ const firstKeys = 'name version lockfileVersion resolved integrity requires pack
  */
 function computeFlags(root: Package): Map<Package, Set<Flag>> {
   const result = new Map(root.descendants.map((each) => [each, new Set(flags)]));
-  const clear = (target: Package | undefined, flag: Flag): void => {
-    if (!target || !result.get(target)?.delete(flag)) return;
-    for (const { section, to } of target.dependencies.values())
-      if (section === 'required' || (section === 'peer' && flag !== 'peer')) clear(to, flag);
-  };
+  const has = (target: Package, flag: Flag) => result.get(target)?.has(flag) ?? false;
+
+  function clearWithDependencies(target: Package | undefined, flag: Flag): void {
+    if (!target || !has(target, flag)) return;
+    result.get(target)?.delete(flag);
+    for (const { section, to } of target.dependencies.values()) {
+      const spreads = section === 'required' || (section === 'peer' && flag !== 'peer');
+      if (spreads) clearWithDependencies(to, flag);
+    }
+  }
+
+  function clearAncestors({ parent }: Package, flag: Flag): void {
+    if (!parent || !has(parent, flag)) return;
+    result.get(parent)?.delete(flag);
+    clearAncestors(parent, flag);
+  }
+
+  /** Whether the target of a dependency may keep a flag. */
+  function keeps(dependency: Dependency, flag: Flag): boolean {
+    const { from } = dependency;
+    if (has(from, flag) || flagTests[flag](dependency)) return true;
+    return flag === 'devOptional' && (has(from, 'dev') || has(from, 'optional'));
+  }
+
   const visited = new Set<Package>();
-  const visit = (current: Package) => {
+  function visit(current: Package): void {
     if (visited.has(current)) return;
     visited.add(current);
-    const has = (flag: Flag) => result.get(current)?.has(flag);
-    for (const flag of flags.filter((each) => !has(each)))
-      for (let above = current.parent; above && result.get(above)?.delete(flag); ) above = above.parent;
-    for (const dependency of current.dependencies.values()) {
-      const keeps = (flag: Flag) =>
-        has(flag) || flagTests[flag](dependency) || (flag === 'devOptional' && (has('dev') || has('optional')));
-      for (const flag of flags.filter((each) => !keeps(each))) clear(dependency.to, flag);
+    for (const flag of flags) {
+      if (!has(current, flag)) clearAncestors(current, flag);
     }
-    for (const { to } of [...current.dependencies.values()].reverse()) if (to) visit(to);
-  };
+    const dependencies = [...current.dependencies.values()];
+    for (const dependency of dependencies) {
+      const lost = flags.filter((flag) => !keeps(dependency, flag));
+      for (const flag of lost) clearWithDependencies(dependency.to, flag);
+    }
+    for (const { to } of dependencies.toReversed()) {
+      if (to) visit(to);
+    }
+  }
+
   visit(root);
   assume(visited.size === result.size + 1, 'a tree without unused packages');
   return result;
 }
 
 function programsOf({ name = '', bin = {} }: PackageJson): Record<string, string> {
-  assume(typeof bin === 'string' ? name : !Array.isArray(bin), 'programs that are listed by name');
-  const listed = Object.entries(typeof bin === 'string' ? { [name]: bin } : (bin ?? {}));
-  for (const [program, path] of listed) assume(!/[\\:]|\.\./.test(program + path), 'ordinary programs');
-  return Object.fromEntries(listed.filter(([, path]) => path).map(([key, path]) => [baseName(key), cleanPath(path)]));
+  const hasNames = typeof bin === 'string' ? Boolean(name) : !Array.isArray(bin);
+  assume(hasNames, 'programs that are listed by name');
+  const listed = typeof bin === 'string' ? { [name]: bin } : bin;
+
+  const unusualPath = /[\\:]|\.\./;
+  const programs = new Map<string, string>();
+  for (const [program, path] of Object.entries(listed ?? {})) {
+    assume(!unusualPath.test(program + path), 'ordinary programs');
+    if (path) programs.set(baseName(program), cleanPath(path));
+  }
+  return Object.fromEntries(programs);
+}
+
+function hasContent(value: unknown): boolean {
+  if (!value) return false;
+  return typeof value !== 'object' || Object.keys(value).length > 0;
 }
 
 function lockedFields(manifest: PackageJson & { funding?: unknown; license?: unknown }): object {
-  const { dependencies = {}, optionalDependencies = {}, funding, license } = manifest;
-  const normalized = {
-    ...manifest,
-    ...(hasInstallScript(manifest) && { hasInstallScript: true }),
-    dependencies: Object.fromEntries(
-      Object.entries(dependencies ?? {}).filter(([name]) => !Object.hasOwn(optionalDependencies ?? {}, name)),
-    ),
-    bin: programsOf(manifest),
-    funding: funding && typeof funding === 'string' ? { url: funding } : funding,
-    license: (isObject(license) && license.type) || license,
-  };
-  const hasContent = (value: unknown) => value && (typeof value !== 'object' || Object.keys(value).length > 0);
+  const { dependencies, optionalDependencies, funding, license } = manifest;
+  const isOptional = (name: string) => Object.hasOwn(optionalDependencies ?? {}, name);
+  const required = Object.entries(dependencies ?? {}).filter(([name]) => !isOptional(name));
+
+  const normalized: Record<string, unknown> = { ...manifest };
+  normalized.dependencies = Object.fromEntries(required);
+  normalized.bin = programsOf(manifest);
+  if (hasInstallScript(manifest)) normalized.hasInstallScript = true;
+  if (funding && typeof funding === 'string') normalized.funding = { url: funding };
+  if (isObject(license) && license.type) normalized.license = license.type;
+
   return Object.fromEntries(
     Object.entries(normalized).filter(([key, value]) => copiedFields.includes(key) && hasContent(value)),
   );
 }
 
-function entryOf({ name: folder, manifest }: Package, has: Set<Flag>): object {
+/** Converts a hexadecimal SHA-1 to the format of Subresource Integrity. */
+function sha1Integrity(shasum: string | undefined): string | undefined {
+  const pairs = shasum?.match(/../g);
+  if (!pairs) return undefined;
+  const bytes = Uint8Array.from(pairs, (pair) => Number.parseInt(pair, 16));
+  return `sha1-${base64OfBytes(bytes)}`;
+}
+
+function entryOf({ name: folder, manifest }: Package, ownFlags: Set<Flag>): object {
   const { name, version, dist } = manifest as Manifest;
-  const sha1 = dist.shasum?.match(/../g)?.map((pair) => Number.parseInt(pair, 16));
-  if (has.has('dev') || has.has('optional')) has.delete('devOptional');
+  if (ownFlags.has('dev') || ownFlags.has('optional')) ownFlags.delete('devOptional');
   return {
     ...lockedFields(manifest),
-    ...Object.fromEntries([...has].map((flag) => [flag, true])),
+    ...Object.fromEntries([...ownFlags].map((flag) => [flag, true])),
     name: name === folder ? undefined : name,
     resolved: tarballUrl(name, version),
-    integrity: dist.integrity ?? (sha1 && `sha1-${base64OfBytes(Uint8Array.from(sha1))}`),
+    integrity: dist.integrity ?? sha1Integrity(dist.shasum),
   };
 }
 
 /** Objects come after other values. */
 function sortKeys(_: string, value: unknown): unknown {
   if (!isObject(value)) return value;
-  const rank = (key: string) =>
-    (isObject(value[key]) ? 100 : 0) + (firstKeys.includes(key) ? firstKeys.indexOf(key) : firstKeys.length);
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => rank(a) - rank(b) || compareNames(a, b)));
+  const rank = (key: string) => (firstKeys.includes(key) ? firstKeys.indexOf(key) : firstKeys.length);
+  const sorted = Object.entries(value).sort(([a], [b]) => rank(a) - rank(b) || compareNames(a, b));
+  const objects = sorted.filter(([, field]) => isObject(field));
+  const others = sorted.filter(([, field]) => !isObject(field));
+  return Object.fromEntries([...others, ...objects]);
 }
+
+const emptyObject = /^\{\}(?<newline>(?:\r?\n)*)$/;
+const objectStart = /^\s*\{(?<newline>(?:\r?\n)+)(?<indent>\s*)/;
 
 /** The indentation and line ending of package.json. Both are empty if it is one line. */
 function styleOf(text = '{}') {
-  const [, newline = '', indent = ''] = /^\s*\{((?:\r?\n)+)(\s*)/.exec(text) ?? [];
-  const empty = /^\{\}((?:\r?\n)*)$/.exec(text);
-  return empty ? { newline: empty[1] || '\n', indent: '  ' } : { newline, indent };
+  const empty = emptyObject.exec(text)?.groups;
+  if (empty) return { newline: empty.newline || '\n', indent: '  ' };
+  const { newline = '', indent = '' } = objectStart.exec(text)?.groups ?? {};
+  return { newline, indent };
 }
 
 export function formatManifest(manifest: PackageJson, original: string | undefined): string {
@@ -112,9 +158,14 @@ export function formatManifest(manifest: PackageJson, original: string | undefin
 /** `project` is package.json as it is saved, and `original` its text before. */
 export function formatLockFile(root: Package, project: PackageJson, folder: string, original?: string): string {
   const { name, version, devDependencies } = project;
-  const own = { ...lockedFields(project), ...(name && { name }), ...(devDependencies && { devDependencies }) };
-  const entries = [...computeFlags(root)].map(([each, has]) => [each.path, entryOf(each, has)]);
-  const packages = Object.fromEntries(Object.keys(own).length > 0 ? [['', own], ...entries] : entries);
+  const rootEntry: PackageJson = lockedFields(project);
+  if (name) rootEntry.name = name;
+  if (devDependencies) rootEntry.devDependencies = devDependencies;
+
+  const packages: Record<string, object> = {};
+  if (hasContent(rootEntry)) packages[''] = rootEntry;
+  for (const [each, ownFlags] of computeFlags(root)) packages[each.path] = entryOf(each, ownFlags);
+
   const lock = { name: name || folder, version: version || undefined, lockfileVersion: 3, requires: true, packages };
   const { newline, indent } = styleOf(original);
   return `${JSON.stringify(lock, sortKeys, indent || 2)}\n`.replaceAll('\n', newline || '\n');

@@ -26,14 +26,17 @@ interface Nested {
   requires?: Record<string, string>;
 }
 
-const packagePath = new RegExp(`^(?:node_modules/${npmName}/)*node_modules/(${npmName})$`);
+const packagePath = new RegExp(`^(?:node_modules/${npmName}/)*node_modules/(?<folder>${npmName})$`);
 
-const flatten = ({ dependencies = {} }: Nested, parent = ''): [string, object][] =>
-  Object.entries(dependencies).flatMap(([name, each]) => {
-    const path = `${parent}node_modules/${name}`;
-    const { name: actual, value: version } = parseSpec(name, each.version ?? '');
-    return [[path, { ...each, name: actual, version, dependencies: each.requires }], ...flatten(each, `${path}/`)];
+/** Converts version 1's nested packages to the entries by path that later versions have. */
+function flatten({ dependencies = {} }: Nested, parent = ''): [path: string, entry: object][] {
+  return Object.entries(dependencies).flatMap(([folder, nested]) => {
+    const path = `${parent}node_modules/${folder}`;
+    const spec = parseSpec(folder, nested.version ?? '');
+    const entry = { ...nested, name: spec.name, version: spec.value, dependencies: nested.requires };
+    return [[path, entry], ...flatten(nested, `${path}/`)];
   });
+}
 
 function isFromRegistry({ name, version, resolved }: Locked): boolean {
   if (!resolved) return true;
@@ -50,7 +53,7 @@ export function readLockFile(text: string): { version: number; tree: LockedTree 
   const entries = lock.lockfileVersion === 1 ? flatten(lock) : Object.entries(lock.packages);
   for (const [path, entry] of entries as [string, Locked][]) {
     if (!path) continue;
-    const folder = packagePath.exec(path)?.[1];
+    const folder = packagePath.exec(path)?.groups?.folder;
     assume(folder && valid(entry.version) === entry.version && entry.integrity, 'packages with a version and a hash');
     const locked = { ...entry, name: parseSpec(entry.name ?? folder, entry.version).name };
     assume(isFromRegistry(locked), 'packages from the registry');
@@ -62,26 +65,36 @@ export function readLockFile(text: string): { version: number; tree: LockedTree 
 
 /** Where Node finds `name` from the package at `from`. */
 function locate(tree: LockedTree, from: string, name: string): string | undefined {
-  const path = `${from && `${from}/`}node_modules/${name}`;
+  const path = from ? `${from}/node_modules/${name}` : `node_modules/${name}`;
   if (tree.has(path)) return path;
-  return from ? locate(tree, from.slice(0, Math.max(0, from.lastIndexOf('/node_modules/'))), name) : undefined;
+  if (!from) return undefined;
+  const parentEnd = from.lastIndexOf('/node_modules/');
+  const parent = parentEnd === -1 ? '' : from.slice(0, parentEnd);
+  return locate(tree, parent, name);
 }
 
 /** The paths of a package's dependencies. Throws if one is missing or has the wrong version. */
 export function dependenciesOf(tree: LockedTree, from: string, manifest: PackageJson): string[] {
   const { peerDependencies, peerDependenciesMeta, dependencies, optionalDependencies } = manifest;
   const own = { ...dependencies, ...optionalDependencies };
-  return Object.entries({ ...peerDependencies, ...own }).flatMap(([name, range]) => {
+  const paths: string[] = [];
+  for (const [name, range] of Object.entries({ ...peerDependencies, ...own })) {
     const path = locate(tree, from, name);
-    if (!path && !(name in own) && peerDependenciesMeta?.[name]?.optional) return [];
-    assume(path && accepts(parseSpec(name, range), tree.get(path)?.version ?? ''), `${name}@${range} in the lock file`);
-    return path;
-  });
+    const isOptionalPeer = !(name in own) && peerDependenciesMeta?.[name]?.optional;
+    if (!path && isOptionalPeer) continue;
+    const locked = path ? tree.get(path) : undefined;
+    assume(path && accepts(parseSpec(name, range), locked?.version ?? ''), `${name}@${range} in the lock file`);
+    paths.push(path);
+  }
+  return paths;
 }
 
-const allows = (list: string[] = [], value: string) =>
-  !list.includes(`!${value}`) &&
-  (list.includes(value) || list.includes('any') || list.every((each) => each[0] === '!'));
+/** Evaluates an `os` or `cpu` list. One that has only exclusions, such as "!win32", allows all other values. */
+function allows(list: string[] = [], value: string): boolean {
+  if (list.includes(`!${value}`)) return false;
+  if (list.includes(value) || list.includes('any')) return true;
+  return list.every((each) => each[0] === '!');
+}
 
 export const fitsPlatform = ({ os, cpu }: PackageJson): boolean => allows(os, 'linux') && allows(cpu, 'ia32');
 
@@ -98,6 +111,7 @@ export function reachable(
   const dependencies = Object.fromEntries(listed.filter(([name]) => withDev || !Object.hasOwn(dev, name)));
   const paths = new Set(dependenciesOf(tree, '', { ...manifest, dependencies }));
   const found: LockedTree = new Map();
+  // The loop also visits the paths that it adds.
   for (const path of paths) {
     const locked = tree.get(path);
     if (!locked || skip(locked)) continue;

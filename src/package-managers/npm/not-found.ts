@@ -7,15 +7,23 @@ import { packageRegistries } from '../../lib/http/package-registries.ts';
 const probeUrl = `${packageRegistries.npm}/ms`;
 
 /** Responds with 404 if a request fails both before and after one for a known package succeeds. */
-export const detectingNotFound =
-  (fetch: OutboundFetch): OutboundFetch =>
-  (url, ...rest) =>
-    fetch(url, ...rest).catch(async (error) => {
-      if (!(error instanceof NoEgressError) || !url.startsWith(`${packageRegistries.npm}/`)) throw error;
-      const probe = await fetch(probeUrl, ...rest);
+export function detectingNotFound(fetch: OutboundFetch): OutboundFetch {
+  return async (url, headers, options) => {
+    try {
+      return await fetch(url, headers, options);
+    } catch (error) {
+      const mayBeNotFound = error instanceof NoEgressError && url.startsWith(`${packageRegistries.npm}/`);
+      if (!mayBeNotFound) throw error;
+      const probe = await fetch(probeUrl, headers, options);
       await probe.body?.cancel();
       if (!probe.ok) throw error;
-      return fetch(url, ...rest).catch((again) =>
-        again instanceof NoEgressError ? new Response(null, { status: 404 }) : Promise.reject(again),
-      );
-    });
+    }
+
+    try {
+      return await fetch(url, headers, options);
+    } catch (error) {
+      if (error instanceof NoEgressError) return new Response(null, { status: 404 });
+      throw error;
+    }
+  };
+}

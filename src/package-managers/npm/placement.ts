@@ -31,8 +31,10 @@ const withOwn = (owner: Package) => exclusiveTo([owner], (each) => each.to !== o
 export function canReplace(current: Package, other: Package): boolean {
   if (current.manifest.name !== other.manifest.name) return false;
   const objecting = current.dependents.filter((each) => !each.accepts(other));
-  const own = objecting.length > 0 ? withOwn(current) : undefined;
-  return objecting.every(({ from }) => own?.has(from));
+  if (objecting.length === 0) return true;
+  // Dependents that would be removed along with it do not count.
+  const own = withOwn(current);
+  return objecting.every(({ from }) => own.has(from));
 }
 
 const peerRequest = (request: Request, dependency: Dependency, candidate: Package): Request => ({
@@ -42,48 +44,76 @@ const peerRequest = (request: Request, dependency: Dependency, candidate: Packag
   lowest: nearestHost(request.lowest, dependency.name),
 });
 
+/** Whether the candidate's peers can be placed from `host`. `path` has the peers that are being tried already. */
+function peersFit(request: Request, host: Package, path: Package[]): boolean {
+  for (const dependency of request.candidate.dependencies.values()) {
+    if (!dependency.isPeer) continue;
+    const peer = dependency.to;
+    if (!peer || path.includes(peer)) continue;
+    const peerHost = nearestHost(host, dependency.name);
+    if (!tryHost(peerRequest(request, dependency, peer), peerHost, path)) return false;
+  }
+  return true;
+}
+
+/** Whether adding the candidate to `host` would hide a release that a package at or below `host` needs. */
+function wouldShadow(host: Package, name: string, candidate: Package): boolean {
+  const dependents = host.find(name)?.dependents ?? [];
+  return dependents.some((each) => each.from.ancestors.includes(host) && each.isMet && !each.accepts(candidate));
+}
+
 /** What placing the candidate in `host` would take. Undefined if it, or one of its peers, does not fit there. */
 function tryHost(request: Request, host: Package, visited: Package[] = []): 'add' | 'keep' | undefined {
   const { dependency, candidate, lowest, origin, budget } = request;
-  assume(budget.attempts-- > 0, 'fewer peers');
+  assume(budget.attempts > 0, 'fewer peers');
+  budget.attempts--;
   const { name } = dependency;
   const path = [...visited, candidate];
-  const peersFit = () =>
-    [...candidate.dependencies.values()].every((each) => {
-      const peer = each.isPeer && each.to;
-      return (
-        !peer || path.includes(peer) || tryHost(peerRequest(request, each, peer), nearestHost(host, each.name), path)
-      );
-    });
 
   const current = host.children.get(name);
   if (!current) {
-    if (host.dependencies.get(name)?.accepts(candidate) === false) return undefined;
-    const shadowed = host === origin ? [] : (host.find(name)?.dependents ?? []);
-    if (shadowed.some((each) => each.from.ancestors.includes(host) && each.isMet && !each.accepts(candidate)))
-      return undefined;
-    return peersFit() ? 'add' : undefined;
+    const hostDependency = host.dependencies.get(name);
+    if (hostDependency && !hostDependency.accepts(candidate)) return undefined;
+    if (host !== origin && wouldShadow(host, name, candidate)) return undefined;
+    return peersFit(request, host, path) ? 'add' : undefined;
   }
+
   if (current.isSameRelease(candidate)) return 'keep';
   const isAccepted = dependency.accepts(current);
   const mayReplace = gte(candidate.version, current.version) || (dependency.isPeer && !isAccepted);
-  if (mayReplace && canReplace(current, candidate) && peersFit()) return 'add';
+  if (mayReplace && canReplace(current, candidate) && peersFit(request, host, path)) return 'add';
   if (isAccepted) return 'keep';
   if (host !== lowest) return undefined;
   assume(!dependency.isPeer, noConflict);
-  return peersFit() ? 'add' : undefined;
+  return peersFit(request, host, path) ? 'add' : undefined;
 }
 
-/** Removes a nested package if nothing needs it, or if the one that it shadows would do. */
-function dedupe(nested: Package): boolean {
+/** A nested package is redundant if nothing needs it, or if the one that it shadows would do. */
+function isRedundant(nested: Package): boolean {
   const above = nested.parent?.parent;
   if (!above) return false;
-  const other = above.find(nested.name);
-  const isRedundant =
-    nested.dependents.length === 0 ||
-    (other && gte(other.version, nested.version) && (other.isSameRelease(nested) || canReplace(nested, other)));
-  if (isRedundant) for (const each of withOwn(nested)) each.remove();
-  return Boolean(isRedundant);
+  if (nested.dependents.length === 0) return true;
+  const shadowed = above.find(nested.name);
+  if (!shadowed || !gte(shadowed.version, nested.version)) return false;
+  return shadowed.isSameRelease(nested) || canReplace(nested, shadowed);
+}
+
+/** Removes a package if it is redundant, and returns whether it was. */
+function dedupe(nested: Package): boolean {
+  if (!isRedundant(nested)) return false;
+  for (const each of withOwn(nested)) each.remove();
+  return true;
+}
+
+/** Dedupes the packages of one name below `host`, and the children of those that stay. */
+function dedupeNamed(host: Package, name: string): void {
+  for (const copy of host.descendants.filter((each) => each.name === name)) {
+    const isInTree = copy.root === host.root;
+    if (!isInTree) continue;
+    const wasRemoved = dedupe(copy);
+    if (wasRemoved) continue;
+    for (const child of copy.children.values()) dedupe(child);
+  }
 }
 
 function dedupeAll(start: Package): void {
@@ -97,14 +127,20 @@ function replace(host: Package, old: Package, candidate: Package): Package {
     (each) => each.isPeer && each.from.parent === host && !each.accepts(candidate),
   );
   assume(!peersObject, noConflict);
-  const dropped = [...old.dependencies.values()].flatMap(({ name, to }) =>
-    to && !candidate.dependencies.has(name) ? [...exclusiveTo([to], (each) => each.to !== to)] : [],
-  );
+
+  const dropped: Package[] = [];
+  for (const { name, to } of old.dependencies.values()) {
+    if (to && !candidate.dependencies.has(name)) dropped.push(...exclusiveTo([to], (each) => each.to !== to));
+  }
   const placed = host.add(candidate.name, candidate.manifest);
-  const unusable = [...placed.dependencies.values()].flatMap(({ to, isMet }) => (to && !isMet ? to : []));
-  const suspects = [...unusable, ...dropped.flatMap((each) => [...withOwn(each)])];
-  for (const each of exclusiveTo(suspects, ({ from, to, isMet }) => from !== placed && to !== placed && isMet))
-    each.remove();
+
+  const possiblyUnused: Package[] = [];
+  for (const { to, isMet } of placed.dependencies.values()) {
+    if (to && !isMet) possiblyUnused.push(to);
+  }
+  for (const each of dropped) possiblyUnused.push(...withOwn(each));
+  const isOtherUse = ({ from, to, isMet }: Dependency) => from !== placed && to !== placed && isMet;
+  for (const each of exclusiveTo(possiblyUnused, isOtherUse)) each.remove();
   return placed;
 }
 
@@ -112,6 +148,7 @@ function placeRequest(request: Request): Package[] {
   const { dependency, candidate, lowest } = request;
   const { name } = dependency;
   if (dependency.to && dependency.isMet) return [];
+
   let best: { host: Package; action: 'add' | 'keep' } | undefined;
   for (const host of lowest.ancestors.filter((each) => canHold(each, name))) {
     const action = tryHost(request, host);
@@ -125,18 +162,20 @@ function placeRequest(request: Request): Package[] {
     dedupeAll(host);
     return [];
   }
+
   assume(!host.ancestors.some((each) => each.isSameRelease(candidate)), 'no package nested in itself');
   const old = host.children.get(name);
   const placed = old ? replace(host, old, candidate) : host.add(name, candidate.manifest);
   const { to } = dependency;
   if (to && to !== placed && dependency.isMet) dedupe(to);
-  for (const each of host.descendants.filter((other) => other.name === name))
-    if (each.root === host.root && !dedupe(each)) for (const child of each.children.values()) dedupe(child);
+  dedupeNamed(host, name);
 
-  const peers = [...placed.dependencies.values()].flatMap((each) => {
-    const peer = each.isPeer && !each.isMet && candidate.parent?.children.get(each.name);
-    return peer && each.accepts(peer) ? placeRequest(peerRequest(request, each, peer)) : [];
-  });
+  const peers: Package[] = [];
+  for (const each of placed.dependencies.values()) {
+    if (!each.isPeer || each.isMet) continue;
+    const peer = candidate.parent?.children.get(each.name);
+    if (peer && each.accepts(peer)) peers.push(...placeRequest(peerRequest(request, each, peer)));
+  }
   const displaced = old ? placed.dependents.filter((each) => each !== dependency && !each.isMet) : [];
   return [placed, ...peers, ...displaced.map(({ from }) => from)];
 }

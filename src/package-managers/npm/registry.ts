@@ -41,8 +41,10 @@ const installFields = new Set(
   peerDependencies peerDependenciesMeta bundleDependencies bundledDependencies acceptDependencies`.split(/\s+/),
 );
 
+const withoutScope = (name: string) => name.replace(/.*\//, '');
+
 export const tarballUrl = (name: string, version: string): string =>
-  `${packageRegistries.npm}/${name}/-/${name.replace(/.*\//, '')}-${version}.tgz`;
+  `${packageRegistries.npm}/${name}/-/${withoutScope(name)}-${version}.tgz`;
 
 /** Public mirrors of the registry, which lock files name if their authors use one. */
 export const mirrorUrl =
@@ -50,13 +52,15 @@ export const mirrorUrl =
 
 const tarballPath = new RegExp(
   // When npm replaces the host, it appends the query without its "?".
-  String.raw`^/(?:(?:repository/)?npm/)?(${npmName})/(?:-|download)/(?:@[\w.-]+/)?([^/]+?)\.tgz(?:\w+=.*)?$`,
+  String.raw`^/(?:(?:repository/)?npm/)?(?<name>${npmName})/(?:-|download)/(?:@[\w.-]+/)?(?<stem>[^/]+?)\.tgz(?:\w+=.*)?$`,
 );
 
 /** The release at a path of the registry or of one of those mirrors. */
 export function parseTarballPath(path: string): { name: string; version: string } | undefined {
-  const [, name, stem = ''] = tarballPath.exec(path) ?? [];
-  return name ? { name, version: stem.slice(name.replace(/.*\//, '').length + 1) } : undefined;
+  const { name, stem = '' } = tarballPath.exec(path)?.groups ?? {};
+  if (!name) return undefined;
+  const prefix = `${withoutScope(name)}-`;
+  return { name, version: stem.slice(prefix.length) };
 }
 
 function releaseOf(name: string, full: Manifest, tags: string[] = []): Release {
@@ -72,9 +76,9 @@ function releaseOf(name: string, full: Manifest, tags: string[] = []): Release {
 function parsePackument(name: string, text: string): Release[] {
   const { versions, 'dist-tags': tags = {} } = JSON.parse(text);
   const tagsOf = ({ version }: Manifest) => Object.keys(tags).filter((tag) => tags[tag] === version);
-  return Object.values<Manifest>(versions).flatMap((each) =>
-    valid(each.version) ? releaseOf(name, each, tagsOf(each)) : [],
-  );
+  return Object.values<Manifest>(versions)
+    .filter((each) => valid(each.version))
+    .map((each) => releaseOf(name, each, tagsOf(each)));
 }
 
 export class NpmRegistry {
@@ -88,17 +92,16 @@ export class NpmRegistry {
 
   async packument(name: string, client: Client): Promise<Packument> {
     const { items, failure } = await this.#listing(name, client);
-    // A course's packages each have their own list of manifests.
-    const bundled = [...(await this.#bundle(client))]
-      .filter(([file]) => file === 'index.json' || (file.startsWith(`${name}@`) && file.endsWith('.json')))
-      .flatMap(([, list]): Manifest[] => JSON.parse(new TextDecoder().decode(list)));
-    const releases = [...bundled.filter((each) => each.name === name).map((each) => releaseOf(name, each)), ...items];
+    const bundled = await this.#bundledReleases(name, client);
+    const releases = [...bundled, ...items];
     if (releases.length === 0) throw failure ?? new MirrorError(404, 'Not found');
+
     const versions = Object.fromEntries(releases.map(({ manifest }) => [manifest.version, manifest]));
     const tags = Object.fromEntries(
       releases.flatMap(({ tags, manifest }) => tags.map((tag) => [tag, manifest.version])),
     );
-    return { name, 'dist-tags': { latest: maxSatisfying(Object.keys(versions), '*') ?? undefined, ...tags }, versions };
+    const latest = maxSatisfying(Object.keys(versions), '*') ?? undefined;
+    return { name, 'dist-tags': { latest, ...tags }, versions };
   }
 
   /** A download is verified against `locked`, or else against the hash that the registry lists. */
@@ -106,6 +109,7 @@ export class NpmRegistry {
     const url = tarballUrl(name, version);
     const bundled = (await this.#bundle(client)).get(`${name}@${version}.tgz`);
     if (bundled && (!locked || (await matchesHash(bundled, locked)))) return bundled;
+
     const listing = locked ? undefined : await this.#listing(name, client);
     const hashes = locked ?? listing?.items.find((release) => release.url === url)?.manifest.dist;
     if (!hashes) {
@@ -114,11 +118,22 @@ export class NpmRegistry {
       if (cached) return cached;
       throw listing?.failure ?? new MirrorError(404, 'Not found');
     }
+
     const verify = async (bytes: Bytes) => {
       if (!(await matchesHash(bytes, hashes))) throw new Error('its hash is not the expected one');
       await readTarball(bytes);
     };
     return this.#upstream.file(url, verify, client);
+  }
+
+  async #bundledReleases(name: string, client: Client): Promise<Release[]> {
+    const manifests: Manifest[] = [];
+    for (const [file, bytes] of await this.#bundle(client)) {
+      // A course's packages each have their own list of manifests.
+      const isCourseList = file.startsWith(`${name}@`) && file.endsWith('.json');
+      if (file === 'index.json' || isCourseList) manifests.push(...JSON.parse(new TextDecoder().decode(bytes)));
+    }
+    return manifests.filter((each) => each.name === name).map((each) => releaseOf(name, each));
   }
 
   #listing(name: string, client: Client) {

@@ -30,9 +30,30 @@ const orUndefined = (error: unknown) => (error instanceof UnavailableError ? und
 /** The packages that the project cannot do without. */
 function requiredBy(root: Package): Set<Package> {
   const found = new Set([root]);
-  for (const { dependencies } of found)
-    for (const { to, isOptional } of dependencies.values()) if (to && !isOptional) found.add(to);
+  for (const { dependencies } of found) {
+    for (const { to, isOptional } of dependencies.values()) {
+      if (to && !isOptional) found.add(to);
+    }
+  }
   return found;
+}
+
+/** A package whose dependencies must be checked, with its position when it was queued. */
+interface Queued {
+  owner: Package;
+  depth: number;
+  path: string;
+}
+
+/** npm takes the shallowest package first, and orders those of one depth by path. */
+function earlier(a: Queued, b: Queued): Queued {
+  const order = a.depth - b.depth || compareNames(a.path, b.path);
+  return order > 0 ? b : a;
+}
+
+interface Choice {
+  dependency: Dependency;
+  candidate: Package;
 }
 
 export class Resolver {
@@ -46,12 +67,12 @@ export class Resolver {
   }
 
   async pick(spec: Spec): Promise<Manifest> {
-    assume(++this.#lookups < maxLookups, 'a smaller tree');
+    this.#lookups++;
+    assume(this.#lookups < maxLookups, 'a smaller tree');
     const packument = await this.#packument(spec.name).catch((error) => {
       // A rate limit may be over by the time that the real npm has started.
-      throw error instanceof MirrorError && [404, 504].includes(error.status)
-        ? new UnavailableError(spec, error)
-        : error;
+      if (error instanceof MirrorError && [404, 504].includes(error.status)) throw new UnavailableError(spec, error);
+      throw error;
     });
     const manifest = pickVersion(packument, spec);
     if (!manifest) throw new UnavailableError(spec);
@@ -61,21 +82,22 @@ export class Resolver {
   /** `requested` are the names on the command line. */
   async resolve(project: PackageJson, requested: string[] = []): Promise<Package> {
     const root = new Package('', project);
-    const queue = new Map([[root, { depth: 0, path: '' }]]);
+    const queue = new Map<Package, Queued>();
+    queue.set(root, { owner: root, depth: 0, path: '' });
     this.#prefetch(root.dependencies.values());
     while (queue.size > 0) {
-      const [next] = [...queue].reduce((a, b) =>
-        (a[1].depth - b[1].depth || compareNames(a[1].path, b[1].path)) > 0 ? b : a,
-      );
+      const next = [...queue.values()].reduce(earlier).owner;
       queue.delete(next);
       if (next.root !== root) continue;
-      for (const [dependency, candidate] of await this.#candidates(next)) {
+
+      for (const { dependency, candidate } of await this.#candidates(next)) {
         assume(next.root === root && candidate.parent, 'packages that stay in the tree');
         const { name, to } = dependency;
-        if (next === root && to && requested.includes(name))
+        if (next === root && to && requested.includes(name)) {
           assume(to.isSameRelease(candidate), `one version of ${name}`);
+        }
         for (const each of place(dependency, candidate)) {
-          queue.set(each, { depth: each.ancestors.length, path: each.path });
+          queue.set(each, { owner: each, depth: each.ancestors.length, path: each.path });
           this.#prefetch([...each.dependencies.values()].filter(({ isPeer }) => !isPeer));
         }
       }
@@ -106,27 +128,32 @@ export class Resolver {
   }
 
   /** A release for each unmet dependency, by name. Each is in a scratch copy of `owner`, beside its peers. */
-  async #candidates(owner: Package): Promise<[Dependency, Package][]> {
-    const found: [Dependency, Package][] = [];
+  async #candidates(owner: Package): Promise<Choice[]> {
+    const isProject = !owner.name;
+    const found: Choice[] = [];
     let scratch = new Package(owner.name, owner.manifest);
     for (const dependency of owner.dependencies.values()) {
-      if (dependency.to ? dependency.isMet : dependency.section === 'optionalPeer') continue;
+      const needsNothing = dependency.to ? dependency.isMet : dependency.section === 'optionalPeer';
+      if (needsNothing) continue;
+
       // The previous dependency may have brought this one in as its peer.
       let candidate = scratch.children.get(dependency.name);
       if (!candidate || !dependency.accepts(candidate)) {
         if (!dependency.isPeer) scratch = new Package(owner.name, owner.manifest);
         const manifest = await this.pick(dependency.spec).catch((error) => {
           // Any other package may yet be replaced, or turn out to be optional.
-          if (!(error instanceof UnavailableError) || (!owner.name && !dependency.isOptional)) throw error;
+          const isRequiredByProject = isProject && !dependency.isOptional;
+          if (!(error instanceof UnavailableError) || isRequiredByProject) throw error;
           this.#unavailable.set(dependency, error);
           return undefined;
         });
-        candidate = manifest && scratch.add(dependency.name, manifest);
-        if (candidate) await this.#addPeers(candidate, !owner.name && dependency.section !== 'optionalPeer');
+        if (!manifest) continue;
+        candidate = scratch.add(dependency.name, manifest);
+        await this.#addPeers(candidate, isProject && dependency.section !== 'optionalPeer');
       }
-      if (candidate) found.push([dependency, candidate]);
+      found.push({ dependency, candidate });
     }
-    return found.sort(([a], [b]) => compareNames(a.name, b.name));
+    return found.sort((a, b) => compareNames(a.dependency.name, b.dependency.name));
   }
 
   /** Optional peers are included, since they limit where a package fits. With `isStrict`, npm fails on a conflict. */
@@ -138,31 +165,48 @@ export class Resolver {
       assume(member.parent, 'peer dependencies without a cycle');
       const { name, to: current } = peer;
       if (current && peer.isMet) continue;
-      const wanted = await this.pick(peer.spec).catch(orUndefined);
-      const own = scratch.dependencies.get(name);
-      let manifest = wanted;
-      if (current) manifest = wanted && canReplace(current, new Package(name, wanted)) ? wanted : undefined;
-      else if (own) {
-        const preferred = await this.pick(own.spec).catch(orUndefined);
-        manifest = !(preferred && peer.accepts(preferred)) && wanted && own.accepts(wanted) ? wanted : preferred;
-      }
+
+      const manifest = await this.#pickPeer(peer, scratch);
       const isRequired = isStrict && !peer.isOptional;
       if (manifest) await this.#addPeers(scratch.add(name, manifest), isRequired);
-      assume(peer.isMet || !peer.to || !(current ? isStrict : isRequired), 'peer dependencies that agree');
+
+      const hasConflict = peer.to !== undefined && !peer.isMet;
+      const mustAgree = current ? isStrict : isRequired;
+      if (mustAgree) assume(!hasConflict, 'peer dependencies that agree');
     }
+  }
+
+  /** The release to add to the scratch tree for an unmet peer dependency, if there is one. */
+  async #pickPeer(peer: Dependency, scratch: Package): Promise<Manifest | undefined> {
+    const { name, to: current } = peer;
+    const wanted = await this.pick(peer.spec).catch(orUndefined);
+    if (current) return wanted && canReplace(current, new Package(name, wanted)) ? wanted : undefined;
+
+    // If the owner depends on the same package, its choice wins unless only the peer's suits both.
+    const own = scratch.dependencies.get(name);
+    if (!own) return wanted;
+    const preferred = await this.pick(own.spec).catch(orUndefined);
+    if (preferred && peer.accepts(preferred)) return preferred;
+    return wanted && own.accepts(wanted) ? wanted : preferred;
   }
 
   #check(root: Package): void {
     const required = requiredBy(root);
-    for (const [{ from, isOptional }, error] of this.#unavailable) if (required.has(from) && !isOptional) throw error;
+    for (const [{ from, isOptional }, error] of this.#unavailable) {
+      if (required.has(from) && !isOptional) throw error;
+    }
+
     const packages = root.descendants;
-    assume(new Set(packages.map(({ path }) => path.toLowerCase())).size === packages.length, 'distinct names');
+    const lowerCasePaths = new Set(packages.map(({ path }) => path.toLowerCase()));
+    assume(lowerCasePaths.size === packages.length, 'distinct names');
+
     for (const { name, manifest, dependencies } of [root, ...packages]) {
       const { bundleDependencies, bundledDependencies, acceptDependencies, _hasShrinkwrap } = manifest as Manifest;
       const bundled = bundleDependencies ?? bundledDependencies;
       assume((!bundled || bundled.length === 0) && !acceptDependencies && !_hasShrinkwrap, `${name} without a bundle`);
-      for (const each of dependencies.values())
+      for (const each of dependencies.values()) {
         assume(each.isMet && !(each.to && this.#unavailable.has(each)), `a place for ${each.name}`);
+      }
     }
     for (const { name, manifest } of required) assume(fitsPlatform(manifest), `${name} for this platform`);
   }

@@ -13,10 +13,7 @@ export function runScript({ args, directory, manifest }: Invocation): string {
   assumeNone(scripts, `pre${event} post${event}`);
   assumeNone(manifest, 'config bin');
 
-  const ancestors = directory
-    .replace(/\/$/, '')
-    .split('/')
-    .map((_, i, parts) => parts.slice(0, parts.length - i).join('/'));
+  const ancestors = ancestorsOf(directory);
   const variables = {
     INIT_CWD: directory,
     NODE: '/usr/bin/node',
@@ -29,16 +26,28 @@ export function runScript({ args, directory, manifest }: Invocation): string {
     npm_package_version: version,
     ...Object.fromEntries(Object.entries(engines).map(([key, range]) => [`npm_package_engines_${key}`, range])),
   };
-  const assignments = Object.entries(variables).flatMap(([key, value]) => {
-    if (value === undefined) return [];
+
+  const assignments: string[] = [];
+  for (const [key, value] of Object.entries(variables)) {
+    if (value === undefined) continue;
     assume(/^\w+$/.test(key) && typeof value === 'string', 'plain names and text values');
-    return `export ${key}=${shellQuote(value)}`;
-  });
-  const banner = `\n> ${name && version ? `${name}@${version} ` : ''}${event}\n> ${script.trim().replaceAll('\n', '\n> ')}\n\n`;
+    assignments.push(`export ${key}=${shellQuote(value)}`);
+  }
+
+  const searchPath = ancestors.map((each) => `${each}/node_modules/.bin`).join(':');
+  const title = name && version ? `${name}@${version} ${event}` : event;
+  const echoedScript = script.trim().replaceAll('\n', '\n> ');
+  const banner = `\n> ${title}\n> ${echoedScript}\n\n`;
   return [
     ...assignments,
-    `export PATH=${shellQuote(ancestors.map((each) => `${each}/node_modules/.bin`).join(':'))}:"$PATH"`,
+    `export PATH=${shellQuote(searchPath)}:"$PATH"`,
     `printf %s ${shellQuote(banner)}`,
     `supervise /bin/sh -c ${shellQuote(script)}`,
   ].join('\n');
+}
+
+/** "/a/b" gives "/a/b", "/a" and "". */
+function ancestorsOf(directory: string): string[] {
+  const segments = directory.replace(/\/$/, '').split('/');
+  return segments.map((_, levelsUp) => segments.slice(0, segments.length - levelsUp).join('/'));
 }

@@ -25,7 +25,9 @@ export async function matchesHash(tarball: Bytes, { integrity = '', shasum }: Ha
 function linksOutside({ header: { type, name, linkname = '' } }: Entry): boolean {
   if (type !== 'symlink') return false;
   const levelsUp = linkname.split('/').filter((part) => part === '..').length;
-  return linkname.startsWith('/') || levelsUp > name.split('/').length - 2;
+  // Neither the top folder nor the link itself counts.
+  const depth = name.split('/').length - 2;
+  return linkname.startsWith('/') || levelsUp > depth;
 }
 
 /** The regular files, which are all that npm extracts, without the top folder. Rejects if a path leaves that folder. */

@@ -37,7 +37,9 @@ export class Dependency {
   /** A peer must be shared, so it cannot be inside the package that needs it. */
   get isMet(): boolean {
     const { to, from } = this;
-    return to ? this.accepts(to) && !(this.isPeer && from.parent && to.parent === from) : this.isOptional;
+    if (!to) return this.isOptional;
+    const isNestedPeer = this.isPeer && from.parent !== undefined && to.parent === from;
+    return this.accepts(to) && !isNestedPeer;
   }
 
   accepts({ version }: { version: string }): boolean {
@@ -68,11 +70,12 @@ export class Package {
       optional: Object.entries(manifest.optionalDependencies ?? {}),
       dev: name ? [] : Object.entries(manifest.devDependencies ?? {}),
     };
-    for (const section of sections)
+    for (const section of sections) {
       for (const [key, specifier] of listed[section]) {
         this.dependencies.delete(key);
         this.dependencies.set(key, new Dependency(this, key, specifier, section));
       }
+    }
     for (const each of this.dependencies.values()) pushTo(this.#index, each.name, each);
   }
 
@@ -136,11 +139,15 @@ export class Package {
 export function exclusiveTo(packages: Iterable<Package>, counts: (dependency: Dependency) => boolean): Set<Package> {
   const targets = ({ dependencies }: Package) =>
     [...dependencies.values()].filter(counts).flatMap(({ to }) => to ?? []);
+
+  // Both loops also visit the packages that they add.
   const found = new Set(packages);
-  for (const each of found) for (const target of targets(each)) found.add(target);
-  const shared = new Set(
-    [...found].filter(({ dependents }) => dependents.some((each) => !found.has(each.from) && counts(each))),
-  );
+  for (const each of found) {
+    for (const target of targets(each)) found.add(target);
+  }
+
+  const isFromOutside = (dependency: Dependency) => !found.has(dependency.from) && counts(dependency);
+  const shared = new Set([...found].filter(({ dependents }) => dependents.some(isFromOutside)));
   for (const each of shared) {
     found.delete(each);
     for (const target of targets(each)) shared.add(target);

@@ -39,7 +39,11 @@ const sections = ['dependencies', 'optionalDependencies', 'devDependencies', 'pe
 /** The npm script copies this file over package.json, which preserves the owner and mode. */
 const newManifest = '.npm-package.json';
 
-export function readArguments([, ...args]: string[]) {
+/** npm fails in the root directory, and takes a parent that starts with "@" for a scope. */
+const unusualDirectory = /^\/$|\/@[^/]*\/[^/]*$/;
+
+export function readArguments(commandLine: string[]) {
+  const args = commandLine.slice(1);
   const isOption = (arg: string) => Object.values(options).some((pattern) => pattern.test(arg));
   const flags = args.filter((arg) => arg.startsWith('-') && !isOption(arg));
   const requests = args.filter((arg) => !arg.startsWith('-')).map(splitName);
@@ -59,16 +63,21 @@ export function readArguments([, ...args]: string[]) {
 async function withRequests({ args, manifest }: Invocation, resolver: Resolver): Promise<PackageJson> {
   const { requests, has } = readArguments(args);
   const project = structuredClone(manifest);
-  const isTag = (request: [string, string]) => Number(parseSpec(...request).type === 'tag');
-  for (const [name, specifier] of requests.sort((a, b) => isTag(a) - isTag(b))) {
+  const rank = ([name, specifier]: [string, string]) => (parseSpec(name, specifier).type === 'tag' ? 1 : 0);
+  for (const [name, specifier] of requests.sort((a, b) => rank(a) - rank(b))) {
     assume(!specifier.startsWith('npm:'), 'no new alias');
     assumeNone({ ...manifest.optionalDependencies, ...manifest.peerDependencies }, name);
     const spec = parseSpec(name, specifier);
-    const section = has('dev') || project.devDependencies?.[name] !== undefined ? 'devDependencies' : 'dependencies';
-    if (section === 'devDependencies') delete project.dependencies?.[name];
-    const listed = project[section]?.[name];
-    const range = spec.type === 'tag' ? (await resolver.pick(spec)).version : specifier;
-    project[section] = { ...project[section], [name]: range === '*' ? (listed ?? range) : range };
+
+    const isDev = has('dev') || project.devDependencies?.[name] !== undefined;
+    const section = isDev ? 'devDependencies' : 'dependencies';
+    if (isDev) delete project.dependencies?.[name];
+
+    let range = specifier;
+    if (spec.type === 'tag') range = (await resolver.pick(spec)).version;
+    // A bare name keeps the range that package.json lists.
+    if (range === '*') range = project[section]?.[name] ?? range;
+    project[section] = { ...project[section], [name]: range };
   }
   return project;
 }
@@ -80,8 +89,9 @@ function withSavedRanges(project: PackageJson, root: Package, names: string[], p
     const { spec, section, to } = root.dependencies.get(name) ?? {};
     assume(spec?.name === name && to, 'no alias');
     const range = prefix + to.version;
-    if (spec.type !== 'range' || spec.value === '*' || subset(range, spec.value, { loose: true }))
-      Object.assign(saved[section === 'dev' ? 'devDependencies' : 'dependencies'] ?? {}, { [name]: range });
+    const allowsMore = spec.type === 'range' && spec.value !== '*' && !subset(range, spec.value, { loose: true });
+    const ranges = section === 'dev' ? saved.devDependencies : saved.dependencies;
+    if (ranges && !allowsMore) ranges[name] = range;
   }
   return saved;
 }
@@ -104,8 +114,7 @@ export async function installUnlocked(
   const { flags, names, has } = readArguments(args);
   assume(files.length === 0, `no ${files[0]}`);
   assume(manifestText !== undefined || names.length > 0, 'something to install');
-  // npm fails in the root directory, and takes a parent that starts with "@" for a scope.
-  assume(!/^\/$|\/@[^/]*\/[^/]*$/.test(directory), 'an ordinary directory');
+  assume(!unusualDirectory.test(directory), 'an ordinary directory');
   assumeNone(manifest, 'overrides libc');
   assumeNone(manifest.directories, 'bin');
   for (const name of Object.keys(manifest.optionalDependencies ?? {})) assumeNone(manifest.dependencies, name);
@@ -113,19 +122,18 @@ export async function installUnlocked(
   const requested = await withRequests(invocation, resolver);
   const root = await resolver.resolve(requested, names);
   const project = withSavedRanges(requested, root, names, has('exact') ? '' : '^');
+
   const lockFile = formatLockFile(root, project, baseName(directory), manifestText);
   const lock = fileEntry('package-lock.json', toBytes(lockFile));
   const text = formatManifest(withSortedSections(project, manifest), manifestText);
   const isChanged = names.length > 0 && text.trim() !== manifestText?.trim();
   const saved = isChanged ? [lock, fileEntry(newManifest, toBytes(text))] : [lock];
+
   try {
     assumeNoScripts(project);
-    const { entries, summary } = has('lockOnly')
-      ? { entries: [], summary: summarize(0) }
-      : await installLocked(
-          { ...invocation, args: ['install', ...flags], manifest: project, manifestText: text, lockFile },
-          download,
-        );
+    if (has('lockOnly')) return { outcome: 'local', entries: saved, summary: summarize(0) };
+    const locked = { ...invocation, args: ['install', ...flags], manifest: project, manifestText: text, lockFile };
+    const { entries, summary } = await installLocked(locked, download);
     return { outcome: 'local', entries: [...entries, ...saved], summary };
   } catch {
     return { outcome: 'lock', entries: [lock], summary: '' };
@@ -140,6 +148,7 @@ export async function installGlobal(
 ): Promise<Installation> {
   const { requests, has } = readArguments(args);
   assume(requests.length > 0 && listing.length > 0 && !has('lockOnly') && !has('dev'), 'a plain global installation');
+
   const all: Entry[] = [];
   let count = 0;
   for (const [name, specifier] of requests) {
@@ -152,11 +161,14 @@ export async function installGlobal(
     count += wanted.size;
     all.push(...(await unpack(tree, wanted, download)));
   }
+
+  // Programs go to bin/, and packages to lib/node_modules/.
   for (const { header } of all) {
     const program = /^node_modules\/\.bin\/(.*)/.exec(header.name)?.[1];
     if (program) header.linkname = header.linkname?.replace('../', '../lib/node_modules/');
     header.name = program ? `bin/${program}` : `lib/${header.name}`;
   }
+
   const paths = all.map(({ header }) => `/usr/local/${header.name}/`);
   assume(new Set(paths).size === paths.length, 'distinct programs');
   for (const taken of listing) assume(!paths.some((path) => path.startsWith(`${taken}/`)), `no ${taken}`);

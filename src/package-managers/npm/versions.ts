@@ -18,6 +18,14 @@ export interface Spec {
 }
 
 const namePattern = new RegExp(`^${npmName}$`);
+const tagPattern = /^\w[\w.-]*$/;
+const pathOrUrl = /^\.|[/:]/;
+const archiveExtension = /\.(tgz|tar|tar\.gz)$/i;
+
+function typeOf(value: string): Spec['type'] {
+  if (valid(value, true)) return 'version';
+  return validRange(value, true) ? 'range' : 'tag';
+}
 
 /** Splits "NAME@SPECIFIER". */
 export function splitName(text: string): [name: string, specifier: string] {
@@ -27,11 +35,13 @@ export function splitName(text: string): [name: string, specifier: string] {
 
 /** Throws for files, URLs and Git repositories. */
 export function parseSpec(key: string, specifier: string): Spec {
-  const [name, text] = specifier.startsWith('npm:') ? splitName(specifier.slice(4)) : [key, specifier];
+  const isAlias = specifier.startsWith('npm:');
+  const [name, text] = isAlias ? splitName(specifier.slice('npm:'.length)) : [key, specifier];
   const value = text.trim() || '*';
-  const type = valid(value, true) ? 'version' : validRange(value, true) ? 'range' : 'tag';
-  const isPlain = type === 'tag' ? /^\w[\w.-]*$/.test(value) : !/^\.|[/:]/.test(value);
-  const isArchive = [key, value].some((each) => /\.(tgz|tar|tar\.gz)$/i.test(each));
+  const type = typeOf(value);
+
+  const isPlain = type === 'tag' ? tagPattern.test(value) : !pathOrUrl.test(value);
+  const isArchive = archiveExtension.test(key) || archiveExtension.test(value);
   assume(namePattern.test(key) && namePattern.test(name) && isPlain && !isArchive, `${key} from the registry`);
   return { name, type, value };
 }
@@ -47,11 +57,18 @@ export const fitsEngines = ({ engines }: PackageJson): boolean =>
 export function pickVersion({ versions, 'dist-tags': tags }: Packument, spec: Spec): Manifest | undefined {
   const all = Object.values(versions);
   const find = (version: unknown) => all.find((each) => each.version === version);
-  if (spec.type !== 'range') return find(spec.type === 'tag' ? tags[spec.value] : valid(spec.value, true));
-  const rank = (manifest: Manifest) => (fitsEngines(manifest) ? 0 : 2) + (manifest.deprecated ? 1 : 0);
+  if (spec.type === 'tag') return find(tags[spec.value]);
+  if (spec.type === 'version') return find(valid(spec.value, true));
+
   const latest = find(tags.latest);
   if (latest && accepts(spec, latest.version) && rank(latest) === 0) return latest;
   return all
     .filter(({ version }) => satisfies(version, spec.value, true))
     .sort((a, b) => rank(a) - rank(b) || rcompare(a.version, b.version))[0];
+}
+
+/** A lower rank is preferred. */
+function rank(manifest: Manifest): number {
+  if (fitsEngines(manifest)) return manifest.deprecated ? 1 : 0;
+  return manifest.deprecated ? 3 : 2;
 }

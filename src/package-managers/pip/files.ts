@@ -18,8 +18,14 @@ export const normalizeName = (name: string): string => name.toLowerCase().replac
 
 export const isWheel = ({ filename }: PythonFile): boolean => filename.endsWith('.whl');
 
-export const versionOf = (file: PythonFile): string =>
-  (isWheel(file) ? file.filename.split('-')[1] : /.*-(\d.*?)\.(tar\.\w+|tgz|zip)$/.exec(file.filename)?.[1]) ?? '';
+const sourceFilename = /.*-(?<version>\d.*?)\.(tar\.\w+|tgz|zip)$/;
+const pythonTag = /^(?<implementation>py|cp)3(?<wanted>\d*)$/;
+
+export function versionOf(file: PythonFile): string {
+  // A wheel is named PROJECT-VERSION[-BUILD]-PYTHON-ABI-PLATFORM.whl.
+  if (isWheel(file)) return file.filename.split('-')[1] ?? '';
+  return sourceFilename.exec(file.filename)?.groups?.version ?? '';
+}
 
 export const fitsPlatform = ({ filename }: PythonFile): boolean =>
   /[-.](any|linux_i686|manylinux\w+_i686)\./.test(filename);
@@ -28,33 +34,52 @@ export const fitsPlatform = ({ filename }: PythonFile): boolean =>
 export function isUsableWheel(file: PythonFile): boolean {
   const [pythons = '', abi] = file.filename.split('-').slice(-3);
   const fitsPython = pythons.split('.').some((tag) => {
-    const [, implementation, wanted] = /^(py|cp)3(\d*)$/.exec(tag) ?? [];
-    return implementation === 'py' || abi === 'abi3' ? Number(wanted) <= minor : Number(wanted) === minor;
+    const { implementation, wanted } = pythonTag.exec(tag)?.groups ?? {};
+    const runsOnNewer = implementation === 'py' || abi === 'abi3';
+    return runsOnNewer ? Number(wanted) <= minor : Number(wanted) === minor;
   });
-  return isWheel(file) && fitsPython && !abi?.endsWith('t') && fitsPlatform(file);
+  const isFreeThreaded = abi?.endsWith('t');
+  return isWheel(file) && fitsPython && !isFreeThreaded && fitsPlatform(file);
 }
 
 const entities: Record<string, string> = { lt: '<', gt: '>', amp: '&', quot: '"' };
-const unescapeHtml = (text: string) =>
-  text.replace(/&(?:#(x?[\da-f]+)|(\w+));/gi, (all, code, name) =>
-    code ? String.fromCharCode(Number(`0${code}`)) : (entities[name] ?? all),
-  );
+const entityPattern = /&(?:#(x?[\da-f]+)|(\w+));/gi;
+const anchorPattern = /<a\s(?<attributes>(?:"[^"]*"|'[^']*'|[^<>"'])*)>/gi;
+const attributePattern = /(?<name>[\w-]+)(?:=(?:"(?<double>[^"]*)"|'(?<single>[^']*)'|(?<bare>\S*)))?/g;
+
+function unescapeHtml(text: string): string {
+  return text.replace(entityPattern, (entity, code, name) => {
+    // The zero turns "x3e" into a hexadecimal literal, and does not change a decimal one.
+    if (code) return String.fromCharCode(Number(`0${code}`));
+    return entities[name] ?? entity;
+  });
+}
+
+function parseAttributes(text: string): Record<string, string> {
+  const attributes: Record<string, string> = {};
+  for (const match of text.matchAll(attributePattern)) {
+    const { name = '', double, single, bare } = match.groups ?? {};
+    attributes[name.toLowerCase()] = unescapeHtml(double ?? single ?? bare ?? '');
+  }
+  return attributes;
+}
+
+/** A yanked file has the attribute `data-yanked`, whose value may give a reason. */
+function parseYanked(attribute: string | undefined): boolean | string {
+  if (attribute === undefined) return false;
+  return attribute === '' ? true : attribute;
+}
 
 function parseHtml(text: string): PythonFile[] {
-  return [...text.matchAll(/<a\s((?:"[^"]*"|'[^']*'|[^<>"'])*)>/gi)].map(([, tag = '']) => {
-    const attributes = Object.fromEntries(
-      [...tag.matchAll(/([\w-]+)(?:=(?:"([^"]*)"|'([^']*)'|(\S*)))?/g)].map(([, name = '', ...value]) => [
-        name.toLowerCase(),
-        unescapeHtml(value.join('')),
-      ]),
-    );
+  return [...text.matchAll(anchorPattern)].map((anchor) => {
+    const attributes = parseAttributes(anchor.groups?.attributes ?? '');
     const [url = '', fragment = ''] = (attributes.href ?? '').split('#');
     return {
       filename: decodeURIComponent(url.replace(/\?.*/, '').replace(/.*\//, '')),
       url,
       hashes: { sha256: /^sha256=(\w+)/.exec(fragment)?.[1] },
       'requires-python': attributes['data-requires-python'],
-      yanked: 'data-yanked' in attributes && (attributes['data-yanked'] || true),
+      yanked: parseYanked(attributes['data-yanked']),
     };
   });
 }
@@ -65,10 +90,19 @@ export function parseProjectPage(text: string, base: string): PythonFile[] {
   const listed: PythonFile[] = isJson ? JSON.parse(text).files : parseHtml(text);
   const files = listed.filter((file) => /^[\w.+!-]+$/.test(file.filename) && versionOf(file));
   if (!isJson && files.length === 0) throw new Error('no links to packages');
+
   const origins = [...packageOrigins, new URL(base).origin];
-  return files.flatMap(({ filename, url: link, hashes, yanked, 'requires-python': python }) => {
-    const url = new URL(link, base);
-    if (packageRefusal(url, origins)) return [];
-    return { filename, url: url.href, hashes: { sha256: hashes.sha256 }, yanked, 'requires-python': python };
-  });
+  const allowed: PythonFile[] = [];
+  for (const file of files) {
+    const url = new URL(file.url, base);
+    if (packageRefusal(url, origins)) continue;
+    allowed.push({
+      filename: file.filename,
+      url: url.href,
+      hashes: { sha256: file.hashes.sha256 },
+      yanked: file.yanked,
+      'requires-python': file['requires-python'],
+    });
+  }
+  return allowed;
 }

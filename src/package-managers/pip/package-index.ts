@@ -43,14 +43,20 @@ type FindNative = (project: string, client: Client) => Promise<IndexFile | undef
 const compareVersions = new Intl.Collator('en', { numeric: true }).compare;
 
 /** `==1.0` also matches 1, 1.00 and 1.0+local. */
-const canonical = (version: string) => version.replace(/(\.0+)*(\+.*)?$/, '').replace(/\b0+(?=\d)/g, '');
+function canonical(version: string): string {
+  const trailingZerosAndLocal = /(\.0+)*(\+.*)?$/;
+  const leadingZeros = /\b0+(?=\d)/g;
+  return version.replace(trailingZerosAndLocal, '').replace(leadingZeros, '');
+}
 
 const sha256 = async (bytes: Bytes) => (await digestOf(bytes)).slice('sha256:'.length);
 
 /** The versions of the final releases among these files, in ascending order. */
 const releases = (files: PythonFile[]) =>
   files
-    .flatMap((file) => (!file.yanked && /^[\d.]+$/.test(versionOf(file)) ? versionOf(file) : []))
+    .filter((file) => !file.yanked)
+    .map(versionOf)
+    .filter((version) => /^[\d.]+$/.test(version))
     .sort(compareVersions);
 
 /** Why none of these wheels can be used. */
@@ -65,10 +71,9 @@ const withoutWheel = (name: string) =>
 /** The edit that avoids `version`: a bundled version, or else the nearest one that has a wheel. */
 function remedy(name: string, version: string, files: IndexFile[], alternative = ''): string {
   const usable = releases(files.filter(isUsableWheel));
-  const other =
-    releases(files.filter(({ bytes }) => bytes)).at(-1) ??
-    usable.find((each) => compareVersions(each, version) > 0) ??
-    usable.at(-1);
+  const newestBundled = releases(files.filter(({ bytes }) => bytes)).at(-1);
+  const nextUsable = usable.find((each) => compareVersions(each, version) > 0);
+  const other = newestBundled ?? nextUsable ?? usable.at(-1);
   return other ? `change ${name}==${version} to ${name}==${other}${alternative}` : withoutWheel(name);
 }
 
@@ -76,10 +81,10 @@ function remedy(name: string, version: string, files: IndexFile[], alternative =
 function explainWheel(name: string, file: PythonFile, files: PythonFile[]): string | undefined {
   const version = versionOf(file);
   const all = releases(files);
-  const next = all.includes(version) && all[all.lastIndexOf(version) + 1];
-  return next && !releases(files.filter(isUsableWheel)).includes(next)
-    ? `using ${name} ${version}; the next version, ${next}, has no wheel for ${pythonTarget}`
-    : undefined;
+  if (!all.includes(version)) return undefined;
+  const next = all[all.lastIndexOf(version) + 1];
+  if (!next || releases(files.filter(isUsableWheel)).includes(next)) return undefined;
+  return `using ${name} ${version}; the next version, ${next}, has no wheel for ${pythonTarget}`;
 }
 
 const pageOf = (name: string, files: IndexFile[], fragment = (_: PythonFile) => '') => ({
@@ -115,24 +120,27 @@ export class PythonIndex {
     const name = normalizeName(project);
     const all = await this.#files(name, client);
     const usable = [...new Set(releases(all.filter(isUsableWheel)))];
-    return pageOf(
-      name,
-      all.filter(({ bytes }) => bytes),
-      (file) => `#newer=${usable.filter((each) => compareVersions(each, versionOf(file)) > 0)}`,
-    );
+    const bundled = all.filter(({ bytes }) => bytes);
+    return pageOf(name, bundled, (file) => {
+      const newer = usable.filter((version) => compareVersions(version, versionOf(file)) > 0);
+      return `#newer=${newer.join(',')}`;
+    });
   }
 
   /** For each pin (`name==1.0`) that cannot be installed, the cause and the edit that helps. */
   async checkPins(pins: string[], client: Client): Promise<Record<string, string | undefined>> {
-    return Object.fromEntries(await Promise.all(pins.map(async (pin) => [pin, await this.#checkPin(pin, client)])));
+    const results = pins.map(async (pin) => [pin, await this.#checkPin(pin, client)]);
+    return Object.fromEntries(await Promise.all(results));
   }
 
   async #checkPin(pin: string, client: Client): Promise<string | undefined> {
     const [project = '', version = ''] = pin.split('==');
     const name = normalizeName(project);
     const files = await this.#files(name, client);
-    if (files.length === 0)
+    if (files.length === 0) {
       return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
+    }
+
     const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
@@ -158,7 +166,9 @@ export class PythonIndex {
     const version = versionOf(file);
     const wheels = files.filter((each) => isWheel(each) && versionOf(each) === version);
     if (wheels.some(isUsableWheel)) return this.#download(file, client);
-    const problem = `${name} ${version} ${wheels.length > 0 ? mismatch(wheels) : 'has no wheel'}`;
+
+    const cause = wheels.length > 0 ? mismatch(wheels) : 'has no wheel';
+    const problem = `${name} ${version} ${cause}`;
     const advice = remedy(name, version, files, ', or update the package that requires it');
     const refusal = new MirrorError(403, `${problem}. Its source needs a compiler, which this image lacks: ${advice}`);
     if (alwaysCompiled.has(name)) throw refusal;
@@ -170,11 +180,14 @@ export class PythonIndex {
   }
 
   async #download({ bytes: bundled, build, url, hashes }: IndexFile, client: Client): Promise<Bytes> {
+    if (bundled) return bundled;
+    if (build) return build();
+
     const listed = hashes.sha256?.toLowerCase();
     const verify = async (bytes: Bytes) => {
       if (listed !== (await sha256(bytes))) throw new Error('its hash is not the one in the index');
     };
-    return bundled ?? build?.() ?? this.#upstream.file(url, listed ? verify : undefined, client);
+    return this.#upstream.file(url, listed ? verify : undefined, client);
   }
 
   async #files(name: string, client: Client): Promise<IndexFile[]> {
@@ -183,9 +196,11 @@ export class PythonIndex {
     const extras = extraProjects.includes(name) ? await this.#extras(client) : [];
     const bundle = new Map([...(await this.#bundle(client)), ...extras]);
     const files: IndexFile[] = items.filter(({ filename }) => !bundle.has(filename));
-    for (const [filename, bytes] of bundle)
-      if (normalizeName(filename.replace(/-.*/, '')) === name)
-        files.push({ filename, url: '', hashes: { sha256: await sha256(bytes) }, bytes });
+    for (const [filename, bytes] of bundle) {
+      const project = normalizeName(filename.replace(/-.*/, ''));
+      if (project === name) files.push({ filename, url: '', hashes: { sha256: await sha256(bytes) }, bytes });
+    }
+
     const native = await this.#native?.(name, client);
     return native && !bundle.has(native.filename) ? [...files, native] : files;
   }
