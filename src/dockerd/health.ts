@@ -87,7 +87,7 @@ export async function monitorHealth(
       const previousAge = age;
       age += nextInterval();
 
-      // A failure does not count until a whole interval has passed in container time.
+      // A failure that came too early in container time does not count, and is tried again.
       let earlyBy = 0;
       if (result.exitCode !== 0) earlyBy = await probeClock.earlyBy(nextInterval(), health.status === 'healthy');
       signal.throwIfAborted();
