@@ -1,5 +1,5 @@
 import type { Deployment, Pod } from '../../src/api/generated/types.ts';
-import { EngineClient } from '../../src/docker/client.ts';
+import { DaemonClient } from '../../src/docker/client.ts';
 import { type Check, hasOnlyHollowNodes, labelled } from '../../src/lessons/check.ts';
 
 /** A correct answer counts only once the images exist, unless the cluster cannot build any. */
@@ -7,7 +7,7 @@ const built =
   (...images: string[]): Check =>
   async ({ cluster }) => {
     if (hasOnlyHollowNodes(cluster)) return true;
-    const engine = new EngineClient({ cluster });
+    const engine = new DaemonClient({ cluster });
     for (const image of images)
       if (!(await engine.call('findImage', image, true))) return `There is no image ${image} yet. Run docker build.`;
     return true;
@@ -25,7 +25,7 @@ const runs =
       return 'The rollout to two ready replicas has not finished. If it is stuck, run: why deployment/storefront';
     if (hasOnlyHollowNodes(look.cluster)) return true;
     const name = version ? `storefront:${version}` : 'localhost:5000/storefront:stable';
-    const image = await new EngineClient({ cluster: look.cluster }).call('findImage', name, true);
+    const image = await new DaemonClient({ cluster: look.cluster }).call('findImage', name, true);
     const pushed = image?.repoDigests.filter((each) => each.startsWith('localhost:5000/storefront@')) ?? [];
     if (pushed.length === 0) return `You have not pushed ${name} to the repository localhost:5000/storefront yet.`;
     const isCurrent = ({ status }: Pod) => pushed.includes(status?.containerStatuses?.[0]?.imageID ?? '');

@@ -1,7 +1,7 @@
 // Hollow nodes run neither Compose nor the application, so containers and responses count only on Linux nodes.
 
 import type { Deployment, Node, PersistentVolumeClaim } from '../../src/api/generated/types.ts';
-import { EngineClient } from '../../src/docker/client.ts';
+import { DaemonClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, ownWrites } from '../../src/lessons/check.ts';
 import { all, forwards, isHollow, onLinux, podsOf, running } from '../_helpers/queries.ts';
 
@@ -13,7 +13,7 @@ const downNodes = async (look: Look) =>
 const isOutOfService = ({ spec }: Node) => spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service');
 
 async function composeContainer({ cluster }: Look, service: string) {
-  const containers = await new EngineClient({ cluster }).call('containers');
+  const containers = await new DaemonClient({ cluster }).call('containers');
   return containers.find(({ name }) => name.startsWith(`visits-${service}-`) && !name.includes('-run-'));
 }
 

@@ -1,7 +1,7 @@
 // Hollow nodes neither build nor run the application, so its image, log and responses count only on Linux nodes.
 
 import type { Deployment, Pod } from '../../src/api/generated/types.ts';
-import { EngineClient } from '../../src/docker/client.ts';
+import { DaemonClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { all, forwards, logOf, onLinux, podsOf } from '../_helpers/queries.ts';
 
@@ -55,7 +55,7 @@ export const checks: Record<string, Check> = {
     async ({ answer = '' }) =>
       /^(\S*\/)?requirements(\.txt)?$/i.test(answer) || 'Name the one file that is copied before pip runs.',
     onLinux(async ({ cluster }) => {
-      const image = await new EngineClient({ cluster }).call('findImage', 'counter:1.0', true);
+      const image = await new DaemonClient({ cluster }).call('findImage', 'counter:1.0', true);
       return !!image || 'There is no image counter:1.0 yet. Run docker build, and wait for it to finish.';
     }),
   ),

@@ -1,4 +1,4 @@
-// Translates a service into the options of the engine's containers.
+// Translates a service into the options of the daemon's containers.
 
 import { parseDuration } from '../api/time.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';

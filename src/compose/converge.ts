@@ -21,9 +21,9 @@ export async function prepare(context: Context, project: Project, keys: string[]
   for (const kind of ['networks', 'volumes'] as const)
     for (const key of new Set(keys.flatMap((each) => resourcesOf(model.services[each]!)[kind]))) {
       const { name = '', external, labels } = model[kind][key]!;
-      if ((await context.engine.call(kind)).some((each) => each.name === name)) continue;
+      if ((await context.daemon.call(kind)).some((each) => each.name === name)) continue;
       if (external) throw new Error(`${kind.slice(0, -1)} ${name} declared as external, but could not be found`);
-      await context.engine.call(`create${titles[kind]}`, name, { labels: { ...labels, ...owner } });
+      await context.daemon.call(`create${titles[kind]}`, name, { labels: { ...labels, ...owner } });
       progress(context, `${titles[kind]} ${name}`, 'Created');
     }
   const all = await containersOf(context, model.name);
@@ -41,9 +41,9 @@ async function retire(context: Context, project: Project, old: ContainerRecord, 
   // A failed creation deletes its unused anonymous volumes, so it is tried while the old container holds them.
   const name = options.name === old.name ? '' : options.name;
   const trial = kept.length > 0 && (await createContainer(context, { ...options, name }));
-  if (trial) await context.engine.call('remove', trial.status.id, true, true);
+  if (trial) await context.daemon.call('remove', trial.status.id, true, true);
   await stopAll(context, { project, containers: [old] });
-  await context.engine.call('remove', old.status.id, true);
+  await context.daemon.call('remove', old.status.id, true);
 }
 
 /** Resolves with the containers of the services. */

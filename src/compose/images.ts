@@ -26,7 +26,7 @@ async function pullService(context: Context, model: Model, key: string): Promise
 /** Builds come first, because a service may use the image that another one builds. */
 export async function ensureImages(context: Context, model: Model, keys: string[]): Promise<void> {
   const isMissing = async (key: string) =>
-    !(await context.engine.call('findImage', imageOf(model, key), context.podman));
+    !(await context.daemon.call('findImage', imageOf(model, key), context.podman));
   for (const key of keys)
     if (context.flags.bool('build') || (await isMissing(key))) await buildService(context, model, key);
   for (const key of keys) if (await isMissing(key)) await pullService(context, model, key);

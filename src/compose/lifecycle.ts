@@ -18,7 +18,7 @@ export const pollDelay = ({ io }: Context) => sleep(io.clock, 250, io.signal);
 /** Rejects if the condition can no longer be met. "ready" means healthy, or running if there is no health check. */
 export async function waitFor(context: Context, { name, status: { id } }: ContainerRecord, condition: string) {
   for (progress(context, `Container ${name}`, 'Waiting'); ; await pollDelay(context)) {
-    const { status, health, restarting } = await context.engine.call('container', id);
+    const { status, health, restarting } = await context.daemon.call('container', id);
     const hasEnded = status.state === 'exited' && !restarting;
     if (hasEnded && condition === completion && status.exitCode === 0) break;
     if (hasEnded) throw new Error(`container ${name} exited (${status.exitCode})`);
@@ -59,7 +59,7 @@ export async function startAll(context: Context, group: Group, onStart?: (contai
 
 /** Services that do not depend on each other stop at the same time. */
 export async function stopAll(context: Context, group: Group): Promise<void> {
-  const { engine, flags } = context;
+  const { daemon, flags } = context;
   const services = group.project?.model.services ?? {};
   const stops = new Map<string, Promise<unknown>>();
   for (const key of servicesInOrder(group).reverse()) {
@@ -67,7 +67,7 @@ export async function stopAll(context: Context, group: Group): Promise<void> {
     const dependents = [...stops].map(([other, done]) => services[other]?.depends_on?.[key] && done);
     const stop = async ({ name, status }: ContainerRecord) => {
       await Promise.all(dependents);
-      await engine.call('stop', status.id, flags.changed('timeout') ? flags.int('timeout') : period);
+      await daemon.call('stop', status.id, flags.changed('timeout') ? flags.int('timeout') : period);
       progress(context, `Container ${name}`, 'Stopped');
     };
     stops.set(key, Promise.all(group.containers.filter((each) => labelOf(each, 'service') === key).map(stop)));
@@ -78,7 +78,7 @@ export async function stopAll(context: Context, group: Group): Promise<void> {
 export async function removeAll(context: Context, group: Group): Promise<void> {
   await stopAll(context, group);
   for (const { name, status, options } of group.containers) {
-    if (!options.autoRemove) await context.engine.call('remove', status.id, true, context.flags.bool('volumes'));
+    if (!options.autoRemove) await context.daemon.call('remove', status.id, true, context.flags.bool('volumes'));
     progress(context, `Container ${name}`, 'Removed');
   }
 }

@@ -26,12 +26,12 @@ export const warn = ({ io }: Context, message: string): void => io.stderr(`WARN[
 export const progress = ({ io }: Context, subject: string, state: string) => io.stderr(` ${subject}  ${state}\n`);
 
 export function openProject(context: ComposeContext, services = context.args): Promise<Project> {
-  const { io, globals, shell } = context;
+  const { io, globals } = context;
   return loadProject({
     read: (path) => io.files.read(path).then((content) => content && decodeText(content).text),
     warn: (problem) => warn(context, placeText(problem) + problem.message),
-    cwd: shell.state.folder,
-    environment: { PWD: shell.state.folder, ...shell.state.environment() },
+    cwd: io.cwd,
+    environment: { PWD: io.cwd, ...io.environment() },
     files: globals.list('file'),
     envFiles: globals.list('env-file'),
     name: globals.string('project-name'),
@@ -40,14 +40,14 @@ export function openProject(context: ComposeContext, services = context.args): P
   });
 }
 
-export async function containersOf({ engine }: Context, project: string): Promise<ContainerRecord[]> {
-  const own = (await engine.call('containers')).filter((each) => labelOf(each, 'project') === project);
+export async function containersOf({ daemon }: Context, project: string): Promise<ContainerRecord[]> {
+  const own = (await daemon.call('containers')).filter((each) => labelOf(each, 'project') === project);
   return own.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
 /** The containers of the named services, or of all enabled ones. With a project name, no file is needed. */
 export async function findContainers(context: ComposeContext, services = context.args) {
-  const given = context.globals.string('project-name') || context.shell.state.get('COMPOSE_PROJECT_NAME');
+  const given = context.globals.string('project-name') || context.io.variable('COMPOSE_PROJECT_NAME');
   const project = await openProject(context, services).catch((error) =>
     given && error instanceof NoComposeFile ? undefined : Promise.reject(error),
   );

@@ -1,11 +1,11 @@
-// The terminal's side of bind mounts: it checks their sources, and serves its files to the engine's node.
+// The terminal's side of bind mounts: it checks their sources, and serves its files to the daemon's node.
 
 import { type ContainerOptions, type ContainerRecord, isTerminalMount, type MountOptions } from '../dockerd/api.ts';
 import { cleanPath, isWithin, joinPath } from '../files/path.ts';
 import { namingFile } from '../files/shell-files.ts';
 import { serveStream } from '../machine/file-server/server.ts';
 import { TreeVolume } from '../machine/file-server/tree-volume.ts';
-import { type Context, DaemonError, EngineClient } from './client.ts';
+import { type Context, DaemonClient, DaemonError } from './client.ts';
 
 const timeZoneFiles = /^\/(etc\/(localtime|timezone)$|usr\/share\/zoneinfo\b)/;
 const hostPaths: [RegExp, string][] = [
@@ -13,7 +13,7 @@ const hostPaths: [RegExp, string][] = [
   [/^\/(proc|sys|dev|lib\/modules|var\/lib\/docker)(\/|$)/, 'the terminal has no kernel or devices of its own'],
 ];
 
-/** Creates a missing source as a directory, as Docker does, and returns the mounts for the engine. */
+/** Creates a missing source as a directory, as Docker does, and returns the mounts for the daemon. */
 export async function prepareMounts({ io }: Context, { mounts = [], args }: ContainerOptions): Promise<MountOptions[]> {
   const prepared: MountOptions[] = [];
   for (const mount of mounts) {
@@ -45,11 +45,11 @@ const createSource = ({ files }: Context['io'], source: string) =>
     throw namingFile(error, `error while creating mount source path '${source}'`);
   });
 
-/** Serves `source` until the engine hangs up, which it does at once if it has that mount already. */
+/** Serves `source` until the daemon hangs up, which it does at once if it has that mount already. */
 export async function serveFiles({ io }: Context, container: ContainerRecord, key: string, source: string) {
   const { status, user, options } = container;
   if (!io.files.tree) return;
-  const connection = await new EngineClient({ ...io, signal: undefined }).stream('mount', [status.id, key]);
+  const connection = await new DaemonClient({ ...io, signal: undefined }).stream('mount', [status.id, key]);
   const volume = new TreeVolume(io.files.tree, source, user, () => io.clock.now());
   // A cached mount syncs after every write, only to report ENOSPC at once.
   if (options.mounts?.[Number(key)]?.cached) volume.sync = async () => {};

@@ -1,4 +1,4 @@
-// The connection to the container engine of a Linux node, and the context in which subcommands run.
+// The connection to the daemon of a Linux node, and the context in which subcommands run.
 
 import { connectNode, type NodeClient } from '../cluster/node-client.ts';
 import type { Flags } from '../command/flags.ts';
@@ -14,12 +14,11 @@ import { onAbort } from '../lib/async/on-abort.ts';
 import { concat, toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { Duplex } from '../lib/socket.ts';
-import { type CommandContext, type ShellIo, stdoutIsTty } from '../shell/command.ts';
+import type { DockerIo } from './io.ts';
 
 export interface Context {
-  engine: EngineClient;
-  io: ShellIo;
-  shell: CommandContext;
+  daemon: DaemonClient;
+  io: DockerIo;
   flags: Flags;
   args: string[];
   podman: boolean;
@@ -35,7 +34,7 @@ export interface DockerCommand extends CommandNode {
 export class DaemonError extends Error {}
 
 /** In an ssh session its node, otherwise the first Linux node that is running. Never a Docker host. */
-function engineNode({ node, cluster }: Pick<ShellIo, 'node' | 'cluster'>): NodeClient {
+function daemonNode({ node, cluster }: Pick<DockerIo, 'node' | 'cluster'>): NodeClient {
   const refuse = (reason: string) => new Error(`Cannot connect to the container engine: ${reason}`);
   if (!cluster?.fetchNode) throw refuse('it needs the Linux nodes of a cluster that runs in this tab');
   const nodes = cluster.processes().filter(({ role, name }) => role === 'node' && (!node || name === node.name));
@@ -48,12 +47,12 @@ function engineNode({ node, cluster }: Pick<ShellIo, 'node' | 'cluster'>): NodeC
   return node ?? connectNode(cluster, first.name);
 }
 
-export class EngineClient {
+export class DaemonClient {
   private readonly node: NodeClient;
   private readonly signal: AbortSignal | undefined;
 
-  constructor(io: Pick<ShellIo, 'node' | 'cluster' | 'signal'>) {
-    this.node = engineNode(io);
+  constructor(io: Pick<DockerIo, 'node' | 'cluster' | 'signal'>) {
+    this.node = daemonNode(io);
     this.signal = io.signal;
   }
 
@@ -91,7 +90,7 @@ interface Streams {
 
 /** Connects a process to the terminal and resolves with its exit code. Rejects after Ctrl-C. */
 export async function relay(
-  io: ShellIo,
+  io: DockerIo,
   process: Process,
   { stdin, stdout = io.stdout, tty }: Streams = {},
 ): Promise<number> {
@@ -143,8 +142,8 @@ export async function forEach(
   return code;
 }
 
-export async function getImage({ engine, podman }: Context, reference: string): Promise<ImageRecord> {
-  const image = await engine.call('findImage', reference, podman);
+export async function getImage({ daemon, podman }: Context, reference: string): Promise<ImageRecord> {
+  const image = await daemon.call('findImage', reference, podman);
   if (image) return image;
   throw new DaemonError(
     podman ? `${reference}: image not known` : `No such image: ${familiarName(fullName(reference))}`,
@@ -179,13 +178,13 @@ export async function readFile({ io }: Context, path: string): Promise<Uint8Arra
 
 /** Writes the output of a process to a file, if it succeeds. "" and "-" mean standard output. */
 export async function writeArchive(
-  { io, shell }: Context,
+  { io }: Context,
   path: string,
   start: () => Promise<Process>,
   stdin?: Streams['stdin'],
 ) {
   const toStdout = ['', '-'].includes(path);
-  if (toStdout && stdoutIsTty(shell))
+  if (toStdout && io.stdoutIsTty)
     throw new Error('cowardly refusing to save to a terminal. Use the -o flag or redirect');
   const parts: Uint8Array[] = [];
   let size = 0;

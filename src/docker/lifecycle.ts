@@ -4,19 +4,19 @@ import { fullName } from '../cri/image-reference.ts';
 import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
 import type { LocalPort } from '../kubectl/io.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
-import { type Context, DaemonError, EngineClient, getImage, relay } from './client.ts';
+import { type Context, DaemonClient, DaemonError, getImage, relay } from './client.ts';
 import { pullImage } from './commands/transfer.ts';
 
 /** Pulls the image if it is missing. */
 export async function createContainer(context: Context, options: ContainerOptions): Promise<ContainerRecord> {
-  const { engine, io, podman } = context;
-  if (!(await engine.call('findImage', options.image, podman))) {
+  const { daemon, io, podman } = context;
+  if (!(await daemon.call('findImage', options.image, podman))) {
     io.stderr(`Unable to find image '${familiarName(fullName(options.image))}' locally\n`);
     await pullImage(context, options.image, io.stderr);
   }
   const { id, matched } = await getImage(context, options.image);
   const mounts = await prepareMounts(context, options);
-  return engine.call('create', id, { ...options, mounts, image: (podman && matched) || options.image });
+  return daemon.call('create', id, { ...options, mounts, image: (podman && matched) || options.image });
 }
 
 /** Opens the published ports on the terminal's localhost until the container exits and is not restarted. */
@@ -24,7 +24,7 @@ function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRec
   const ports = (options.ports ?? []).map(({ host, container }) => {
     const port: LocalPort = {
       kind: 'container',
-      connect: (signal) => new EngineClient({ ...io, signal }).stream('connect', [id, container]),
+      connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, container]),
     };
     io.ports?.set(host, port);
     return { host, port };
@@ -32,7 +32,7 @@ function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRec
   const close = () => {
     for (const { host, port } of ports) if (io.ports?.get(host) === port) io.ports.delete(host);
   };
-  if (ports.length > 0) new EngineClient({ ...io, signal: undefined }).call('wait', id, true).then(close, close);
+  if (ports.length > 0) new DaemonClient({ ...io, signal: undefined }).call('wait', id, true).then(close, close);
 }
 
 /** Runs `start`, and connects the container to the terminal for as long as it runs. */
@@ -47,21 +47,21 @@ async function launch<T>(context: Context, container: ContainerRecord, start: ()
 }
 
 export async function startContainer(context: Context, container: ContainerRecord): Promise<void> {
-  await launch(context, container, () => context.engine.call('start', container.status.id));
+  await launch(context, container, () => context.daemon.call('start', container.status.id));
 }
 
 /** Starts a container in the foreground, and resolves with its exit code. */
 export async function startAttached(context: Context, container: ContainerRecord, stdin: boolean): Promise<number> {
-  const { engine, io } = context;
+  const { daemon, io } = context;
   const { options, status } = container;
   try {
-    const process = await launch(context, container, () => engine.open('startAttached', status.id));
+    const process = await launch(context, container, () => daemon.open('startAttached', status.id));
     const code = await relay(io, process, { stdin: stdin ? io.stdin : undefined, tty: options.tty });
-    await engine.call('wait', status.id).catch(() => {}); // already removed
+    await daemon.call('wait', status.id).catch(() => {}); // already removed
     return code;
   } catch (error) {
     // Ctrl-C returns to the prompt at once, so a process that ignores the signal must not stay behind.
-    new EngineClient({ ...io, signal: undefined }).call('stop', status.id, 1).catch(() => {});
+    new DaemonClient({ ...io, signal: undefined }).call('stop', status.id, 1).catch(() => {});
     throw error;
   }
 }

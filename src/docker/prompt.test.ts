@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { streamOf, toBytes } from '../lib/encoding/bytes.ts';
-import type { ShellIo } from '../shell/command.ts';
+import type { DockerIo } from './io.ts';
 import { promptLine } from './prompt.ts';
 
 async function type(keys: string, hidden: boolean) {
@@ -11,7 +11,7 @@ async function type(keys: string, hidden: boolean) {
       seen.screen += text;
     },
     tty: { setRaw: (raw: boolean) => seen.modes.push(raw) },
-  } as unknown as ShellIo;
+  } as unknown as DockerIo;
   const line = await promptLine(io, '> ', hidden).catch((error: Error) => error);
   return { line, ...seen };
 }

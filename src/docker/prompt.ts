@@ -1,10 +1,10 @@
 // Reads a line from the terminal in raw mode, so that a password is not echoed.
 
 import { abortable } from '../lib/async/abortable.ts';
-import type { ShellIo } from '../shell/command.ts';
+import type { DockerIo } from './io.ts';
 
 /** Rejects after Ctrl-C or Ctrl-D. */
-export async function promptLine(io: ShellIo, label: string, hidden = false): Promise<string> {
+export async function promptLine(io: DockerIo, label: string, hidden = false): Promise<string> {
   const reader = io.stdin?.getReader();
   const decoder = new TextDecoder();
   const echo = (text: string) => hidden || io.stdout(text);

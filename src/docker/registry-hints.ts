@@ -1,10 +1,8 @@
 // What to do when a push, pull or login fails.
 
-import type { Service } from '../api/generated/types.ts';
 import { localhostPortOf, serviceOnLocalhost } from '../api/localhost-service.ts';
 import { bool } from '../command/flags.ts';
 import { manualUrl } from '../lib/manual.ts';
-import { listerOf } from '../shell/commands/curl/published-hosts.ts';
 import type { Context } from './client.ts';
 
 export const tlsVerifyFlag = bool('tls-verify', 'No effect: registries on localhost use plain HTTP (podman)');
@@ -14,14 +12,14 @@ export const publicRegistryError = (action: string, advice: string, example: str
     `cannot ${action}: only a registry on a port of localhost is supported here.\n${advice}\nTo practise with a registry, run "addons enable registry", then: ${example}`,
   );
 
-/** `host` is on localhost, and `error` is what the engine reported. */
+/** `host` is on localhost, and `error` is what the daemon reported. */
 export async function hintAfter({ io, podman }: Context, host: string, error: string): Promise<void> {
   if (/no basic auth credentials|^unauthorized|: unauthorized/m.test(error))
     io.hint?.(`The registry requires a login: ${podman ? 'podman' : 'docker'} login ${host}`);
   else if (/no space left|status: 500/.test(error))
     io.hint?.(`The registry's volume may be full. See ${manualUrl('docker/building-images.md#storage')}`);
   else if (/dial tcp/.test(error)) {
-    const services = await listerOf(io)<Service>('/api/v1/services').catch(() => []);
+    const services = await io.listServices().catch(() => []);
     const { name, namespace } = serviceOnLocalhost(services, localhostPortOf(host) ?? 0)?.metadata ?? {};
     io.hint?.(
       name

@@ -1,10 +1,10 @@
-import { EngineClient } from '../../../src/docker/client.ts';
+import { DaemonClient } from '../../../src/docker/client.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 
 async function built({ cluster, values }: Look) {
   const name = `${values.ns}/${values.app}:${values.version}`;
-  const image = await new EngineClient({ cluster }).call('findImage', name, true);
+  const image = await new DaemonClient({ cluster }).call('findImage', name, true);
   must(image, `There is no image ${name}.`);
   return image;
 }

@@ -22,14 +22,14 @@ export const stop = command('stop [SERVICE...]', 'Stop containers', [timeoutFlag
 export const restart = command('restart [SERVICE...]', 'Restart containers', [timeoutFlag], async (context) => {
   const { project, containers: running } = await findContainers(context);
   await stopAll(context, { project, containers: running });
-  const containers = await Promise.all(running.map(({ name }) => context.engine.call('container', name)));
+  const containers = await Promise.all(running.map(({ name }) => context.daemon.call('container', name)));
   await startAll(context, { project, containers });
 });
 
 const downFlags = [bool('volumes', 'Also remove volumes', { short: 'v' }), orphansFlag, timeoutFlag];
 
 export const down = command('down [SERVICE...]', 'Remove containers and networks', downFlags, async (context) => {
-  const { engine, flags, args } = context;
+  const { daemon, flags, args } = context;
   const { name, project, all, containers } = await findContainers(context);
   const isOrphan = (each: ContainerRecord) =>
     labelOf(each, 'oneoff') === 'True' || project?.declared.includes(labelOf(each, 'service')) === false;
@@ -37,11 +37,11 @@ export const down = command('down [SERVICE...]', 'Remove containers and networks
   await removeAll(context, { project, containers });
   if (args.length > 0) return;
   for (const kind of flags.bool('volumes') ? (['networks', 'volumes'] as const) : (['networks'] as const))
-    for (const each of (await engine.call(kind)).filter(({ labels }) => labels[label('project')] === name)) {
+    for (const each of (await daemon.call(kind)).filter(({ labels }) => labels[label('project')] === name)) {
       const declared = Object.values(project?.model[kind] ?? {}).find((own) => own.name === each.name);
       // A volume that the files no longer declare keeps its data.
       if (declared?.external || (project && !declared && kind === 'volumes')) continue;
-      const failure = await engine.call(`remove${titles[kind]}`, each.name).catch((error: Error) => error);
+      const failure = await daemon.call(`remove${titles[kind]}`, each.name).catch((error: Error) => error);
       progress(context, `${titles[kind]} ${each.name}`, failure ? `Not removed: ${failure.message}` : 'Removed');
     }
 });

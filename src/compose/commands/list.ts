@@ -20,7 +20,7 @@ export const ps = command('ps [SERVICE...]', 'List containers', flags, async (co
 });
 
 export const ls = command('ls', 'List projects', flags, async (context) => {
-  const shown = (await context.engine.call('containers')).filter((each) => context.flags.bool('all') || isActive(each));
+  const shown = (await context.daemon.call('containers')).filter((each) => context.flags.bool('all') || isActive(each));
   const projects = [...groupBy(shown, (each) => labelOf(each, 'project'))].filter(([name]) => name).sort();
   const rows = projects.map(([Name, members]) => {
     const Status = [...groupBy(members, stateOf)].map(([state, { length }]) => `${state}(${length})`).join(', ');

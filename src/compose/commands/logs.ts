@@ -15,7 +15,7 @@ export function shortName(container: ContainerRecord): string {
 }
 
 export function logPrinter(context: Context, containers: ContainerRecord[]) {
-  const { engine, io, flags } = context;
+  const { daemon, io, flags } = context;
   const names = containers.map(shortName);
   /** By name, the timestamp of the last line that was read. */
   const cursors = new Map<string, string>();
@@ -27,7 +27,7 @@ export function logPrinter(context: Context, containers: ContainerRecord[]) {
     let prefix = `${name.padEnd(Math.max(...names.map(({ length }) => length)))}  | `;
     if (io.tty?.prints && !flags.bool('no-color')) prefix = `\x1b[${36 - (names.indexOf(name) % 5)}m${prefix}\x1b[0m`;
     const options = { follow, timestamps: true, ...(tailLines >= 0 && { tailLines }) };
-    const process = await engine.open('logs', container.status.id, options);
+    const process = await daemon.open('logs', container.status.id, options);
     const print = async (stream: ReadableStream<Uint8Array>) => {
       for await (const line of linesOf(stream)) {
         const [time = ''] = line.split(' ', 1);
@@ -42,7 +42,7 @@ export function logPrinter(context: Context, containers: ContainerRecord[]) {
   /** Follows a container across restarts, until it has exited for good or is removed. */
   async function follow({ status: { id } }: ContainerRecord, tailLines?: number): Promise<void> {
     for (let reported = -1; ; await pollDelay(context)) {
-      const now = (await engine.call('containers')).find(({ status }) => status.id === id);
+      const now = (await daemon.call('containers')).find(({ status }) => status.id === id);
       if (!now || now.status.state === 'created') return;
       const { state, exitCode, finishedAt } = now.status;
       await read(now, true, cursors.has(shortName(now)) ? -1 : tailLines);

@@ -2,12 +2,11 @@
 
 import { findCall } from '../../command/call.ts';
 import { array, Flags, helpFlag, text } from '../../command/flags.ts';
-import { EngineClient, errorText } from '../../docker/client.ts';
+import { DaemonClient, errorText } from '../../docker/client.ts';
+import type { DockerIo } from '../../docker/io.ts';
 import { manualUrl } from '../../lib/manual.ts';
-import type { CommandContext, ShellIo } from '../../shell/command.ts';
-import { clientCommand } from '../../shell/commands/cluster-cli.ts';
 import { build, pull } from '../images.ts';
-import { type ComposeContext, command, placeText } from '../project.ts';
+import { command, placeText } from '../project.ts';
 import { config } from './config.ts';
 import { down, restart, start, stop } from './control.ts';
 import { ls, ps } from './list.ts';
@@ -26,9 +25,18 @@ const flags = [
   array('env-file', 'Read variables from this file instead of .env'),
 ];
 const root = { use: 'compose', short: 'Run the services of a Compose file', flags, commands };
-const hidden = flags.map((flag) => ({ ...flag, hidden: true }));
-/** For completion, which reads the flags before and after a subcommand as one list. */
-export const tree = { ...root, commands: commands.map((each) => ({ ...each, flags: [...each.flags, ...hidden] })) };
+const hiddenFlags = flags.map((flag) => ({ ...flag, hidden: true }));
+
+/** Completion reads the flags before and after a subcommand as one list. */
+export const completionTree = {
+  ...root,
+  commands: commands.map((command) => ({ ...command, flags: [...command.flags, ...hiddenFlags] })),
+};
+
+/** The places in a help text at which a command line begins. */
+const commandLineStart = /(?<=Usage:\n {2}|Use ")/g;
+/** In a usage line, an operand that is not in brackets. */
+const requiredOperand = / [A-Z]/g;
 
 function rejectUnsupported(word: string): never {
   throw new Error(
@@ -36,33 +44,43 @@ function rejectUnsupported(word: string): never {
   );
 }
 
-async function dispatch(words: string[], io: ShellIo, shell: CommandContext, podman: boolean) {
+async function dispatch(words: string[], io: DockerIo, podman: boolean): Promise<number> {
   // A letter may have different meanings before and after the subcommand: -f compose.yaml logs -f.
   const globals = new Flags([...flags, helpFlag]);
-  const rest = /^(-v|--version)$/.test(`${words}`) ? ['version'] : globals.parse(words, { passesArguments: true }).args;
+  const wantsVersion = words.length === 1 && (words[0] === '-v' || words[0] === '--version');
+  const rest = wantsVersion ? ['version'] : globals.parse(words, { passesArguments: true }).args;
+
   const call = findCall<Partial<typeof up> & { use: string }>(root, rest);
   const { action, use } = call.command;
   if (!action && call.operand) rejectUnsupported(call.operand);
   const { args } = call.parse(rejectUnsupported);
-  if (!action || globals.bool('help') || call.flags.bool('help'))
-    return io.stdout(call.help().replace(/(?<=Usage:\n {2}|Use ")/g, 'docker '));
-  if (args.length < (use.match(/ [A-Z]/g) ?? []).length) throw new Error(`Usage: docker compose ${use}`);
-  const context = { io, shell, flags: call.flags, args, podman, globals };
-  // The engine is found on first use, so `config` works without a Linux node.
-  return action(
-    Object.defineProperty(context as ComposeContext, 'engine', { enumerable: true, get: () => new EngineClient(io) }),
-  );
+  if (!action || globals.bool('help') || call.flags.bool('help')) {
+    io.stdout(call.help().replace(commandLineStart, 'docker '));
+    return 0;
+  }
+
+  const minArguments = use.match(requiredOperand)?.length ?? 0;
+  if (args.length < minArguments) throw new Error(`Usage: docker compose ${use}`);
+
+  const code = await action({
+    io,
+    flags: call.flags,
+    args,
+    podman,
+    globals,
+    // The daemon is found only when it is used, so `config` works without a Linux node.
+    get daemon() {
+      return new DaemonClient(io);
+    },
+  });
+  return typeof code === 'number' ? code : 0;
 }
 
-export const compose = (words: string[], io: ShellIo, shell: CommandContext, podman = false): Promise<number> =>
-  dispatch(words, io, shell, podman).then(
-    (code) => (typeof code === 'number' ? code : 0),
-    (error) => {
-      if (!io.signal?.aborted) io.stderr(placeText(error) + errorText(error, podman));
-      return io.signal?.aborted ? 130 : 1;
-    },
-  );
-
-const standalone = clientCommand({ ...tree, use: 'docker-compose' }, compose);
-
-export { standalone as 'docker-compose' };
+/** Resolves with the exit code. */
+export function runCompose(words: string[], io: DockerIo, podman = false): Promise<number> {
+  return dispatch(words, io, podman).catch((error) => {
+    if (io.signal?.aborted) return 130;
+    io.stderr(placeText(error) + errorText(error, podman));
+    return 1;
+  });
+}

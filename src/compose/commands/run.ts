@@ -37,7 +37,7 @@ export const exec = command('exec SERVICE COMMAND...', 'Run a command in a conta
 });
 
 export const run = command('run SERVICE [COMMAND...]', 'Run a one-off container', runFlags, async (context) => {
-  const { flags, io, shell } = context;
+  const { flags, io } = context;
   const [key = '', ...words] = context.args;
   const project = await openProject(context, [key]);
   const dependencies = flags.bool('no-deps') ? [] : project.selected.slice(0, -1);
@@ -46,7 +46,7 @@ export const run = command('run SERVICE [COMMAND...]', 'Run a one-off container'
   await waitForDependencies(context, project, key);
 
   const { environment } = project.model.services[key]!;
-  Object.assign(environment!, assignments(flags.list('env'), shell.state.environment()));
+  Object.assign(environment!, assignments(flags.list('env'), io.environment()));
   const options = { ...containerOptions(project, key, 1), ...streams(context), autoRemove: flags.bool('rm') };
   const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-12);
   options.name = flags.string('name') || `${project.model.name}-${key}-run-${suffix}`;

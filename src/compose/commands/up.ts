@@ -1,7 +1,7 @@
 // docker compose up.
 
 import { array, bool } from '../../command/flags.ts';
-import { type Context, EngineClient } from '../../docker/client.ts';
+import { type Context, DaemonClient } from '../../docker/client.ts';
 import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
 import { converge, prepare } from '../converge.ts';
 import { completion, startAll, stopAll, waitFor } from '../lifecycle.ts';
@@ -25,7 +25,7 @@ const upFlags = [
 ];
 
 function withSignal(context: Context, signal?: AbortSignal): Context {
-  return { ...context, io: { ...context.io, signal }, engine: new EngineClient({ ...context.io, signal }) };
+  return { ...context, io: { ...context.io, signal }, daemon: new DaemonClient({ ...context.io, signal }) };
 }
 
 /** Starts the containers and prints their logs until all have exited. Ctrl-C stops them. */

@@ -1,4 +1,4 @@
-// docker build: collects the build context and sends it to the engine.
+// docker build: collects the build context and sends it to the daemon.
 
 import { array, bool, text } from '../../command/flags.ts';
 import type { ArchiveFormat, BuildOptions } from '../../dockerd/api.ts';
@@ -43,7 +43,7 @@ async function readEntry(context: Context, prefix: string, entry: DirectoryEntry
 }
 
 async function readContext(context: Context, directory: string, dockerfile = ''): Promise<Entry[]> {
-  const root = absolute(directory, context.shell.state.folder);
+  const root = absolute(directory, context.io.cwd);
   const prefix = root.replace(/\/?$/, '/');
   const files = await context.io.files.readdir(root, { recursive: true }).catch(ignoreMissing);
   if (!files) throw new Error(`unable to prepare context: path "${directory}" not found`);
@@ -76,8 +76,8 @@ async function recordSources(
   dockerfile: { path: string; text: string },
   entries: Entry[],
 ) {
-  const { io, flags, shell, podman, args } = context;
-  const [root = '', path = ''] = [args[0] ?? '.', dockerfile.path].map((each) => absolute(each, shell.state.folder));
+  const { io, flags, podman, args } = context;
+  const [root = '', path = ''] = [args[0] ?? '.', dockerfile.path].map((each) => absolute(each, io.cwd));
   const sources = [...dockerfile.text.matchAll(/^\s*(?:COPY|ADD)\s+(?!.*--from)(.*)\s\S+\s*$/gim)].flatMap(
     ([, words = '']) => words.replace(/(?<=^|\s)\.\/?(?=\s|$)/g, '*').match(/[^\s[\]",]+/g) ?? [],
   );
@@ -143,7 +143,7 @@ export const build: DockerCommand = {
     platformFlag,
   ],
   async action(context) {
-    const { io, flags, engine, podman, shell } = context;
+    const { io, flags, daemon, podman } = context;
     const [directory = '.'] = context.args;
     if (/^(\w+:\/\/|git@)/.test(directory))
       throw new Error('a remote build context needs the internet: drop its folder on the editor instead');
@@ -165,7 +165,7 @@ export const build: DockerCommand = {
         .list('tag')
         .concat(name ?? [])
         .map((tag) => newName(context, tag)),
-      args: assignments(flags.list('build-arg'), shell.state.environment()),
+      args: assignments(flags.list('build-arg'), io.environment()),
       labels: assignments(flags.list('label')),
       madeExecutable: io.node ? [] : makeExecutable(entries),
       target: flags.string('target'),
@@ -181,9 +181,9 @@ export const build: DockerCommand = {
     const stdin = streamOf(
       concat([toBytes(`${JSON.stringify(options)}\n`), await packEntries(entries, io.clock.now())]),
     );
-    if (output) return writeArchive(context, dest, () => engine.open('build'), stdin);
+    if (output) return writeArchive(context, dest, () => daemon.open('build'), stdin);
     const parts: Uint8Array[] = [];
-    const code = await relay(io, await engine.open('build'), { stdin, stdout: (data) => parts.push(data) });
+    const code = await relay(io, await daemon.open('build'), { stdin, stdout: (data) => parts.push(data) });
     if (code > 1) throw new Error('the connection to the node was lost during the build');
     if (code !== 0) return code;
     const id = new TextDecoder().decode(concat(parts));

@@ -78,10 +78,10 @@ export const ps: DockerCommand = {
     bool('latest', 'Show the newest container', { short: 'l' }),
   ],
   async action(context) {
-    const { flags, engine } = context;
+    const { flags, daemon } = context;
     const all =
       flags.bool('all') || flags.bool('latest') || flags.list('filter').some((each) => each.startsWith('status='));
-    const rows = filtered(context, await engine.call('containers'), {
+    const rows = filtered(context, await daemon.call('containers'), {
       name: ({ name }, value) => [name, `/${name}`].some((each) => matchesPattern(value, each)),
       id: ({ status }, value) => status.id.startsWith(value),
       status: (container, value) => stateOf(container) === value,
@@ -106,11 +106,11 @@ export const logs: DockerCommand = {
     bool('timestamps', 'Show timestamps', { short: 't' }),
     text('tail', 'Number of lines to show from the end', { short: 'n', default: 'all' }),
   ],
-  async action({ engine, io, flags, args: [name = ''] }) {
+  async action({ daemon, io, flags, args: [name = ''] }) {
     const tail = flags.int('tail') >= 0 && { tailLines: flags.int('tail') };
     return relay(
       io,
-      await engine.open('logs', name, { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail }),
+      await daemon.open('logs', name, { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail }),
     );
   },
 };
@@ -121,15 +121,15 @@ export const exportFiles: DockerCommand = {
   arity: [1, 1],
   flags: [text('output', 'Write to a file instead of standard output', { short: 'o' })],
   action: (context) =>
-    writeArchive(context, context.flags.string('output'), () => context.engine.open('export', context.args[0] ?? '')),
+    writeArchive(context, context.flags.string('output'), () => context.daemon.open('export', context.args[0] ?? '')),
 };
 
 export const port: DockerCommand = {
   use: 'port CONTAINER [PORT]',
   short: 'List the published ports of a container',
   arity: [1, 2],
-  async action({ engine, io, args: [name = '', wanted] }) {
-    const ports = openPorts(await engine.call('container', name)).filter(
+  async action({ daemon, io, args: [name = '', wanted] }) {
+    const ports = openPorts(await daemon.call('container', name)).filter(
       ({ container }) => !wanted || container === Number.parseInt(wanted, 10),
     );
     if (wanted && ports.length === 0) throw new Error(`no public port '${wanted}' published for ${name}`);
@@ -143,8 +143,8 @@ const perContainer = (
 ): Pick<DockerCommand, 'arity' | 'action'> => ({
   arity: [1],
   async action(context) {
-    const { flags, engine, args, io } = context;
-    const names = flags.bool('all') ? (await engine.call('containers')).map(({ status }) => status.id) : args;
+    const { flags, daemon, args, io } = context;
+    const names = flags.bool('all') ? (await daemon.call('containers')).map(({ status }) => status.id) : args;
     return forEach(context, names, async (name) => io.stdout(`${(await action(context, name)) ?? name}\n`));
   },
 });
@@ -153,20 +153,20 @@ export const stop: DockerCommand = {
   use: 'stop CONTAINER...',
   short: 'Stop containers',
   flags: [...stopFlags, allFlag],
-  ...perContainer((context, name) => context.engine.call('stop', name, stopTimeout(context))),
+  ...perContainer((context, name) => context.daemon.call('stop', name, stopTimeout(context))),
 };
 
 export const kill: DockerCommand = {
   use: 'kill CONTAINER...',
   short: 'Send a signal to containers',
   flags: [text('signal', 'The signal to send', { short: 's', default: 'KILL' })],
-  ...perContainer(({ engine, flags }, name) => engine.call('kill', name, flags.string('signal'))),
+  ...perContainer(({ daemon, flags }, name) => daemon.call('kill', name, flags.string('signal'))),
 };
 
 export const wait: DockerCommand = {
   use: 'wait CONTAINER...',
   short: 'Wait until containers stop, and print their exit codes',
-  ...perContainer(({ engine }, name) => engine.call('wait', name)),
+  ...perContainer(({ daemon }, name) => daemon.call('wait', name)),
 };
 
 export const rm: DockerCommand = {
@@ -177,8 +177,8 @@ export const rm: DockerCommand = {
     bool('volumes', "Also remove the container's anonymous volumes", { short: 'v' }),
     allFlag,
   ],
-  ...perContainer(({ engine, flags }, name) =>
-    engine.call('remove', name, flags.bool('force'), flags.bool('volumes')).catch((error: Error) => {
+  ...perContainer(({ daemon, flags }, name) =>
+    daemon.call('remove', name, flags.bool('force'), flags.bool('volumes')).catch((error: Error) => {
       if (!flags.bool('force') || !error.message.startsWith('No such container')) throw error;
     }),
   ),

@@ -20,17 +20,17 @@ export const cp: DockerCommand = {
   arity: [2, 2],
   flags: [bool('follow-link', 'Follow a symbolic link in SOURCE', { short: 'L' })],
   async action(context) {
-    const { engine, io, shell, flags, args } = context;
-    const from = parseOperand(args[0] ?? '', shell.state.folder);
-    const to = parseOperand(args[1] ?? '', shell.state.folder);
+    const { daemon, io, flags, args } = context;
+    const from = parseOperand(args[0] ?? '', io.cwd);
+    const to = parseOperand(args[1] ?? '', io.cwd);
     if (from.container && to.container) throw new Error('copying between containers is not supported');
     if (!from.container && !to.container) throw new Error('must specify at least one container source');
-    const container = await engine.call('container', from.container || to.container);
+    const container = await daemon.call('container', from.container || to.container);
     await serveBindMounts(context, container);
     const terminal = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
     if (terminal) await serveFiles(context, container, terminal, '/');
     const options = { from: from.path, to: to.path, inward: !from.container, follow: flags.bool('follow-link') };
-    const code = await relay(io, await engine.open('copy', container.status.id, { ...options, terminal }));
+    const code = await relay(io, await daemon.open('copy', container.status.id, { ...options, terminal }));
     await io.files.sync();
     return code;
   },

@@ -52,7 +52,7 @@ export const images: DockerCommand = {
     bool('digests', 'Show digests'),
   ],
   async action(context) {
-    const all = (await context.engine.call('images'))
+    const all = (await context.daemon.call('images'))
       .sort((a, b) => (b.document.created ?? '').localeCompare(a.document.created ?? ''))
       .flatMap((image) => (image.names.length > 0 ? image.names : ['']).map((name) => ({ ...image, name })));
     const reference = ({ name }: { name: string }, pattern: string) =>
@@ -111,7 +111,7 @@ export const tree: DockerCommand = {
   arity: [1, 1],
   async action(context) {
     const image = await getImage(context, context.args[0] ?? '');
-    const all = await context.engine.call('images');
+    const all = await context.daemon.call('images');
     const layers = image.document.rootfs.diff_ids.map((id, index, ids) => {
       const chain = ids.slice(0, index + 1).join();
       const names = all
@@ -131,7 +131,7 @@ export const tag: DockerCommand = {
   arity: [2, 2],
   async action(context) {
     const [source = '', target = ''] = context.args;
-    await context.engine.call('tag', (await getImage(context, source)).id, newName(context, target));
+    await context.daemon.call('tag', (await getImage(context, source)).id, newName(context, target));
   },
 };
 
@@ -144,17 +144,17 @@ export const rmi: DockerCommand = {
     bool('all', 'Remove all images (podman)', { short: 'a' }),
   ],
   async action(context) {
-    const { engine, flags, io } = context;
+    const { daemon, flags, io } = context;
     const all =
-      flags.bool('all') && (await engine.call('images')).flatMap(({ id, names }) => (names.length > 0 ? names : id));
+      flags.bool('all') && (await daemon.call('images')).flatMap(({ id, names }) => (names.length > 0 ? names : id));
     return forEach(context, all || context.args, async (reference) => {
-      if (!(await engine.call('findImage', reference, context.podman))) {
-        const lines = await engine.call('removeUnusableImage', reference, context.podman);
+      if (!(await daemon.call('findImage', reference, context.podman))) {
+        const lines = await daemon.call('removeUnusableImage', reference, context.podman);
         for (const line of lines) io.stdout(`${line}\n`);
         if (lines.length > 0 || flags.bool('force')) return;
       }
       const { id, matched = id } = await getImage(context, reference);
-      for (const line of await engine.call('removeImage', matched, flags.bool('force'))) io.stdout(`${line}\n`);
+      for (const line of await daemon.call('removeImage', matched, flags.bool('force'))) io.stdout(`${line}\n`);
     });
   },
 };
@@ -168,13 +168,13 @@ export const save: DockerCommand = {
     text('format', 'docker-archive or oci-archive (podman)', { default: 'docker-archive' }),
   ],
   async action(context) {
-    const { flags, engine, args } = context;
+    const { flags, daemon, args } = context;
     const format = flags.string('format') || 'docker-archive';
     if (format !== 'docker-archive' && format !== 'oci-archive')
       throw new Error(`the format "${format}" is not supported here: use docker-archive or oci-archive`);
     const found = await Promise.all(args.map((reference) => getImage(context, reference)));
     const references = found.map(({ id, matched }) => matched ?? id);
-    return writeArchive(context, flags.string('output'), () => engine.open('save', references, format));
+    return writeArchive(context, flags.string('output'), () => daemon.open('save', references, format));
   },
 };
 
@@ -186,11 +186,11 @@ export const load: DockerCommand = {
     bool('quiet', 'Print only the names, which is the default', { short: 'q' }),
   ],
   async action(context) {
-    const { flags, io, engine } = context;
+    const { flags, io, daemon } = context;
     const stdin = flags.changed('input')
       ? streamOf(await readFile(context, flags.string('input')))
       : !io.tty && io.stdin;
     if (!stdin) throw new Error('requested load from stdin, but stdin is empty');
-    return relay(io, await engine.open('load'), { stdin });
+    return relay(io, await daemon.open('load'), { stdin });
   },
 };

@@ -116,14 +116,14 @@ export const inspect = (kind?: 'image' | 'container' | 'network' | 'volume'): Do
     ...(kind ? [] : [text('type', 'image, container, network or volume')]),
   ],
   async action(context) {
-    const { flags, io, engine } = context;
+    const { flags, io, daemon } = context;
     const type = kind ?? flags.string('type');
     if (!['', 'image', 'container', 'network', 'volume'].includes(type))
       throw new Error(`"${type}" is not a valid value for --type`);
     const found: object[] = [];
     const code = await forEach(context, context.args, async (name) => {
       const image = async () => describeImage(context, await getImage(context, name));
-      const container = async () => describeContainer(await engine.call('container', name));
+      const container = async () => describeContainer(await daemon.call('container', name));
       const missing = (error: Error) =>
         Promise.reject(/^No such/.test(error.message) ? new Error(`Error: No such object: ${name}`) : error);
       const network = () => describeNetwork(context, name);

@@ -14,8 +14,8 @@ interface DockerConfigFile {
   auths?: Record<string, { auth?: string; username?: string; password?: string } | null>;
 }
 
-function configPath({ shell }: Context): string {
-  const { DOCKER_CONFIG, HOME = '' } = shell.state.environment();
+function configPath({ io }: Context): string {
+  const { DOCKER_CONFIG, HOME = '' } = io.environment();
   return `${DOCKER_CONFIG || `${HOME}/.docker`}/config.json`;
 }
 
@@ -86,7 +86,7 @@ export const login: DockerCommand = {
     tlsVerifyFlag,
   ],
   async action(context) {
-    const { io, engine, podman } = context;
+    const { io, daemon, podman } = context;
     const host = serverHost(context.args[0] ?? 'docker.io');
     if (!localhostPortOf(host))
       throw publicRegistryError(
@@ -96,7 +96,7 @@ export const login: DockerCommand = {
       );
     const config = await readConfig(context);
     const credentials = await readCredentials(context, host);
-    await engine.call('login', host, credentials).catch(async (error) => {
+    await daemon.call('login', host, credentials).catch(async (error) => {
       await hintAfter(context, host, messageOf(error));
       throw error;
     });

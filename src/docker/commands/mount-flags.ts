@@ -63,8 +63,8 @@ export function parseTmpfs(text: string): MountOptions {
   return { type: 'tmpfs', target, readOnly: options.includes('ro'), tmpfs };
 }
 
-export const mountOptions = ({ flags, shell: { state } }: Context): MountOptions[] => [
-  ...flags.list('volume').map((text) => parseVolume(text, state.folder)),
-  ...flags.list('mount').map((text) => parseMount(text, state.folder)),
+export const mountOptions = ({ flags, io }: Context): MountOptions[] => [
+  ...flags.list('volume').map((text) => parseVolume(text, io.cwd)),
+  ...flags.list('mount').map((text) => parseMount(text, io.cwd)),
   ...flags.list('tmpfs').map(parseTmpfs),
 ];

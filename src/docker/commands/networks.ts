@@ -16,10 +16,10 @@ export const networkCommands: DockerCommand[] = [
       array('label', 'Set metadata on the network'),
       bool('attachable', 'Has no effect on a bridge network'),
     ],
-    async action({ engine, io, flags, podman, args: [name = ''] }) {
+    async action({ daemon, io, flags, podman, args: [name = ''] }) {
       if (flags.string('driver') !== 'bridge')
         throw new Error(`the driver "${flags.string('driver')}" is not supported here: use bridge`);
-      const { id } = await engine.call('createNetwork', name, { labels: assignments(flags.list('label')) });
+      const { id } = await daemon.call('createNetwork', name, { labels: assignments(flags.list('label')) });
       io.stdout(`${podman ? name : id}\n`);
     },
   },
@@ -29,7 +29,7 @@ export const networkCommands: DockerCommand[] = [
     short: 'List networks',
     flags: [...listFlags, filterFlag],
     async action(context) {
-      const rows = filtered(context, await context.engine.call('networks'), {
+      const rows = filtered(context, await context.daemon.call('networks'), {
         name: ({ name }, value) => matchesPattern(value, name),
         id: ({ id }, value) => id.startsWith(value),
         driver: ({ driver }, value) => driver === value,
@@ -56,9 +56,9 @@ export const networkCommands: DockerCommand[] = [
     flags: [bool('force', 'Ignore a missing network', { short: 'f' })],
     action: (context) =>
       forEach(context, context.args, async (name) => {
-        const { engine, flags, io } = context;
-        if (flags.bool('force') && !(await engine.call('network', name).catch(() => {}))) return;
-        await engine.call('removeNetwork', name);
+        const { daemon, flags, io } = context;
+        if (flags.bool('force') && !(await daemon.call('network', name).catch(() => {}))) return;
+        await daemon.call('removeNetwork', name);
         io.stdout(`${name}\n`);
       }),
   },
@@ -67,22 +67,22 @@ export const networkCommands: DockerCommand[] = [
     short: 'Connect a container to a network',
     arity: [2, 2],
     flags: [strings('alias', 'Add a name for the container on this network')],
-    action: async ({ engine, flags, args: [network = '', container = ''] }) =>
-      void (await engine.call('connectNetwork', network, container, flags.list('alias'))),
+    action: async ({ daemon, flags, args: [network = '', container = ''] }) =>
+      void (await daemon.call('connectNetwork', network, container, flags.list('alias'))),
   },
   {
     use: 'disconnect NETWORK CONTAINER',
     short: 'Disconnect a container from a network',
     arity: [2, 2],
     flags: [bool('force', 'Has no effect here', { short: 'f' })],
-    action: async ({ engine, args: [network = '', container = ''] }) =>
-      void (await engine.call('disconnectNetwork', network, container)),
+    action: async ({ daemon, args: [network = '', container = ''] }) =>
+      void (await daemon.call('disconnectNetwork', network, container)),
   },
 ];
 
-export async function describeNetwork({ engine }: Context, reference: string) {
-  const { name, id, createdAt, driver, subnet, gateway, labels } = await engine.call('network', reference);
-  const containers = (await engine.call('containers')).filter(isActive).flatMap((record) => {
+export async function describeNetwork({ daemon }: Context, reference: string) {
+  const { name, id, createdAt, driver, subnet, gateway, labels } = await daemon.call('network', reference);
+  const containers = (await daemon.call('containers')).filter(isActive).flatMap((record) => {
     const endpoint = endpointOf(record, name);
     const IPv4Address = subnet.replace(/.*\//, `${endpoint?.ip}/`);
     return endpoint ? [[record.status.id, { Name: record.name, IPv4Address }]] : [];
@@ -100,11 +100,11 @@ export async function describeNetwork({ engine }: Context, reference: string) {
 }
 
 /** Resolves with the lines to print. */
-export async function pruneNetworks({ engine }: Context): Promise<string[]> {
-  const used = (await engine.call('containers')).filter(isActive).flatMap(({ networks }) => Object.keys(networks));
-  const names = (await engine.call('networks')).flatMap(({ name }) =>
+export async function pruneNetworks({ daemon }: Context): Promise<string[]> {
+  const used = (await daemon.call('containers')).filter(isActive).flatMap(({ networks }) => Object.keys(networks));
+  const names = (await daemon.call('networks')).flatMap(({ name }) =>
     isPredefined(name) || used.includes(name) ? [] : name,
   );
-  for (const name of names) await engine.call('removeNetwork', name);
+  for (const name of names) await daemon.call('removeNetwork', name);
   return names.length > 0 ? ['Deleted Networks:', ...names, ''] : [];
 }

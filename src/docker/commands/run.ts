@@ -99,13 +99,10 @@ function parseAmount({ flags }: Context, name: string): number {
 }
 
 async function processOptions(context: Context) {
-  const { flags, shell } = context;
+  const { flags, io } = context;
   const files = await Promise.all(flags.list('env-file').map((path) => readFile(context, path)));
   const lines = files.flatMap((bytes) => decodeText(bytes).text.split('\n')).map((line) => line.trimStart());
-  const env = assignments(
-    [...lines.filter((line) => /^[^#]/.test(line)), ...flags.list('env')],
-    shell.state.environment(),
-  );
+  const env = assignments([...lines.filter((line) => /^[^#]/.test(line)), ...flags.list('env')], io.environment());
   return {
     env: Object.entries(env).map((pair) => pair.join('=')),
     user: flags.string('user'),
@@ -185,7 +182,7 @@ export const run: DockerCommand = {
 };
 
 async function startDetached(context: Context, name: string): Promise<void> {
-  await startContainer(context, await context.engine.call('container', name));
+  await startContainer(context, await context.daemon.call('container', name));
   context.io.stdout(`${name}\n`);
 }
 
@@ -195,11 +192,11 @@ export const start: DockerCommand = {
   arity: [1],
   flags: [bool('attach', "Attach to the container's output", { short: 'a' }), interactiveFlag],
   async action(context) {
-    const { flags, args, engine } = context;
+    const { flags, args, daemon } = context;
     if (!flags.bool('attach') && !flags.bool('interactive'))
       return forEach(context, args, (name) => startDetached(context, name));
     if (args.length > 1) throw new Error('you cannot start and attach multiple containers at once');
-    return startAttached(context, await engine.call('container', args[0] ?? ''), flags.bool('interactive'));
+    return startAttached(context, await daemon.call('container', args[0] ?? ''), flags.bool('interactive'));
   },
 };
 
@@ -210,9 +207,9 @@ export const restart: DockerCommand = {
   flags: stopFlags,
   action: (context) =>
     forEach(context, context.args, async (name) => {
-      if ((await context.engine.call('container', name)).options.autoRemove)
+      if ((await context.daemon.call('container', name)).options.autoRemove)
         throw new Error(`${name} was started with --rm, so it cannot be restarted here`);
-      await context.engine.call('stop', name, stopTimeout(context));
+      await context.daemon.call('stop', name, stopTimeout(context));
       await startDetached(context, name);
     }),
 };
@@ -224,10 +221,10 @@ export const exec: DockerCommand = {
   passesArguments: true,
   flags: processFlags,
   async action(context) {
-    const { io, engine } = context;
+    const { io, daemon } = context;
     const [name = '', ...command] = context.args;
     const options = await processOptions(context);
-    const process = await engine.open('exec', name, { ...options, command });
+    const process = await daemon.open('exec', name, { ...options, command });
     return relay(io, process, { stdin: options.stdin ? io.stdin : undefined, tty: options.tty });
   },
 };

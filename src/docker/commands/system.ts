@@ -1,4 +1,4 @@
-// The subcommands about the engine as a whole: version, info, builders and pruning.
+// The subcommands about the daemon as a whole: version, info, builders and pruning.
 
 import { bool } from '../../command/flags.ts';
 import { humanSize } from '../../command/human-units.ts';
@@ -14,8 +14,8 @@ export const implementation = "Drydock's own implementation of the Docker and Po
 export const version: DockerCommand = {
   use: 'version',
   short: 'Show the client and the engine',
-  async action({ engine, io }) {
-    const { node, runtimeVersion } = await engine.call('version');
+  async action({ daemon, io }) {
+    const { node, runtimeVersion } = await daemon.call('version');
     io.stdout(
       `Client: ${implementation}\nServer:\n Name: ${node}\n OS/Arch: linux/386\n Runtime: crun ${runtimeVersion}\n`,
     );
@@ -26,10 +26,10 @@ export const info: DockerCommand = {
   use: 'info',
   short: 'Show the engine and what it holds',
   async action(context) {
-    const { engine, io } = context;
+    const { daemon, io } = context;
     await version.action?.(context);
     io.stdout(
-      ` Containers: ${(await engine.call('containers')).length}\n Images: ${(await engine.call('images')).length}\n`,
+      ` Containers: ${(await daemon.call('containers')).length}\n Images: ${(await daemon.call('images')).length}\n`,
     );
   },
 };
@@ -38,7 +38,7 @@ export const builders: DockerCommand = {
   use: 'ls',
   short: 'List builders',
   async action(context) {
-    const row = { Name: 'default*', Node: (await context.engine.call('version')).node, Platforms: 'linux/386' };
+    const row = { Name: 'default*', Node: (await context.daemon.call('version')).node, Platforms: 'linux/386' };
     return printRows(
       context,
       { Name: 'NAME', Node: 'NODE', Platforms: 'PLATFORMS' },
@@ -50,17 +50,17 @@ export const builders: DockerCommand = {
 
 /** Each resolves with the lines to print. */
 const pruners = {
-  async 'stopped containers'({ engine }: Context) {
-    const ids = (await engine.call('containers')).flatMap((each) => (isActive(each) ? [] : each.status.id));
-    for (const id of ids) await engine.call('remove', id, false);
+  async 'stopped containers'({ daemon }: Context) {
+    const ids = (await daemon.call('containers')).flatMap((each) => (isActive(each) ? [] : each.status.id));
+    for (const id of ids) await daemon.call('remove', id, false);
     return ids;
   },
   'unused networks': pruneNetworks,
   'unused volumes': (context: Context) => pruneVolumes(context, context.flags.bool('all')),
   'unused anonymous volumes': (context: Context) => pruneVolumes(context, false),
-  'dangling images': ({ engine, flags }: Context) => engine.call('pruneImages', flags.bool('all')),
-  'build cache': async ({ engine }: Context) => [
-    `Reclaimed build cache: ${humanSize(await engine.call('pruneCache'))}`,
+  'dangling images': ({ daemon, flags }: Context) => daemon.call('pruneImages', flags.bool('all')),
+  'build cache': async ({ daemon }: Context) => [
+    `Reclaimed build cache: ${humanSize(await daemon.call('pruneCache'))}`,
   ],
 };
 

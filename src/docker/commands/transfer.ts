@@ -28,12 +28,12 @@ async function relayTransfer(context: Context, name: string, process: Process, s
 }
 
 export async function pullImage(context: Context, name: string, print: Print): Promise<number> {
-  return relayTransfer(context, name, await context.engine.open('pull', name, await readLogins(context)), print);
+  return relayTransfer(context, name, await context.daemon.open('pull', name, await readLogins(context)), print);
 }
 
-async function rejectPublicPush({ engine }: Context, id: string, name: string): Promise<never> {
+async function rejectPublicPush({ daemon }: Context, id: string, name: string): Promise<never> {
   // Podman can push under a name that the image does not have.
-  const hasName = (await engine.call('findImage', name, false))?.id === id;
+  const hasName = (await daemon.call('findImage', name, false))?.id === id;
   const source = hasName ? familiarName(name) : shortId(id);
   const advice = hasName
     ? `Pods in this cluster can already use ${source}, so you can skip the push.`
@@ -51,7 +51,7 @@ export async function pushImages(context: Context, images: { id: string; name: s
   const logins = await readLogins(context);
   for (const { id, name } of images) {
     if (!localhostPortOf(name)) return rejectPublicPush(context, id, name);
-    const code = await relayTransfer(context, name, await context.engine.open('push', id, name, logins), print);
+    const code = await relayTransfer(context, name, await context.daemon.open('push', id, name, logins), print);
     if (code !== 0) return code;
   }
   return 0;
@@ -73,9 +73,9 @@ export const pull: DockerCommand = {
 };
 
 async function imagesToPush(context: Context, source: string, name: string) {
-  const { engine, flags, podman } = context;
+  const { daemon, flags, podman } = context;
   if (podman) return [{ id: (await getImage(context, source)).id, name }];
-  const tagged = (await engine.call('images'))
+  const tagged = (await daemon.call('images'))
     .flatMap(({ id, names }) => names.map((each) => ({ id, name: each })))
     .filter((image) => repositoryOf(image.name) === repositoryOf(name) && !image.name.includes('@'))
     .sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -16,15 +16,15 @@ const detailsOf = ({ name, labels, createdAt }: VolumeRecord) => ({
   Scope: 'local',
 });
 
-export async function describeVolume({ engine }: Context, name: string) {
-  const volume = (await engine.call('volumes')).find((each) => each.name === name);
+export async function describeVolume({ daemon }: Context, name: string) {
+  const volume = (await daemon.call('volumes')).find((each) => each.name === name);
   if (!volume) throw new DaemonError(`get ${name}: no such volume`);
   return detailsOf(volume);
 }
 
-async function listVolumes({ engine }: Context) {
-  const containers = await engine.call('containers');
-  return (await engine.call('volumes'))
+async function listVolumes({ daemon }: Context) {
+  const containers = await daemon.call('containers');
+  return (await daemon.call('volumes'))
     .map((volume) => ({ ...volume, dangling: !containers.some((each) => usesVolume(each, volume.name)) }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
@@ -32,7 +32,7 @@ async function listVolumes({ engine }: Context) {
 /** Removes unused anonymous volumes, and with `all` named ones. Resolves with their names. */
 export async function pruneVolumes(context: Context, all: boolean): Promise<string[]> {
   const unused = (await listVolumes(context)).filter(({ dangling, anonymous }) => dangling && (all || anonymous));
-  for (const { name } of unused) await context.engine.call('removeVolume', name);
+  for (const { name } of unused) await context.daemon.call('removeVolume', name);
   return unused.map(({ name }) => name);
 }
 
@@ -42,8 +42,8 @@ export const volumeCommands: DockerCommand[] = [
     short: 'Create a volume',
     arity: [0, 1],
     flags: [array('label', 'Set metadata on the volume'), text('name', 'The same as VOLUME')],
-    async action({ engine, flags, io, args: [name = flags.string('name')] }) {
-      io.stdout(`${(await engine.call('createVolume', name, { labels: assignments(flags.list('label')) })).name}\n`);
+    async action({ daemon, flags, io, args: [name = flags.string('name')] }) {
+      io.stdout(`${(await daemon.call('createVolume', name, { labels: assignments(flags.list('label')) })).name}\n`);
     },
   },
   {
@@ -70,10 +70,10 @@ export const volumeCommands: DockerCommand[] = [
     arity: [1],
     flags: [bool('force', 'Ignore a missing volume', { short: 'f' })],
     async action(context) {
-      const { engine, flags, io, args } = context;
-      const names = (await engine.call('volumes')).map(({ name }) => name);
+      const { daemon, flags, io, args } = context;
+      const names = (await daemon.call('volumes')).map(({ name }) => name);
       return forEach(context, args, async (name) => {
-        if (!flags.bool('force') || names.includes(name)) await engine.call('removeVolume', name);
+        if (!flags.bool('force') || names.includes(name)) await daemon.call('removeVolume', name);
         io.stdout(`${name}\n`);
       });
     },

@@ -2,7 +2,7 @@
 
 import { localhostPortOf } from '../../../api/localhost-service.ts';
 import { fullName } from '../../../cri/image-reference.ts';
-import { EngineClient } from '../../../docker/client.ts';
+import { DaemonClient } from '../../../docker/client.ts';
 import { familiarName } from '../../../dockerd/api.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { type CommandContext, out } from '../../command.ts';
@@ -21,7 +21,7 @@ export async function loadArchive(run: CommandContext, path: string): Promise<vo
 /** Resolves with false if docker has no such image. */
 export async function loadImage(run: CommandContext, reference: string): Promise<boolean> {
   if (!attempt(() => fullName(reference))) return false;
-  const engine = new EngineClient({ ...run.io, signal: run.signal });
+  const engine = new DaemonClient({ ...run.io, signal: run.signal });
   const image = await engine.call('findImage', reference, false);
   if (!image) return false;
   const name = image.matched;

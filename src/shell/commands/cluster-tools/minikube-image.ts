@@ -1,7 +1,7 @@
 // minikube image and docker-env.
 
 import { array, bool, flagList, text } from '../../../command/flags.ts';
-import { EngineClient } from '../../../docker/client.ts';
+import { DaemonClient } from '../../../docker/client.ts';
 import type { ToolCommand } from './cli.ts';
 import { docker, isFile, loadArchive, loadImage } from './images.ts';
 
@@ -64,7 +64,7 @@ const commands: ToolCommand[] = [
     async action({ run, flags }) {
       if (flags.string('format') === 'table') return docker(run, 'images');
       if (flags.string('format') !== 'short') throw new Error('--format must be short or table here');
-      const images = await new EngineClient({ ...run.io, signal: run.signal }).call('images');
+      const images = await new DaemonClient({ ...run.io, signal: run.signal }).call('images');
       return images.flatMap(({ names }) => names).join('\n') || undefined;
     },
   },
