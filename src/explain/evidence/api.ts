@@ -10,11 +10,14 @@ import type { Evidence, EvidenceSource, Subject } from './evidence.ts';
 import { describeObject } from './owners.ts';
 import { bindingsOf } from './subject.ts';
 
+/** Everyone is in these groups, so their bindings are not about one subject's denial. */
+const universalGroup = /^system:(?:(?:un)?authenticated|serviceaccounts)$/;
+const rbacKind = /^ServiceAccount$|Role(?:Binding)?$/;
+
 const accountUser = (namespace: string | undefined, name: string) => `system:serviceaccount:${namespace}:${name}`;
 
 function binds({ metadata, subjects = [] }: RoleBinding, { user, groups }: Denial): boolean {
-  // Everyone is in these groups, so their bindings are not about one subject's denial.
-  const own = groups.filter((name) => !/^system:(?:(?:un)?authenticated|serviceaccounts)$/.test(name));
+  const own = groups.filter((name) => !universalGroup.test(name));
   return subjects.some((subject) => isSubject(subject, metadata.namespace, user, own));
 }
 
@@ -51,8 +54,9 @@ async function reverted(reader: ClusterReader, revert: RevertedWrite): Promise<E
     text: `An edit of ${code(field)} in the ${splitKind(key.kind).kind} ${code(key.name)} was overwritten by ${code(by)}.`,
     time,
   };
-  const autoscaler = field === 'spec.replicas' && (await autoscalerOf(reader, object));
-  const manager = autoscaler || (await ownersOf(reader, object)).at(-1);
+
+  const autoscaler = field === 'spec.replicas' ? await autoscalerOf(reader, object) : undefined;
+  const manager = autoscaler ?? (await ownersOf(reader, object)).at(-1);
   if (!manager) return [evidence];
   const about = keyOf(manager);
   const cause = finding(
@@ -68,12 +72,12 @@ export const apiEvidence: EvidenceSource = async (reader, subject) => {
   if (!recorded?.denials) return { failures: [], checked: [] };
   const { uid } = subject.object.metadata;
   const reverts = recorded.reverts.filter((each) => each.uid === uid || each.ownerUid === uid);
-  const hasIdentity = subject.pods.length > 0 || /^ServiceAccount$|Role(?:Binding)?$/.test(subject.kind);
+  const deniedRequests = await denied(reader, subject, recorded.denials);
+  const revertedEdits = await Promise.all(reverts.map((each) => reverted(reader, each)));
+
+  const hasIdentity = subject.pods.length > 0 || rbacKind.test(subject.kind);
   return {
-    failures: [
-      ...(await denied(reader, subject, recorded.denials)),
-      ...(await Promise.all(reverts.map((each) => reverted(reader, each)))).flat(),
-    ],
-    checked: [...(hasIdentity ? ['denied API requests'] : []), 'reverted edits'],
+    failures: [...deniedRequests, ...revertedEdits.flat()],
+    checked: hasIdentity ? ['denied API requests', 'reverted edits'] : ['reverted edits'],
   };
 };

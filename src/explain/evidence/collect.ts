@@ -35,12 +35,37 @@ const unreadable = (error: unknown): Collected => ({
   facts: [`Some records could not be read (${messageOf(error)}), so this diagnosis may be incomplete.`],
 });
 
+/** "3 times, last 5s ago". Undefined for a single occurrence without a time. */
+function describeOccurrences(count: number, time: number | undefined, now: number): string | undefined {
+  if (!time) return count > 1 ? `${count} times` : undefined;
+  const age = formatDuration(now - time);
+  return count > 1 ? `${count} times, last ${age} ago` : `${age} ago`;
+}
+
 function report({ source, text, time, count = 1, about, log, cause }: Evidence, now: number): ReportedEvidence {
-  const when = [count > 1 && `${count} times`, time && `${count > 1 ? 'last ' : ''}${formatDuration(now - time)} ago`]
-    .filter(Boolean)
-    .join(', ');
+  const when = describeOccurrences(count, time, now);
   const observed = when ? `${text.replace(/\.$/, '')} (${when}).` : text;
   return { source, text: cause ? `${observed} ${cause.text}` : observed, time, count, about, log, fix: cause?.fix };
+}
+
+/** The distinct recent failures. Those with a known cause come first, in the order of their sources. */
+function recentFailures(reader: ClusterReader, results: Collected[]): Evidence[] {
+  const isRecent = ({ time = reader.now }: Evidence) =>
+    elapsedSince(time, reader.instant) < evidenceWindowMs && time < reader.now + clockSkewMs;
+  const recent = results.flatMap(({ failures }) => failures).filter(isRecent);
+  const distinct = recent.filter(({ text }, i) => recent.findIndex((each) => each.text === text) === i);
+  return [...distinct.filter(({ cause }) => cause), ...distinct.filter(({ cause }) => !cause)];
+}
+
+/** Drops each cause that the diagnosis or an earlier failure already states. */
+function withoutRepeatedCauses(failures: Evidence[], why: Explanation | undefined): Evidence[] {
+  return failures.map((failure, i) => {
+    const { cause, ...observed } = failure;
+    const stated = [why?.sentence, ...failures.slice(0, i).map((earlier) => earlier.cause?.text)];
+    const causeText = cause && withoutAttribution(cause.text);
+    const isRepeated = causeText && stated.some((text) => text?.includes(causeText));
+    return isRepeated ? observed : failure;
+  });
 }
 
 /** @param why undefined for a kind without checks */
@@ -51,34 +76,24 @@ export async function withEvidence(
 ): Promise<Explanation | undefined> {
   const addons = (await addonDiagnoses(reader, subject.kind)).flatMap(({ evidence }) => evidence ?? []);
   const results = await Promise.all([...addons, ...builtIn].map((source) => source(reader, subject).catch(unreadable)));
-  const failures = results
-    .flatMap(({ failures }) => failures)
-    .filter(
-      ({ time = reader.now }) =>
-        elapsedSince(time, reader.instant) < evidenceWindowMs && time < reader.now + clockSkewMs,
-    )
-    .filter(({ text }, i, all) => all.findIndex((each) => each.text === text) === i)
-    // The sort is stable, so sources keep their order among failures with a cause.
-    .sort((a, b) => Number(!a.cause) - Number(!b.cause));
+  const failures = recentFailures(reader, results).slice(0, maxReported);
   if (!why && failures.length === 0) return undefined;
-  // Each cause is stated once.
-  const evidence = failures.slice(0, maxReported).map((each, i) => {
-    const { cause, ...observed } = each;
-    const stated = [why?.sentence, ...failures.slice(0, i).map((earlier) => earlier.cause?.text)];
-    const own = cause && withoutAttribution(cause.text);
-    return report(own && stated.some((text) => text?.includes(own)) ? observed : each, reader.now);
-  });
+
+  const evidence = withoutRepeatedCauses(failures, why).map((each) => report(each, reader.now));
+  const checked = results.flatMap((each) => each.checked);
+  if (why) checked.unshift('its spec and status');
   const counts = results.flatMap(({ traffic }) => traffic ?? []);
   const facts = [...(why?.facts ?? []), ...results.flatMap((each) => each.facts ?? [])];
   const collected = {
     ...(facts.length > 0 && { facts }),
     evidence,
-    checked: [...new Set([...(why ? ['its spec and status'] : []), ...results.flatMap(({ checked }) => checked)])],
+    checked: [...new Set(checked)],
     // Sources count the same requests at different layers.
     ...(counts.length > 0 && { traffic: Math.max(...counts) }),
   };
   const [first] = evidence;
   if (why && (!first || why.state !== 'ok')) return { ...why, ...collected };
+
   // The failure may come from code or configuration that the user has already corrected.
   const fix = why?.unapplied ? why.fix : (first?.fix ?? why?.fix);
   const about = first?.about ?? why?.about;

@@ -17,6 +17,9 @@ import { podAt, podSample, servicesOf } from './subject.ts';
 /** An address that belongs to nothing may have been that of a pod or Service that worked. */
 const unknownAddressMs = 120_000;
 const maxAttempts = 8;
+const dnsPort = 53;
+/** A pod that was created this long after an attempt only inherited the caller's IP address. */
+const creationToleranceMs = 10_000;
 
 interface Dial {
   caller: Pod | undefined;
@@ -27,24 +30,36 @@ async function explainDial(reader: ClusterReader, { caller, attempt }: Dial, sta
   const { address, port, ageMs } = attempt;
   const time = dateBefore(ageMs, reader.instant);
   const who = caller ? `The pod ${caller.metadata.name}` : 'A pod that no longer runs';
-  if (port === 53) {
+  if (port === dnsPort) {
     const cause = caller && ((await resolverFault(reader, caller)) ?? (await lostQueries(reader, caller)));
     // A pod may use another resolver on purpose.
     const isBlocked = cause && cause.obstacle !== 'resolver';
     return isBlocked ? [{ source: 'dns', text: `${who} sent DNS queries to ${address}.`, time, cause }] : [];
   }
+
   const service = (await serviceAt(reader, caller ?? standIn, address)) ?? (await nodePortAt(reader, attempt))?.service;
   const target = service ?? (await podAt(reader, address));
-  if (target ? Date.parse(target.metadata.creationTimestamp ?? '') > time : ageMs > unknownAddressMs) return [];
+  const isStale = target ? Date.parse(target.metadata.creationTimestamp ?? '') > time : ageMs > unknownAddressMs;
+  if (isStale) return [];
   // The labels of a caller that is gone are unknown. A backend stands in for it: no policy blocks a pod from itself.
   if (!caller && proxyTypeOf(standIn)) return [];
-  const cause =
-    (await dialFault(reader, caller ?? standIn, attempt)) ?? (caller && (await dialLoss(reader, caller, attempt)));
+  let cause: Evidence['cause'] = await dialFault(reader, caller ?? standIn, attempt);
+  if (!cause && caller) cause = await dialLoss(reader, caller, attempt);
   if (!cause) return [];
-  const kind = service ? 'Service' : 'Pod';
+
+  const dialled = `${who} dialled ${address}:${port}`;
   const { namespace, name } = target?.metadata ?? {};
-  const text = `${who} dialled ${address}:${port}${name ? `, the ${service ? kind : 'pod'} ${code(name)}` : ''}.`;
-  return [{ source: 'connection', text, time, cause, ...(name && { about: { kind, namespace, name } }) }];
+  if (!name) return [{ source: 'connection', text: `${dialled}.`, time, cause }];
+  const noun = service ? 'Service' : 'pod';
+  const about = { kind: service ? 'Service' : 'Pod', namespace, name };
+  return [{ source: 'connection', text: `${dialled}, the ${noun} ${code(name)}.`, time, cause, about }];
+}
+
+async function withCaller(reader: ClusterReader, attempt: ConnectionAttempt & { source: string }): Promise<Dial> {
+  const pod = await podAt(reader, attempt.source);
+  const created = Date.parse(pod?.metadata.creationTimestamp ?? '');
+  const isNewer = created > dateBefore(attempt.ageMs - creationToleranceMs, reader.instant);
+  return { caller: isNewer ? undefined : pod, attempt };
 }
 
 /** Connections to the subject's pods, and to the Services that it is or routes to. */
@@ -54,26 +69,16 @@ async function inbound(reader: ClusterReader, subject: Subject): Promise<Dial[]>
   const nodePorts = new Set(services.flatMap(({ spec }) => spec.ports ?? []).map(({ nodePort }) => nodePort));
   const nodes = nodePorts.size > 0 ? await reader.list<Node>('Node') : [];
   const nodeAddresses = new Set(nodes.flatMap(({ status }) => status?.addresses ?? []).map(({ address }) => address));
-  const addresses = new Set([
-    ...services.flatMap(addressesOf),
-    ...subject.pods.flatMap(({ spec, status }) =>
-      spec.hostNetwork || status?.phase !== 'Running' ? [] : status.podIP,
-    ),
-  ]);
+  const addressable = subject.pods.filter(({ spec, status }) => !spec.hostNetwork && status?.phase === 'Running');
+  const addresses = new Set([...services.flatMap(addressesOf), ...addressable.map(({ status }) => status?.podIP)]);
+  const isInbound = ({ address, port }: ConnectionAttempt) =>
+    addresses.has(address) || (nodeAddresses.has(address) && nodePorts.has(port));
+
   const pods = await reader.list<Pod>('Pod');
   const byNode = groupBy(pods, ({ spec }) => spec.nodeName);
   const attempts = await Promise.all([...byNode.values()].map(([pod]) => pod && reader.nodeConnections(pod)));
-  return Promise.all(
-    attempts
-      .flatMap((each) => each ?? [])
-      .filter(({ address, port }) => addresses.has(address) || (nodeAddresses.has(address) && nodePorts.has(port)))
-      .map(async (attempt) => {
-        const pod = await podAt(reader, attempt.source);
-        const isNewer =
-          Date.parse(pod?.metadata.creationTimestamp ?? '') > dateBefore(attempt.ageMs - 10_000, reader.instant);
-        return { caller: isNewer ? undefined : pod, attempt };
-      }),
-  );
+  const inboundAttempts = attempts.flatMap((each) => each ?? []).filter(isInbound);
+  return Promise.all(inboundAttempts.map((attempt) => withCaller(reader, attempt)));
 }
 
 export const connectionEvidence: EvidenceSource = async (reader, subject) => {
@@ -81,6 +86,7 @@ export const connectionEvidence: EvidenceSource = async (reader, subject) => {
   const recorded = await Promise.all(pods.map((pod) => reader.connections(pod)));
   const [standIn] = pods;
   if (!standIn || !recorded.some(Boolean)) return { failures: [], checked: [] };
+
   const from = pods.flatMap((caller, i): Dial[] => (recorded[i] ?? []).map((attempt) => ({ caller, attempt })));
   const to = await inbound(reader, subject);
   const newest = (dials: Dial[]) => dials.sort((a, b) => a.attempt.ageMs - b.attempt.ageMs).slice(0, maxAttempts);
@@ -90,10 +96,12 @@ export const connectionEvidence: EvidenceSource = async (reader, subject) => {
       (await explainDial(reader, dial, standIn)).filter(({ cause }) => dial.caller || cause?.obstacle !== 'policy'),
     ),
   );
+
+  const withoutDns = from.filter(({ attempt }) => attempt.port !== dnsPort);
   const isServer = (await servicesOf(reader, subject)).length > 0;
   return {
     failures: failures.flat(),
     checked: ['connections'],
-    traffic: to.length + (isServer ? 0 : from.filter(({ attempt }) => attempt.port !== 53).length),
+    traffic: isServer ? to.length : to.length + withoutDns.length,
   };
 };

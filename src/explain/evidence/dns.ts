@@ -11,11 +11,17 @@ import { podAt, servicesOf } from './subject.ts';
 
 /** How long a resolver may take to go through its search path. */
 const searchMs = 5000;
+const maxNamesPerPod = 5;
 
-/** The names that one client asked for and that resolved under no search domain. `searched`: it tried them. */
-export function failedNames(lookups: readonly Lookup[], searches: readonly string[]) {
+interface FailedName extends Lookup {
+  /** Whether the client tried its search domains. */
+  searched: boolean;
+}
+
+/** The names that one client looked up and that resolved under no search domain. */
+export function failedNames(lookups: readonly Lookup[], searches: readonly string[]): FailedName[] {
   const first = `.${searches[0]}`;
-  const failed: (Lookup & { searched: boolean })[] = [];
+  const failed: FailedName[] = [];
   const seen = new Set<string>();
   // Longest first, because the expansions of "api.prod" include one that looks like the first expansion of "api".
   for (const lookup of lookups.toSorted((a, b) => b.name.length - a.name.length)) {
@@ -24,12 +30,14 @@ export function failedNames(lookups: readonly Lookup[], searches: readonly strin
     const name = searched ? lookup.name.slice(0, -first.length) : lookup.name;
     const expansions = [name, ...searches.map((domain) => `${name}.${domain}`)];
     for (const each of expansions) seen.add(each);
+
     // nslookup queries every search domain, even after one has matched.
     const stem = searches.reduce((rest, domain) => rest.replace(`.${domain}`, ''), name);
     const related = searched || stem === name ? expansions : [name, ...searches.map((domain) => `${stem}.${domain}`)];
     const nearby = lookups.filter(
       (each) => each !== lookup && related.includes(each.name) && each.time > lookup.time - searchMs,
     );
+
     // A search ends at its first answer, so a lone miss of the bare name after an answer is a separate lookup.
     const isSeparate =
       !searched && stem === name && nearby.every((each) => each.code === 'NOERROR' && each.time < lookup.time);
@@ -42,67 +50,66 @@ export function failedNames(lookups: readonly Lookup[], searches: readonly strin
 async function explainFailure(
   reader: ClusterReader,
   pod: Pod,
-  { name, code: result, time, searched }: ReturnType<typeof failedNames>[number],
+  { name, code: result, time, searched }: FailedName,
 ): Promise<Evidence[]> {
   const text = `The pod ${pod.metadata.name} looked up ${code(name)}, and DNS responded with ${result}.`;
   // After a lost query, a resolver skips to the bare name, which would look as if it had not searched.
   const cause = (await lookupFault(reader, pod, name)) ?? (await lostQueries(reader, pod));
   if (cause) return [{ source: 'dns', text, time, cause }];
   const service = await serviceNamed(reader, name, pod.metadata.namespace);
-  const unsearched = !searched && (await unqualifiedName(reader, pod, name));
+  const unsearched = searched ? undefined : await unqualifiedName(reader, pod, name);
   // Otherwise the name has been created since.
   if (!service || !unsearched) return [];
   return [{ source: 'dns', text, time, about: keyOf(service), cause: unsearched }];
 }
 
+async function readLookupsJson(reader: ClusterReader, server: Pod): Promise<string | undefined> {
+  if (!(await reader.inspect(server))) return undefined;
+  const path = `/api/v1/namespaces/kube-system/pods/${server.metadata.name}/portforward?ports=${lookupsPort}#/`;
+  return reader.readProxied(path, server);
+}
+
 /** Undefined unless every replica responds, because each may have seen a different step of a search path. */
 async function readLookups(reader: ClusterReader): Promise<Lookup[] | undefined> {
   const servers = await dnsServers(reader);
-  const texts = await Promise.all(
-    servers.map(async (pod) =>
-      (await reader.inspect(pod))
-        ? reader.readProxied(
-            `/api/v1/namespaces/kube-system/pods/${pod.metadata.name}/portforward?ports=${lookupsPort}#/`,
-            pod,
-          )
-        : undefined,
-    ),
-  );
-  return texts.length > 0 && texts.every((text) => text?.startsWith('['))
-    ? texts.flatMap((text = '') => JSON.parse(text) as Lookup[])
-    : undefined;
+  const texts = await Promise.all(servers.map((server) => readLookupsJson(reader, server)));
+  const allResponded = texts.length > 0 && texts.every((text) => text?.startsWith('['));
+  if (!allResponded) return undefined;
+  return texts.flatMap((text = '') => JSON.parse(text) as Lookup[]);
 }
 
 const resembles = (host: string, name: string): boolean =>
   host.split('.').some((label) => label.startsWith(name) || name.startsWith(label) || closestMatch(label, [name]));
 
+function searchDomainsOf({ metadata, spec }: Pod): string[] {
+  const custom = spec.dnsConfig?.searches ?? [];
+  return [`${metadata.namespace}.svc.cluster.local`, 'svc.cluster.local', 'cluster.local', ...custom];
+}
+
 export const dnsEvidence: EvidenceSource = async (reader, subject) => {
   const services = await servicesOf(reader, subject);
-  const lookups = subject.pods.length + services.length > 0 && (await readLookups(reader));
+  const isApplicable = subject.pods.length > 0 || services.length > 0;
+  const lookups = isApplicable ? await readLookups(reader) : undefined;
   if (!lookups) return { failures: [], checked: [] };
+
   const failures: Evidence[] = [];
   for (const [address, own] of groupBy(lookups, ({ from }) => from)) {
     const pod = await podAt(reader, address);
     if (!pod) continue;
-    const { namespace, uid, creationTimestamp = '' } = pod.metadata;
-    const searches = [
-      ...[`${namespace}.svc.`, 'svc.', ''].map((prefix) => `${prefix}cluster.local`),
-      ...(pod.spec.dnsConfig?.searches ?? []),
-    ];
+    const { uid, creationTimestamp = '' } = pod.metadata;
     const isSubject = subject.pods.some(({ metadata }) => metadata.uid === uid);
     // Older queries came from a previous pod with the same IP address.
     const recent = own.filter(({ time }) => time >= Date.parse(creationTimestamp));
-    for (const failure of failedNames(recent, searches).slice(0, 5)) {
+    for (const failure of failedNames(recent, searchDomainsOf(pod)).slice(0, maxNamesPerPod)) {
       const suggestion = services.find(({ metadata }) => resembles(failure.name, metadata.name))?.metadata;
       if (!isSubject && !suggestion) continue;
       const found = await explainFailure(reader, pod, failure);
       // Another pod's lookup concerns a Service only if the cause leads to it.
       const mentions = suggestion ? [code(suggestion.name), `\`${suggestion.name}.${suggestion.namespace}`] : [];
-      failures.push(
-        ...found.filter(
-          ({ about, cause }) => isSubject || about || mentions.some((each) => cause?.text.includes(each)),
-        ),
-      );
+      for (const evidence of found) {
+        const mentionsService = mentions.some((each) => evidence.cause?.text.includes(each));
+        if (isSubject || evidence.about || mentionsService) failures.push(evidence);
+      }
     }
   }
   return { failures, checked: ['DNS lookups'] };

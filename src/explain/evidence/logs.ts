@@ -15,34 +15,73 @@ import { code } from '../explanation.ts';
 import { type Evidence, type EvidenceSource, evidenceWindowMs } from './evidence.ts';
 import { podSample } from './subject.ts';
 
-const errorLevel =
-  /level\W+(?:error|fatal)|\b(?:ERROR|FATAL|CRITICAL)\b|[[:](?:error|crit|emerg)\]|^[\w.]*(?:[Ee]rror|Exception):|^E\d{4} |HTTP\/[\d.]+" [45]\d\d (?:\d+|-$)|server returned error: HTTP/;
+const errorPatterns = [
+  /level\W+(?:error|fatal)/, // Structured logs
+  /\b(?:ERROR|FATAL|CRITICAL)\b/,
+  /[[:](?:error|crit|emerg)\]/, // nginx and Apache
+  /^[\w.]*(?:[Ee]rror|Exception):/,
+  /^E\d{4} /, // klog
+  /HTTP\/[\d.]+" [45]\d\d (?:\d+|-$)/, // Access logs
+  /server returned error: HTTP/, // wget
+];
 const harmless =
   /favicon\.ico|is (?:starting up|shutting down)|is within MinSpareThreads|\b(?:info|notice|debug|warn(?:ing)?)\b[\]:]/i;
 const accessLine = /HTTP\/[\d.]+" \d{3} /;
+const serverError = /HTTP\/[\d.]+" 5\d\d /;
+const requestLine = /"[A-Z]+ \S+ HTTP\//;
 const served = /HTTP\/[\d.]+" [23]\d\d (?!.*kube-probe)/;
 const reloaded = /(?:^|msg="|\] )(?:configuration (?:re)?loaded|completed loading of configuration)\b/i;
 /** Programs log errors while they wait for their dependencies. */
 const startupMs = 10_000;
+/** An exception and an access log line that are this close belong to one request. */
+const sameRequestMs = 5000;
+const maxLines = 100;
+const maxFilterLength = 60;
 
 /** Whether the request that an error line quotes has succeeded in `later`. */
 function isServedIn(later: readonly Line[], error: string): boolean {
-  const request = /"[A-Z]+ \S+ HTTP\//.exec(error)?.[0];
+  const request = requestLine.exec(error)?.[0];
   return request !== undefined && later.some(({ text }) => text.includes(request) && served.test(text));
 }
 
 /** Whether the line is an exception behind a 5xx response, and that request has not succeeded since. */
 function failsRequest(all: readonly Line[], i: number): boolean {
   const { text, time = 0 } = all[i]!;
-  const failed = (line: Line) => /HTTP\/[\d.]+" 5\d\d /.test(line.text) && Math.abs((line.time ?? 0) - time) < 5000;
-  const request = isException(text) && all.findLast(failed);
-  return Boolean(request && !isServedIn(all.slice(i + 1), request.text));
+  if (!isException(text)) return false;
+  const isNearby = (line: Line) => Math.abs((line.time ?? 0) - time) < sameRequestMs;
+  const request = all.findLast((line) => serverError.test(line.text) && isNearby(line));
+  return request !== undefined && !isServedIn(all.slice(i + 1), request.text);
+}
+
+function isError(text: string): boolean {
+  if (harmless.test(text)) return false;
+  return errorPatterns.some((pattern) => pattern.test(text)) || isException(text);
+}
+
+/** The latest error for which no rule exists. `hasSucceeded`: the log shows a served request or a reload. */
+function lastUncheckedError(lines: Line[], status: ContainerStatus, hasSucceeded: boolean): Line | undefined {
+  const started = Date.parse(status.state?.running?.startedAt ?? '');
+  // If rules checked an error and found no obstacle, it has been fixed, along with the error responses that it caused.
+  const lastChecked = lines.findLastIndex(({ text }) => isCheckable(text));
+  const unchecked = lines.slice(lastChecked + 1);
+  const errors = unchecked.filter(({ text, time = 0 }, i) => {
+    if (!isError(text)) return false;
+    if (lastChecked >= 0 && accessLine.test(text)) return false;
+    const isLastLine = i === unchecked.length - 1;
+    const isAfterStartup = time > started + startupMs;
+    return isLastLine || isAfterStartup || (hasSucceeded && isException(text));
+  });
+
+  // An error message next to the last access log line says more than its status.
+  const message = errors.slice(-2).findLast(({ text }) => !accessLine.test(text));
+  return message ?? errors.at(-1);
 }
 
 async function errorOf(
   reader: ClusterReader,
   pod: Pod,
-  [spec, status]: [Container, ContainerStatus, string],
+  spec: Container,
+  status: ContainerStatus,
   all: readonly Line[],
 ): Promise<Evidence[]> {
   // A later successful request or reload shows that the program has recovered, unless rules find that the error still
@@ -52,36 +91,30 @@ async function errorOf(
     ({ text }, i) => i > success || failsRequest(all, i) || (isCheckable(text) && !isServedIn(all.slice(i + 1), text)),
   );
   const texts = lines.map(({ text }) => text);
-  const known = await errorInLog(reader, pod, spec, texts, (line) => lines.findLast(({ text }) => text === line)?.time);
+  const timeOf = (line: string) => lines.findLast(({ text }) => text === line)?.time;
+  const known = await errorInLog(reader, pod, spec, texts, timeOf);
   const cause = known?.resolved ? undefined : known;
-  const started = Date.parse(status.state?.running?.startedAt ?? '');
-  // If rules checked an error and found no obstacle, it has been fixed, along with the error responses that it caused.
-  const unchecked = lines.slice(texts.findLastIndex(isCheckable) + 1);
-  const errors = unchecked.filter(
-    ({ text, time = 0 }, i) =>
-      (errorLevel.test(text) || isException(text)) &&
-      !harmless.test(text) &&
-      !(unchecked.length < lines.length && accessLine.test(text)) &&
-      (i === unchecked.length - 1 || (isException(text) && success >= 0) || time > started + startupMs),
-  );
-  // An error message next to the last access log line says more than its status.
   const line = cause
     ? lines.findLast(({ text }) => text === cause.line)
-    : (errors.slice(-2).findLast(({ text }) => !accessLine.test(text)) ?? errors.at(-1));
+    : lastUncheckedError(lines, status, success >= 0);
   if (!line) return [];
+
   const log = all.map(({ text }) => text);
-  const reason = cause ?? (isException(line.text) && (await followError(reader, pod, spec, log, line.text)));
+  let reason: Evidence['cause'] = cause;
+  if (!reason && isException(line.text)) reason = await followError(reader, pod, spec, log, line.text);
+
   const { name, namespace = 'default' } = pod.metadata;
   const where = pod.spec.containers.length > 1 ? `The container ${code(spec.name)} of ${name}` : `The pod ${name}`;
   const { time } = line;
   const quoted = await withoutSecrets(reader, pod, spec, line.text);
+  const filter = quoted.split(mask)[0]!.slice(0, maxFilterLength);
   // A cause that still holds is reported however old the line is.
   const hasRecentTime = time && !(cause && elapsedSince(time, reader.instant) >= evidenceWindowMs);
   return [
     {
       source: 'log',
       text: `${where} logged ${code(quoted)}.`,
-      log: { namespace, pod: name, container: spec.name, filter: quoted.split(mask)[0]!.slice(0, 60) },
+      log: { namespace, pod: name, container: spec.name, filter },
       ...(hasRecentTime && { time }),
       ...(reason && { cause: { text: reason.text, fix: reason.fix } }),
     },
@@ -92,32 +125,42 @@ async function errorOf(
 async function errorsOf(
   reader: ClusterReader,
   pod: Pod,
-  container: ReturnType<typeof containersOf>[number],
+  spec: Container,
+  status: ContainerStatus,
   all: Line[],
-) {
-  const timeout = await workerTimeout(reader, pod, container[0]);
-  if (!timeout) return errorOf(reader, pod, container, all.slice(-100));
+): Promise<Evidence[]> {
+  const timeout = await workerTimeout(reader, pod, spec);
+  if (!timeout) return errorOf(reader, pod, spec, status, all.slice(-maxLines));
+
   const { line, text, fix, transient } = timeout;
   const { name, namespace = 'default' } = pod.metadata;
   const booted = all.findLastIndex((each) => each.text.includes('Booting worker'));
   const isReplaced = (all[booted]?.time ?? 0) >= (line.time ?? 0);
-  const later = isReplaced ? await errorOf(reader, pod, container, all.slice(booted + 1).slice(-100)) : [];
+  const sinceBoot = all.slice(booted + 1).slice(-maxLines);
+  const later = isReplaced ? await errorOf(reader, pod, spec, status, sinceBoot) : [];
   if (transient && elapsedSince(line.time ?? 0, reader.instant) > recentTimeoutMs) return later;
-  const log = { namespace, pod: name, container: container[0].name, filter: 'WORKER TIMEOUT' };
-  const own = { text: `The pod ${name} logged ${code('WORKER TIMEOUT')}.`, time: line.time, log, cause: { text, fix } };
-  return [{ source: 'log' as const, ...own }, ...later];
+
+  const timedOut: Evidence = {
+    source: 'log',
+    text: `The pod ${name} logged ${code('WORKER TIMEOUT')}.`,
+    time: line.time,
+    log: { namespace, pod: name, container: spec.name, filter: 'WORKER TIMEOUT' },
+    cause: { text, fix },
+  };
+  return [timedOut, ...later];
 }
 
 export const logEvidence: EvidenceSource = async (reader, subject) => {
   const read = new Set<string>();
   const failures = await Promise.all(
     podSample(subject).flatMap((pod) =>
-      containersOf(pod).map(async (container) => {
-        const [spec, { state }] = container;
-        const lines = (state?.running || state?.terminated?.exitCode === 0) && (await readLog(reader, pod, spec.name));
+      containersOf(pod).map(async ([spec, status]) => {
+        const isRunningOrSucceeded = status.state?.running || status.state?.terminated?.exitCode === 0;
+        if (!isRunningOrSucceeded) return [];
+        const lines = await readLog(reader, pod, spec.name);
         if (!lines) return [];
         read.add(argsOf(pod));
-        return errorsOf(reader, pod, container, lines);
+        return errorsOf(reader, pod, spec, status, lines);
       }),
     ),
   );

@@ -13,12 +13,18 @@ export async function withManager(reader: ClusterReader, object: KubeObject, why
   const faulty = (why.about && (await find(reader, why.about))) ?? object;
   const top = (await ownersOf(reader, faulty)).at(-1) ?? faulty;
   const key = keyOf(top);
+  const withFact = (fact: string) => ({ ...why, facts: [...(why.facts ?? []), fact] });
+
   const release = top.metadata.annotations?.['meta.helm.sh/release-name'];
-  const fact = release
-    ? `The ${describeObject(key)} belongs to the Helm release ${code(release)}. To change it, edit the values or the chart and run helm upgrade, which may overwrite direct edits.`
-    : top !== faulty &&
-      top.metadata.uid !== object.metadata.uid &&
-      splitKind(key.kind).group &&
-      `The ${describeObject(key)} controls the ${describeObject(keyOf(faulty))}, so changes belong in the former.`;
-  return fact ? { ...why, facts: [...(why.facts ?? []), fact] } : why;
+  if (release) {
+    return withFact(
+      `The ${describeObject(key)} belongs to the Helm release ${code(release)}. To change it, edit the values or the chart and run helm upgrade, which may overwrite direct edits.`,
+    );
+  }
+
+  const hasOtherOwner = top !== faulty && top.metadata.uid !== object.metadata.uid;
+  if (!hasOtherOwner || !splitKind(key.kind).group) return why;
+  return withFact(
+    `The ${describeObject(key)} controls the ${describeObject(keyOf(faulty))}, so changes belong in the former.`,
+  );
 }

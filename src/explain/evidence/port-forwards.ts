@@ -19,9 +19,11 @@ async function failedForward(reader: ClusterReader, pod: Pod): Promise<Evidence[
   const closed = await checkPort(reader, pod, port);
   if (typeof closed === 'string') return [];
   const role = await servicePortRole(reader, pod, port);
+  const roleNote = role ? ` ${port} is ${role}.` : '';
+  const alternative = closed.alternative ? `, ${closed.alternative}` : '';
   const cause = finding(
-    `The pod ${closed.text}.${role ? ` ${port} is ${role}.` : ''}`,
-    closed.advice ?? `Use the program's own port${closed.alternative ? `, ${closed.alternative}` : ''}.`,
+    `The pod ${closed.text}.${roleNote}`,
+    closed.advice ?? `Use the program's own port${alternative}.`,
     listSocketsCommand(pod),
   );
   cause.fix.outsidePod = !closed.advice;

@@ -12,11 +12,17 @@ interface Reference {
   host?: string;
 }
 
+const backendFields = ['service', 'backendRefs', 'destination'];
+const maxSampledPods = 4;
+
+/** Only the kinds of custom resources are qualified with their API group. */
+const isCustomKind = (kind: string) => kind.includes('.');
+
 /** The values of the fields by which Ingresses, routes and meshes name a Service. */
 function backendsIn(value: unknown): Reference[] {
   if (typeof value !== 'object' || !value) return [];
   return Object.entries(value).flatMap(([key, each]) =>
-    /^(?:service|backendRefs|destination)$/.test(key) ? [each].flat().filter(Boolean) : backendsIn(each),
+    backendFields.includes(key) ? [each].flat().filter(Boolean) : backendsIn(each),
   );
 }
 
@@ -27,11 +33,15 @@ export async function servicesOf(
 ): Promise<Service[]> {
   if (kind === 'Service') return [object as Service];
   const { spec } = object as { spec?: Reference };
-  if (!spec || !/^Ingress$|\./.test(kind)) return [];
+  const mayRoute = kind === 'Ingress' || isCustomKind(kind);
+  if (!spec || !mayRoute) return [];
+
+  const backends: Reference[] = [...backendsIn(spec), { host: spec.host }];
   const found = await Promise.all(
-    [...backendsIn(spec), { host: spec.host }].map(({ host, name, namespace }: Reference) => {
-      const [service = '', within = namespace ?? object.metadata.namespace] = String(host ?? name).split('.');
-      return find<Service>(reader, { kind: 'Service', namespace: within, name: service });
+    backends.map((backend) => {
+      const [name = '', hostNamespace] = String(backend.host ?? backend.name).split('.');
+      const namespace = hostNamespace ?? backend.namespace ?? object.metadata.namespace;
+      return find<Service>(reader, { kind: 'Service', namespace, name });
     }),
   );
   return [...new Set(found)].filter((each) => each !== undefined);
@@ -39,8 +49,8 @@ export async function servicesOf(
 
 /** The bindings that an RBAC object is or appears in. */
 export async function bindingsOf(reader: ClusterReader, { kind, object }: Pick<Subject, 'kind' | 'object'>) {
-  if (/^(?:Cluster)?RoleBinding$/.test(kind)) return [object as RoleBinding];
-  if (!/^(?:Cluster)?Role$/.test(kind)) return [];
+  if (kind === 'RoleBinding' || kind === 'ClusterRoleBinding') return [object as RoleBinding];
+  if (kind !== 'Role' && kind !== 'ClusterRole') return [];
   return [
     ...(await reader.list<RoleBinding>('RoleBinding', object.metadata.namespace)),
     ...(await reader.list<RoleBinding>('ClusterRoleBinding')),
@@ -49,8 +59,10 @@ export async function bindingsOf(reader: ClusterReader, { kind, object }: Pick<S
 
 async function controlledBy(reader: ClusterReader, owner: KubeObject): Promise<Pod[]> {
   const found: Pod[] = [];
-  for (const pod of await reader.list<Pod>('Pod', owner.metadata.namespace))
-    if ((await ownersOf(reader, pod)).some(({ metadata }) => metadata.uid === owner.metadata.uid)) found.push(pod);
+  for (const pod of await reader.list<Pod>('Pod', owner.metadata.namespace)) {
+    const owners = await ownersOf(reader, pod);
+    if (owners.some(({ metadata }) => metadata.uid === owner.metadata.uid)) found.push(pod);
+  }
   return found;
 }
 
@@ -64,12 +76,14 @@ async function podsFor(reader: ClusterReader, kind: string, object: KubeObject):
   const services = await servicesOf(reader, { kind, object });
   if (services.length > 0) return (await Promise.all(services.map((each) => selectedPods(reader, each)))).flat();
   if (kind === 'Namespace') return reader.list<Pod>('Pod', name);
-  if (!namespace || (kind !== 'NetworkPolicy' && !kind.includes('.'))) return podsOf(reader, object, kind);
+  if (!namespace || (kind !== 'NetworkPolicy' && !isCustomKind(kind))) return podsOf(reader, object, kind);
+
   const { podSelector, selector } = (object as { spec?: Selecting }).spec ?? {};
-  if (podSelector ?? selector?.matchLabels)
-    return (await reader.list<Pod>('Pod', namespace)).filter(({ metadata }) =>
-      matches(podSelector ?? selector, metadata.labels),
-    );
+  if (podSelector ?? selector?.matchLabels) {
+    const pods = await reader.list<Pod>('Pod', namespace);
+    return pods.filter(({ metadata }) => matches(podSelector ?? selector, metadata.labels));
+  }
+
   // A custom resource without pods of its own, such as a route, stands for those of its controller.
   for (const owner of [object, ...(await ownersOf(reader, object)).slice(0, 1)]) {
     const pods = await controlledBy(reader, owner);
@@ -88,7 +102,7 @@ export async function subjectOf(reader: ClusterReader, kind: string, object: Kub
 
 /** The pods whose logs and records are read. Of finished ones, only the newest counts. */
 export const podSample = ({ pods }: Subject): Pod[] =>
-  pods.filter(({ status }, i) => i === 0 || status?.phase === 'Running').slice(0, 4);
+  pods.filter(({ status }, i) => i === 0 || status?.phase === 'Running').slice(0, maxSampledPods);
 
 /** Cluster ms; Infinity for a pod that is not ready. */
 export function readySince({ status }: Pod): number {
