@@ -41,8 +41,11 @@ interface Context extends Observations {
 
 const inPhase = (phase: Hop['phase'], findings: Finding[]): Hop[] => findings.map((each) => ({ phase, ...each }));
 
-const answerOf = ({ addresses, rcode }: Lookup) =>
-  formatList(addresses) || (rcode === 'NOERROR' ? 'no A record' : (rcode ?? 'no response'));
+function answerOf({ addresses, rcode }: Lookup): string {
+  if (addresses.length > 0) return formatList(addresses);
+  if (rcode === 'NOERROR') return 'no A record';
+  return rcode ?? 'no response';
+}
 
 function lookupHops(
   { node, probe, names, follower }: Context,
@@ -53,8 +56,9 @@ function lookupHops(
   const { name, client, server, rcode, addresses } = lookup;
   const outcome: Outcome = rcode ? { completed: true } : { completed: false, timedOut: true, error: 'timeout' };
   const path = follower.connection(node, client, outcome);
-  const responder = path?.request.at(-1);
-  const by = rcode && responder?.kind === 'pod' ? ` (${responder.label} on ${responder.node})` : '';
+  const lastHop = path?.request.at(-1);
+  const responder = rcode && lastHop?.kind === 'pod' ? lastHop : undefined;
+  const by = responder ? ` (${responder.label} on ${responder.node})` : '';
   const answer = answerOf(lookup);
   const failed = isLast && !probe.address;
   const searchDomain = name.slice(host.length + 1).replace(/\.$/, '');
@@ -67,7 +71,7 @@ function lookupHops(
       : `The pod has not sent its query for ${name}.`,
     lookup: { host, ...(searchDomain && { searchDomain }), ...(rcode && { response: answer }) },
     packet: { protocol: 'UDP', source: client, destination: server },
-    objects: [...references('Service', names.service(addresses[0] ?? server)), ...((by && responder?.objects) || [])],
+    objects: [...references('Service', names.service(addresses[0] ?? server)), ...(responder?.objects ?? [])],
   };
   if (!failed) return [hop];
   if (rcode) return [{ ...hop, failure: 'not-found' }];
@@ -76,19 +80,16 @@ function lookupHops(
 
 function dnsHops(context: Context, host: string): Finding[] {
   const { node, probe } = context;
-  if (probe.lookups.length > 0)
+  if (probe.lookups.length > 0) {
     return probe.lookups.flatMap((lookup, i) => lookupHops(context, host, lookup, i === probe.lookups.length - 1));
+  }
   if (probe.address === host) return [];
   const hop = { kind: 'lookup', node } as const;
-  if (!probe.address)
-    return [
-      {
-        ...hop,
-        label: `${host}: not resolved`,
-        description: `No DNS query was sent${probe.timedOut ? '' : `: ${probe.error}`}.`,
-        failure: probe.timedOut ? 'timed-out' : 'not-found',
-      },
-    ];
+  if (!probe.address) {
+    const description = probe.timedOut ? 'No DNS query was sent.' : `No DNS query was sent: ${probe.error}.`;
+    const failure = probe.timedOut ? 'timed-out' : 'not-found';
+    return [{ ...hop, label: `${host}: not resolved`, description, failure }];
+  }
   return [
     {
       ...hop,
@@ -96,6 +97,25 @@ function dnsHops(context: Context, host: string): Finding[] {
       description: `The pod's /etc/hosts lists ${host}, so no DNS query is sent.`,
     },
   ];
+}
+
+function clientFailure({ error, timedOut, connected }: ProbeResult): Pick<Hop, 'failure'> {
+  if (error === undefined) return {};
+  if (timedOut) return { failure: 'timed-out' };
+  if (connected || /refused/i.test(error)) return { failure: 'refused' };
+  // Any other error is the kernel's own report, such as that of a failed ARP request.
+  return { failure: 'dropped' };
+}
+
+const conntrackPorts = / dport=(?<dialled>\d+) .* sport=(?<replying>\d+) /;
+
+/** The conntrack entry of a connection that was redirected to another port. */
+function findRedirect(conntrack: readonly string[]) {
+  for (const entry of conntrack) {
+    const ports = conntrackPorts.exec(entry)?.groups;
+    if (ports && ports.dialled !== ports.replying) return { entry, port: ports.replying };
+  }
+  return undefined;
 }
 
 /** A connection of which no packet reached the pod's veth pair. */
@@ -107,19 +127,17 @@ function withinPod({ request, node, probe, filter, names, sidecarNotes }: Contex
     label: request.pod,
     description: `Pod ${request.pod} connects to ${probe.address}.`,
   };
-  // Any other error is the kernel's own report, such as that of a failed ARP request.
-  const reported = /refused/i.test(probe.error ?? '') || probe.connected ? 'refused' : 'dropped';
-  const failure = probe.error === undefined ? {} : ({ failure: probe.timedOut ? 'timed-out' : reported } as const);
+  const failure = clientFailure(probe);
   const error = probe.error && !probe.timedOut ? ` The client reports: ${probe.error}.` : '';
   const result = { reply: [], failedLater: false };
-  const redirect = probe.conntrack
-    .map((entry) => ({ entry, ports: / dport=(\d+) .* sport=(\d+) /.exec(entry) }))
-    .find(({ ports }) => ports && ports[1] !== ports[2]);
+
+  const redirect = findRedirect(probe.conntrack);
   if (!redirect) {
     const description = `${pod.description} No packet of this connection leaves the pod.${error}`;
     return { ...result, request: [{ ...pod, description, ...failure }], notes: [] };
   }
-  const description = `A rule inside the pod redirects the connection to its sidecar proxy, at port ${redirect.ports?.[2]}.${error}`;
+
+  const description = `A rule inside the pod redirects the connection to its sidecar proxy, at port ${redirect.port}.${error}`;
   const note =
     'The path ends at the sidecar, and the result is what the sidecar returned. It forwards requests over its own pooled connections, which are not followed. To see the network path, trace from a pod without a sidecar.';
   sidecarNotes.push(note);
@@ -131,32 +149,40 @@ function withinPod({ request, node, probe, filter, names, sidecarNotes }: Contex
   };
 }
 
+function summarizeFailure(last: Hop, connection: Connection | undefined): string {
+  let stage = '';
+  if (last.phase === 'dns') {
+    stage = 'The DNS lookup failed. ';
+  } else if (connection?.failedLater && last.failure === 'dropped') {
+    stage = 'The handshake succeeded, but data was lost. ';
+  }
+
+  if (last.kind === 'router') return stage + last.description;
+  const place = last.node ? ` on ${last.node}` : ' at the switch';
+  if (last.failure === 'timed-out') return `${stage}Timed out${place}, but no drop was observed. ${last.description}`;
+  const verdict = last.failure === 'refused' ? 'Refused' : 'Dropped';
+  return `${stage}${verdict}${place}. ${last.description}`;
+}
+
+function describePeer(connection: Connection | undefined): string | undefined {
+  const server = connection?.request.at(-1);
+  const pod = server?.objects?.find(({ kind }) => kind === 'Pod');
+  if (server?.isSidecar) return `the sidecar of pod ${pod?.name}`;
+  if (server?.kind !== 'pod' || server === connection?.request[0]) return undefined;
+  const location = `${server.label} on ${server.node}`;
+  return pod ? `pod ${location}` : location;
+}
+
 function summarize({ probe }: Context, hops: Hop[], connection: Connection | undefined): string {
   const last = hops.at(-1);
   if (last?.failure === 'not-found') {
-    const answers = probe.lookups.flatMap((lookup) => (lookup.rcode ? `${answerOf(lookup)} for ${lookup.name}` : []));
+    const answered = probe.lookups.filter(({ rcode }) => rcode);
+    const answers = answered.map((lookup) => `${answerOf(lookup)} for ${lookup.name}`);
     return `The name was not resolved: ${formatList(answers) || probe.error}.`;
   }
-  if (last?.failure) {
-    const stage =
-      last.phase === 'dns'
-        ? 'The DNS lookup failed. '
-        : connection?.failedLater && last.failure === 'dropped'
-          ? 'The handshake succeeded, but data was lost. '
-          : '';
-    if (last.kind === 'router') return stage + last.description;
-    const place = last.node ? ` on ${last.node}` : ' at the switch';
-    if (last.failure === 'timed-out') return `${stage}Timed out${place}, but no drop was observed. ${last.description}`;
-    return `${stage}${last.failure === 'refused' ? 'Refused' : 'Dropped'}${place}. ${last.description}`;
-  }
+  if (last?.failure) return summarizeFailure(last, connection);
   if (probe.error) return `The connection failed: ${probe.error}.`;
-  const server = connection?.request.at(-1);
-  const pod = server?.objects?.find(({ kind }) => kind === 'Pod');
-  const peer = server?.isSidecar
-    ? `the sidecar of pod ${pod?.name}`
-    : server?.kind === 'pod' && server !== connection?.request[0]
-      ? `${pod ? 'pod ' : ''}${server.label} on ${server.node}`
-      : probe.address;
+  const peer = describePeer(connection) ?? probe.address;
   return probe.status ? `${probe.status} ${statusText(probe.status)} from ${peer}.` : `Connected to ${peer}.`;
 }
 
@@ -202,18 +228,21 @@ export function analyze(
     return rack ? { ...hop, rack } : hop;
   });
 
-  const server = names.pod(connection?.request.findLast(({ kind }) => kind === 'pod')?.packet?.destination ?? '');
+  const serverHop = connection?.request.findLast(({ kind }) => kind === 'pod');
+  const server = names.pod(serverHop?.packet?.destination ?? '');
   if (server && explainAddons.some(({ proxy }) => proxy?.typeOf(server) === 'sidecar')) {
     const note = `Pod ${server.metadata.name} has a sidecar, which receives its connections. What happens inside the pod is not shown.`;
     notes.push(note);
     sidecarNotes.push(note);
   }
-  if (server && probe.error && isStartingSlowly(server))
+  if (server && probe.error && isStartingSlowly(server)) {
     notes.push(
       `Pod ${server.metadata.name} is starting slowly because it is emulated, so it may not serve requests yet.`,
     );
-  for (const [node, { truncated }] of Object.entries(nodes))
+  }
+  for (const [node, { truncated }] of Object.entries(nodes)) {
     if (truncated) notes.push(`The capture on ${node} reached its size limit, so hops or packets may be missing.`);
+  }
 
   const frames = evidence.frames.filter(
     ({ sent, quoted, packet }) => (sent || quoted) && follower.flows.has(flowOf(packet)),

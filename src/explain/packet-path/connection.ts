@@ -10,7 +10,7 @@ import { crossWire } from './wire-hops.ts';
 /** Ends a routing loop. */
 const maxNodes = 8;
 
-/** The way of one packet, from the process that sent it. */
+/** The path of one packet, from the process that sent it. */
 interface Journey {
   hops: Finding[];
   /** Unset if the packet was lost. */
@@ -33,6 +33,13 @@ export interface Connection {
 /** What the client saw: the exchange completed, or it timed out, or the peer ended it. */
 export type Outcome = { completed: true } | { completed: false; timedOut: boolean; error: string };
 
+const carriesData = ({ first }: Traversal) => hasData(first.packet);
+
+function describePacket({ flags, protocol, length }: Packet): string {
+  if (flags & tcpFlags.SYN) return flags & tcpFlags.ACK ? 'a SYN-ACK' : 'a SYN';
+  return `a ${protocol} packet of ${length} bytes`;
+}
+
 export class Follower {
   /** Every form in which the followed packets appeared. */
   readonly flows = new Set<string>();
@@ -52,16 +59,18 @@ export class Follower {
     const { arrival } = legs.at(-1) as Leg;
     const result = { request, reply: [], failedLater: false, notes };
     if (!arrival) return result;
+
     const server = request.at(-1) as Finding;
     const fail = (failure: 'timed-out' | 'refused', text: string, more?: Pick<Finding, 'inferred'>) => {
       request[request.length - 1] = { ...server, description: `${server.description} ${text}`, failure, ...more };
       return result;
     };
     // Without endpoints, the proxy closes a TCP connection.
-    if (arrival.to === 'proxy')
-      return !outcome.completed && outcome.timedOut && arrival.packet.protocol === 'TCP'
-        ? fail('timed-out', 'It does not connect to an endpoint.')
-        : fail('refused', 'It has no endpoint to connect to.', { inferred: true });
+    if (arrival.to === 'proxy') {
+      const tcpTimedOut = !outcome.completed && outcome.timedOut && arrival.packet.protocol === 'TCP';
+      if (tcpTimedOut) return fail('timed-out', 'It does not connect to an endpoint.');
+      return fail('refused', 'It has no endpoint to connect to.', { inferred: true });
+    }
 
     const [answer] = this.#replies(arrival);
     if (!answer) return fail('timed-out', 'No reply follows.');
@@ -73,28 +82,28 @@ export class Follower {
       );
     }
     if (outcome.completed) {
-      const reply = this.#returnPath(
-        legs,
-        (replies) => replies.find(({ first }) => hasData(first.packet)) ?? replies[0],
-      );
+      const reply = this.#returnPath(legs, carriesData);
       return { ...result, reply };
     }
-    const lostReply = this.#returnPath(
-      legs,
-      (replies) => replies.find((each) => !this.#follow(each).arrival) ?? replies[0],
-    );
+
+    const isLost = (traversal: Traversal) => !this.#follow(traversal).arrival;
+    const lostReply = this.#returnPath(legs, isLost);
     const lost = lostReply.at(-1);
-    if (lost?.failure)
-      return { ...result, reply: lostReply, failedLater: !!lost.packet && !/SYN/.test(lost.packet.flags ?? 'SYN') };
-    const lostData = this.#evidence
-      .sentLike(node, start.first.packet)
-      .find((each) => hasData(each.first.packet) && !this.#follow(each).arrival);
+    if (lost?.failure) {
+      const flags = lost.packet?.flags;
+      const failedLater = flags !== undefined && !flags.includes('SYN');
+      return { ...result, reply: lostReply, failedLater };
+    }
+
+    const sent = this.#evidence.sentLike(node, start.first.packet);
+    const lostData = sent.find((each) => carriesData(each) && isLost(each));
     if (lostData) {
       const hops = [this.#endHop(node, lostData.first.packet, 'source'), ...this.#follow(lostData).hops];
       return { ...result, request: hops, failedLater: true };
     }
-    if (arrival.packet.protocol === 'UDP')
+    if (arrival.packet.protocol === 'UDP') {
       return fail('timed-out', 'It replies, but only after the client has timed out.');
+    }
     return outcome.timedOut
       ? fail('timed-out', 'The connection is accepted, but no complete response follows in time.')
       : fail('refused', `The connection is accepted, but the request fails: ${outcome.error}.`);
@@ -123,14 +132,12 @@ export class Follower {
     if (!arrival) return [{ start, hops }];
     const { node, packet, to } = arrival;
     if (to !== 'proxy') return [{ start, arrival, hops: [...hops, this.#endHop(node, packet, 'destination')] }];
+
     const { names } = this.#evidence;
-    const service = names.service(hops.findLast(({ kind }) => kind === 'service')?.before?.destination ?? '');
-    const second = this.#secondConnection(
-      start,
-      arrival,
-      (endpoint) => names.slices(service, endpoint).length > 0,
-      notes,
-    );
+    const serviceHop = hops.findLast(({ kind }) => kind === 'service');
+    const service = names.service(serviceHop?.before?.destination ?? '');
+    const isEndpoint = (endpoint: string) => names.slices(service, endpoint).length > 0;
+    const second = this.#secondConnection(start, arrival, isEndpoint, notes);
     const next = second?.first.packet;
     const opens = next ? ` It opens a second connection, from ${next.source} to the endpoint ${next.destination}.` : '';
     const proxy: Finding = {
@@ -157,22 +164,22 @@ export class Follower {
   ) {
     const evidence = this.#evidence;
     const firstLength = ({ node, first }: Traversal) =>
-      evidence.sentLike(node, first.packet).find((each) => hasData(each.first.packet))?.first.packet.length;
+      evidence.sentLike(node, first.packet).find(carriesData)?.first.packet.length;
+    const opensConnection = ({ first }: Traversal) =>
+      first.point === 'created' &&
+      first.packet.protocol === packet.protocol &&
+      first.packet.flags === packet.flags &&
+      isEndpoint(first.packet.destination);
+
     const all = evidence.traversalsOn(node);
-    const opened = all
-      .slice(all.findIndex(({ last }) => last.packet === packet) + 1)
-      .filter(
-        ({ first: { point, packet: each } }) =>
-          point === 'created' &&
-          each.protocol === packet.protocol &&
-          each.flags === packet.flags &&
-          isEndpoint(each.destination),
-      );
+    const arrivalIndex = all.findIndex(({ last }) => last.packet === packet);
+    const opened = all.slice(arrivalIndex + 1).filter(opensConnection);
     const matching = opened.filter((each) => firstLength(each) === firstLength(start));
     // A connection that was never established carried nothing.
     const candidates = matching.length > 0 ? matching : opened.filter((each) => firstLength(each) === undefined);
-    if (matching.length > 1 && packet.protocol === 'TCP')
+    if (matching.length > 1 && packet.protocol === 'TCP') {
       notes.push(`kube-proxy on ${node} opened several connections that look alike. The first one is shown.`);
+    }
     return candidates[0];
   }
 
@@ -180,11 +187,12 @@ export class Follower {
     return this.#evidence.sentLike(node, reversed(packet));
   }
 
-  /** Follows the reply that `choose` picks on each leg, from the server to the client. */
-  #returnPath(legs: Leg[], choose: (replies: Traversal[]) => Traversal | undefined): Finding[] {
+  /** Follows one reply on each leg, from the server to the client: a preferred one, or else the first. */
+  #returnPath(legs: Leg[], isPreferred: (reply: Traversal) => boolean): Finding[] {
     const hops: Finding[] = [];
     for (const leg of legs.toReversed()) {
-      const reply = leg.arrival && choose(this.#replies(leg.arrival));
+      const replies = leg.arrival ? this.#replies(leg.arrival) : [];
+      const reply = replies.find(isPreferred) ?? replies[0];
       if (!reply) break;
       const { node, first } = reply;
       const description =
@@ -202,10 +210,7 @@ export class Follower {
   #endHop(node: string, packet: Packet, end: 'source' | 'destination'): Finding {
     const pod = this.#evidence.names.pod(packet[end]);
     const subject = pod ? `Pod ${pod.metadata.name}` : `The host ${ipOf(packet[end])} on ${node}`;
-    const isSyn = packet.flags & tcpFlags.SYN;
-    const what = isSyn
-      ? `a ${packet.flags & tcpFlags.ACK ? 'SYN-ACK' : 'SYN'}`
-      : `a ${packet.protocol} packet of ${packet.length} bytes`;
+    const what = describePacket(packet);
     return {
       kind: 'pod',
       node,

@@ -18,7 +18,9 @@ export type Outage = (from: string, to: string) => string | undefined;
 export type Frame = CapturedFrame & DecodedFrame & { node: string };
 
 export function headerOf({ protocol, source, destination, length, flags }: Packet): PacketHeader {
-  const names = Object.entries(tcpFlags).flatMap(([name, bit]) => (flags & bit ? [name] : []));
+  const names = Object.entries(tcpFlags)
+    .filter(([, bit]) => flags & bit)
+    .map(([name]) => name);
   return { protocol, source, destination, length, ...(names.length > 0 && { flags: names.join(', ') }) };
 }
 
@@ -41,7 +43,8 @@ export const reversed = (packet: Packet): Packet => ({
 function findPacket<T>(items: readonly T[], packetOf: (item: T) => Packet, wanted: Packet): T | undefined {
   const similar = items.filter((item) => {
     const packet = packetOf(item);
-    return sameAddresses(packet, wanted) && ((packet.flags ^ wanted.flags) & controlFlags) === 0;
+    const sameControlFlags = (packet.flags & controlFlags) === (wanted.flags & controlFlags);
+    return sameAddresses(packet, wanted) && sameControlFlags;
   });
   return (
     similar.find((item) => packetOf(item).id === wanted.id) ??
@@ -115,8 +118,10 @@ export class Evidence {
   }
 }
 
-export const formatConntrack = (entry: string): string =>
-  `conntrack: ${entry
+export function formatConntrack(entry: string): string {
+  const fields = entry
     .replace(/^ipv4 +2 /, '')
     .replace(/ use=\d+$/, '')
-    .replace(/ +/g, ' ')}`;
+    .replace(/ +/g, ' ');
+  return `conntrack: ${fields}`;
+}

@@ -2,7 +2,7 @@
 // Invariants: a cluster runs one trace at a time; every capture that was started is stopped; the client's timeout alone
 // is never reported as a drop.
 
-import type { Node, Pod } from '../../api/generated/types.ts';
+import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { type CaptureCalls, type CaptureFilter, portsPerCapture, type Target } from '../../cri/v86/capture/protocol.ts';
 import { decodeValue, encodeValue, errorOf } from '../../cri/wire/calls.ts';
@@ -58,16 +58,19 @@ export async function tracePacketPath(
   if (target.http) Object.assign(target.http, request.http);
   if (!cluster.fetchNode) throw new Error('tracing needs a cluster that runs in this tab');
   if (cluster.clock.paused) throw pausedError();
+
   const pausing = new AbortController();
-  const unsubscribe = cluster.clock.subscribe(() => cluster.clock.paused && pausing.abort(pausedError()));
-  const stop = AbortSignal.any([pausing.signal, ...(signal ? [signal] : [])]);
+  const unsubscribe = cluster.clock.subscribe(() => {
+    if (cluster.clock.paused) pausing.abort(pausedError());
+  });
+  const stop = AbortSignal.any(signal ? [pausing.signal, signal] : [pausing.signal]);
+
   const queue = queues.get(cluster) ?? { serial: new Serial(), count: 0 };
   queues.set(cluster, queue);
-  const port = firstPort + (queue.count++ % portBlocks) * portsPerCapture;
-  return abortable(
-    queue.serial.run(() => trace(cluster, request, target, port, stop)),
-    stop,
-  ).finally(unsubscribe);
+  const port = firstPort + (queue.count % portBlocks) * portsPerCapture;
+  queue.count++;
+  const traced = queue.serial.run(() => trace(cluster, request, target, port, stop));
+  return abortable(traced, stop).finally(unsubscribe);
 }
 
 async function trace(cluster: TracedCluster, request: PathRequest, target: Target, port: number, signal: AbortSignal) {
@@ -77,28 +80,28 @@ async function trace(cluster: TracedCluster, request: PathRequest, target: Targe
   const unobserved = unobservableNodes(cluster);
   const observed = cluster
     .processes()
-    .flatMap(({ name, role }) => (role === 'node' && !unobserved[name] ? [name] : []));
-  if (!observed.includes(node))
-    throw new UntraceablePodError(
-      `pod ${request.pod} is on ${node}, which ${unobserved[node] ?? 'is not a machine of this cluster'}`,
-      { isHollow: cluster.processes().some(({ name, runtime }) => name === node && runtime === 'hollow') },
-    );
+    .filter(({ name, role }) => role === 'node' && !unobserved[name])
+    .map(({ name }) => name);
+  if (!observed.includes(node)) {
+    const reason = unobserved[node] ?? 'is not a machine of this cluster';
+    const isHollow = cluster.processes().some(({ name, runtime }) => name === node && runtime === 'hollow');
+    throw new UntraceablePodError(`pod ${request.pod} is on ${node}, which ${reason}`, { isHollow });
+  }
+
   const objects = await abortable(readObjects(cluster), signal);
   const nodeIps = objects.nodes.filter(({ metadata }) => observed.includes(metadata.name ?? '')).flatMap(addressesOf);
   const filter: CaptureFilter = { port, podIp: pod.status?.podIP ?? '', nodeIps };
 
   /** Only a failure on the pod's own node ends the trace. */
-  const onAll = (work: (name: string) => Promise<unknown>) =>
-    Promise.all(
-      observed
-        .filter((name) => !unobserved[name])
-        .map((name) =>
-          work(name).catch((error) => {
-            if (name === node) throw new Error(`cannot capture on ${name}: ${messageOf(error)}`);
-            unobserved[name] = `failed to capture (${messageOf(error)})`;
-          }),
-        ),
-    );
+  const onFailure = (name: string, error: unknown) => {
+    if (name === node) throw new Error(`cannot capture on ${name}: ${messageOf(error)}`);
+    unobserved[name] = `failed to capture (${messageOf(error)})`;
+  };
+  const onAll = (work: (name: string) => Promise<unknown>) => {
+    const capturing = observed.filter((name) => !unobserved[name]);
+    return Promise.all(capturing.map((name) => work(name).catch((error) => onFailure(name, error))));
+  };
+
   const starts = new Map(observed.map((name) => [name, call(cluster, name, 'start', filter)]));
   try {
     await abortable(
@@ -148,12 +151,14 @@ async function readPod(
   if (!response.ok) throw new Error((await response.json()).message);
   const pod: Pod = await response.json();
   const { phase = 'Pending', podIP } = pod.status ?? {};
-  if (pod.spec.hostNetwork)
+  if (pod.spec.hostNetwork) {
     throw new UntraceablePodError(`pod ${name} uses hostNetwork, so it has no network namespace of its own`, {
       advice: 'choose another pod',
     });
-  if (!podIP || phase === 'Succeeded' || phase === 'Failed')
+  }
+  if (!podIP || phase === 'Succeeded' || phase === 'Failed') {
     throw new UntraceablePodError(`pod ${name} is ${phase} and has no network`, { advice: 'choose a running pod' });
+  }
   return pod;
 }
 
@@ -181,11 +186,14 @@ const outageIn =
 
 async function readObjects(cluster: TracedCluster): Promise<ClusterObjects> {
   const reader = createClusterReader({ fetch: (path) => cluster.fetch(path), now: cluster.clock.now() });
-  const kinds = { pods: 'Pod', nodes: 'Node', services: 'Service', slices: 'EndpointSlice', policies: 'NetworkPolicy' };
-  const lists = await Promise.all(
-    Object.entries(kinds).map(async ([key, kind]) => [key, await reader.list<Node>(kind)]),
-  );
+  const [pods, nodes, services, slices, policies] = await Promise.all([
+    reader.list<Pod>('Pod'),
+    reader.list<Node>('Node'),
+    reader.list<Service>('Service'),
+    reader.list<EndpointSlice>('EndpointSlice'),
+    reader.list<NetworkPolicy>('NetworkPolicy'),
+  ]);
   const [unread] = reader.unread ?? [];
   if (unread) throw new Error(`cannot list the objects of kind ${unread}`);
-  return { ...Object.fromEntries(lists), racks: cluster.config.racks ?? [] };
+  return { pods, nodes, services, slices, policies, racks: cluster.config.racks ?? [] };
 }

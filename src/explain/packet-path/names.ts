@@ -17,24 +17,36 @@ export interface ClusterObjects {
 }
 
 export function references(kind: string, ...objects: (KubeObject | undefined)[]): NonNullable<Hop['objects']> {
-  return objects.flatMap((object) => {
-    const { namespace, name = '' } = object?.metadata ?? {};
-    return object ? [{ kind, ...(namespace && { namespace }), name }] : [];
-  });
+  return objects
+    .filter((object) => object !== undefined)
+    .map(({ metadata }) => {
+      const { namespace, name = '' } = metadata;
+      return namespace ? { kind, namespace, name } : { kind, name };
+    });
 }
 
 function contains(cidr: string | undefined, address: string): boolean {
-  const [block, ip] = [parseCidrBlock(cidr ?? ''), parseIp(address)];
+  const block = parseCidrBlock(cidr ?? '');
+  const ip = parseIp(address);
   return block !== undefined && ip !== undefined && cidrContains(block, ip);
 }
 
 const internalIp = ({ status }: Node) => status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
 
+const ipv4Cidr = /^(?<prefix>\d+\.\d+\.\d+\.)(?<lastOctet>\d+)\//;
+
 /** A node's own addresses: on eth0, and the first two of its pod CIDR, on the overlay device and the bridge. */
 export function addressesOf(node: Node): string[] {
-  const [, prefix, first] = /^(\d+\.\d+\.\d+\.)(\d+)\//.exec(node.spec?.podCIDR ?? '') ?? [];
-  const inPodCidr = prefix ? [0, 1].map((offset) => `${prefix}${Number(first) + offset}`) : [];
-  return [internalIp(node) ?? [], inPodCidr].flat();
+  const addresses: string[] = [];
+  const ip = internalIp(node);
+  if (ip !== undefined) addresses.push(ip);
+
+  const podCidr = ipv4Cidr.exec(node.spec?.podCIDR ?? '')?.groups;
+  if (podCidr) {
+    const first = Number(podCidr.lastOctet);
+    addresses.push(`${podCidr.prefix}${first}`, `${podCidr.prefix}${first + 1}`);
+  }
+  return addresses;
 }
 
 /** Methods take an IP address, with or without a port. */
@@ -70,7 +82,8 @@ export class Names {
   }
 
   service(address: string): Service | undefined {
-    const [ip, port] = [ipOf(address), portOf(address)];
+    const ip = ipOf(address);
+    const port = portOf(address);
     const { services } = this.#objects;
     const atIp = services.filter(
       ({ spec, status }) =>
@@ -80,7 +93,8 @@ export class Names {
     );
     const withPort = (among: readonly Service[], field: 'port' | 'nodePort') =>
       among.find(({ spec }) => spec?.ports?.some((each) => each[field] === port));
-    return withPort(atIp, 'port') ?? atIp[0] ?? (this.node(ip) && withPort(services, 'nodePort'));
+    if (atIp.length > 0) return withPort(atIp, 'port') ?? atIp[0];
+    return this.node(ip) ? withPort(services, 'nodePort') : undefined;
   }
 
   /** With `endpoint`, only those that list it. */

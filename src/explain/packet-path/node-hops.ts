@@ -38,11 +38,12 @@ function routeHop(evidence: Evidence, node: string, { packet, oif }: Step): Find
   const via = / via (\S+)/.exec(route ?? '')?.[1];
   const ip = ipOf(packet.destination);
   const matched = route ? `matches the route ${route.split(' ')[0]}, which sends it` : 'is sent';
+  const nextHop = via ? ` to the next hop ${via}` : '';
   return {
     kind: 'route',
     node,
     label: via ? `via ${via} dev ${oif}` : `dev ${oif}`,
-    description: `The packet for ${ip} ${matched} out of ${oif}${via ? ` to the next hop ${via}` : ''}.`,
+    description: `The packet for ${ip} ${matched} out of ${oif}${nextHop}.`,
     packet: headerOf(packet),
     rules: route ? [route] : [],
     objects: references('Node', route?.startsWith('default') ? undefined : evidence.names.node(via ?? ip)),
@@ -70,11 +71,14 @@ function lostHop(evidence: Evidence, { node, last }: Traversal): Finding {
 export function crossNode(evidence: Evidence, traversal: Traversal): NodeSegment {
   const { node, steps, first, last } = traversal;
   const at = (point: string) => steps.findLast((step) => step.point === point);
-  const [bridgeIn, bridgeOut, sent] = [at('bridge-in'), at('bridge-out'), at('sent')];
+  const bridgeIn = at('bridge-in');
+  const bridgeOut = at('bridge-out');
+  const sent = at('sent');
   const outgoing = steps.findLast(({ oif, point }) => oif && point !== 'bridge-out');
   // Only routing decrements the TTL.
   const isRouted = outgoing && (outgoing.ttl < first.ttl || first.point === 'created');
-  const bridge = (bridgeIn ? at('received')?.iif : undefined) ?? outgoing?.oif ?? 'cni0';
+  const inputBridge = bridgeIn ? at('received')?.iif : undefined;
+  const bridge = inputBridge ?? outgoing?.oif ?? 'cni0';
   const bridgeHop = (packet: Packet, description: string): Finding => ({
     kind: 'bridge',
     node,
@@ -94,26 +98,27 @@ export function crossNode(evidence: Evidence, traversal: Traversal): NodeSegment
       bridgeHop(first.packet, `The veth pair is a port of the bridge ${bridge}, which ${action}.`),
     );
   }
+
   const dnat = rewriteOf(evidence, traversal, 'destination');
   if (dnat) hops.push(dnat.hop);
   const filter = filterHop(evidence, traversal);
   // A route that a refused packet never took would only distract.
-  if (isRouted && !filter)
-    hops.push(routeHop(evidence, node, { ...outgoing, packet: { ...outgoing.packet, source: first.packet.source } }));
-  hops.push(...policyHops(evidence, traversal), ...(filter ? [filter] : []));
+  if (isRouted && !filter) {
+    const beforeSnat = { ...outgoing.packet, source: first.packet.source };
+    hops.push(routeHop(evidence, node, { ...outgoing, packet: beforeSnat }));
+  }
+  hops.push(...policyHops(evidence, traversal));
+  if (filter) hops.push(filter);
   if (hops.at(-1)?.failure) return { hops };
   const snat = rewriteOf(evidence, traversal, 'source');
   if (snat) hops.push(snat.hop);
 
   if (at('delivered')) return { hops, exit: { to: dnat?.redirected ? 'proxy' : 'process' } };
   if (bridgeOut?.oif) {
-    if (isRouted)
-      hops.push(
-        bridgeHop(
-          last.packet,
-          `The bridge ${bridge} forwards the frame to the port that has the destination's MAC address.`,
-        ),
-      );
+    if (isRouted) {
+      const description = `The bridge ${bridge} forwards the frame to the port that has the destination's MAC address.`;
+      hops.push(bridgeHop(last.packet, description));
+    }
     return { hops: [...hops, vethHop(evidence, node, bridgeOut.oif, last.packet, 'destination')], exit: { to: 'pod' } };
   }
   return sent?.oif

@@ -40,15 +40,19 @@ export async function awaitOutcome(
 ): Promise<PacketPath> {
   let { path } = await observe();
   let doubt: string | undefined;
-  for (let extension = 1, waited = 0; ; extension = Math.min(2 * extension, maxExtension)) {
+  let extension = 1;
+  let waited = 0;
+  while (true) {
     const last = path.hops.at(-1);
-    if (!last || !(last.inferred || last.failure === 'timed-out')) return path;
+    const isUnconfirmed = last?.inferred || last?.failure === 'timed-out';
+    if (!last || !isUnconfirmed) return path;
     if (waited > 0 && !doubt) return path;
     if (waited >= maxWait) {
       const { inferred: _, ...hop } = last;
       const summary = `Could not tell whether the connection works: no drop was observed, and ${doubt}. Try again.`;
       return { ...path, summary, hops: path.hops.with(-1, { ...hop, failure: 'unknown' }) };
     }
+
     const began = clock.now();
     waited += extension * clock.slowdown;
     const reading = await observe(extension);
@@ -56,5 +60,6 @@ export async function awaitOutcome(
     const hasMoved = positionOf(reading.path) !== positionOf(path);
     doubt = reasonToWait(reading, wasSlowed) ?? (hasMoved ? 'its packets are still moving' : undefined);
     path = reading.path;
+    extension = Math.min(2 * extension, maxExtension);
   }
 }

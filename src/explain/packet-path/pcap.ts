@@ -11,20 +11,30 @@ interface PcapRecord {
   length?: number;
 }
 
-const [magic, version, snapLength, linkTypeEthernet] = [0xa1b2c3d4, 0x0004_0002, 65535, 1];
+const magic = 0xa1b2c3d4;
+/** 2.4, as two little-endian 16-bit fields. */
+const version = 0x0004_0002;
+const snapLength = 65535;
+const linkTypeEthernet = 1;
+
+const emptyMacAddresses = new Uint8Array(12);
+const etherTypeIpv4 = Uint8Array.of(8, 0);
+const ipTotalLengthOffset = 2;
 
 export function encodePcap(records: readonly PcapRecord[]): Uint8Array {
-  const parts = records
-    .toSorted((a, b) => a.time - b.time)
-    .flatMap(({ time, bytes, length = bytes.length }) => [
-      wordBytes([Math.floor(time / 1000), Math.floor((time % 1000) * 1000), bytes.length, length]),
-      bytes,
-    ]);
-  return concat([wordBytes([magic, version, 0, 0, snapLength, linkTypeEthernet]), ...parts]);
+  const fileHeader = wordBytes([magic, version, 0, 0, snapLength, linkTypeEthernet]);
+  const parts: Uint8Array[] = [fileHeader];
+  for (const { time, bytes, length = bytes.length } of records.toSorted((a, b) => a.time - b.time)) {
+    const seconds = Math.floor(time / 1000);
+    const microseconds = Math.floor((time % 1000) * 1000);
+    parts.push(wordBytes([seconds, microseconds, bytes.length, length]), bytes);
+  }
+  return concat(parts);
 }
 
 /** The beginning of an IP packet, as a frame without MAC addresses. */
 export function truncatedRecord(headers: Uint8Array, time: number): PcapRecord {
-  const bytes = concat([new Uint8Array(12), Uint8Array.of(8, 0), headers]);
-  return { time, bytes, length: ethernetHeaderLength + new DataView(bytes.buffer).getUint16(ethernetHeaderLength + 2) };
+  const bytes = concat([emptyMacAddresses, etherTypeIpv4, headers]);
+  const ipLength = new DataView(bytes.buffer).getUint16(ethernetHeaderLength + ipTotalLengthOffset);
+  return { time, bytes, length: ethernetHeaderLength + ipLength };
 }

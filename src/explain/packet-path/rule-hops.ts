@@ -1,17 +1,22 @@
 // The hops that netfilter rules make on a node: Services, NAT, NetworkPolicies and other filters.
 
-import { ipOf } from '../../network/packets.ts';
+import { ipOf, portOf } from '../../network/packets.ts';
 import { formatList } from '../explanation.ts';
 import { type Evidence, type Finding, headerOf } from './evidence.ts';
 import { references } from './names.ts';
 import type { MatchedRule, Step, Traversal } from './nftrace.ts';
 
 const policyTable = 'network-policies';
+const policyJump = /^jump (?<chain>(?<direction>ingress|egress)-.*)/;
+const anyNat = /\b([ds]nat|masquerade|redirect)\b/i;
+const sourceNat = /\b(snat|masquerade)\b/i;
 
 /** The mode of kube-proxy that wrote a rule, if it did. */
-const proxyModeOf = ({ table, chain }: MatchedRule) =>
-  ({ 'kube-proxy': 'nftables', 'kube-portals': 'userspace' })[table] ??
-  (chain.startsWith('KUBE-') ? 'iptables' : undefined);
+function proxyModeOf({ table, chain }: MatchedRule) {
+  if (table === 'kube-proxy') return 'nftables';
+  if (table === 'kube-portals') return 'userspace';
+  return chain.startsWith('KUBE-') ? 'iptables' : undefined;
+}
 
 /** nft prints iptables rules in its own syntax, with the counters from when the capture began. */
 const formatRule = ({ chain, text }: MatchedRule) =>
@@ -37,20 +42,22 @@ export function rewriteOf(
 ): Rewrite | undefined {
   const { node, steps, first } = traversal;
   const index = steps.findIndex(({ packet }) => packet[end] !== first.packet[end]);
-  const [before, after] = [steps[index - 1], steps[index]];
+  const before = steps[index - 1];
+  const after = steps[index];
   if (!before || !after) return undefined;
-  const [from, to] = [before.packet[end], after.packet[end]];
+  const from = before.packet[end];
+  const to = after.packet[end];
+
   // Only a connection's first packet passes the NAT chains, which end with the rule that translates.
-  const isNat = ({ text }: MatchedRule) => /\b([ds]nat|masquerade|redirect)\b/i.test(text);
-  const natStep = steps
-    .slice(0, index)
-    .findLast(({ rules }) => rules.some((rule) => rule.verdict === 'accept' && isNat(rule)));
+  const translates = ({ verdict, text }: MatchedRule) => verdict === 'accept' && anyNat.test(text);
+  const natStep = steps.slice(0, index).findLast(({ rules }) => rules.some(translates));
   const rule = natStep?.rules.at(-1);
-  const applies = rule && /\b(snat|masquerade)\b/i.test(rule.text) === (end === 'source');
+  const translatedEnd = rule && sourceNat.test(rule.text) ? 'source' : 'destination';
+
   const { names } = evidence;
   const common = { node, before: headerOf(before.packet), packet: headerOf(after.packet) };
   const conntrack = evidence.conntrack(node, first.packet);
-  if (!natStep || !applies) {
+  if (!natStep || !rule || translatedEnd !== end) {
     const description = `No rule is evaluated for a reply. Conntrack restores its ${end} from ${from} to ${to}, as the client expects.`;
     const objects = references('Service', end === 'source' ? names.service(to) : undefined);
     const hop: Finding = {
@@ -63,6 +70,7 @@ export function rewriteOf(
     };
     return { hop, redirected: false };
   }
+
   const rules = [...decisiveRules(natStep).map(formatRule), ...conntrack];
   const mode = proxyModeOf(rule);
   if (end === 'source') {
@@ -77,51 +85,70 @@ export function rewriteOf(
     const objects = references('Pod', names.pod(to));
     return { hop: { ...common, kind: 'nat', label: `DNAT to ${to}`, description, rules, objects }, redirected: false };
   }
+
   const service = names.service(from);
   const redirected = mode === 'userspace';
   const matches = `${from} matches the rule for Service ${service?.metadata.name ?? from} (kube-proxy in ${mode} mode).`;
+  const endpoint = names.pod(to) ? `${names.describePod(to)} at ${to}` : to;
+  const slices = redirected ? [] : names.slices(service, to);
   const hop: Finding = {
     ...common,
     kind: 'service',
-    label: `${redirected ? 'Redirect' : 'DNAT'} to ${to}`,
+    label: redirected ? `Redirect to ${to}` : `DNAT to ${to}`,
     description: redirected
       ? `${matches} It redirects the packet to a port where kube-proxy listens.`
-      : `${matches} The kernel picks an endpoint and rewrites the destination to ${names.pod(to) ? `${names.describePod(to)} at ` : ''}${to}.`,
+      : `${matches} The kernel picks an endpoint and rewrites the destination to ${endpoint}.`,
     rules,
-    objects: [
-      ...references('Service', service),
-      ...references('EndpointSlice', ...(redirected ? [] : names.slices(service, to))),
-    ],
+    objects: [...references('Service', service), ...references('EndpointSlice', ...slices)],
   };
   return { hop, redirected };
 }
 
+/** Undefined unless the rule jumps to a NetworkPolicy chain. */
+function policyHop({ names }: Evidence, node: string, { packet, rules }: Step, jump: MatchedRule): Finding | undefined {
+  if (jump.table !== policyTable) return undefined;
+  const { chain, direction } = policyJump.exec(jump.verdict)?.groups ?? {};
+  if (direction !== 'ingress' && direction !== 'egress') return undefined;
+
+  const address = direction === 'ingress' ? packet.destination : packet.source;
+  const drop = rules.find((rule) => rule.chain === chain && isDrop(rule));
+  const policies = names.policies(address, direction);
+  const listed = formatList(policies.map(({ metadata }) => metadata.name ?? ''));
+  const verb = policies.length > 1 ? 'select' : 'selects';
+  const selected = `NetworkPolicy ${listed} ${verb} ${names.describePod(address)} for ${direction}`;
+  const title = direction === 'ingress' ? 'Ingress' : 'Egress';
+  const outcome = drop ? 'no rule allows this connection, so the packet is dropped' : 'a rule allows this connection';
+  return {
+    kind: 'policy',
+    node,
+    label: drop ? `${title} denied` : `${title} allowed`,
+    description: `${selected}, and ${outcome}.`,
+    packet: headerOf(packet),
+    rules: (drop ? [jump, drop] : [jump]).map(formatRule),
+    objects: references('NetworkPolicy', ...policies),
+    ...(drop && { failure: 'dropped' }),
+  };
+}
+
 /** One hop for each NetworkPolicy chain that the packet entered. */
-export function policyHops({ names }: Evidence, { node, steps }: Traversal): Finding[] {
-  return steps.flatMap(({ packet, rules }) =>
-    rules.flatMap((jump): Finding[] => {
-      const [, chain, direction] =
-        (jump.table === policyTable && /^jump ((ingress|egress)-.*)/.exec(jump.verdict)) || [];
-      if (direction !== 'ingress' && direction !== 'egress') return [];
-      const address = direction === 'ingress' ? packet.destination : packet.source;
-      const drop = rules.find((rule) => rule.chain === chain && isDrop(rule));
-      const policies = names.policies(address, direction);
-      const listed = formatList(policies.map(({ metadata }) => metadata.name ?? ''));
-      const selected = `NetworkPolicy ${listed} ${policies.length > 1 ? 'select' : 'selects'} ${names.describePod(address)} for ${direction}`;
-      return [
-        {
-          kind: 'policy',
-          node,
-          label: `${direction === 'ingress' ? 'Ingress' : 'Egress'} ${drop ? 'denied' : 'allowed'}`,
-          description: `${selected}, and ${drop ? 'no rule allows this connection, so the packet is dropped' : 'a rule allows this connection'}.`,
-          packet: headerOf(packet),
-          rules: (drop ? [jump, drop] : [jump]).map(formatRule),
-          objects: references('NetworkPolicy', ...policies),
-          ...(drop && { failure: 'dropped' }),
-        },
-      ];
-    }),
-  );
+export function policyHops(evidence: Evidence, { node, steps }: Traversal): Finding[] {
+  const hops = steps.flatMap((step) => step.rules.map((rule) => policyHop(evidence, node, step, rule)));
+  return hops.filter((hop) => hop !== undefined);
+}
+
+/** Why kube-proxy wrote a rule that drops or rejects packets, from the rule's text. */
+function proxyFilterReason(rule: string, subject: string, destination: string): { label: string; cause: string } {
+  if (rule.includes('invalid ports')) {
+    return { label: 'No such port', cause: `${subject} has no port ${portOf(destination)}` };
+  }
+  if (rule.includes('unallocated')) {
+    return { label: 'No such Service', cause: `No Service has the address ${ipOf(destination)}` };
+  }
+  if (/firewall/i.test(rule)) {
+    return { label: 'Source not allowed', cause: `The source is not in the loadBalancerSourceRanges of ${subject}` };
+  }
+  if (/reject/i.test(rule)) return { label: 'No endpoints', cause: `${subject} has no ready endpoints` };
+  return { label: 'No local endpoints', cause: `${subject} has no ready endpoints on this node` };
 }
 
 /** The rule, other than a NetworkPolicy's, that dropped or rejected the packet. */
@@ -140,14 +167,7 @@ export function filterHop({ names }: Evidence, { node, last }: Traversal): Findi
   const { destination } = last.packet;
   const service = names.service(destination);
   const subject = service ? `Service ${service.metadata.name}` : destination;
-  const causes: [pattern: RegExp, label: string, cause: string][] = [
-    [/invalid ports/, 'No such port', `${subject} has no port ${destination.split(':')[1]}`],
-    [/unallocated/, 'No such Service', `No Service has the address ${ipOf(destination)}`],
-    [/firewall/i, 'Source not allowed', `The source is not in the loadBalancerSourceRanges of ${subject}`],
-    [/reject/i, 'No endpoints', `${subject} has no ready endpoints`],
-  ];
-  const [, label = 'No local endpoints', cause = `${subject} has no ready endpoints on this node`] =
-    causes.find(([pattern]) => pattern.test(formatRule(rule))) ?? [];
+  const { label, cause } = proxyFilterReason(formatRule(rule), subject, destination);
   return {
     ...common,
     kind: 'service',

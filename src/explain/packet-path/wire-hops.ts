@@ -17,12 +17,16 @@ const headersOf = ({ packet, outer }: Frame) => ({
   ...(outer && { outer: { ...headerOf(outer), vni: outer.vni } }),
 });
 
+/** The word after a keyword in a line that `ip` or `bridge` printed. */
+const valueAfter = (keyword: string, line = '') => new RegExp(` ${keyword} (\\S+)`).exec(line)?.[1];
+
 /** The entries that lead from a route to the next hop's MAC address and, on a VXLAN device, to the remote node. */
 function nextHopOf(evidence: Evidence, node: string, device: string, destination: string) {
-  const ip = / via (\S+)/.exec(evidence.route(node, destination) ?? '')?.[1] ?? ipOf(destination);
+  const ip = valueAfter('via', evidence.route(node, destination)) ?? ipOf(destination);
   const neighbour = evidence.neighbour(node, ip, device);
-  const forwarding = evidence.neighbour(node, / lladdr (\S+)/.exec(neighbour ?? '')?.[1], device);
-  return { ip, remote: / dst (\S+)/.exec(forwarding ?? '')?.[1], rules: [neighbour ?? [], forwarding ?? []].flat() };
+  const forwarding = evidence.neighbour(node, valueAfter('lladdr', neighbour), device);
+  const rules = [neighbour, forwarding].filter((entry) => entry !== undefined);
+  return { ip, remote: valueAfter('dst', forwarding), rules };
 }
 
 /** The kernel handed the packet to a device, but no frame left the node. */
@@ -39,10 +43,13 @@ function unsentHops(evidence: Evidence, node: string, device: string, packet: Pa
   const address = remote ?? ip;
   const link = remote ? 'eth0' : device;
   const entry = evidence.neighbour(node, address, link);
-  if (!entry || !/(FAILED|INCOMPLETE)$/.test(entry) || !/^(eth|cni)/.test(link)) {
+  const isUnresolved = entry !== undefined && /(FAILED|INCOMPLETE)$/.test(entry);
+  const usesArp = /^(eth|cni)/.test(link);
+  if (!isUnresolved || !usesArp) {
     const description = `The packet was handed to ${device}, but no frame left ${node}. Check the device, its neighbour and forwarding entries, and the node's firewall.`;
     return [{ ...common, kind: remote ? 'encapsulate' : 'route', label: 'Not sent', description, ...missing }];
   }
+
   const isLocal = link !== 'eth0';
   const owner = isLocal ? undefined : names.node(address);
   const unanswered: Finding = {
@@ -62,26 +69,38 @@ const rackOf = (rack: string | undefined) => (rack ? { rack } : {});
 
 function routerHop(frame: Frame, { verdict, fromRack, toRack, mtu }: Routing): Finding {
   const { destination, length } = frame.outer ?? frame.packet;
-  const [ip, port] = [ipOf(destination), portOf(destination)];
-  const texts: Record<Routing['verdict'], [label: string, description: string]> = {
-    forwarded: [
-      `${fromRack} to ${toRack}`,
-      `The router forwards the packet by its ${frame.outer ? 'outer ' : ''}destination ${ip}, which is in the subnet of ${toRack}.`,
-    ],
-    'no-route': ['No route', `The router knows only the racks' subnets, and has no route to ${ip}.`],
-    'no-host': ['Host unreachable', `The router cannot reach ${ip}: no running node in ${toRack} has this address.`],
-    'ttl-exceeded': ['TTL exceeded', "The packet's TTL reached zero at the router."],
-    'port-blocked': [
-      `UDP ${port} blocked`,
-      `The router drops UDP packets to port ${port}${frame.outer ? ', which carries the VXLAN overlay' : ''}.`,
-    ],
-    'mtu-exceeded': [
-      `MTU ${mtu} exceeded`,
-      `The router drops a packet of ${length} bytes, because its MTU is ${mtu}. It sends no ICMP error, so the sender never learns why.`,
-    ],
-    'rack-cut-off': ['Uplink down', `The link between ${fromRack} and ${toRack ?? 'the router'} is down.`],
+  const ip = ipOf(destination);
+  const port = portOf(destination);
+  const field = frame.outer ? 'outer destination' : 'destination';
+  const overlayNote = frame.outer ? ', which carries the VXLAN overlay' : '';
+  const texts: Record<Routing['verdict'], { label: string; description: string }> = {
+    forwarded: {
+      label: `${fromRack} to ${toRack}`,
+      description: `The router forwards the packet by its ${field} ${ip}, which is in the subnet of ${toRack}.`,
+    },
+    'no-route': {
+      label: 'No route',
+      description: `The router knows only the racks' subnets, and has no route to ${ip}.`,
+    },
+    'no-host': {
+      label: 'Host unreachable',
+      description: `The router cannot reach ${ip}: no running node in ${toRack} has this address.`,
+    },
+    'ttl-exceeded': { label: 'TTL exceeded', description: "The packet's TTL reached zero at the router." },
+    'port-blocked': {
+      label: `UDP ${port} blocked`,
+      description: `The router drops UDP packets to port ${port}${overlayNote}.`,
+    },
+    'mtu-exceeded': {
+      label: `MTU ${mtu} exceeded`,
+      description: `The router drops a packet of ${length} bytes, because its MTU is ${mtu}. It sends no ICMP error, so the sender never learns why.`,
+    },
+    'rack-cut-off': {
+      label: 'Uplink down',
+      description: `The link between ${fromRack} and ${toRack ?? 'the router'} is down.`,
+    },
   };
-  const [label, description] = texts[verdict];
+  const { label, description } = texts[verdict];
   return {
     kind: 'router',
     label,
@@ -96,6 +115,7 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
   if (device === 'lo') return { hops: [], next: evidence.arrivalOf(node, packet) };
   const frame = evidence.sentFrame(node, packet);
   if (!frame) return { hops: unsentHops(evidence, node, device, packet) };
+
   const { names } = evidence;
   const { outer, routing } = frame;
   const headers = headersOf(frame);
@@ -113,7 +133,7 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
   });
 
   const hops: Finding[] = [];
-  if (outer)
+  if (outer) {
     hops.push({
       kind: 'encapsulate',
       node,
@@ -123,8 +143,10 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
       rules: nextHop.rules,
       objects: references('Node', addressee),
     });
+  }
   if (routing) hops.push(switchHop(routing.fromRack, node, 'the router'), routerHop(frame, routing));
   if (hops.at(-1)?.failure) return { hops };
+
   const lastSwitch = switchHop(routing?.toRack ?? names.rack(node), routing ? 'the router' : node, receiver);
   if (!received.includes(receiver)) {
     const cause = evidence.outage(node, receiver);
@@ -138,6 +160,7 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
     return { hops: [...hops, { ...lastSwitch, ...lost, objects: references('Node', addressee) }] };
   }
   hops.push(lastSwitch);
+
   if (!next) {
     const description = outer
       ? `${receiver} received the VXLAN datagram, but no packet came out of it. Check its VXLAN device and its firewall.`
@@ -147,7 +170,7 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
       hops: [...hops, { kind, node: receiver, label: 'Not accepted', description, ...headers, ...missing }],
     };
   }
-  if (outer)
+  if (outer) {
     hops.push({
       kind: 'decapsulate',
       node: receiver,
@@ -155,5 +178,6 @@ export function crossWire(evidence: Evidence, node: string, device: string, pack
       description: `${next.first.iif} receives the datagram at UDP port ${portOf(outer.destination)} and removes the outer headers. The inner packet is unchanged.`,
       ...headers,
     });
+  }
   return { hops, next };
 }
