@@ -17,31 +17,47 @@ export interface ApiError {
   userInfo?: { username?: string; groups?: string[] } | undefined;
 }
 
-type Rule = [
-  pattern: RegExp,
-  explain: (found: string[], reader: ClusterReader, namespace: string) => Cause | Promise<Cause>,
-];
+interface Rule {
+  pattern: RegExp;
+  /** `groups` are the pattern's named groups. */
+  explain(groups: Record<string, string | undefined>, context: RuleContext): Cause | Promise<Cause>;
+}
+
+interface RuleContext {
+  reader: ClusterReader;
+  /** The command's namespace. */
+  namespace: string;
+}
+
+const maxMessageLength = 600;
 
 const cause = (sentence: string, text: string, command?: string): Cause => ({
   sentence,
   fix: { text, ...(command && { command }) },
 });
 
-async function notFound([plural = '', name = '']: string[], reader: ClusterReader, home: string): Promise<Cause> {
+async function notFound(plural: string, name: string, { reader, namespace: home }: RuleContext): Promise<Cause> {
   const resource = resources.find((each) => each.plural === plural.split('.')[0]);
   const namespace = resource?.namespaced === false ? undefined : home;
   const all = resource ? await reader.list(resource.kind) : [];
   const here = all.filter(({ metadata }) => metadata.namespace === namespace).map(({ metadata }) => metadata.name);
   if (here.includes(name)) return cause(`${code(name)} did not exist then, but it does now.`, 'Repeat the command.');
-  const absent = `There is no ${resource?.kind ?? `object of ${plural} named`} ${code(name)}${namespace ? ` in the namespace ${namespace}` : ''}.`;
-  const elsewhere = all.flatMap(({ metadata }) => (metadata.name === name && metadata.namespace) || []);
-  if (elsewhere.length > 0)
+
+  const kind = resource?.kind ?? `object of ${plural} named`;
+  const scope = namespace ? ` in the namespace ${namespace}` : '';
+  const absent = `There is no ${kind} ${code(name)}${scope}.`;
+  const sameName = all.filter(({ metadata }) => metadata.name === name);
+  const elsewhere = sameName.flatMap(({ metadata }) => metadata.namespace || []);
+  if (elsewhere.length > 0) {
     return cause(`${absent} There is one in ${formatList(elsewhere)}.`, `Add${namespaceFlag(elsewhere[0])}.`);
+  }
+
   const suggestion = closestMatch(name, here) ?? here.find((each) => each.startsWith(`${name}-`));
+  const flag = namespace ? namespaceFlag(namespace) : '';
   return cause(
-    `${absent}${suggestion ? ` Did you mean ${code(suggestion)}?` : ''}`,
+    suggestion ? `${absent} Did you mean ${code(suggestion)}?` : absent,
     'Correct the name, or create the object first.',
-    `kubectl get ${plural}${namespace ? namespaceFlag(namespace) : ''}`,
+    `kubectl get ${plural}${flag}`,
   );
 }
 
@@ -50,137 +66,149 @@ async function behind(reader: ClusterReader, sentence: string, key: ObjectKey, a
   const why = await explain(reader, key);
   const name = `${key.kind} ${code(key.name)}`;
   if (why && why.state !== 'ok') return { ...why, sentence: `${sentence} ${name}: ${why.sentence}`, about: key };
-  return cause((await find(reader, key)) ? sentence : `${sentence} The ${name} does not exist.`, advice);
+  const object = await find(reader, key);
+  return cause(object ? sentence : `${sentence} The ${name} does not exist.`, advice);
 }
 
 const rules: Rule[] = [
-  [
-    /failed calling webhook "([^"]+)".*?https:\/\/([\w-]+)\.([\w-]+)\.svc/,
-    ([webhook = '', name = '', namespace], reader) =>
+  {
+    pattern: /failed calling webhook "(?<webhook>[^"]+)".*?https:\/\/(?<name>[\w-]+)\.(?<namespace>[\w-]+)\.svc/,
+    explain: ({ webhook = '', name = '', namespace }, { reader }) =>
       behind(
         reader,
         `The admission webhook ${code(webhook)} could not be called, and its failurePolicy rejects the request.`,
         { kind: 'Service', namespace, name },
         "Repair the webhook's server, or delete its configuration.",
       ),
-  ],
-  [
-    /(?:admission webhook|ValidatingAdmissionPolicy) ["']([^"']+)["'].* denied/,
-    ([name = '']) =>
+  },
+  {
+    pattern: /(?:admission webhook|ValidatingAdmissionPolicy) ["'](?<name>[^"']+)["'].* denied/,
+    explain: ({ name = '' }) =>
       cause(
         `RBAC allowed the request, but the admission check ${code(name)} rejected the object.`,
         'Change the object as the message requires.',
       ),
-  ],
-  [
-    /(?:exceeded|failed) quota: ([\w.-]+)(: must specify)?/,
-    ([name = '', missing], _, namespace) =>
-      cause(
-        `RBAC allowed the request, but the ResourceQuota ${code(name)} ${missing ? 'requires requests or limits that the object does not set' : 'has too little left for it'}.`,
+  },
+  {
+    pattern: /(?:exceeded|failed) quota: (?<name>[\w.-]+)(?<missing>: must specify)?/,
+    explain({ name = '', missing }, { namespace }) {
+      const problem = missing
+        ? 'requires requests or limits that the object does not set'
+        : 'has too little left for it';
+      return cause(
+        `RBAC allowed the request, but the ResourceQuota ${code(name)} ${problem}.`,
         missing ? 'Set them, or add a LimitRange with defaults.' : 'Request less, delete objects, or raise the quota.',
         `kubectl describe resourcequota ${name}${namespaceFlag(namespace)}`,
-      ),
-  ],
-  [
-    /violates PodSecurity "([^"]+)"/,
-    ([level = ''], _, namespace) =>
+      );
+    },
+  },
+  {
+    pattern: /violates PodSecurity "(?<level>[^"]+)"/,
+    explain: ({ level = '' }, { namespace }) =>
       cause(
         `RBAC allowed the request, but the namespace ${namespace} enforces the Pod Security Standard ${code(level)}.`,
         'Set the fields that the message lists.',
         `kubectl get namespace ${namespace} --show-labels`,
       ),
-  ],
-  [
-    /usage per (?:Container|Pod|PersistentVolumeClaim) is/,
-    (_, __, namespace) =>
+  },
+  {
+    pattern: /usage per (?:Container|Pod|PersistentVolumeClaim) is/,
+    explain: (_, { namespace }) =>
       cause(
         'RBAC allowed the request, but its resources are outside the bounds of a LimitRange.',
         'Change the requests or limits.',
         `kubectl describe limitrange${namespaceFlag(namespace)}`,
       ),
-  ],
-  [
-    /attempting to grant RBAC permissions not currently held/,
-    () =>
+  },
+  {
+    pattern: /attempting to grant RBAC permissions not currently held/,
+    explain: () =>
       cause(
         'RBAC prevents privilege escalation: a user can grant only permissions that they have.',
         'Run it as a user who has these permissions, or the verb escalate or bind.',
       ),
-  ],
-  [
-    /container "[^"]+" in pod "([^"]+)" is waiting|pod ([\w.-]+) does not have a host assigned/,
-    ([waiting, unscheduled = ''], reader, namespace) =>
+  },
+  {
+    pattern:
+      /container "[^"]+" in pod "(?<waiting>[^"]+)" is waiting|pod (?<unscheduled>[\w.-]+) does not have a host assigned/,
+    explain: ({ waiting, unscheduled = '' }, { reader, namespace }) =>
       behind(
         reader,
         'The container had not started.',
         { kind: 'Pod', namespace, name: waiting ?? unscheduled },
         'Repeat the command.',
       ),
-  ],
-  [/serviceaccount "([^"]+)" not found/, ([name = ''], ...rest) => notFound(['serviceaccounts', name], ...rest)],
-  [/([\w.-]+) "([^"]+)" not found/, notFound],
-  [
-    /([\w.-]+) "([^"]+)" already exists/,
-    ([plural = '', name = ''], _, namespace) =>
+  },
+  {
+    pattern: /serviceaccount "(?<name>[^"]+)" not found/,
+    explain: ({ name = '' }, context) => notFound('serviceaccounts', name, context),
+  },
+  {
+    pattern: /(?<plural>[\w.-]+) "(?<name>[^"]+)" not found/,
+    explain: ({ plural = '', name = '' }, context) => notFound(plural, name, context),
+  },
+  {
+    pattern: /(?<plural>[\w.-]+) "(?<name>[^"]+)" already exists/,
+    explain: ({ plural = '', name = '' }, { namespace }) =>
       cause(
         `The name ${code(name)} is taken, and create never changes an existing object.`,
         'Update it with kubectl apply, or choose another name.',
         `kubectl get ${plural} ${shellQuote(name)}${namespaceFlag(namespace)}`,
       ),
-  ],
-  [
-    /the object has been modified/,
-    () =>
+  },
+  {
+    pattern: /the object has been modified/,
+    explain: () =>
       cause(
         "The object changed after it was read, so the request's resourceVersion is stale.",
         'Read it again and repeat the change, or remove metadata.resourceVersion from the manifest.',
       ),
-  ],
-  [
-    /immutable|may not change|updates to \w+ spec for fields other than/,
-    () =>
+  },
+  {
+    pattern: /immutable|may not change|updates to \w+ spec for fields other than/,
+    explain: () =>
       cause(
         'The request changes a field that cannot change once the object exists.',
         'Delete the object and create it again, or leave the field as it is.',
       ),
-  ],
-  [
-    /is invalid|unknown field|cannot be handled as/,
-    () =>
+  },
+  {
+    pattern: /is invalid|unknown field|cannot be handled as/,
+    explain: () =>
       cause(
         'The object failed validation, so nothing was stored.',
         'Correct the field that the message names. kubectl explain describes each field.',
       ),
-  ],
-  [
-    /doesn't have a resource type|no matches for kind/,
-    () =>
+  },
+  {
+    pattern: /doesn't have a resource type|no matches for kind/,
+    explain: () =>
       cause(
         'The API server serves no such resource: its name or apiVersion is wrong, or its CustomResourceDefinition is not installed.',
         'Compare it with the resources that are served.',
         'kubectl api-resources',
       ),
-  ],
-  [
-    /no matching (?:prefix found|key was found)/,
-    () =>
+  },
+  {
+    pattern: /no matching (?:prefix found|key was found)/,
+    explain: () =>
       cause(
         'An object is stored with a key or provider that the EncryptionConfiguration lacks. Unencrypted objects need `identity`.',
         'Put it back in the file that --encryption-provider-config names, and restart the API server.',
       ),
-  ],
-  [
-    /must be logged in/,
-    () =>
+  },
+  {
+    pattern: /must be logged in/,
+    explain: () =>
       cause(
         'The API server did not accept the credentials, so RBAC was not consulted. A token may have expired, or belong to a deleted ServiceAccount.',
         "Check the context's user.",
         'kubectl config view --minify',
       ),
-  ],
-  [
-    /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|:2379\b|Timeout/,
-    async (_, reader) =>
+  },
+  {
+    pattern: /connection to the server|Unable to connect|ServiceUnavailable|etcdserver|:2379\b|Timeout/,
+    explain: async (_, { reader }) =>
       (await diagnoseControlPlane(reader)) ??
       explainAbsence(reader.processes) ??
       cause(
@@ -188,7 +216,7 @@ const rules: Rule[] = [
         "Repeat the command, and check the context's server.",
         'kubectl config view --minify',
       ),
-  ],
+  },
 ];
 
 export async function explainApiError(
@@ -200,10 +228,14 @@ export async function explainApiError(
     const groups = userInfo?.username === denial.user ? userInfo.groups : undefined;
     return { state: 'failed', ...(await explainDenial(reader, denial, groups)) };
   }
-  const steps = [{ layer: 'api', text: message.trim().replace(/\s+/g, ' ').slice(0, 600), failed: true } as const];
-  for (const [pattern, explainMatch] of rules) {
-    const found = pattern.exec(message);
-    if (found) return { ...(await explainMatch(found.slice(1), reader, namespace)), state: 'failed', steps };
+
+  const text = message.trim().replace(/\s+/g, ' ').slice(0, maxMessageLength);
+  const steps = [{ layer: 'api', text, failed: true } as const];
+  for (const rule of rules) {
+    const match = rule.pattern.exec(message);
+    if (!match) continue;
+    const found = await rule.explain(match.groups ?? {}, { reader, namespace });
+    return { ...found, state: 'failed', steps };
   }
   return {
     state: 'failed',

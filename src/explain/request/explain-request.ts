@@ -6,15 +6,8 @@ import { statusText } from '../../lib/http/status-text.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import { sentence } from '../explanation.ts';
-import {
-  backendOf,
-  type Context,
-  causeOf,
-  connectionFault,
-  podsBehind,
-  predictedFault,
-  withMisplacedHost,
-} from './cause.ts';
+import { backendOf, type Context, connectionFault, podsBehind, predictedFault } from './backend.ts';
+import { causeOf, withMisplacedHost } from './cause.ts';
 import {
   type Cause,
   type Exchange,
@@ -28,12 +21,16 @@ import { proxiedRequests, proxyStep } from './proxies.ts';
 import { successWarning, withReached } from './reached.ts';
 
 const excerptLength = 100;
+const titleOrMessage = /<title>(?<title>[^<]*)|"message": ?"(?<message>(?:\\.|[^"])*)/i;
 
 /** The title of an HTML page, the message of a JSON error, or the first line. */
 function excerptOf(body = ''): string {
-  const text = /<title>([^<]*)|"message": ?"((?:\\.|[^"])*)/i.exec(body)?.slice(1).find(Boolean) ?? body;
+  const { title, message } = titleOrMessage.exec(body)?.groups ?? {};
+  const text = title || message || body;
   const line = text.trim().split('\n')[0]?.replaceAll('\\"', '"') ?? '';
-  return /^[<{]/.test(line) ? '' : line.length > excerptLength ? `${line.slice(0, excerptLength)}…` : line;
+  const isMarkupOrJson = line.startsWith('<') || line.startsWith('{');
+  if (isMarkupOrJson) return '';
+  return line.length > excerptLength ? `${line.slice(0, excerptLength)}…` : line;
 }
 
 function stepsOf({ exchange, proxied }: Context): Step[] {
@@ -41,49 +38,69 @@ function stepsOf({ exchange, proxied }: Context): Step[] {
   const steps = [...exchange.steps];
   if (response && url.startsWith('https:')) steps.push({ layer: 'tls', text: 'The handshake succeeded.' });
   steps.push(...proxied.map(proxyStep));
-  if (failure && !exchange.steps.some(({ failed }) => failed))
+  if (failure && !exchange.steps.some(({ failed }) => failed)) {
     steps.push({ layer: failure.layer, text: sentence(failure.message), failed: true });
-  if (!response) return steps;
-  const status = `${response.status} ${statusText(response.status)}`.trim();
-  const [to, failed] = [redirectTarget(exchange), response.status >= 400];
-  const excerpt = failed ? excerptOf(response.body) : '';
-  const described = excerpt.startsWith(`${response.status} `) ? excerpt : [status, excerpt].filter(Boolean).join(': ');
-  const text = to ? `${status}, to ${to}` : described;
-  return [...steps, { layer: 'response', text, failed }];
+  }
+  if (response) {
+    steps.push({
+      layer: 'response',
+      text: describeResponse(response, redirectTarget(exchange)),
+      failed: response.status >= 400,
+    });
+  }
+  return steps;
 }
 
+function describeResponse(response: NonNullable<Exchange['response']>, redirect: string | undefined): string {
+  const status = `${response.status} ${statusText(response.status)}`.trim();
+  if (redirect) return `${status}, to ${redirect}`;
+  if (response.status < 400) return status;
+
+  const excerpt = excerptOf(response.body);
+  if (!excerpt) return status;
+  return excerpt.startsWith(`${response.status} `) ? excerpt : `${status}: ${excerpt}`;
+}
+
+function describeLoop([first, ...others]: string[]): string {
+  if (others.length === 0) return `${first} redirects to itself.`;
+  return `${first} redirects to ${others.join(', then to ')} and back to itself.`;
+}
+
+/** `start` is the index at which the loop begins, or -1 if there were only too many redirects. */
 function redirectCause(contexts: Context[], start: number): Cause {
   const looping = contexts.slice(Math.max(start, 0));
   const urls = looping.map(({ exchange }) => exchange.url);
   const seen =
-    start < 0
-      ? `The request was still being redirected after ${maxRedirects} redirects.`
-      : `${urls[0]} redirects ${urls.length === 1 ? '' : `to ${urls.slice(1).join(', then to ')} and back `}to itself.`;
+    start < 0 ? `The request was still being redirected after ${maxRedirects} redirects.` : describeLoop(urls);
   const named = start < 0 ? seen : `${seen} That is a redirect loop.`;
+
   const proxied = looping.flatMap((context) => context.proxied);
   const recorded = proxied.findLast(({ cause }) => cause);
   const about = recorded?.about ?? proxied.at(-1)?.route;
-  if (recorded?.cause)
+  if (recorded?.cause) {
     return { sentence: `${seen} ${recorded.cause.text}`, fix: recorded.cause.fix, ...(about && { about }) };
+  }
   const last = proxied.at(-1);
-  if (last && !last.upstream)
+  if (last && !last.upstream) {
     return {
       sentence: `${named} The ${last.role} sends the redirect.`,
       fix: { text: "Make the redirect's rule match only requests that are not yet at its target." },
       ...(about && { about }),
     };
+  }
   const isOffloaded = last && urls.length === 1 && urls[0]?.startsWith('https:');
-  return isOffloaded
-    ? {
-        sentence: `${named} Likely cause: TLS ends at the ${last.role}, so the application sees plain HTTP and redirects to HTTPS again.`,
-        fix: { text: 'Make the application trust X-Forwarded-Proto, or turn its redirect off.' },
-      }
-    : {
-        sentence: `${named} The server sends the redirect.`,
-        fix: {
-          text: "Check the server's redirect rules and base URL. A redirect that depends on a cookie loops here too, because no cookies are kept.",
-        },
-      };
+  if (isOffloaded) {
+    return {
+      sentence: `${named} Likely cause: TLS ends at the ${last.role}, so the application sees plain HTTP and redirects to HTTPS again.`,
+      fix: { text: 'Make the application trust X-Forwarded-Proto, or turn its redirect off.' },
+    };
+  }
+  return {
+    sentence: `${named} The server sends the redirect.`,
+    fix: {
+      text: "Check the server's redirect rules and base URL. A redirect that depends on a cookie loops here too, because no cookies are kept.",
+    },
+  };
 }
 
 /** A simulated container accepts no connections, whatever its configuration. */
@@ -93,7 +110,9 @@ async function simulatedBackend(context: Context): Promise<string | undefined> {
   const mayBeRefusal = failure
     ? failure.layer === 'connect'
     : response && response.status > 501 && proxied.some(({ flags }) => flags.includes('UF'));
-  const [pod] = mayBeRefusal ? await podsBehind(reader, await backendOf(context)) : [];
+  if (!mayBeRefusal) return undefined;
+
+  const [pod] = await podsBehind(reader, await backendOf(context));
   const node = pod && (await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' }));
   if (!isHollowNode(node) || (await connectionFault(context))) return undefined;
   return `No check found a problem. The pod ${pod?.metadata.name} is on a hollow node, where only the containers of add-ons and their samples accept connections.`;
@@ -108,9 +127,11 @@ async function verdictOf(contexts: Context[]): Promise<Omit<RequestExplanation, 
       ? { ...fault, state: 'unknown', sentence: `The objects on its path show a problem. ${fault.sentence}` }
       : { state: 'unknown', sentence: 'The objects on its path show no problem, but the request may still fail.' };
   }
+
   const start = loopStart(contexts.map(({ exchange }) => exchange));
-  if (start >= 0 || (contexts.length > maxRedirects && redirectTarget(last.exchange)))
+  if (start >= 0 || (contexts.length > maxRedirects && redirectTarget(last.exchange))) {
     return { ...redirectCause(contexts, start), state: 'failed' };
+  }
   if (response && response.status < 400) {
     const redirects = contexts.length > 1 ? `, after ${pluralize(contexts.length - 1, 'redirect')}` : '';
     const succeeded = `The request succeeded with status ${response.status}${redirects}.`;
@@ -119,9 +140,12 @@ async function verdictOf(contexts: Context[]): Promise<Omit<RequestExplanation, 
       ? { ...found, state: 'ok', warning: true, sentence: `${succeeded} ${found.sentence}` }
       : { state: 'ok', sentence: succeeded };
   }
+
   const simulated = await simulatedBackend(last);
   if (simulated) return { state: 'unknown', sentence: simulated };
-  const { inconclusive, ...cause } = withMisplacedHost(last, await withReached(last, await causeOf(last)));
+  const directCause = await causeOf(last);
+  const fullCause = await withReached(last, directCause);
+  const { inconclusive, ...cause } = withMisplacedHost(last, fullCause);
   const redirected = contexts.length > 1 ? [`The request that failed was a redirect to ${last.exchange.url}.`] : [];
   return { ...cause, state: inconclusive ? 'unknown' : 'failed', facts: [...redirected, ...(cause.facts ?? [])] };
 }
@@ -143,6 +167,7 @@ export async function explainRequest(
     })),
   );
   const { facts = [], ...verdict } = await verdictOf(contexts);
+
   // After a redirect, the steps start where they differ from the previous request's.
   const steps = contexts.map(stepsOf).flatMap((own, i, all) => {
     const isNew = ({ layer, text }: Step) => layer === 'response' || !all[i - 1]?.some((each) => each.text === text);

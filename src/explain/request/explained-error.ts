@@ -13,5 +13,7 @@ export class ExplainedError extends Error {
 }
 
 /** Searches an error and its causes. */
-export const findExplained = (error: unknown): ExplainedError | undefined =>
-  error instanceof ExplainedError ? error : error instanceof Error ? findExplained(error.cause) : undefined;
+export function findExplained(error: unknown): ExplainedError | undefined {
+  if (error instanceof ExplainedError) return error;
+  return error instanceof Error ? findExplained(error.cause) : undefined;
+}

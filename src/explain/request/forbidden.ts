@@ -19,23 +19,47 @@ export interface Denial {
   namespace: string | undefined;
 }
 
+const forbiddenMessage =
+  /(?:"(?<name>[^"]+)" )?is forbidden: User "(?<user>[^"]+)" cannot (?<verb>\w+) resource "(?<resource>[^"]+)" in API group "(?<group>[^"]*)"(?: in the namespace "(?<namespace>[^"]+)")?/;
+const serviceAccountUser = /^system:serviceaccount:(?<namespace>[^:]+):(?<name>.+)$/;
+const maxFacts = 6;
+
 export function parseDenial(message: string): Denial | undefined {
-  const [, name, user, verb = '', resource = '', group = '', namespace] =
-    /(?:"([^"]+)" )?is forbidden: User "([^"]+)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/.exec(
-      message.replaceAll('\\"', '"'),
-    ) ?? [];
+  const unescaped = message.replaceAll('\\"', '"');
+  const {
+    name,
+    user,
+    verb = '',
+    resource = '',
+    group = '',
+    namespace,
+  } = forbiddenMessage.exec(unescaped)?.groups ?? {};
   return user ? { user, verb, resource, group, name, namespace } : undefined;
 }
 
-const accountOf = (user: string) => /^system:serviceaccount:([^:]+):(.+)$/.exec(user)?.slice(1);
+function accountOf(user: string): { namespace: string; name: string } | undefined {
+  const { namespace, name } = serviceAccountUser.exec(user)?.groups ?? {};
+  return namespace && name ? { namespace, name } : undefined;
+}
+
+function describeUser(user: string): string {
+  const account = accountOf(user);
+  if (!account) return `the user ${code(user)}`;
+  const fullName = `${account.namespace}/${account.name}`;
+  return `the ServiceAccount ${code(fullName)}`;
+}
+
+function describeAction({ verb, resource, name, namespace }: Denial): string {
+  const target = name ? `${resource} ${code(name)}` : resource;
+  const scope = namespace ? `in the namespace ${namespace}` : 'at the cluster scope';
+  return `${verb} ${target} ${scope}`;
+}
 
 function impliedGroups(user: string): string[] {
   if (user === 'system:anonymous') return ['system:unauthenticated'];
-  const [namespace] = accountOf(user) ?? [];
-  return [
-    ...(namespace ? ['system:serviceaccounts', `system:serviceaccounts:${namespace}`] : []),
-    'system:authenticated',
-  ];
+  const account = accountOf(user);
+  if (!account) return ['system:authenticated'];
+  return ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`, 'system:authenticated'];
 }
 
 /** Like `ruleGap`, but compares resourceNames with the request's name. */
@@ -50,17 +74,92 @@ function gapOf(rule: PolicyRule, denial: Denial): string | undefined {
 
 function grant({ user, verb, resource, group, namespace }: Denial): Cause['fix'] {
   const account = accountOf(user);
-  const name = `${account?.[1] ?? user}-${verb}-${resource}`
+  const name = `${account?.name ?? user}-${verb}-${resource}`
     .toLowerCase()
     .replace(/[^a-z\d]+/g, '-')
     .replace(/^-/, '');
-  const [role, scope] = namespace ? ['role', namespaceFlag(namespace)] : ['clusterrole', ''];
-  const subject = shellQuote(account ? `--serviceaccount=${account.join(':')}` : `--user=${user}`);
-  const qualified = shellQuote(resource.replace(/(?=\/|$)/, group && `.${group}`));
+  const role = namespace ? 'role' : 'clusterrole';
+  const scope = namespace ? namespaceFlag(namespace) : '';
+  const subject = shellQuote(account ? `--serviceaccount=${account.namespace}:${account.name}` : `--user=${user}`);
+  // The group goes before the subresource: "deployments.apps/scale".
+  const endOfPlural = /(?=\/|$)/;
+  const qualified = shellQuote(group ? resource.replace(endOfPlural, `.${group}`) : resource);
+
+  const createRole = `kubectl create ${role} ${name} --verb=${verb} --resource=${qualified}${scope}`;
+  const createBinding = `kubectl create ${role}binding ${name} --${role}=${name} ${subject}${scope}`;
   return {
     text: 'If the request should be allowed, grant it as an administrator.',
-    command: `kubectl create ${role} ${name} --verb=${verb} --resource=${qualified}${scope} && kubectl create ${role}binding ${name} --${role}=${name} ${subject}${scope}`,
+    command: `${createRole} && ${createBinding}`,
   };
+}
+
+/** The ways in which a binding can nearly allow a request. The lowest rank is the likeliest mistake. */
+const missRank = { resourceName: 0, subject: 1, namespace: 1, missingRole: 2, rule: 3 };
+
+type NearMiss = { type: 'near-miss'; rank: number; sentence: string; about: Cause['about'] };
+type BindingVerdict = NearMiss | { type: 'allows' | 'unrelated'; sentence: string };
+
+/** Why a RoleBinding in the namespace `scope` does not cover the request. */
+function describeScopeMiss(scope: string | undefined, { resource, namespace }: Denial): string {
+  const limit = `allows it only inside the namespace ${scope}`;
+  if (namespace) return limit;
+  const isClusterScoped = builtIn.some((each) => each.plural === resource.split('/')[0] && !each.namespaced);
+  const request = isClusterScoped ? 'A cluster-scoped resource' : 'A request for all namespaces';
+  return `${limit}. ${request} needs a ClusterRoleBinding`;
+}
+
+/** Undefined if the binding says nothing about this user in particular. */
+async function checkBinding(
+  reader: ClusterReader,
+  binding: RoleBinding,
+  denial: Denial,
+  groups: string[],
+): Promise<BindingVerdict | undefined> {
+  const { user, resource, namespace } = denial;
+  const scope = binding.metadata.namespace;
+  const { subjects = [] } = binding;
+  const own = subjects.find((subject) => isSubject(subject, scope, user, groups));
+  const shortName = accountOf(user)?.name ?? user;
+  const sameName = subjects.find((each) => each.name.toLowerCase() === shortName.toLowerCase());
+  const subject = own ?? sameName;
+  if (!subject) return undefined;
+
+  const role = await find<Role>(reader, roleKey(binding));
+  const gaps = (role?.rules ?? []).map((rule) => gapOf(rule, denial));
+  const roleAllows = gaps.includes('');
+  const inScope = !scope || scope === namespace;
+  const title = `The ${binding.kind} ${code(binding.metadata.name)}`;
+  const roleTitle = `the ${binding.roleRef.kind} ${code(binding.roleRef.name)}`;
+  const miss = (rank: number, text: string, about = keyOf(binding)): NearMiss => ({
+    type: 'near-miss',
+    rank,
+    sentence: `${title} ${text}.`,
+    about,
+  });
+
+  if (!own) {
+    if (!roleAllows || !inScope) return undefined;
+    const subjectNamespace = subject.namespace ?? scope;
+    const name =
+      subject.kind === 'ServiceAccount' && subjectNamespace ? `${subjectNamespace}/${subject.name}` : subject.name;
+    return miss(
+      missRank.subject,
+      `allows it for the ${subject.kind} ${code(name)}, which is not ${describeUser(user)}`,
+    );
+  }
+  if (!role) return miss(missRank.missingRole, `refers to ${roleTitle}, which does not exist`);
+  if (roleAllows && inScope) return { type: 'allows', sentence: `${title} allows it now.` };
+  if (roleAllows) return miss(missRank.namespace, describeScopeMiss(scope, denial));
+  if (gaps.some(Boolean) && inScope) {
+    const named = gaps.find((gap) => gap?.includes('resourceNames'));
+    const gap = named ?? gaps.findLast(Boolean);
+    return miss(named ? missRank.resourceName : missRank.rule, `grants ${roleTitle}, which ${gap}`, keyOf(role));
+  }
+
+  const isForEveryone = own.name.endsWith('authenticated') || own.name === 'system:serviceaccounts';
+  if (isForEveryone) return undefined;
+  const limit = inScope ? `, which has no rule for ${resource}` : ` only inside the namespace ${scope}`;
+  return { type: 'unrelated', sentence: `${title} grants ${roleTitle}${limit}.` };
 }
 
 /** `groups`: the user's, if the API server reported them. */
@@ -69,62 +168,41 @@ export async function explainDenial(
   denial: Denial,
   groups = impliedGroups(denial.user),
 ): Promise<Cause & { steps: Step[] }> {
-  const { user, verb, resource, name, namespace } = denial;
-  const [home, account] = accountOf(user) ?? [];
-  const who = account ? `the ServiceAccount ${code(`${home}/${account}`)}` : `the user ${code(user)}`;
-  const action = `${verb} ${resource}${name ? ` ${code(name)}` : ''} ${namespace ? `in the namespace ${namespace}` : 'at the cluster scope'}`;
+  const { user } = denial;
+  const who = describeUser(user);
+  const action = describeAction(denial);
   const steps: Step[] = [
     { layer: 'authn', text: `The request came from ${who}, in the groups ${formatList(groups, 6)}.` },
     { layer: 'authz', text: `RBAC found no rule that allows it to ${action}.`, failed: true },
   ];
-  const isClusterScoped = builtIn.some((each) => each.plural === resource.split('/')[0] && !each.namespaced);
-  const misses: (Cause & { rank: number })[] = [];
-  const unrelated: string[] = [];
-  for (const binding of [
+
+  const bindings = [
     ...(await reader.list<RoleBinding>('RoleBinding')),
     ...(await reader.list<RoleBinding>('ClusterRoleBinding')),
-  ]) {
-    const scope = binding.metadata.namespace;
-    const { subjects = [] } = binding;
-    const own = subjects.find((subject) => isSubject(subject, scope, user, groups));
-    const sameName = subjects.find((each) => each.name.toLowerCase() === (account ?? user).toLowerCase());
-    if (!own && !sameName) continue;
-    const role = await find<Role>(reader, roleKey(binding));
-    const gaps = (role?.rules ?? []).map((rule) => gapOf(rule, denial));
-    const title = `The ${binding.kind} ${code(binding.metadata.name)}`;
-    const roleTitle = `the ${binding.roleRef.kind} ${code(binding.roleRef.name)}`;
-    const miss = (rank: number, text: string, about = keyOf(binding)) =>
-      misses.push({ rank, sentence: `${title} ${text}.`, about });
-    const inScope = !scope || scope === namespace;
-    if (!own) {
-      const subject = `the ${sameName?.kind} ${code([sameName?.kind === 'ServiceAccount' && (sameName.namespace ?? scope), sameName?.name].filter(Boolean).join('/'))}`;
-      if (gaps.includes('') && inScope) miss(1, `allows it for ${subject}, which is not ${who}`);
-    } else if (!role) miss(2, `refers to ${roleTitle}, which does not exist`);
-    else if (gaps.includes('') && inScope)
-      return { steps, sentence: `${title} allows it now.`, fix: { text: 'Repeat the command.' } };
-    else if (gaps.includes(''))
-      miss(
-        1,
-        `allows it only inside the namespace ${scope}${namespace ? '' : `. ${isClusterScoped ? 'A cluster-scoped resource' : 'A request for all namespaces'} needs a ClusterRoleBinding`}`,
-      );
-    else if (gaps.some(Boolean) && inScope) {
-      const named = gaps.find((gap) => gap?.includes('resourceNames'));
-      miss(named ? 0 : 3, `grants ${roleTitle}, which ${named ?? gaps.findLast(Boolean)}`, keyOf(role));
-    } else if (!own.name.endsWith('authenticated') && own.name !== 'system:serviceaccounts')
-      unrelated.push(
-        `${title} grants ${roleTitle}${inScope ? `, which has no rule for ${resource}` : ` only inside the namespace ${scope}`}.`,
-      );
+  ];
+  const misses: NearMiss[] = [];
+  const unrelated: string[] = [];
+  for (const binding of bindings) {
+    const verdict = await checkBinding(reader, binding, denial, groups);
+    if (!verdict) continue;
+    if (verdict.type === 'allows') return { steps, sentence: verdict.sentence, fix: { text: 'Repeat the command.' } };
+    if (verdict.type === 'near-miss') misses.push(verdict);
+    else unrelated.push(verdict.sentence);
   }
-  const [first, ...others] = misses.sort((a, b) => a.rank - b.rank);
-  const facts = [...others.map(({ sentence }) => sentence), ...unrelated].slice(0, 6);
-  if (user === 'system:anonymous')
+  if (user === 'system:anonymous') {
     return {
       steps,
       sentence: 'The request had no credentials, so the API server treated it as anonymous.',
       fix: { text: 'Send a bearer token or a client certificate, or go through kubectl proxy.' },
     };
-  if (account && !(await find(reader, { kind: 'ServiceAccount', namespace: home, name: account })))
-    facts.unshift(`There is no ServiceAccount ${code(account)} in the namespace ${home}.`);
+  }
+
+  const [first, ...others] = misses.sort((a, b) => a.rank - b.rank);
+  const facts = [...others.map(({ sentence }) => sentence), ...unrelated].slice(0, maxFacts);
+  const account = accountOf(user);
+  if (account && !(await find(reader, { kind: 'ServiceAccount', ...account }))) {
+    facts.unshift(`There is no ServiceAccount ${code(account.name)} in the namespace ${account.namespace}.`);
+  }
   const none =
     unrelated.length > 0
       ? `No binding of ${who} allows it to ${action}.`

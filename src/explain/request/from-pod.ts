@@ -15,41 +15,64 @@ function dnsStep({ hops, client, summary }: PacketPath): Step[] {
   return [{ layer: 'dns', text: summary, failed: true }];
 }
 
+function describeArrival(hop: Hop, address: string | undefined): string {
+  if (hop.kind === 'proxy') {
+    const proxy = hop.isSidecar ? "the pod's sidecar" : 'kube-proxy';
+    return `The connection to ${address} is redirected to ${proxy}.`;
+  }
+  const destination = hop.packet ? `, at ${hop.packet.destination}` : '';
+  return `Connected to ${hop.label} on ${hop.node}${destination}.`;
+}
+
+function connectionSteps({ hops, client }: PacketPath, server: Hop | undefined, drop: Hop | undefined): Step[] {
+  const { address, connected, status, tlsFailure } = client ?? {};
+  // The tracer reports a TLS or HTTP error as a refusal by the server, although the connection worked.
+  const hasFailed = (hop: Hop) => hop.failure && hop.failure !== 'unknown' && !(connected && hop === server);
+
+  const steps: Step[] = [];
+  for (const hop of hops) {
+    if (hop.phase === 'dns') continue;
+    const layer = layers[hop.kind];
+    if (hop === drop || (hasFailed(hop) && !tlsFailure && !status)) {
+      steps.push({ layer: layer ?? 'connect', text: hop.description, failed: true });
+    } else if (hop.phase === 'request' && layer) {
+      steps.push({ layer, text: hop.description });
+    } else if (hop === server && connected) {
+      steps.push({ layer: 'connect', text: describeArrival(hop, address) });
+    }
+  }
+  return steps;
+}
+
+function failedLayer(client: PacketPath['client']): Failure['layer'] {
+  if (!client?.address) return 'dns';
+  if (!client.connected) return 'connect';
+  return client.tlsFailure ? 'tls' : 'response';
+}
+
+function failureOf({ hops, client }: PacketPath): Failure {
+  const error = client?.error ?? '';
+  const message = error === 'EOF' ? 'The connection was closed without a response' : error;
+  const last = hops.at(-1);
+  const isLookupLost = last?.phase === 'dns' && last.failure && last.failure !== 'not-found';
+  return { layer: failedLayer(client), message, ...(isLookupLost && { unanswered: true }) };
+}
+
 export function observedIn(
   path: PacketPath,
 ): Pick<Exchange, 'steps' | 'peer' | 'response' | 'failure' | 'drop' | 'notes'> {
   const { hops, client } = path;
-  const { address, connected, status, location, body, tlsFailure, error = '' } = client ?? {};
+  const { status, location, body } = client ?? {};
   const request = hops.filter(({ phase }) => phase === 'request');
   const server = request.length > 1 ? request.findLast(({ kind }) => kind === 'pod' || kind === 'proxy') : undefined;
-  // The tracer reports a TLS or HTTP error as a refusal by the server, although the connection worked.
-  const hasFailed = (hop: Hop) => hop.failure && hop.failure !== 'unknown' && !(connected && hop === server);
   const drop = hops.find(({ kind, failure }) => failure === 'dropped' && betweenNodes.includes(kind));
-  const steps = hops.flatMap((hop): Step[] => {
-    const layer = layers[hop.kind];
-    if (hop.phase === 'dns') return [];
-    if (hop === drop || (hasFailed(hop) && !tlsFailure && !status))
-      return [{ layer: layer ?? 'connect', text: hop.description, failed: true }];
-    if (hop.phase === 'request' && layer) return [{ layer, text: hop.description }];
-    if (hop !== server || !connected) return [];
-    const text =
-      hop.kind === 'proxy'
-        ? `The connection to ${address} is redirected to ${hop.isSidecar ? "the pod's sidecar" : 'kube-proxy'}.`
-        : `Connected to ${hop.label} on ${hop.node}${hop.packet ? `, at ${hop.packet.destination}` : ''}.`;
-    return [{ layer: 'connect', text }];
-  });
   const pod = server?.kind === 'pod' ? server.objects?.find(({ kind }) => kind === 'Pod') : undefined;
-  const layer = !address ? 'dns' : !connected ? 'connect' : tlsFailure ? 'tls' : 'response';
-  const message = error === 'EOF' ? 'The connection was closed without a response' : error;
-  const last = hops.at(-1);
-  const isLookupLost = last?.phase === 'dns' && last.failure && last.failure !== 'not-found';
-  const failure: Failure = { layer, message, ...(isLookupLost && { unanswered: true }) };
   return {
     ...(drop && { drop }),
-    steps: [...dnsStep(path), ...steps],
+    steps: [...dnsStep(path), ...connectionSteps(path, server, drop)],
     ...(pod && { peer: pod }),
     // The headers may arrive although the body is lost.
-    ...(status && !drop ? { response: { status, location, body } } : { failure }),
+    ...(status && !drop ? { response: { status, location, body } } : { failure: failureOf(path) }),
     // The proxies' own records continue where the packets end.
     notes: path.notes.filter((note) => !path.sidecarNotes?.includes(note)),
   };

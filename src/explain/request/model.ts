@@ -72,8 +72,11 @@ export const hostOf = ({ authority }: Exchange): string => authority.replace(/:\
 export const maxRedirects = 10;
 
 /** The status codes that clients follow. */
+const redirectStatuses = [301, 302, 303, 307, 308];
+
 export function redirectTarget({ url, response }: Exchange): string | undefined {
-  const to = response && [301, 302, 303, 307, 308].includes(response.status) ? response.location : undefined;
+  if (!response || !redirectStatuses.includes(response.status)) return undefined;
+  const to = response.location;
   return to !== undefined && URL.canParse(to, url) ? new URL(to, url).href : undefined;
 }
 
@@ -81,8 +84,10 @@ export function redirectTarget({ url, response }: Exchange): string | undefined 
 export function loopStart(exchanges: readonly Exchange[]): number {
   const last = exchanges.at(-1);
   const to = last && redirectTarget(last);
-  const keepsHost = to && new URL(to).host === new URL(last.url).host;
-  return exchanges.findIndex(
-    ({ url, authority }) => url === to && authority === (keepsHost ? last?.authority : new URL(to).host),
-  );
+  if (!to) return -1;
+
+  // A custom Host header is kept only while the host stays the same.
+  const { host } = new URL(to);
+  const nextAuthority = host === new URL(last.url).host ? last.authority : host;
+  return exchanges.findIndex(({ url, authority }) => url === to && authority === nextAuthority);
 }

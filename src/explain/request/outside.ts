@@ -12,6 +12,12 @@ import { selectedPods } from '../diagnose/network/service-selector.ts';
 import { closestMatch, code, formatList, namespaceFlag } from '../explanation.ts';
 import { type Cause, type Exchange, hostOf } from './model.ts';
 
+/** [POD.]NAME[.NAMESPACE[.svc[.cluster.local]]]. A pod's label is recognized only in a name that has `.svc`. */
+const serviceDnsName =
+  /^(?:[\w-]+\.(?=.*\.svc\b))??(?<name>[\w-]+)(?:\.(?<namespace>[\w-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?$/;
+const ipv4Address = /^[\d.]+$/;
+const ingressPorts = [80, 443];
+
 async function internalName(reader: ClusterReader, service: Service, url: string): Promise<Cause> {
   const { name, namespace } = service.metadata;
   const backends = await selectedPods(reader, service);
@@ -34,29 +40,30 @@ export async function unresolved(
   { url, target: { address }, knownHosts = [] }: Exchange,
   home: string,
 ): Promise<Cause> {
-  const [, name, namespace] =
-    /^(?:[\w-]+\.(?=.*\.svc\b))??([\w-]+)(?:\.([\w-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?$/.exec(address) ?? [];
+  const { name, namespace } = serviceDnsName.exec(address)?.groups ?? {};
   const services = await reader.list<Service>('Service');
   const sameName = services.filter(({ metadata }) => metadata.name === name);
-  const service =
-    sameName.find(({ metadata }) => metadata.namespace === (namespace ?? home)) ??
-    (namespace ? undefined : sameName[0]);
+  let service = sameName.find(({ metadata }) => metadata.namespace === (namespace ?? home));
+  if (!namespace) service ??= sameName[0];
   if (service) return internalName(reader, service, url);
+
   if (name && (!namespace || address.includes('.svc'))) {
-    const suggestion = closestMatch(
-      name,
-      services.map(({ metadata }) => metadata.name),
-    );
+    const names = services.map(({ metadata }) => metadata.name);
+    const suggestion = closestMatch(name, names);
+    const scope = namespace ? ` in the namespace ${namespace}` : '';
+    const hint = suggestion && suggestion !== name ? ` Did you mean ${code(suggestion)}?` : '';
     return {
-      sentence: `There is no Service ${code(name)}${namespace ? ` in the namespace ${namespace}` : ''}, and Service names resolve only in pods.${suggestion && suggestion !== name ? ` Did you mean ${code(suggestion)}?` : ''}`,
+      sentence: `There is no Service ${code(name)}${scope}, and Service names resolve only in pods.${hint}`,
       fix: { text: 'Correct the name, and add --from POD.', command: 'kubectl get services -A' },
     };
   }
+
   const hosts = [...new Set(knownHosts)];
   const suggestion = closestMatch(address, hosts);
   const served = hosts.length > 0 ? ` The cluster serves ${formatList(hosts.map(code))}.` : '';
+  const hint = suggestion ? ` Did you mean ${code(suggestion)}?` : served;
   return {
-    sentence: `No Ingress or route serves the host ${code(address)}, so it has no address.${suggestion ? ` Did you mean ${code(suggestion)}?` : served}`,
+    sentence: `No Ingress or route serves the host ${code(address)}, so it has no address.${hint}`,
     fix: { text: 'Correct the host name, or add it to an Ingress or route.' },
   };
 }
@@ -66,86 +73,106 @@ export async function isolated(reader: ClusterReader, pods: readonly Pod[]): Pro
   const policy = (await reader.list<NetworkPolicy>('NetworkPolicy')).find(
     (each) => limits(each, 'Ingress') && pods.some((pod) => selects(each, pod)),
   );
-  return (
-    policy && {
-      sentence: `Likely cause: the NetworkPolicy ${code(policy.metadata.name)} limits ingress to the pods behind that address. The terminal's connections come from a node's IP address, which no podSelector or namespaceSelector matches.`,
-      fix: {
-        text: 'Add an ingress rule with an ipBlock or without `from`, or send the request with --from an allowed pod.',
-        command: `kubectl describe networkpolicy ${argsOf(policy)}`,
-      },
-      about: keyOf(policy),
-    }
-  );
+  if (!policy) return undefined;
+  return {
+    sentence: `Likely cause: the NetworkPolicy ${code(policy.metadata.name)} limits ingress to the pods behind that address. The terminal's connections come from a node's IP address, which no podSelector or namespaceSelector matches.`,
+    fix: {
+      text: 'Add an ingress rule with an ipBlock or without `from`, or send the request with --from an allowed pod.',
+      command: `kubectl describe networkpolicy ${argsOf(policy)}`,
+    },
+    about: keyOf(policy),
+  };
 }
 
 const portList = ({ spec }: Service) => formatList((spec.ports ?? []).map(({ port }) => String(port)));
 
+function missingServicePort(service: Service, port: number): Cause {
+  const isTarget = service.spec.ports?.some(({ targetPort }) => targetPort === port);
+  const note = isTarget ? ' (that is its targetPort)' : '';
+  return {
+    sentence: `The Service ${code(service.metadata.name)} has no port ${port}${note}; it has ${portList(service)}.`,
+    fix: { text: "Connect to the Service's port.", command: `kubectl get service ${argsOf(service)}` },
+    about: keyOf(service),
+  };
+}
+
+/** For a connection to an Ingress's port, while that Ingress has no address. */
+async function unservedIngress(reader: ClusterReader, exchange: Exchange): Promise<Cause | undefined> {
+  const { port } = exchange.target;
+  const host = hostOf(exchange);
+  const ingresses = await reader.list<Ingress>('Ingress');
+  const ingress = ingresses.find(({ spec }) => spec.rules?.some((rule) => rule.host === host)) ?? ingresses[0];
+  if (!ingress || !ingressPorts.includes(port) || ingress.status?.loadBalancer?.ingress?.length) return undefined;
+
+  const about = keyOf(ingress);
+  const why = await explain(reader, about, { warnings: false });
+  const unserved = `No controller serves the Ingress ${code(about.name)} yet, so nothing listens on port ${port}.`;
+  // A fault of its backend does not refuse connections.
+  if (why && why.state !== 'ok' && !why.inBackend) return { ...why, sentence: `${unserved} ${why.sentence}`, about };
+  const fix = { text: 'Check that an Ingress controller runs for its class.', command: 'kubectl get ingressclasses' };
+  return { sentence: unserved, fix, about };
+}
+
 /** For a connection that reached no Service or pod. */
 export async function noListener(reader: ClusterReader, exchange: Exchange, home: string): Promise<Cause> {
   const { address, port } = exchange.target;
-  const services = (await reader.list<Service>('Service')).toSorted(
-    (a, b) => Number(b.metadata.namespace === home) - Number(a.metadata.namespace === home),
-  );
-  const onNode = (await reader.list<Node>('Node')).some(({ status }) =>
-    status?.addresses?.some((each) => each.address === address),
-  );
+  const all = await reader.list<Service>('Service');
+  const isAtHome = ({ metadata }: Service) => metadata.namespace === home;
+  const services = [...all.filter(isAtHome), ...all.filter((service) => !isAtHome(service))];
+  const nodes = await reader.list<Node>('Node');
+  const onNode = nodes.some(({ status }) => status?.addresses?.some((each) => each.address === address));
   const addressed = services.find(
     ({ spec, status }) =>
       spec.clusterIP === address ||
       spec.externalIPs?.includes(address) ||
       (!onNode && status?.loadBalancer?.ingress?.some(({ ip }) => ip === address)),
   );
-  if (addressed) {
-    const isTarget = addressed.spec.ports?.some(({ targetPort }) => targetPort === port);
-    return {
-      sentence: `The Service ${code(addressed.metadata.name)} has no port ${port}${isTarget ? ' (that is its targetPort)' : ''}; it has ${portList(addressed)}.`,
-      fix: { text: "Connect to the Service's port.", command: `kubectl get service ${argsOf(addressed)}` },
-      about: keyOf(addressed),
-    };
-  }
-  const host = hostOf(exchange);
-  const ingresses = await reader.list<Ingress>('Ingress');
-  const ingress = ingresses.find(({ spec }) => spec.rules?.some((rule) => rule.host === host)) ?? ingresses[0];
-  if (ingress && [80, 443].includes(port) && !ingress.status?.loadBalancer?.ingress?.length) {
-    const about = keyOf(ingress);
-    const why = await explain(reader, about, { warnings: false });
-    const unserved = `No controller serves the Ingress ${code(about.name)} yet, so nothing listens on port ${port}.`;
-    // A fault of its backend does not refuse connections.
-    if (why && why.state !== 'ok' && !why.inBackend) return { ...why, sentence: `${unserved} ${why.sentence}`, about };
-    const fix = { text: 'Check that an Ingress controller runs for its class.', command: 'kubectl get ingressclasses' };
-    return { sentence: unserved, fix, about };
-  }
+  if (addressed) return missingServicePort(addressed, port);
+
+  const unserved = await unservedIngress(reader, exchange);
+  if (unserved) return unserved;
+
   const isLocal = isLoopback(address) || address === '0.0.0.0';
-  if (!isLocal && !onNode)
+  if (!isLocal && !onNode) {
     return {
-      sentence: /^[\d.]+$/.test(address)
+      sentence: ipv4Address.test(address)
         ? `No pod, Service or node has the IP address ${address}.`
         : `Nothing that serves ${code(address)} listens on port ${port}.`,
       fix: { text: 'Check the address and the port.', command: 'kubectl get pods,services -A -o wide' },
     };
+  }
   const sentence = isLocal
     ? `Nothing listens on port ${port} of localhost, which is this terminal: no kubectl port-forward is running for it, and no Service has it as its nodePort.`
     : `Nothing listens on port ${port} of this node, and no Service has it as its nodePort.`;
+  return withPortAdvice(sentence, exchange, services);
+}
+
+/** Continues `sentence` with a way to reach the Service that uses the dialled port, or else lists the node ports. */
+function withPortAdvice(sentence: string, exchange: Exchange, services: Service[]): Cause {
+  const { port } = exchange.target;
   const own = services.filter(({ metadata }) => metadata.name !== 'kubernetes' && metadata.namespace !== 'kube-system');
-  const suggestion = own
-    .flatMap((service) => (service.spec.ports ?? []).map((each) => ({ service, ...each })))
-    .sort((a, b) => (b.nodePort ?? 0) - (a.nodePort ?? 0))
+  const ports = own.flatMap((service) => (service.spec.ports ?? []).map((each) => ({ service, ...each })));
+  const suggestion = ports
+    .toSorted((a, b) => (b.nodePort ?? 0) - (a.nodePort ?? 0))
     .find((each) => each.port === port || each.targetPort === port);
   if (!suggestion) {
-    const nodePorts = own.flatMap(({ metadata, spec }) =>
-      (spec.ports ?? []).flatMap(({ nodePort }) => (nodePort ? `${nodePort} (${metadata.name})` : [])),
-    );
+    const nodePorts = ports
+      .filter(({ nodePort }) => nodePort)
+      .map(({ nodePort, service }) => `${nodePort} (${service.metadata.name})`);
     return {
-      sentence: `${sentence}${nodePorts.length > 0 ? ` The node ports are ${formatList(nodePorts)}.` : ''}`,
+      sentence: nodePorts.length > 0 ? `${sentence} The node ports are ${formatList(nodePorts)}.` : sentence,
       fix: {
         text: "Use a Service's nodePort, or keep kubectl port-forward running in the background or in another terminal.",
         command: 'kubectl get services -A',
       },
     };
   }
+
   const { service, nodePort } = suggestion;
   const url = Object.assign(new URL(exchange.url), { port: nodePort });
-  const header = host === url.hostname ? '' : ` -H ${shellQuote(`Host: ${host}`)}`;
+  const host = hostOf(exchange);
+  const hostHeader = shellQuote(`Host: ${host}`);
+  const header = host === url.hostname ? '' : ` -H ${hostHeader}`;
   return {
     sentence: `${sentence} The Service ${code(service.metadata.name)} uses port ${port}, but only inside the cluster.`,
     fix: nodePort

@@ -9,47 +9,69 @@ import type { Exchange, Step } from './model.ts';
 
 /** Nodes' clocks differ slightly from the terminal's. */
 export const skewMs = 2000;
+const lookBackWithIdMs = 60_000;
+const lookBackWithoutIdMs = 10 * skewMs;
+/** nginx's status for a client that disconnected before the response. */
+const clientClosedRequest = 499;
 /** The order of proxies that recorded the same time. */
 const roles: ProxiedRequest['role'][] = ['client sidecar', 'ingress controller', 'gateway', 'server sidecar'];
 
+/** Matches a request that `why` did not send, and whose ID is therefore unknown. */
+function resembles(record: ProxiedRequest, { time, duration = 0, method, url, response }: Exchange): boolean {
+  if (record.method !== method || record.path.split('?')[0] !== new URL(url).pathname) return false;
+  if (record.time > time + duration + skewMs || record.requestId.startsWith('why-')) return false;
+  if (response) return record.status === response.status;
+  const wasUnanswered = record.status === 0 || record.status === clientClosedRequest;
+  return wasUnanswered && record.time >= time - skewMs;
+}
+
 /** In the order in which the request passed them. */
 export async function proxiedRequests(reader: ClusterReader, exchange: Exchange): Promise<ProxiedRequest[]> {
-  const { requestId, time, duration = 0, method, url, response, external } = exchange;
+  const { requestId, time, external } = exchange;
   if (external || exchange.failure?.layer === 'dns') return [];
-  const filter = { since: time - (requestId ? 60_000 : 10 * skewMs), ...(requestId && { requestId }) };
+
+  const filter = requestId ? { since: time - lookBackWithIdMs, requestId } : { since: time - lookBackWithoutIdMs };
   const addons = await addonDiagnoses(reader);
   const all = (await Promise.all(addons.map((addon) => addon.requests?.(reader, filter) ?? []))).flat();
-  // A request that `why` did not send has no known ID.
-  const found = all.findLast(
-    (each) =>
-      each.method === method &&
-      each.path.split('?')[0] === new URL(url).pathname &&
-      (response ? each.status === response.status : [0, 499].includes(each.status) && each.time >= time - skewMs) &&
-      each.time <= time + duration + skewMs &&
-      !each.requestId.startsWith('why-'),
-  );
+
+  const found = all.findLast((each) => resembles(each, exchange));
   const own = requestId
     ? all
     : all.filter((each) => each === found || (each.requestId && each.requestId === found?.requestId));
   return own.sort((a, b) => a.time - b.time || roles.indexOf(a.role) - roles.indexOf(b.role));
 }
 
+function describeMatch(route: NonNullable<ProxiedRequest['route']>): string {
+  const kind = addonDisplayNames.get(route.kind) ?? splitKind(route.kind).kind;
+  const field = route.fieldPath ? ` (${route.fieldPath})` : '';
+  return `matches ${kind} ${route.name}${field}`;
+}
+
+function describeForwarding({ service, upstream }: ProxiedRequest): string | undefined {
+  if (service && upstream) return `forwards to the Service ${service.name} at ${upstream}`;
+  if (service) return `routes to the Service ${service.name}`;
+  return upstream ? `forwards to ${upstream}` : undefined;
+}
+
+function describeOwnResult({ status, flags }: ProxiedRequest): string {
+  const flagNote = flags.length > 0 ? ` (flag ${flags.join(', ')})` : '';
+  if (status === clientClosedRequest) return `sees the client disconnect${flagNote}`;
+  return status ? `responds with ${status} itself${flagNote}` : `closes the connection${flagNote}`;
+}
+
 export function proxyStep(request: ProxiedRequest): Step {
-  const { proxy, role, route, service, upstream, status, flags, failedBy, host, path } = request;
-  const kind = route && (addonDisplayNames.get(route.kind) ?? splitKind(route.kind).kind);
-  const destination = service ? `the Service ${service.name}${upstream ? ` at ${upstream}` : ''}` : upstream;
-  const actions = [
-    route
-      ? `matches ${kind} ${route.name}${route.fieldPath ? ` (${route.fieldPath})` : ''}`
-      : !destination && `receives ${host}${path}`,
-    destination && `${upstream ? 'forwards to' : 'routes to'} ${destination}`,
-    (failedBy === 'proxy' || !upstream) &&
-      `${status === 499 ? 'sees the client disconnect' : status ? `responds with ${status} itself` : 'closes the connection'}${flags.length > 0 ? ` (flag ${flags.join(', ')})` : ''}`,
-  ];
+  const { proxy, role, route, upstream, failedBy, host, path } = request;
+  const forwarding = describeForwarding(request);
+  const actions: string[] = [];
+  if (route) actions.push(describeMatch(route));
+  else if (!forwarding) actions.push(`receives ${host}${path}`);
+  if (forwarding) actions.push(forwarding);
+  if (failedBy === 'proxy' || !upstream) actions.push(describeOwnResult(request));
+
   const name = role.endsWith('sidecar') ? `The ${role} of ${proxy.pod}` : `The ${role} ${proxy.pod}`;
   return {
     layer: 'proxy',
-    text: `${name} ${formatList(actions.flatMap((each) => each || []))}.`,
+    text: `${name} ${formatList(actions)}.`,
     failed: failedBy === 'proxy',
   };
 }

@@ -1,7 +1,7 @@
 // Decides whether a failed GET request may be sent again.
 
 import { formatDuration } from '../explanation.ts';
-import { backendOf, type Context, interruption, podsBehind } from './cause.ts';
+import { backendOf, type Context, interruption, podsBehind } from './backend.ts';
 
 /** A request that took this long keeps a worker busy, and delays the user's own requests. */
 const slowMs = 5000;
@@ -10,8 +10,9 @@ const slowMs = 5000;
 export async function reasonNotToRepeat(context: Context, duration = 0): Promise<string | undefined> {
   const { exchange, proxied } = context;
   const { failure, response } = exchange;
-  if (proxied.some(({ interrupted }) => interrupted) || (await interruption(context)))
+  if (proxied.some(({ interrupted }) => interrupted) || (await interruption(context))) {
     return 'a process of the server ended during it';
+  }
   if (failure && failure.layer !== 'response') return undefined;
   const longest = Math.max(duration, ...proxied.map((each) => each.duration ?? 0));
   if (failure?.unanswered || response?.status === 504) return 'it timed out, and could keep the server busy';

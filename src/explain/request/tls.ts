@@ -6,8 +6,17 @@ import { shellQuote } from '../../lib/shell-quote.ts';
 import { code } from '../explanation.ts';
 import { type Cause, type Exchange, hostOf } from './model.ts';
 
+/** The errors of a client whose server ended the handshake. */
+export const endedHandshake = /unrecognized name|reset|closed|EOF/i;
+
 export const coversHost = (pattern: string, host: string): boolean =>
   pattern === host || (pattern.startsWith('*.') && host.endsWith(pattern.slice(1)));
+
+/** The address that makes --resolve lead `host` to where the request went. */
+function resolveAddress(dialled: string, host: string): string {
+  if (dialled === 'localhost') return '127.0.0.1';
+  return parseIp(dialled) ? dialled : host;
+}
 
 /** `again`: the `why` command that sends this request, with the given changes. */
 export function tlsCause(
@@ -22,12 +31,9 @@ export function tlsCause(
   const host = code(serverName);
   const intendedHost = hostOf(exchange);
   const named = Object.assign(new URL(url), { hostname: intendedHost });
-  if (
-    intendedHost !== serverName &&
-    (lacksCertificate || /hostname mismatch|subject name|unrecognized name/.test(message))
-  ) {
-    const address =
-      target.address === 'localhost' ? '127.0.0.1' : parseIp(target.address) ? target.address : intendedHost;
+  const isNameError = lacksCertificate || /hostname mismatch|subject name|unrecognized name/.test(message);
+  if (intendedHost !== serverName && isNameError) {
+    const address = resolveAddress(target.address, intendedHost);
     return {
       sentence: `The Host header does not set the TLS server name (SNI), because it is sent after the handshake. The certificate is chosen and verified for the URL's host, ${host}, and not for ${code(intendedHost)}.`,
       fix: {
@@ -36,16 +42,18 @@ export function tlsCause(
       },
     };
   }
+
   const unverified = (sentence: string, advice: string): Cause => ({
     sentence,
     fix: { text: `${advice} To see the rest of the path, skip verification.`, command: `${again(url)} -k` },
   });
   if (lacksCertificate) {
-    if (parseIp(serverName))
+    if (parseIp(serverName)) {
       return unverified(
         `The controller chooses a certificate by the TLS server name (SNI), and a URL with the IP address ${host} sends none.`,
         "Put an Ingress's host name in the URL, and choose the address with --resolve.",
       );
+    }
     const listing = ingresses.find(({ spec }) =>
       spec.tls?.some(({ hosts }) => hosts?.some((each) => coversHost(each, serverName))),
     );
@@ -59,32 +67,41 @@ export function tlsCause(
           'List the host under spec.tls, with a Secret of type kubernetes.io/tls.',
         );
   }
-  if (/local issuer|self-signed/.test(message))
+
+  if (/local issuer|self-signed/.test(message)) {
     return unverified(
       "The server's certificate is self-signed, or signed by a CA that the client does not trust.",
       'Name the CA with --cacert FILE.',
     );
-  if (/hostname mismatch|subject name/.test(message))
+  }
+  if (/hostname mismatch|subject name/.test(message)) {
     return unverified(
       `The server's certificate is not valid for ${host}. TLS uses the URL's host, not the Host header.`,
       "Use one of the certificate's names, with --resolve if need be, or add a subjectAltName.",
     );
-  if (/expired|not yet valid/.test(message))
+  }
+  if (/expired|not yet valid/.test(message)) {
     return unverified("The server's certificate is outside its validity period.", 'Issue a new one.');
-  if (/certificate required/.test(message))
+  }
+  if (/certificate required/.test(message)) {
     return {
       sentence: 'The server requires a client certificate.',
       fix: { text: "Send one with curl's --cert and --key." },
     };
-  if (/certificate file|client certificate|private key/.test(message))
+  }
+  if (/certificate file|client certificate|private key/.test(message)) {
     return { sentence: 'The client could not load its own certificate or key file.', fix: { text: 'Check the file.' } };
-  if (/unrecognized name|reset|closed|EOF/i.test(message))
+  }
+  if (endedHandshake.test(message)) {
+    const mapping = shellQuote(`HOST:${target.port}:ADDRESS`);
     return {
       sentence: `The server ended the handshake. Likely cause: it has no certificate for the server name (SNI) ${host}, which comes from the URL and not from the Host header.`,
       fix: {
-        text: `Use a host name that it serves, with --resolve ${shellQuote(`HOST:${target.port}:ADDRESS`)} if need be.`,
+        text: `Use a host name that it serves, with --resolve ${mapping} if need be.`,
       },
     };
+  }
+
   const plain = Object.assign(new URL(url), { protocol: 'http:', port: target.port }).href;
   return {
     sentence: `The handshake failed. Likely cause: port ${target.port} serves plain HTTP, not TLS.`,

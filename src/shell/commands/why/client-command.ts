@@ -17,12 +17,22 @@ export interface ClientCommand {
 
 const wgetFlags = flagList(`q|quiet S|server-response O|output-document= o|output-file= T|timeout= t|tries= header=
   U|user-agent= P|directory-prefix= Y|proxy= no-check-certificate spider method= post-data= post-file= body-data=`);
-const impliedMethods: [flag: RegExp, method: string][] = [
-  [/^(?:data|json|form|post|body)/, 'POST'],
-  [/^upload-file$/, 'PUT'],
-  [/^(?:head|spider)$/, 'HEAD'],
-];
-const call = /\b(curl|wget) ((?:'[^']*'|"[^"]*"|(?!\d?>)[^;&|\n'"()<>])*)/g;
+const bodyFlag = /^(?:data|json|form|post|body)/;
+/** The flags that the terminal's curl receives as they are. */
+const forwardedFlags = ['header', 'resolve', 'connect-to', 'user', 'user-agent'];
+
+const clientPath = /^(?:.*\/)?(?:curl|wget)$/;
+/** A call in a script. Its arguments end at an unquoted operator or redirection. */
+const call = /\b(?<program>curl|wget) (?<args>(?:'[^']*'|"[^"]*"|(?!\d?>)[^;&|\n'"()<>])*)/g;
+const afterPrompt = /[#$] (?<typed>.*)/;
+const shellExpansion = /[$`]/;
+
+function methodImpliedBy(flag: string): string | undefined {
+  if (bodyFlag.test(flag)) return 'POST';
+  if (flag === 'upload-file') return 'PUT';
+  if (flag === 'head' || flag === 'spider') return 'HEAD';
+  return undefined;
+}
 
 function parse(program: string, words: string[]): ClientCommand | undefined {
   let url: string | undefined;
@@ -34,27 +44,38 @@ function parse(program: string, words: string[]): ClientCommand | undefined {
   for (const token of scan(words, program === 'curl' ? curlFlags : wgetFlags, { style: 'getopt' })) {
     if (token.type === 'operand') url = token.value;
     if (token.type !== 'flag' && token.type !== 'error') continue;
-    const [name, value] = token.type === 'flag' ? [token.spec.name, token.value] : [token.error.flag.slice(2), ''];
-    implied ??= impliedMethods.find(([flag]) => flag.test(name))?.[1];
+    const name = token.type === 'flag' ? token.spec.name : token.error.flag.slice('--'.length);
+    const value = token.type === 'flag' ? token.value : '';
+    implied ??= methodImpliedBy(name);
     if (name === 'url') url = value;
     else if (name === 'request' || name === 'method') method = value.toUpperCase();
     else if (name === 'insecure') options.push('-k');
     else if (name === 'K' || name === 'config') hasConfig = true;
-    else if (/^(?:header|resolve|connect-to|user|user-agent)$/.test(name)) options.push(`--${name}`, value);
+    else if (forwardedFlags.includes(name)) options.push(`--${name}`, value);
   }
-  // The container's shell expanded these.
-  if (!url || /[$`]/.test([url, ...options].join())) return undefined;
+
+  // The container's shell expanded these, so their values are unknown.
+  if (!url || [url, ...options].some((word) => shellExpansion.test(word))) return undefined;
   method ??= implied ?? 'GET';
   return { url, method, options, isRepeatable: method === 'GET' && !implied && !hasConfig };
 }
 
 /** The requests in a command line or, for an interactive shell, in what the terminal showed. Oldest first. */
 export function clientCommands(command: readonly string[], screen: string): (ClientCommand | undefined)[] {
-  const at = command.findIndex((word) => /^(?:.*\/)?(?:curl|wget)$/.test(word));
-  if (at >= 0) return [parse(command[at]!.slice(-4), command.slice(at + 1))];
-  const script = command.join('\n');
-  const typed = screen.split('\n').flatMap((line) => /[#$] (.*)/.exec(line)?.[1] ?? []);
-  return [...(script.search(call) < 0 ? typed.join('\n') : script).matchAll(call)].map(([, program = '', rest = '']) =>
-    parse(program, attempt(() => shellSplit(rest)) ?? []),
-  );
+  for (const [index, word] of command.entries()) {
+    if (!clientPath.test(word)) continue;
+    const program = word.endsWith('curl') ? 'curl' : 'wget';
+    return [parse(program, command.slice(index + 1))];
+  }
+
+  let calls = [...command.join('\n').matchAll(call)];
+  if (calls.length === 0) {
+    const typed = screen.split('\n').flatMap((line) => afterPrompt.exec(line)?.groups?.typed ?? []);
+    calls = [...typed.join('\n').matchAll(call)];
+  }
+  return calls.map(({ groups }) => {
+    const { program = '', args = '' } = groups ?? {};
+    const words = attempt(() => shellSplit(args)) ?? [];
+    return parse(program, words);
+  });
 }

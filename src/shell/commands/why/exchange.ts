@@ -17,6 +17,12 @@ import { overridden, portOf } from '../curl/overrides.ts';
 export const timeoutSeconds = 10;
 export const pausedNote = 'The cluster is paused, so no request was sent.';
 
+const curlExitCode = { couldNotResolve: 6, couldNotConnect: 7, timedOut: 28 };
+/** A failed handshake, and problems with the client's certificate, the server's certificate and the CA file. */
+const tlsExitCodes = [35, 58, 60, 77];
+const curlErrorLine = /^\((?<code>\d+)\) (?<message>.*)/s;
+const connectMessage = /^(?:Failed to connect|Connection timed out)/;
+
 let requestCount = 0;
 
 export const targetOf = (request: Request): URL =>
@@ -34,7 +40,8 @@ function misplacedHostIn(headers: Headers): string | undefined {
 
 /** A request of which nothing is known yet. */
 export function exchangeOf(request: Request, time: number): Exchange {
-  const [url, target] = [urlOf(request), targetOf(request)];
+  const url = urlOf(request);
+  const target = targetOf(request);
   const requestId = request.headers.get('x-request-id');
   const misplacedHost = misplacedHostIn(request.headers);
   const text = `The command line maps ${url.hostname} to ${target.hostname}, so it is not looked up.`;
@@ -53,21 +60,24 @@ export function exchangeOf(request: Request, time: number): Exchange {
 
 /** Reads the error of a real curl in a pod: "(7) Failed to connect". */
 export function parseCurlError(text: string): Error {
-  const [, code, message = text] = /^\((\d+)\) (.*)/s.exec(text) ?? [];
+  const { code, message = text } = curlErrorLine.exec(text)?.groups ?? {};
   return code ? new CurlError(Number(code), message) : new Error(message);
 }
 
 /** A timeout has one code at every stage, which only curl's message names. */
 function layerOf({ code, message }: CurlError): Failure['layer'] {
-  if (code === 6 || message.startsWith('Resolving')) return 'dns';
-  if (code === 7 || /^(?:Failed to connect|Connection timed out)/.test(message)) return 'connect';
-  return [35, 58, 60, 77].includes(code) ? 'tls' : 'response';
+  if (code === curlExitCode.couldNotResolve || message.startsWith('Resolving')) return 'dns';
+  if (code === curlExitCode.couldNotConnect || connectMessage.test(message)) return 'connect';
+  return tlsExitCodes.includes(code) ? 'tls' : 'response';
 }
 
-export const failureOf = (error: unknown): Failure =>
-  error instanceof CurlError
-    ? { layer: layerOf(error), message: error.message, unanswered: error.code === 28, ...error.details }
-    : { layer: 'response', message: messageOf(error).split('\n')[0]! };
+export const timeoutError = () => new CurlError(curlExitCode.timedOut, `No response within ${timeoutSeconds} s`);
+
+export function failureOf(error: unknown): Failure {
+  if (!(error instanceof CurlError)) return { layer: 'response', message: messageOf(error).split('\n')[0]! };
+  const unanswered = error.code === curlExitCode.timedOut;
+  return { layer: layerOf(error), message: error.message, unanswered, ...error.details };
+}
 
 /** As in curl, credentials and the Host header do not follow a redirect to another host. */
 export async function followRedirects(
@@ -77,15 +87,22 @@ export async function followRedirects(
 ): Promise<Exchange[]> {
   const exchanges: Exchange[] = [];
   const headers = new Headers(first.headers);
-  for (let { url } = first; ; ) {
+  let { url } = first;
+  while (true) {
     const own = new Headers(headers);
-    if (!own.has('x-request-id')) own.set('x-request-id', `why-${clock.now()}-${requestCount++}`);
+    if (!own.has('x-request-id')) {
+      own.set('x-request-id', `why-${clock.now()}-${requestCount}`);
+      requestCount++;
+    }
     const exchange = await send({ ...first, url, headers: own });
     exchanges.push({ ...exchange, duration: clock.now() - exchange.time });
+
     const to = redirectTarget(exchange);
-    if (!to || !/^https?:/.test(to) || loopStart(exchanges) >= 0 || exchanges.length > maxRedirects) return exchanges;
-    if (new URL(to).host !== new URL(exchange.url).host)
+    if (!to || !/^https?:/.test(to)) return exchanges;
+    if (loopStart(exchanges) >= 0 || exchanges.length > maxRedirects) return exchanges;
+    if (new URL(to).host !== new URL(exchange.url).host) {
       for (const name of ['authorization', 'cookie', 'host']) headers.delete(name);
+    }
     url = to;
   }
 }

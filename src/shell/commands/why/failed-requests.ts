@@ -29,7 +29,14 @@ export interface FailedRequests {
 const tailLength = 8000;
 const apiError =
   /^(?:Error from server|The (?:connection to the server|.* is invalid)|Unable to connect to the server|error: .*(?:forbidden|logged in|resource type|no matches for kind|already exists|not found|is invalid|webhook|denied))/m;
-export const httpError = /^(?:wget: server returned error: |curl: \(22\) .*: | *)(?:HTTP\/[\d.]+ |(?<=: ))([45]\d\d)\b/;
+/** An error status in a message of wget or `curl -f`, or in a status line. */
+export const httpError =
+  /^(?:wget: server returned error: |curl: \(22\) .*: | *)(?:HTTP\/[\d.]+ |(?<=: ))(?<status>[45]\d\d)\b/;
+/** The codes 2 and 3 are usage errors, for which curl sends nothing. */
+const curlFailure = /^curl: \((?![23]\))\d+\)/;
+const clientCall = /\b(?:curl|wget) /;
+/** With 126 and 127, the command did not run. */
+const notExecutableCode = 126;
 
 export function recordFailure(run: CommandContext, source: Source, slot: keyof FailedRequests = 'last'): void {
   if (run.internal || run.signal?.aborted) return;
@@ -38,32 +45,32 @@ export function recordFailure(run: CommandContext, source: Source, slot: keyof F
   failedRequests[slot] = { ...source, time: run.io.clock.now() };
 }
 
-export const identify = (sent: Request | string[]) =>
-  JSON.stringify(
-    Array.isArray(sent)
-      ? sent
-      : [
-          sent.method ?? (sent.form || sent.data.length > 0 ? 'POST' : 'GET'),
-          sent.url.replace(/^http:\/\/|\/$/g, ''),
-          sent.headers.get('host'),
-        ],
-  );
+/** A key that is equal for repetitions of a request. */
+export function identify(sent: Request | string[]): string {
+  if (Array.isArray(sent)) return JSON.stringify(sent);
+  const hasBody = sent.form || sent.data.length > 0;
+  const method = sent.method ?? (hasBody ? 'POST' : 'GET');
+  const normalizedUrl = sent.url.replace(/^http:\/\/|\/$/g, '');
+  return JSON.stringify([method, normalizedUrl, sent.headers.get('host')]);
+}
 
 /** Forgets the failure of the same request. `sent` is curl's request or kubectl's arguments. */
 export function recordSuccess(run: CommandContext, sent: Request | string[]): void {
   const { failedRequests } = run.state.machine;
   const { last } = failedRequests;
-  if (!run.internal && last && identify(last.from === 'curl' ? last.request : last.args) === identify(sent))
-    failedRequests.last = undefined;
+  if (run.internal || !last) return;
+  const failed = last.from === 'curl' ? last.request : last.args;
+  if (identify(failed) === identify(sent)) failedRequests.last = undefined;
 }
 
 /**
  * Whether a line of a container's output reports a failed request. nslookup prints NXDOMAIN on its way to an answer.
  */
-export const isFailureLine = (line: string): boolean =>
-  httpError.test(line) ||
-  /^curl: \((?![23]\))\d+\)/.test(line) ||
-  (parseClientError(line)?.of ?? 'nxdomain') !== 'nxdomain';
+export function isFailureLine(line: string): boolean {
+  if (httpError.test(line) || curlFailure.test(line)) return true;
+  const error = parseClientError(line);
+  return error !== undefined && error.of !== 'nxdomain';
+}
 
 export async function runRecordedKubectl(args: string[], io: KubectlIo, run: CommandContext): Promise<number> {
   let source: OutputSource | undefined;
@@ -85,16 +92,20 @@ export async function runRecordedKubectl(args: string[], io: KubectlIo, run: Com
       io.quoting?.(next);
     },
   });
+
   if (code === 0) recordSuccess(run, args);
-  const errorAt = code === 0 ? -1 : output.search(apiError);
-  if (source && output.split('\n').some(isFailureLine))
+  const remoteCommand = args.slice(args.indexOf('--')).join(' ');
+  const ranClient = code < notExecutableCode && clientCall.test(remoteCommand);
+  if (source && output.split('\n').some(isFailureLine)) {
     recordFailure(run, { from: 'pod', args, speaker: source, output, started });
-  else if (errorAt >= 0) recordFailure(run, { from: 'api', args, message: output.slice(errorAt) });
-  // With 126 and 127, the client did not run.
-  else if (source && code < 126 && /\b(?:curl|wget) /.test(args.slice(args.indexOf('--')).join(' ')))
-    recordFailure(run, { from: 'pod', args, speaker: source, output, started }, code === 0 ? 'unverified' : 'last');
-  // `auth can-i` and `diff` answer with their exit code, and print no error.
-  else if (code !== 0 && (source || /^error/im.test(output)))
+  } else if (code !== 0 && apiError.test(output)) {
+    recordFailure(run, { from: 'api', args, message: output.slice(output.search(apiError)) });
+  } else if (source && ranClient) {
+    const slot = code === 0 ? 'unverified' : 'last';
+    recordFailure(run, { from: 'pod', args, speaker: source, output, started }, slot);
+  } else if (code !== 0 && (source || /^error/im.test(output))) {
+    // `auth can-i` and `diff` answer with their exit code, and print no error.
     recordFailure(run, { from: 'command', args, speaker: source });
+  }
   return code;
 }

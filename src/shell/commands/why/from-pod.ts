@@ -17,19 +17,28 @@ import { exchangeOf, failureOf, parseCurlError, pausedNote, targetOf, timeoutSec
 import { quietly } from './kubectl.ts';
 import { liveReader } from './reader.ts';
 
+/** Characters of each stream after which further output is discarded. */
+const maxOutput = 16_384;
+const httpResponse = /^HTTP\/[\d.]+ (?<status>\d+)(?<head>.*?)\r?\n\r?\n(?<body>.*)/s;
+const locationHeader = /^location: *(?<url>\S+)/im;
+/** With the codes 1 to 4, this curl does not support the request. */
+const curlFailure = /^curl: (?<error>\((?![1-4]\))\d+\) .*)/m;
+
 /** The pod itself, or a running pod of a workload or Service. */
 export async function podOf(object: KubeObject, run: CommandContext): Promise<Pod> {
   const reader = liveReader(run.io);
   const { kind, metadata } = object;
-  const service = object.apiVersion === 'v1' && kind === 'Service' && (await find<Service>(reader, keyOf(object)));
+  const isService = object.apiVersion === 'v1' && kind === 'Service';
+  const service = isService ? await find<Service>(reader, keyOf(object)) : undefined;
   const pods = service ? await selectedPods(reader, service) : await podsOf(reader, object);
   const running = pods.filter(({ status }) => status?.podIP && /^(?:Running|Pending)$/.test(status.phase ?? ''));
   const pod = running.find(isReady) ?? running[0];
   if (pod) return pod;
-  const why = `why ${kind?.toLowerCase()}/${metadata.name}${metadata.namespace ? ` -n ${metadata.namespace}` : ''}`;
-  throw new Error(
-    `--from: ${kind} ${metadata.name} ${kind === 'Pod' ? 'is not running' : 'has no running pod'}; see: ${why}`,
-  );
+
+  const scope = metadata.namespace ? ` -n ${metadata.namespace}` : '';
+  const why = `why ${kind?.toLowerCase()}/${metadata.name}${scope}`;
+  const problem = kind === 'Pod' ? 'is not running' : 'has no running pod';
+  throw new Error(`--from: ${kind} ${metadata.name} ${problem}; see: ${why}`);
 }
 
 async function trace(request: Request, { metadata }: Pod, run: CommandContext) {
@@ -47,50 +56,63 @@ async function trace(request: Request, { metadata }: Pod, run: CommandContext) {
   return observedIn(await tracePacketPath(cluster, { ...from, destination: targetOf(request).href, http }, run.signal));
 }
 
+function curlCommand(request: Request): string[] {
+  const url = urlOf(request);
+  const target = targetOf(request);
+  const command = ['curl', '-sS', '-i', '-m', String(timeoutSeconds)];
+  const headers = new Map([['host', url.host], ...request.headers]);
+  for (const [name, value] of headers) command.push('-H', `${name}: ${value}`);
+  if (url.protocol !== 'https:') return [...command, target.href];
+
+  if (request.tls.insecure) command.push('-k');
+  if (target.host !== url.host) command.push('--connect-to', `::${target.host}`);
+  return [...command, url.href];
+}
+
 /** Undefined if the container has no curl that can send the request. */
 async function execCurl(request: Request, { metadata }: Pod, run: CommandContext) {
-  const [url, target] = [urlOf(request), targetOf(request)];
-  const isTls = url.protocol === 'https:';
-  const curl = [
-    ...['curl', '-sS', '-i', '-m', String(timeoutSeconds)],
-    ...[...new Map([['host', url.host], ...request.headers])].flatMap(([name, value]) => ['-H', `${name}: ${value}`]),
-    ...(isTls && request.tls.insecure ? ['-k'] : []),
-    ...(isTls && target.host !== url.host ? ['--connect-to', `::${target.host}`] : []),
-    isTls ? url.href : target.href,
-  ];
-  const printed = ['', '', ''];
-  const outputs = new Map(run.outputs);
-  for (const stream of [1, 2])
-    outputs.set(stream, (data) => {
-      if (printed[stream]!.length < 16_384)
-        printed[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
-    });
+  const printed = { stdout: '', stderr: '' };
+  const collect = (stream: keyof typeof printed) => (data: string | Uint8Array) => {
+    if (printed[stream].length >= maxOutput) return;
+    printed[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
+  };
+  const outputs = new Map(run.outputs).set(1, collect('stdout')).set(2, collect('stderr'));
+  const curl = curlCommand(request);
   const exec = ['/usr/bin/kubectl', 'exec', metadata.name, `--namespace=${metadata.namespace}`, '--', ...curl];
   await run.words(exec, { ...quietly(run), outputs, input: Input.empty(), internal: true });
-  const [, status, head = '', body] = /^HTTP\/[\d.]+ (\d+)(.*?)\r?\n\r?\n(.*)/s.exec(printed[1]!) ?? [];
-  if (status) return { response: { status: Number(status), location: /^location: *(\S+)/im.exec(head)?.[1], body } };
-  const error = /^curl: (\((?![1-4]\))\d+\) .*)/m.exec(printed[2]!)?.[1];
+
+  const { status, head = '', body } = httpResponse.exec(printed.stdout)?.groups ?? {};
+  if (status) {
+    const location = locationHeader.exec(head)?.groups?.url;
+    return { response: { status: Number(status), location, body } };
+  }
+  const error = curlFailure.exec(printed.stderr)?.groups?.error;
   return error === undefined ? undefined : { failure: failureOf(parseCurlError(error)) };
 }
 
 /** Whether a TCP connection from the pod is seen to fail. It sends no request. */
 export async function cannotConnect({ target }: Exchange, { metadata }: Pod, run: CommandContext): Promise<boolean> {
   const { cluster } = run.io;
+  if (!cluster) return false;
   const from = { namespace: metadata.namespace ?? 'default', pod: metadata.name };
   const destination = `tcp://${target.address}:${target.port}`;
-  const path = cluster && (await tracePacketPath(cluster, { ...from, destination }, run.signal).catch(() => undefined));
+  const path = await tracePacketPath(cluster, { ...from, destination }, run.signal).catch(() => undefined);
   return path !== undefined && !path.client?.connected;
 }
 
 export async function sendFromPod(request: Request, pod: Pod, run: CommandContext): Promise<Exchange> {
   const exchange = exchangeOf(request, run.io.clock.now());
-  const untraced = await trace(request, pod, run).then(
-    (observed) => void Object.assign(exchange, observed, { steps: [...exchange.steps, ...observed.steps] }),
-    (error) => (error instanceof UntraceablePodError ? error : { reason: messageOf(error), isHollow: false }),
-  );
+  let untraced: { reason: string; isHollow: boolean } | undefined;
+  try {
+    const observed = await trace(request, pod, run);
+    Object.assign(exchange, observed, { steps: [...exchange.steps, ...observed.steps] });
+  } catch (error) {
+    untraced = error instanceof UntraceablePodError ? error : { reason: messageOf(error), isHollow: false };
+  }
   run.signal?.throwIfAborted();
   if (untraced === undefined) return exchange;
   if (run.io.cluster?.clock.paused) return { ...exchange, notes: [pausedNote] };
+
   const outcome = await execCurl(request, pod, run);
   run.signal?.throwIfAborted();
   const note = outcome

@@ -9,12 +9,14 @@ import { abortable } from '../../../lib/async/abortable.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
 import type { CommandContext } from '../../command.ts';
 import { type Attempt, send } from '../curl/curl.ts';
-import { CurlError } from '../curl/errors.ts';
 import type { Request } from '../curl/options.ts';
 import { listerOf, publishedHosts } from '../curl/published-hosts.ts';
 import { isLoopback, type Peer, type Route } from '../curl/routing.ts';
-import { exchangeOf, failureOf, pausedNote, timeoutSeconds } from './exchange.ts';
+import { exchangeOf, failureOf, pausedNote, timeoutError, timeoutSeconds } from './exchange.ts';
 import { kubectlJson, quietly } from './kubectl.ts';
+
+const maxBodyBytes = 1024;
+const ipv4Address = /^[\d.]+$/;
 
 const routeDescriptions: Record<NonNullable<Peer['via']>, (name: string, port?: number) => string> = {
   'port-forward': (name, port) =>
@@ -27,16 +29,21 @@ const routeDescriptions: Record<NonNullable<Peer['via']>, (name: string, port?: 
   backend: (name) => `matches an Ingress rule for the Service ${name}, which is called through the API server's proxy`,
 };
 
+function describeRoute(route: Route): string | undefined {
+  const { via, namespace, name, port } = route.peer ?? {};
+  if (via) return routeDescriptions[via](`${namespace}/${name}`, port);
+  if ('direct' in route && route.direct) return 'leads to the API server';
+  if ('outside' in route) return 'is outside the cluster, so the browser or the local server fetches it';
+  return undefined;
+}
+
 function routeSteps({ target: { address, port } }: Exchange, route: Route): Step[] {
-  const { via, namespace, name, port: to } = route.peer ?? {};
-  const description = via
-    ? routeDescriptions[via](`${namespace}/${name}`, to)
-    : 'direct' in route && route.direct
-      ? 'leads to the API server'
-      : 'outside' in route && 'is outside the cluster, so the browser or the local server fetches it';
+  const description = describeRoute(route);
   if (!description) return [];
   const connect: Step = { layer: 'connect', text: `${address}:${port} ${description}.` };
-  if (!via || isLoopback(address) || /^[\d.]+$/.test(address) || via === 'nodePort') return [connect];
+  const via = route.peer?.via;
+  if (!via || via === 'nodePort' || isLoopback(address) || ipv4Address.test(address)) return [connect];
+
   const wildcard = wildcardDnsAddress(address);
   const text = wildcard
     ? `${address} is a wildcard DNS name for ${wildcard}.`
@@ -48,10 +55,8 @@ async function knownHosts({ io }: CommandContext): Promise<string[]> {
   const list = listerOf(io);
   const ingresses = await list<Ingress>('/apis/networking.k8s.io/v1/ingresses');
   const published = await publishedHosts(list, await list<Service>('/api/v1/services'));
-  return [
-    ...ingresses.flatMap(({ spec }) => spec.rules?.flatMap(({ host }) => host ?? []) ?? []),
-    ...published.map(({ hostname }) => hostname),
-  ];
+  const rules = ingresses.flatMap(({ spec }) => spec.rules ?? []);
+  return [...rules.flatMap(({ host }) => host ?? []), ...published.map(({ hostname }) => hostname)];
 }
 
 export async function describeAttempt(attempt: Attempt, run: CommandContext): Promise<Exchange> {
@@ -65,13 +70,12 @@ export async function describeAttempt(attempt: Attempt, run: CommandContext): Pr
     const object = via ? undefined : await kubectlJson(get, quietly(run));
     exchange.peer = object ? keyOf(object) : peer;
   }
-  const failure = error === undefined ? undefined : failureOf(error);
-  return {
-    ...exchange,
-    external: route !== undefined && 'outside' in route,
-    ...(failure ? { failure } : response && { response }),
-    ...(failure?.layer === 'dns' && { knownHosts: await knownHosts(run).catch(() => []) }),
-  };
+
+  exchange.external = route !== undefined && 'outside' in route;
+  if (error !== undefined) exchange.failure = failureOf(error);
+  else if (response) exchange.response = response;
+  if (exchange.failure?.layer === 'dns') exchange.knownHosts = await knownHosts(run).catch(() => []);
+  return exchange;
 }
 
 export async function sendFromTerminal(request: Request, run: CommandContext): Promise<Exchange> {
@@ -83,24 +87,28 @@ export async function sendFromTerminal(request: Request, run: CommandContext): P
   let isPaused = false;
   const onRoute = (route: Route) => {
     attempt.route = route;
-    // A custom header would need a CORS preflight.
-    if ('outside' in route) request.headers.delete('x-request-id');
-    else if (cluster?.clock.paused && !('problem' in route || route.direct)) {
+    if ('outside' in route) {
+      // A custom header would need a CORS preflight.
+      request.headers.delete('x-request-id');
+      return;
+    }
+    const needsRunningCluster = !('problem' in route) && !route.direct;
+    if (needsRunningCluster && cluster?.clock.paused) {
       isPaused = true;
       throw new Error(pausedNote);
     }
   };
+
   try {
     const { response } = await abortable(send(request, run, signal, onRoute), signal);
     attempt.response = { status: response.status, location: response.headers.get('location') ?? undefined };
     if (response.status >= 400) {
       const { value } = await chunksOf(response, signal).next();
-      attempt.response.body = new TextDecoder().decode(value?.subarray(0, 1024));
+      attempt.response.body = new TextDecoder().decode(value?.subarray(0, maxBodyBytes));
     }
   } catch (error) {
     run.signal?.throwIfAborted();
-    if (!isPaused && !attempt.response)
-      attempt.error = signal.aborted ? new CurlError(28, `No response within ${timeoutSeconds} s`) : error;
+    if (!isPaused && !attempt.response) attempt.error = signal.aborted ? timeoutError() : error;
   } finally {
     deadline.cancel();
     finished.abort();

@@ -5,7 +5,8 @@ import type { PageMistake } from '../../../explain/cluster-reader.ts';
 const byCluster = new WeakMap<object, Map<string, PageMistake>>();
 
 export function pageMistakesOf(cluster: object | undefined): Map<string, PageMistake> {
-  const mistakes = (cluster && byCluster.get(cluster)) ?? new Map();
-  if (cluster) byCluster.set(cluster, mistakes);
+  if (!cluster) return new Map();
+  const mistakes = byCluster.get(cluster) ?? new Map();
+  byCluster.set(cluster, mistakes);
   return mistakes;
 }

@@ -2,7 +2,17 @@
 
 import { describeChecks, type Explanation, type Fix, type ObjectKey } from '../../../explain/explanation.ts';
 
-const toNext = (fix: Fix | undefined) => fix && { advice: fix.text, command: fix.command };
+const maxLogCommands = 2;
+
+export const toNext = (fix: Fix | undefined) => fix && { advice: fix.text, command: fix.command };
+
+/** Ends a report with its next step. It quotes logs and responses, whose escape sequences must not reach the terminal. */
+export function reportText(body: string[], next: ReturnType<typeof toNext>): string {
+  const lines = body.filter(Boolean);
+  if (next) lines.push(`Next: ${next.advice}`);
+  if (next?.command) lines.push(`  ${next.command}`);
+  return lines.map((line) => `${line.replace(/\p{Cc}/gu, ' ')}\n`).join('');
+}
 
 export function toReport(
   { kind, metadata }: { kind?: string; metadata: Partial<Pick<ObjectKey, 'namespace' | 'name'>> },
@@ -32,22 +42,23 @@ export function toReport(
 
 export function format(report: ReturnType<typeof toReport>): string {
   const { object, state, summary, details, next, evidence } = report;
+  const verdict = state === 'ok' ? 'no problem found' : state;
+  const lines = [`${object.kind} ${object.name}: ${verdict}`, summary, ...details.map((detail) => `- ${detail}`)];
+
   const further = evidence.filter(({ text }) => !summary.includes(text));
-  const logs = new Set(
-    evidence.flatMap(({ log }) => (log ? `kubectl logs ${log.pod} -n ${log.namespace} -c ${log.container}` : [])),
-  );
-  logs.delete(next?.command ?? '');
-  const lines = [
-    `${object.kind} ${object.name}: ${state === 'ok' ? 'no problem found' : state}`,
-    summary,
-    ...details.map((detail) => `- ${detail}`),
-    further.length > 0 && 'Recorded failures:',
-    ...further.map(({ text, next: own }) => `- ${text}${own && own.advice !== next?.advice ? ` ${own.advice}` : ''}`),
-    state === 'ok' && describeChecks(report),
-    ...[...logs].slice(0, 2).map((command) => `Log: ${command}`),
-    next && `Next: ${next.advice}`,
-    next?.command && `  ${next.command}`,
-  ];
-  // A diagnosis quotes container logs, whose escape sequences must not reach the terminal.
-  return lines.map((line) => (line ? `${line.replace(/\p{Cc}/gu, ' ')}\n` : '')).join('');
+  if (further.length > 0) lines.push('Recorded failures:');
+  for (const { text, next: own } of further) {
+    const hasOwnAdvice = own && own.advice !== next?.advice;
+    lines.push(hasOwnAdvice ? `- ${text} ${own.advice}` : `- ${text}`);
+  }
+  const checks = state === 'ok' ? describeChecks(report) : undefined;
+  if (checks) lines.push(checks);
+
+  const logCommands = new Set<string>();
+  for (const { log } of evidence) {
+    if (log) logCommands.add(`kubectl logs ${log.pod} -n ${log.namespace} -c ${log.container}`);
+  }
+  if (next?.command) logCommands.delete(next.command);
+  for (const command of [...logCommands].slice(0, maxLogCommands)) lines.push(`Log: ${command}`);
+  return reportText(lines, next);
 }

@@ -2,6 +2,7 @@
 
 import { formatDuration, type ObjectKey } from '../../../explain/explanation.ts';
 import type { RequestExplanation } from '../../../explain/request/model.ts';
+import { reportText, toNext } from './report.ts';
 
 /** `command` stands for a request whose URL is not known. */
 type RequestKey = { method?: string; url?: string; command?: string; from?: ObjectKey | undefined };
@@ -17,33 +18,31 @@ export const toRequestReport = (
   steps: steps.map(({ layer, text, failed = false }) => ({ layer, text, failed })),
   summary: sentence,
   details: facts ?? [],
-  next: fix && { advice: fix.text, command: fix.command },
+  next: toNext(fix),
   related: about,
 });
 
 /** `ageSeconds`: for a bare `why`, how long ago the request failed. */
 export type RequestReport = ReturnType<typeof toRequestReport> & { ageSeconds?: number };
 
-export function formatRequest({
-  request,
-  state,
-  warning,
-  steps,
-  summary,
-  details,
-  next,
-  ageSeconds,
-}: RequestReport): string {
+export function formatRequest(report: RequestReport): string {
+  const { request, state, warning, steps, summary, details, next, ageSeconds } = report;
+  const lines: string[] = [];
+  if (ageSeconds !== undefined) {
+    lines.push(`The last failed request in this terminal, ${formatDuration(ageSeconds * 1000)} ago:`);
+  }
+
   const { method, url, command, from } = request;
-  const lines = [
-    ageSeconds !== undefined && `The last failed request in this terminal, ${formatDuration(ageSeconds * 1000)} ago:`,
-    `${command ?? `${method} ${url}`}${from ? ` from pod ${from.namespace}/${from.name}` : ''}: ${warning ? 'warning' : state}`,
-    ...steps.map(({ layer, text, failed }) => `${failed ? '✗' : ' '} ${layer.padEnd(8)}  ${text}`),
-    state === 'failed' ? `Cause: ${summary}` : summary,
-    ...details.map((detail) => `- ${detail}`),
-    next && `Next: ${next.advice}`,
-    next?.command && `  ${next.command}`,
-  ];
-  // Steps quote responses, whose escape sequences must not reach the terminal.
-  return lines.map((line) => (line ? `${line.replace(/\p{Cc}/gu, ' ')}\n` : '')).join('');
+  const title = command ?? `${method} ${url}`;
+  const origin = from ? ` from pod ${from.namespace}/${from.name}` : '';
+  const verdict = warning ? 'warning' : state;
+  lines.push(`${title}${origin}: ${verdict}`);
+
+  for (const { layer, text, failed } of steps) {
+    const marker = failed ? '✗' : ' ';
+    lines.push(`${marker} ${layer.padEnd(8)}  ${text}`);
+  }
+  lines.push(state === 'failed' ? `Cause: ${summary}` : summary);
+  for (const detail of details) lines.push(`- ${detail}`);
+  return reportText(lines, next);
 }

@@ -15,10 +15,11 @@ import { readOptions } from '../curl/options.ts';
 import { parseResolve } from '../curl/overrides.ts';
 import { podOf } from './from-pod.ts';
 import { kubectlJson, quietly } from './kubectl.ts';
+import { explainLastFailure } from './last-failure.ts';
 import { liveReader } from './reader.ts';
 import { format, toReport } from './report.ts';
 import { formatRequest } from './request-report.ts';
-import { explainKnownFailure, explainLastFailure, sendAndExplain } from './requests.ts';
+import { explainKnownFailure, sendAndExplain } from './requests.ts';
 import { serviceUrl, urlProblem } from './url.ts';
 
 const curlFlags = [
@@ -51,6 +52,14 @@ const tree: CommandNode = {
 
 /** Without a scheme, `a.b/c` is a KIND/NAME, so a URL needs a port, an IP address or localhost. */
 const looksLikeUrl = /^(?:[a-z][a-z\d+.-]*:\/\/|(?:localhost|[\d.]+|[^/]+:\d+)(?:\/|$))/i;
+const looksLikeHostName = /^[\w-]+\.\w/;
+const kindAndName = /^\w[\w.-]*\/[^/]+$/;
+const nameWithOptionalKind = /^(?:\w[\w.-]*\/)?\w[\w.-]*$/;
+const dottedKind = /^[^/]*\./;
+const serviceTarget = /^(?:svc|services?)\/[^/]+$/i;
+/** Objects that a user may mistake for the destination of a request. */
+const nonServiceTarget = /^(?:po|pods?|deploy|deployments?|sts|ds|ing|ingress)\/[^/]+$/;
+const headerName = /^[\w!#$%&'*+.^`|~-]+:/;
 
 const restartWarning =
   'Warning: the nodes are restarting after a reload, so the status below may be out of date. Try again shortly.\n';
@@ -58,48 +67,106 @@ const restartWarning =
 const get = <T = KubeObject>(target: string, flags: Flags, run: CommandContext) =>
   kubectlJson<T>(['get', target, `--namespace=${flags.string('namespace')}`], run);
 
-const schemeHint = (target: string) => `For a URL, add the scheme: why ${shellQuote(`http://${target}`)}`;
+function schemeHint(target: string): string {
+  const url = shellQuote(`http://${target}`);
+  return `For a URL, add the scheme: why ${url}`;
+}
 
 /** `a.b/c` is either a resource with its API group, or a URL without a scheme. */
 async function isUnknownGroup(target: string, flags: Flags, run: CommandContext): Promise<boolean> {
-  if (!/^[^/]*\./.test(target)) return false;
+  if (!dottedKind.test(target)) return false;
   const errors: string[] = [];
-  const outputs = new Map(run.outputs).set(2, (data) => void errors.push(String(data)));
+  const outputs = new Map(run.outputs).set(2, (data) => {
+    errors.push(String(data));
+  });
   await get(target, flags, { ...quietly(run), outputs });
   return errors.join('').includes("doesn't have a resource type");
+}
+
+/** Validates the flags that `why` shares with curl, and returns them as curl's arguments. */
+function curlArguments(flags: Flags): string[] {
+  const malformed = flags.list('header').find((header) => !headerName.test(header));
+  if (malformed !== undefined) throw new Error(`invalid header ${JSON.stringify(malformed)}; use -H 'NAME: VALUE'`);
+  const invalid = flags.list('resolve').find((entry) => !attempt(() => parseResolve(entry)));
+  if (invalid !== undefined) throw new Error(`invalid --resolve '${invalid}'; use HOST:PORT:ADDRESS`);
+
+  const args: string[] = [];
+  for (const { name, kind } of curlFlags) {
+    if (kind !== 'bool') {
+      for (const value of flags.list(name)) args.push(`--${name}`, value);
+    } else if (flags.bool(name)) {
+      args.push(`--${name}`);
+    }
+  }
+  return args;
 }
 
 /** Undefined if the pod of --from cannot be read. */
 async function explainUrl(url: string, flags: Flags, run: CommandContext) {
   const problem = urlProblem(url);
   if (problem) throw new Error(problem);
-  const options = curlFlags.flatMap(({ name, kind }) =>
-    kind === 'bool' ? (flags.bool(name) ? `--${name}` : []) : flags.list(name).flatMap((value) => [`--${name}`, value]),
-  );
-  const malformed = flags.list('header').find((header) => !/^[\w!#$%&'*+.^`|~-]+:/.test(header));
-  if (malformed !== undefined) throw new Error(`invalid header ${JSON.stringify(malformed)}; use -H 'NAME: VALUE'`);
-  const invalid = flags.list('resolve').find((entry) => !attempt(() => parseResolve(entry)));
-  if (invalid !== undefined) throw new Error(`invalid --resolve '${invalid}'; use HOST:PORT:ADDRESS`);
-  const request = await readOptions([...options, '--url', url], run);
+  const request = await readOptions([...curlArguments(flags), '--url', url], run);
   if (!flags.changed('from')) {
     await waitForControllers({ ...run.io, signal: run.signal });
-    return (
-      (await explainKnownFailure(request, run)) ?? sendAndExplain(request, run, undefined, flags.string('namespace'))
-    );
+    const known = await explainKnownFailure(request, run);
+    return known ?? sendAndExplain(request, run, undefined, flags.string('namespace'));
   }
+
   const from = flags.string('from');
-  if (!/^(?:\w[\w.-]*\/)?\w[\w.-]*$/.test(from)) throw new Error('--from needs POD or KIND/NAME');
+  if (!nameWithOptionalKind.test(from)) throw new Error('--from needs POD or KIND/NAME');
   const object = await get(from.includes('/') ? from : `pod/${from}`, flags, run);
   return object && sendAndExplain(request, run, await podOf(object, run), object.metadata.namespace);
+}
+
+function usageError(message: string, run: CommandContext): number {
+  err(run, `why: ${message}\nUsage: why [KIND/NAME | URL [--from POD]]. See why --help.\n`);
+  return 2;
+}
+
+function print<Report>(report: Report, asText: (report: Report) => string, flags: Flags, run: CommandContext): number {
+  run.signal?.throwIfAborted();
+  if (run.io.nodeRestart?.isConfirmed) err(run, restartWarning);
+  const isJson = flags.string('output') === 'json';
+  out(run, isJson ? `${JSON.stringify(report, null, 2)}\n` : asText(report));
+  return 0;
+}
+
+async function whyRequest(args: string[], flags: Flags, run: CommandContext): Promise<number> {
+  let [url = ''] = args;
+  const target = args.join('/');
+  if (serviceTarget.test(target)) {
+    const service = await get<Service>(target, flags, run);
+    if (!service) return 1;
+    url = serviceUrl(service);
+  } else if (args.length !== 1 || nonServiceTarget.test(url)) {
+    return usageError('expected one URL, or svc/NAME', run);
+  }
+  const report = await explainUrl(url, flags, run);
+  return report ? print(report, formatRequest, flags, run) : 1;
+}
+
+async function whyObject(args: string[], flags: Flags, run: CommandContext): Promise<number> {
+  const target = args.join('/');
+  if (!kindAndName.test(target)) {
+    const lacksScheme = args.length === 1 && looksLikeHostName.test(target);
+    const hint = lacksScheme ? `. ${schemeHint(target)}` : ', or a URL with http:// or https://';
+    return usageError(`expected one KIND/NAME${hint}`, run);
+  }
+  if (await isUnknownGroup(target, flags, run)) {
+    err(run, `why: the server doesn't have a resource type "${target.split('/')[0]}". ${schemeHint(target)}\n`);
+    return 1;
+  }
+
+  // kubectl resolves short names and the context's namespace, and reports NotFound and Forbidden.
+  const object = await get(target, flags, run);
+  if (!object) return 1;
+  const diagnosis = await explain(liveReader(run.io), keyOf(object));
+  return print(toReport(object, diagnosis), format, flags, run);
 }
 
 async function runWhy(words: string[], run: CommandContext): Promise<number> {
   const { flags, parse, help } = findCall(tree, words);
   const { args } = parse();
-  const usageError = (message: string) => {
-    err(run, `why: ${message}\nUsage: why [KIND/NAME | URL [--from POD]]. See why --help.\n`);
-    return 2;
-  };
   if (flags.bool('help')) {
     out(run, help());
     return 0;
@@ -107,38 +174,13 @@ async function runWhy(words: string[], run: CommandContext): Promise<number> {
   if (run.io.inExam) throw new Error('diagnoses are off during an exam. They return once your work is marked.');
   const output = flags.string('output');
   if (output && output !== 'json') throw new Error(`unknown output format ${JSON.stringify(output)}; use -o json`);
-  const print = <Report>(report: Report, asText: (report: Report) => string) => {
-    run.signal?.throwIfAborted();
-    if (run.io.nodeRestart?.isConfirmed) err(run, restartWarning);
-    out(run, output ? `${JSON.stringify(report, null, 2)}\n` : asText(report));
-    return 0;
-  };
-  const [first = ''] = args;
-  const target = args.join('/');
-  if (looksLikeUrl.test(first) || ['from', ...curlFlags.map(({ name }) => name)].some((name) => flags.changed(name))) {
-    const isService = /^(?:svc|services?)\/[^/]+$/i.test(target);
-    if (!isService && (args.length !== 1 || /^(?:po|pods?|deploy|deployments?|sts|ds|ing|ingress)\/[^/]+$/.test(first)))
-      return usageError('expected one URL, or svc/NAME');
-    const service = isService ? await get<Service>(target, flags, run) : undefined;
-    if (isService && !service) return 1;
-    const report = await explainUrl(service ? serviceUrl(service) : first, flags, run);
-    return report ? print(report, formatRequest) : 1;
-  }
-  if (args.length === 0) {
-    const report = await explainLastFailure(run);
-    return typeof report === 'string' ? usageError(report) : print(report, formatRequest);
-  }
-  if (!/^\w[\w.-]*\/[^/]+$/.test(target))
-    return usageError(
-      `expected one KIND/NAME${args.length === 1 && /^[\w-]+\.\w/.test(first) ? `. ${schemeHint(first)}` : ', or a URL with http:// or https://'}`,
-    );
-  if (await isUnknownGroup(target, flags, run)) {
-    err(run, `why: the server doesn't have a resource type "${target.split('/')[0]}". ${schemeHint(target)}\n`);
-    return 1;
-  }
-  // kubectl resolves short names and the context's namespace, and reports NotFound and Forbidden.
-  const object = await get(target, flags, run);
-  return object ? print(toReport(object, await explain(liveReader(run.io), keyOf(object))), format) : 1;
+
+  const hasRequestFlag = flags.changed('from') || curlFlags.some(({ name }) => flags.changed(name));
+  if (hasRequestFlag || looksLikeUrl.test(args[0] ?? '')) return whyRequest(args, flags, run);
+  if (args.length > 0) return whyObject(args, flags, run);
+
+  const last = await explainLastFailure(run);
+  return last.ok ? print(last.report, formatRequest, flags, run) : usageError(last.reason, run);
 }
 
 export const why: ShellCommand = (words, run) =>

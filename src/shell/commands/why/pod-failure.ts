@@ -1,0 +1,148 @@
+// Explains a request that failed in a pod, from the container's command and output.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { type ClusterReader, find } from '../../../explain/cluster-reader.ts';
+import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
+import { explainConnection } from '../../../explain/diagnose/network/connection.ts';
+import { interruption } from '../../../explain/request/backend.ts';
+import type { Exchange, Failure, RequestExplanation } from '../../../explain/request/model.ts';
+import { reasonNotToRepeat } from '../../../explain/request/repetition.ts';
+import type { CommandContext } from '../../command.ts';
+import { readOptions } from '../curl/options.ts';
+import { type ClientCommand, clientCommands } from './client-command.ts';
+import { exchangeOf, failureOf, parseCurlError } from './exchange.ts';
+import { httpError, isFailureLine } from './failed-requests.ts';
+import { cannotConnect, podOf } from './from-pod.ts';
+import { flagsIn } from './kubectl-flags.ts';
+import { liveReader } from './reader.ts';
+import { type RequestReport, toRequestReport } from './request-report.ts';
+import {
+  contextOf,
+  type FailedIn,
+  notRepeated,
+  onlyGet,
+  recentMs,
+  repeated,
+  reportOn,
+  sendAndExplain,
+} from './requests.ts';
+
+/** The time that `kubectl exec` may add to a request. */
+const execMs = 5000;
+const terminalControl = /\x1b\[[\d;?]*[A-Za-z]|\r/g;
+/** The output of nc, ping and nslookup. */
+const nonHttpOutput = /^(?:nc|ping|nslookup|\d+ packets|\*\*|;;)/;
+const maxContextLines = 20;
+
+/** Stands in for a pod that is gone, as after `kubectl run --rm`. */
+function formerPod({ args, speaker: { namespace, pod: name } }: FailedIn<'pod'>): Pod {
+  const given = flagsIn(args, 'l|labels=').at(-1)?.value ?? `run=${name}`;
+  const labels = Object.fromEntries(given.split(',').map((pair) => pair.split('=')));
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, labels }, spec: { containers: [] } };
+}
+
+function outcomeOf(line: string): Pick<Exchange, 'response' | 'failure'> {
+  const status = Number(httpError.exec(line)?.groups?.status);
+  if (status) return { response: { status } };
+  if (line.startsWith('curl: ')) return { failure: failureOf(parseCurlError(line.slice('curl: '.length))) };
+
+  const { of } = parseClientError(line) ?? {};
+  let layer: Failure['layer'] = 'connect';
+  if (of === 'name') layer = 'dns';
+  else if (of === 'reset' || of === 'silence' || !line) layer = 'response';
+  return { failure: { layer, message: line || 'The command printed no error', unanswered: of === 'silence' } };
+}
+
+/** The pod's command, the last line of its output that reports a failure (or ''), and the lines before that one. */
+function parseOutput({ args, speaker, output }: FailedIn<'pod'>) {
+  const lines = output.replace(terminalControl, '').split('\n');
+  const at = lines.findLastIndex(isFailureLine);
+  const line = lines[at] ?? '';
+  const before = lines.slice(0, Math.max(at, 0));
+  const command = args.includes('--') ? args.slice(args.indexOf('--') + 1) : speaker.command;
+  return { command, line, before, clientError: parseClientError(line) };
+}
+
+type ParsedOutput = ReturnType<typeof parseOutput>;
+
+/** The call of curl or wget for the host that the error names, or else the last one. */
+function failedCall({ command, line, before, clientError }: ParsedOutput): ClientCommand | undefined {
+  if (nonHttpOutput.test(line)) return undefined;
+  const calls = clientCommands(command, before.join('\n'));
+  const host = clientError?.host;
+  return calls.findLast((each) => host && each?.url.includes(host)) ?? calls.at(-1);
+}
+
+async function reasonNotToRepeatIn(
+  pod: Pod,
+  args: string[],
+  exchange: Exchange & { duration: number },
+  run: CommandContext,
+): Promise<string | undefined> {
+  // Only `kubectl exec` without a terminal ends with its request, and it adds some time of its own.
+  const isTimed = args.includes('exec') && flagsIn(args, 'i|stdin t|tty').length === 0;
+  const duration = isTimed ? exchange.duration - execMs : 0;
+  const reason = await reasonNotToRepeat(await contextOf(exchange, run, pod), duration);
+  // wget's timeout does not say whether it had connected.
+  if (reason && exchange.failure?.unanswered && (await cannotConnect(exchange, pod, run))) return undefined;
+  return reason;
+}
+
+/** Explains a failure whose request could not be recovered from the command. */
+async function explainOutput(
+  reader: ClusterReader,
+  failed: FailedIn<'pod'>,
+  parsed: ParsedOutput,
+): Promise<RequestReport> {
+  const { namespace, pod: name } = failed.speaker;
+  const { command, line, before, clientError } = parsed;
+  const context = { namespace, pod: name, before: [command.join(' '), ...before.slice(-maxContextLines)] };
+  const sentence = clientError && (await explainConnection(reader, { ...context, clientError, time: failed.time }));
+  const { failure, response } = outcomeOf(line);
+  const explanation: RequestExplanation = {
+    state: 'failed',
+    steps: [{ layer: failure?.layer ?? 'response', text: failure?.message ?? `${response?.status}`, failed: true }],
+    sentence: sentence ?? 'The destination of that request could not be determined from the command.',
+    ...(!sentence && { fix: { text: `Name it: why URL --from ${name} -n ${namespace}` } }),
+  };
+  return toRequestReport({ command: command.join(' '), from: { kind: 'Pod', namespace, name } }, explanation);
+}
+
+/** With `onlyIfFailing`, undefined unless the request is repeated and fails. */
+export async function explainInPod(failed: FailedIn<'pod'>, run: CommandContext, { onlyIfFailing = false } = {}) {
+  const { namespace, pod: name } = failed.speaker;
+  const parsed = parseOutput(failed);
+  const call = failedCall(parsed);
+  const reader = liveReader(run.io);
+  const existing = await find<Pod>(reader, { kind: 'Pod', namespace, name });
+  // If either fails, the request is not repeated.
+  const running = existing && (await podOf(existing, run).catch(() => undefined));
+  const request = call && (await readOptions([...call.options, '--url', call.url], run).catch(() => undefined));
+  if (!request) return onlyIfFailing ? undefined : explainOutput(reader, failed, parsed);
+
+  const caller = existing ?? formerPod(failed);
+  const started = Math.max(failed.started, failed.time - recentMs);
+  const exchange = {
+    ...exchangeOf({ ...request, method: call.method }, started),
+    ...outcomeOf(parsed.line),
+    duration: failed.time - started,
+  };
+
+  let reason: string | undefined;
+  if (!call.isRepeatable) reason = onlyGet;
+  else if (!running) reason = `the pod ${name} no longer runs`;
+  else reason = await reasonNotToRepeatIn(running, failed.args, exchange, run);
+
+  if (running && !reason) {
+    const report = await sendAndExplain(request, run, running, namespace);
+    if (onlyIfFailing) return report.state === 'failed' ? report : undefined;
+    if (report.steps.length > 0) return repeated(report, parsed.line);
+  }
+  if (onlyIfFailing) {
+    if (!running) return undefined;
+    const interrupted = await interruption(await contextOf(exchange, run, running));
+    if (!interrupted) return undefined;
+  }
+  const report = await reportOn([exchange], run, caller, namespace);
+  return reason ? notRepeated(report, reason) : report;
+}
