@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { notableLines } from '../../cri/inspection.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { meshRequests } from '../addons/istio/requests.ts';
-import type { Recorded } from '../addons/proxies/evidence.ts';
 import { missedRule } from '../addons/proxies/missed-rules.ts';
+import type { Recorded } from '../addons/proxies/recorded.ts';
 import type { ProxiedRequest } from '../evidence/proxied-request.ts';
 import { explainRequest } from '../request/explain-request.ts';
 import { diagnose, fakeCluster, object, type PodOptions, pod, service, tcp } from '../testing/fake-cluster.ts';
@@ -124,7 +124,10 @@ test.each([
 test('a rule for a header that got no traffic is a fact, not a warning', () => {
   const match = [{ headers: { user: { exact: 'ann' } } }];
   const route = object('VirtualService', 'web', { spec: { http: [{ match }, {}] } });
-  expect(missedRule(route, Array(3).fill(request('/', 'spec.http[1]')))).toMatch(/^None of the last 3 requests/);
+  expect(missedRule(route, Array(3).fill(request('/', 'spec.http[1]')))).toEqual({
+    type: 'fact',
+    text: expect.stringMatching(/^None of the last 3 requests/),
+  });
 });
 
 test('an exact rule beside a prefix rule for the same path is no mistake', () => {

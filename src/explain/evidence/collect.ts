@@ -35,7 +35,7 @@ const unreadable = (error: unknown): Collected => ({
   facts: [`Some records could not be read (${messageOf(error)}), so this diagnosis may be incomplete.`],
 });
 
-/** "3 times, last 5s ago". Undefined for a single occurrence without a time. */
+/** "3 times, last 5 s ago". Undefined for a single occurrence without a time. */
 function describeOccurrences(count: number, time: number | undefined, now: number): string | undefined {
   if (!time) return count > 1 ? `${count} times` : undefined;
   const age = formatDuration(now - time);

@@ -2,6 +2,9 @@
 
 import type { Finding, ObjectKey } from '../explanation.ts';
 
+/** nginx's status for a client that disconnected before the response. */
+export const clientClosedRequest = 499;
+
 export interface ProxiedRequest {
   proxy: { namespace: string; pod: string; container: string };
   role: 'ingress controller' | 'gateway' | 'client sidecar' | 'server sidecar';

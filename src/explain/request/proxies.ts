@@ -3,7 +3,7 @@
 import { splitKind } from '../../api/qualified-kind.ts';
 import { addonDiagnoses, addonDisplayNames } from '../addons/registry.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
-import type { ProxiedRequest } from '../evidence/proxied-request.ts';
+import { clientClosedRequest, type ProxiedRequest } from '../evidence/proxied-request.ts';
 import { formatList } from '../explanation.ts';
 import type { Exchange, Step } from './model.ts';
 
@@ -11,8 +11,6 @@ import type { Exchange, Step } from './model.ts';
 export const skewMs = 2000;
 const lookBackWithIdMs = 60_000;
 const lookBackWithoutIdMs = 10 * skewMs;
-/** nginx's status for a client that disconnected before the response. */
-const clientClosedRequest = 499;
 /** The order of proxies that recorded the same time. */
 const roles: ProxiedRequest['role'][] = ['client sidecar', 'ingress controller', 'gateway', 'server sidecar'];
 

@@ -9,6 +9,9 @@ import { type Explanation, type Finding, finding } from '../../explanation.ts';
 import type { AddonDiagnoses } from '../registry.ts';
 import { daemonOn, lossTowards, overlayLoss } from './overlay.ts';
 
+/** The greedy start selects the last such error in a log. */
+const routeError = /.*Error adding route to (?<subnet>\S+) via (?<gateway>\S+): Nexthop has invalid gateway/s;
+
 const checkDaemon = (pod: Pod | undefined) =>
   pod
     ? { text: 'Read its log.', command: `kubectl logs ${argsOf(pod)}` }
@@ -21,15 +24,20 @@ async function waitingForSubnet(reader: ClusterReader, pod: Pod): Promise<Explan
     ({ type, status }) => type === 'PodReadyToStartContainers' && status === 'False',
   );
   if (!spec.nodeName || !hasNoSandbox || metadata.deletionTimestamp) return undefined;
-  const [{ message = '' } = {}] = (await eventsAbout(reader, pod)).filter(({ reason }) => reason !== 'Scheduled');
+  const events = await eventsAbout(reader, pod);
+  const message = events.find(({ reason }) => reason !== 'Scheduled')?.message ?? '';
   if (!message.includes("'subnet.env' file")) return undefined;
+
   const daemon = await daemonOn(reader, spec.nodeName);
   const isFailing = daemon?.status?.containerStatuses?.some(
     ({ state }) => state?.waiting?.reason === 'CrashLoopBackOff',
   );
+  let daemonState = 'is starting';
+  if (!daemon) daemonState = 'is not running there';
+  else if (isFailing) daemonState = 'keeps crashing';
   return {
     state: !daemon || isFailing ? 'stuck' : 'waiting',
-    sentence: `It cannot start until flanneld on ${spec.nodeName} has written /run/flannel/subnet.env, and flanneld ${!daemon ? 'is not running there' : isFailing ? 'keeps crashing' : 'is starting'}.`,
+    sentence: `It cannot start until flanneld on ${spec.nodeName} has written /run/flannel/subnet.env, and flanneld ${daemonState}.`,
     facts: [message],
     fix: checkDaemon(daemon),
     ...(daemon && { about: keyOf({ ...daemon, kind: 'Pod' }) }),
@@ -38,16 +46,16 @@ async function waitingForSubnet(reader: ClusterReader, pod: Pod): Promise<Explan
 
 async function nodeWarnings(reader: ClusterReader, node: string): Promise<Finding[]> {
   const pod = await daemonOn(reader, node);
-  if (!pod || !isReady(pod))
+  if (!pod || !isReady(pod)) {
     return [
       {
         text: `flanneld is not running on ${node}. Its existing routes still work, but it gets none for new nodes, and after a reboot it cannot start pods.`,
         fix: checkDaemon(pod),
       },
     ];
+  }
   const lines = (await reader.logTail(pod, 'kube-flannel')) ?? [];
-  const [, subnet, gateway] =
-    /.*Error adding route to (\S+) via (\S+): Nexthop has invalid gateway/s.exec(lines.join('\n')) ?? [];
+  const { subnet, gateway } = routeError.exec(lines.join('\n'))?.groups ?? {};
   if (!subnet) return lossTowards(reader, [node]);
   return [
     finding(
@@ -67,9 +75,10 @@ export const diagnoses: AddonDiagnoses = {
     if (kind !== 'Service') return [];
     // A client whose DNS queries are lost never dials the Service, so there may be no evidence.
     const { pods } = await subjectOf(reader, kind, object);
-    return lossTowards(
-      reader,
-      pods.flatMap(({ spec }) => (!spec.hostNetwork && spec.nodeName) || []),
-    );
+    const nodes: string[] = [];
+    for (const { spec } of pods) {
+      if (spec.nodeName && !spec.hostNetwork) nodes.push(spec.nodeName);
+    }
+    return lossTowards(reader, nodes);
   },
 };

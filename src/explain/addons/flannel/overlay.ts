@@ -15,6 +15,8 @@ import type { PacketLoss } from '../../explanation.ts';
 type Backend = Pick<NetConf, 'backend' | 'port' | 'mtu'>;
 
 const ianaVxlanPort = 4789;
+const ethernetMtu = 1500;
+const vxlanConfig = /VXLAN config: .* Port=(?<port>\d+) .* MTU=(?<mtu>\d+)/;
 
 export const daemonOn = async (reader: ClusterReader, node: string) =>
   (await reader.list<Pod>('Pod', namespace)).find(({ spec }) => spec.nodeName === node);
@@ -26,7 +28,7 @@ async function runningBackend(reader: ClusterReader, node: string): Promise<Back
   const path = apiPath`/api/v1/namespaces/${namespace}/pods/${pod.metadata.name}`;
   const log = (await reader.readProxied(`${path}/log?container=kube-flannel&limitBytes=8192`, pod)) ?? '';
   if (log.includes('Backend type: host-gw')) return { backend: 'host-gw', port: 0, mtu: undefined };
-  const [, port, mtu] = /VXLAN config: .* Port=(\d+) .* MTU=(\d+)/.exec(log) ?? [];
+  const { port, mtu } = vxlanConfig.exec(log)?.groups ?? {};
   return port ? { backend: 'vxlan', port: Number(port), mtu: Number(mtu) } : undefined;
 }
 
@@ -38,13 +40,15 @@ async function rackOf(reader: ClusterReader, name: string): Promise<string | und
   return reader.underlay?.racks.find(({ subnet }) => containsCidr(subnet, `${ip}/32`))?.name;
 }
 
-function conflict({ backend, port, mtu = 1500 }: Backend, { blockedUdpPorts = [], mtu: limit = 1500 }: RouterFaults) {
-  if (backend === 'host-gw')
+function conflict({ backend, port, mtu = ethernetMtu }: Backend, faults: RouterFaults) {
+  const { blockedUdpPorts = [], mtu: limit = ethernetMtu } = faults;
+  if (backend === 'host-gw') {
     return {
       field: 'Type',
       text: "Pods in different racks cannot reach each other: Flannel's backend host-gw needs all nodes in one subnet.",
       advice: 'Set Backend.Type to vxlan',
     };
+  }
   const used = port || vxlanPort;
   if (blockedUdpPorts.includes(used)) {
     let open = ianaVxlanPort;
@@ -66,23 +70,25 @@ function conflict({ backend, port, mtu = 1500 }: Backend, { blockedUdpPorts = []
 export async function overlayLoss(reader: ClusterReader, from: string, to: string): Promise<PacketLoss | undefined> {
   const faults = reader.underlay?.faults;
   if (!faults) return undefined;
-  const racks = await Promise.all([from, to].map((node) => rackOf(reader, node)));
-  if (!racks.every(Boolean) || racks[0] === racks[1]) return undefined;
+  const [fromRack, toRack] = await Promise.all([rackOf(reader, from), rackOf(reader, to)]);
+  if (!fromRack || !toRack || fromRack === toRack) return undefined;
+
   const backends = await Promise.all([from, to].map((node) => runningBackend(reader, node)));
   const found = backends.map((each) => each && conflict(each, faults)).find(Boolean);
   if (!found) return undefined;
+
   const configMap = await find<ConfigMap>(reader, { kind: 'ConfigMap', namespace, name: configMapName });
   const configured = attempt(() => parseNetConf(configMap?.data?.['net-conf.json'] ?? ''));
-  const fix =
-    configured && conflict(configured, faults)?.field !== found.field
-      ? {
-          text: 'net-conf.json has changed, but flanneld reads it only when it starts. Restart it, unless a rollout is in progress.',
-          command: `kubectl rollout restart daemonset ${daemonSetName} -n ${namespace}`,
-        }
-      : {
-          text: `${found.advice} in net-conf.json and restart the DaemonSet ${daemonSetName}.`,
-          command: `kubectl edit configmap ${configMapName} -n ${namespace}`,
-        };
+  const isCorrected = configured && conflict(configured, faults)?.field !== found.field;
+  const fix = isCorrected
+    ? {
+        text: 'net-conf.json has changed, but flanneld reads it only when it starts. Restart it, unless a rollout is in progress.',
+        command: `kubectl rollout restart daemonset ${daemonSetName} -n ${namespace}`,
+      }
+    : {
+        text: `${found.advice} in net-conf.json and restart the DaemonSet ${daemonSetName}.`,
+        command: `kubectl edit configmap ${configMapName} -n ${namespace}`,
+      };
   return {
     text: found.text,
     fix: { ...fix, outsidePod: true },
@@ -92,10 +98,12 @@ export async function overlayLoss(reader: ClusterReader, from: string, to: strin
 
 /** What keeps pods on any other node from reaching those on `nodes`. */
 export async function lossTowards(reader: ClusterReader, nodes: readonly string[]): Promise<PacketLoss[]> {
-  for (const { metadata } of reader.underlay ? await reader.list('Node') : [])
+  if (!reader.underlay) return [];
+  for (const { metadata } of await reader.list('Node')) {
     for (const node of new Set(nodes)) {
       const loss = await overlayLoss(reader, metadata.name, node);
       if (loss) return [loss];
     }
+  }
   return [];
 }

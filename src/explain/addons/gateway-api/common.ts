@@ -28,20 +28,28 @@ export const isCurrent = (object: KubeObject, conditions: readonly Condition[] |
 const pipeToKubectl = (verb: string, manifest: object) =>
   `echo ${shellQuote(JSON.stringify(manifest))} | kubectl ${verb} -f -`;
 
-const builtIn = {
+/** A controller's add-on and Deployment. `role` names it at the start of a sentence. */
+interface Controller {
+  addon: string;
+  role: string;
+  namespace: string;
+  name: string;
+}
+
+const builtIn: Controller = {
   addon: 'gateway-api',
   role: 'The gateway controller',
   namespace: systemNamespace,
   name: componentName,
 };
-export const istiod = {
+export const istiod: Controller = {
   addon: 'istio',
   role: 'The mesh’s controller, istiod,',
   namespace: istioNamespace,
   name: 'istiod',
 };
 
-export async function controllerOf(reader: ClusterReader, name: string): Promise<typeof builtIn> {
+export async function controllerOf(reader: ClusterReader, name: string): Promise<Controller> {
   const found = await find<GatewayClass>(reader, { kind: qualified('GatewayClass'), name });
   const isIstio = found ? found.spec.controllerName === istioClass.controllerName : name === istioClass.name;
   return isIstio ? istiod : builtIn;
@@ -52,18 +60,19 @@ export async function controllerProblem(
   { addon, role, namespace, name } = builtIn,
 ): Promise<Explanation | undefined> {
   const deployment = await find<Deployment>(reader, { kind: 'Deployment', namespace, name });
-  if (!deployment)
+  if (!deployment) {
     return stuck(
       `${role} is not installed. CRDs alone only store objects.`,
       'Enable the add-on.',
       `addons enable ${addon}`,
     );
+  }
   const why = await unavailable(reader, deployment, role);
   const effect = 'Running proxies keep their last configuration, but no status, route or endpoint is updated.';
   return why && { ...why, facts: [effect, ...(why.facts ?? [])] };
 }
 
-export const notReconciled = ({ namespace, name }: typeof builtIn): Explanation => ({
+export const notReconciled = ({ namespace, name }: Controller): Explanation => ({
   state: 'waiting',
   sentence: 'Its controller has not processed the latest change yet.',
   fix: {
@@ -75,24 +84,43 @@ export const notReconciled = ({ namespace, name }: typeof builtIn): Explanation 
 /** Why nothing reconciles the Gateways of a class, if that is so. */
 export async function classProblem(reader: ClusterReader, name: string): Promise<Explanation | undefined> {
   if ((await controllerOf(reader, name)) === istiod) return controllerProblem(reader, istiod);
+
   const found = await find<GatewayClass>(reader, { kind: qualified('GatewayClass'), name });
   const isOurs = found?.spec.controllerName === controllerName;
   if (found && !isOurs && findCondition(found.status?.conditions, 'Accepted')?.status === 'True') return undefined;
   const down = await controllerProblem(reader);
   if (down || isOurs) return down;
+
   const manifest = { apiVersion: `${group}/v1`, kind: 'GatewayClass', metadata: { name }, spec: { controllerName } };
   const alternative = name === className ? '' : `, or use the class ${code(className)}`;
-  if (!found)
+  if (!found) {
     return stuck(
       `The GatewayClass ${code(name)} does not exist, so no controller implements the Gateway.`,
       `Create the class with the built-in controller${alternative}.`,
       pipeToKubectl('apply', manifest),
     );
+  }
   return stuck(
     `The GatewayClass ${code(name)} names the controller ${code(found.spec.controllerName)}, which has not accepted it. Likely cause: that controller is not installed.`,
     `Recreate the class with the built-in controller (controllerName is immutable)${alternative}.`,
     pipeToKubectl('replace --force', manifest),
   );
+}
+
+/** Why each grant in the two namespaces does not allow a reference from one to the other. */
+function describeGrants(grants: readonly ReferenceGrant[], namespace: string | undefined, to: Reference): string[] {
+  const facts: string[] = [];
+  for (const { metadata, spec } of grants) {
+    const subject = `The ReferenceGrant ${code(metadata.name)}`;
+    if (metadata.namespace === namespace) {
+      facts.push(`${subject} is in ${namespace}, but a grant applies only to targets in its own namespace.`);
+    } else if (metadata.namespace === to.namespace) {
+      const sources = spec.from.map((each) => `${each.kind} (group "${each.group}") in ${each.namespace}`);
+      const targets = spec.to.map((each) => `${each.kind} (group "${each.group}") ${each.name ?? 'of any name'}`);
+      facts.push(`${subject} allows only references from ${sources.join(' or ')} to ${targets.join(' or ')}.`);
+    }
+  }
+  return facts;
 }
 
 /** Explains the first of the references that no ReferenceGrant allows. */
@@ -104,6 +132,7 @@ export async function missingGrant(
   const grants = await reader.list<ReferenceGrant>(qualified('ReferenceGrant'));
   const to = references.find((each) => !isPermitted(grants, from, each));
   if (!to) return undefined;
+
   const { namespace } = from.metadata;
   const manifest = {
     apiVersion: `${group}/v1beta1`,
@@ -111,15 +140,7 @@ export async function missingGrant(
     metadata: { name: `${namespace}-to-${to.kind.toLowerCase()}-${to.name}`, namespace: to.namespace },
     spec: { from: [{ group, kind: from.kind, namespace }], to: [{ group: to.group, kind: to.kind, name: to.name }] },
   };
-  const facts = grants.flatMap(({ metadata, spec }) => {
-    const subject = `The ReferenceGrant ${code(metadata.name)}`;
-    if (metadata.namespace === namespace)
-      return `${subject} is in ${namespace}, but a grant applies only to targets in its own namespace.`;
-    if (metadata.namespace !== to.namespace) return [];
-    const sources = spec.from.map((each) => `${each.kind} (group "${each.group}") in ${each.namespace}`);
-    const targets = spec.to.map((each) => `${each.kind} (group "${each.group}") ${each.name ?? 'of any name'}`);
-    return `${subject} allows only references from ${sources.join(' or ')} to ${targets.join(' or ')}.`;
-  });
+  const facts = describeGrants(grants, namespace, to);
   const why = stuck(
     `It refers to the ${to.kind} ${code(to.name)} in the namespace ${to.namespace}, and no ReferenceGrant there allows that.`,
     `Create a ReferenceGrant in ${to.namespace}.`,

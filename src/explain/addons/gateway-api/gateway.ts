@@ -39,10 +39,12 @@ async function listenerProblem(
   const conditions = gateway.status?.listeners?.find((each) => each.name === name)?.conditions;
   const fault = failed(conditions, 'Accepted') ?? failed(conditions, 'ResolvedRefs');
   if (!fault) return undefined;
+
   const references = tls?.certificateRefs ?? [];
   const why = fromCondition(`The listener ${code(name)} is invalid`, fault, describeCommand(gateway));
   if (fault.reason === 'RefNotPermitted') return (await missingGrant(reader, gateway, references)) ?? why;
   if (fault.reason !== 'InvalidCertificateRef') return why;
+
   for (const reference of references.filter(({ kind }) => kind === 'Secret')) {
     const namespace = namespaceOf(reference, gateway);
     if (await find(reader, { kind: 'Secret', namespace, name: reference.name })) continue;
@@ -61,18 +63,24 @@ export async function gatewayProblem(
   const conditions = gateway.status?.conditions;
   if (!isCurrent(gateway, conditions)) return notReconciled(await controllerOf(reader, gateway.spec.gatewayClassName));
   const rejected = failed(conditions, 'Accepted');
-  if (rejected && rejected.reason !== 'ListenersNotValid')
+  if (rejected && rejected.reason !== 'ListenersNotValid') {
     return fromCondition('It is not accepted', rejected, describeCommand(gateway));
+  }
+
   for (const listener of listeners) {
     const why = await listenerProblem(reader, gateway, listener);
     if (why) return { ...why, inTls: ['HTTPS', 'TLS'].includes(listener.protocol) };
   }
+
   const pending = failed(conditions, 'Programmed');
   if (!pending) return undefined;
-  const [proxy] = ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway);
+  const deployments = await reader.list<Deployment>('Deployment', gateway.metadata.namespace);
+  const [proxy] = ownedBy(deployments, gateway);
   const down = proxy && (await unavailable(reader, proxy, 'Its proxy'));
+  if (down) return down;
   const why = fromCondition('It is not programmed', pending, describeCommand(gateway));
-  return down ?? (['Pending', 'AddressNotAssigned'].includes(pending.reason) ? { ...why, state: 'waiting' } : why);
+  const isTransient = ['Pending', 'AddressNotAssigned'].includes(pending.reason);
+  return isTransient ? { ...why, state: 'waiting' } : why;
 }
 
 export async function explainGateway(reader: ClusterReader, gateway: Gateway): Promise<Explanation> {
@@ -83,10 +91,10 @@ export async function explainGateway(reader: ClusterReader, gateway: Gateway): P
   return {
     state: 'ok',
     sentence: `It serves ${pluralize(spec.listeners.length, 'listener')} at ${addresses}.`,
-    facts: status?.listeners?.map(
-      ({ name, attachedRoutes }) =>
-        `The listener ${code(name)} has ${pluralize(attachedRoutes, 'attached route')}${attachedRoutes ? '' : ', so it responds with 404'}.`,
-    ),
+    facts: status?.listeners?.map(({ name, attachedRoutes }) => {
+      const effect = attachedRoutes ? '' : ', so it responds with 404';
+      return `The listener ${code(name)} has ${pluralize(attachedRoutes, 'attached route')}${effect}.`;
+    }),
   };
 }
 
@@ -97,9 +105,9 @@ export async function explainClass(reader: ClusterReader, gatewayClass: GatewayC
   if (!isCurrent(gatewayClass, status?.conditions)) return notReconciled(await controllerOf(reader, metadata.name));
   const rejected = failed(status?.conditions, 'Accepted');
   if (rejected) return fromCondition('It is not accepted', rejected, `kubectl describe gatewayclass ${metadata.name}`);
-  const users = (await reader.list<Gateway>(qualified('Gateway'))).filter(
-    (each) => each.spec.gatewayClassName === metadata.name,
-  );
+
+  const gateways = await reader.list<Gateway>(qualified('Gateway'));
+  const users = gateways.filter((each) => each.spec.gatewayClassName === metadata.name);
   return {
     state: 'ok',
     sentence: `It is implemented by ${code(spec.controllerName)} and used by ${pluralize(users.length, 'Gateway')}.`,

@@ -5,13 +5,13 @@ import { parentGateway, selectedListeners } from '../../../addons/gateway-api/mo
 import { proxyImage } from '../../../addons/gateway-api/names.ts';
 import { adminPort } from '../../../addons/routing/proxy-container.ts';
 import type { Pod } from '../../../api/generated/types.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
 import { argsOf, type ClusterReader, find, keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
 import { code, finding } from '../../explanation.ts';
+import { jsonPatchCommand } from '../common.ts';
 import { type Failure, hasUnknownHost } from '../proxies/causes.ts';
 import { readProxies } from '../proxies/envoy.ts';
-import { type Cause, type Recorded, type RequestSource, withoutPort } from '../proxies/evidence.ts';
+import { type Cause, type Recorded, type RequestSource, withoutPort } from '../proxies/recorded.ts';
 import { qualified } from './common.ts';
 
 function hasHost({ spec: { hostnames = [] } }: HTTPRoute, request: Recorded): boolean {
@@ -43,39 +43,41 @@ async function loopCause({ reader, request }: Failure): Promise<Cause | undefine
   if (!request.loops || request.upstream || request.route?.kind !== qualified('HTTPRoute')) return undefined;
   const route = await find<HTTPRoute>(reader, request.route);
   const gateways = await reader.list<Gateway>(qualified('Gateway'));
-  for (const [index, parent] of route?.spec.parentRefs?.entries() ?? []) {
-    const gateway = parentGateway(gateways, route!, parent);
+  if (!route || request.scheme !== 'https') return undefined;
+
+  for (const [index, parent] of route.spec.parentRefs?.entries() ?? []) {
+    const gateway = parentGateway(gateways, route, parent);
     const secure = gateway && selectedListeners(gateway, parent).find(({ protocol }) => protocol === 'HTTPS');
     const plain = gateway?.spec.listeners.find(({ protocol }) => protocol === 'HTTP');
-    if (!secure || !plain || request.scheme !== 'https') continue;
+    if (!secure || !plain) continue;
+
+    const about = request.route;
+    const verb = parent.sectionName ? 'is' : 'has no sectionName, so it is also';
+    const text = `That is a redirect loop: the HTTPRoute ${request.route.name} ${verb} attached to the HTTPS listener ${code(secure.name)}, and redirects HTTPS requests too.`;
+    const forwards = route.spec.rules?.some(({ backendRefs }) => backendRefs?.length);
+    if (forwards) {
+      return { ...finding(text, `Move the redirect to a route of its own, with sectionName ${plain.name}.`), about };
+    }
+
     const { port: _, ...reference } = parent;
-    const patch = [
-      { op: 'replace', path: `/spec/parentRefs/${index}`, value: { ...reference, sectionName: plain.name } },
-    ];
-    const forwards = route!.spec.rules?.some(({ backendRefs }) => backendRefs?.length);
-    return {
-      ...finding(
-        `That is a redirect loop: the HTTPRoute ${request.route.name} ${parent.sectionName ? 'is' : 'has no sectionName, so it is also'} attached to the HTTPS listener ${code(secure.name)}, and redirects HTTPS requests too.`,
-        forwards
-          ? `Move the redirect to a route of its own, with sectionName ${plain.name}.`
-          : `Attach it only to the listener ${plain.name}, with sectionName.`,
-        forwards
-          ? undefined
-          : `kubectl patch httproute ${argsOf(route!)} --type=json -p ${shellQuote(JSON.stringify(patch))}`,
-      ),
-      about: request.route,
-    };
+    const command = jsonPatchCommand(`httproute ${argsOf(route)}`, {
+      op: 'replace',
+      path: `/spec/parentRefs/${index}`,
+      value: { ...reference, sectionName: plain.name },
+    });
+    return { ...finding(text, `Attach it only to the listener ${plain.name}, with sectionName.`, command), about };
   }
   return undefined;
 }
 
 /** Whether a request passed a Gateway's proxy, or failed there although the HTTPRoute has its host. */
 export function isGatewayOf(request: Recorded, { kind, object }: Subject): boolean {
-  if (kind === qualified('Gateway'))
+  if (kind === qualified('Gateway')) {
     return (
       request.proxy.namespace === object.metadata.namespace &&
       request.proxyLabels?.[`${group}/gateway-name`] === object.metadata.name
     );
+  }
   if (kind !== qualified('HTTPRoute') || !(request.loops || request.flags.includes('NR'))) return false;
   return hasHost(object as HTTPRoute, request);
 }
@@ -84,8 +86,9 @@ export const gatewayRequests: RequestSource = {
   name: 'the recent requests of Gateways',
   involves: isGatewayOf,
   async read(reader, subject) {
-    if (subject && subject.pods.length === 0 && subject.kind !== 'Service' && !subject.kind.endsWith(group))
+    if (subject && subject.pods.length === 0 && subject.kind !== 'Service' && !subject.kind.endsWith(group)) {
       return undefined;
+    }
     const proxyOf = ({ spec }: Pod) => spec.containers.find(({ image }) => image?.startsWith(proxyImage));
     const pods = (await reader.list<Pod>('Pod')).filter(proxyOf);
     const container = (pods[0] && proxyOf(pods[0])?.name) ?? '';

@@ -20,7 +20,7 @@ import { shellQuote } from '../../../lib/shell-quote.ts';
 import { argsOf, type ClusterReader, find, ownedBy, podsOf } from '../../cluster-reader.ts';
 import { explainBackend } from '../../diagnose/network/service.ts';
 import { closestMatch, code, type Explanation, type Fix, formatList, sentence } from '../../explanation.ts';
-import { causedBy, stuck } from '../common.ts';
+import { causedBy, jsonPatchCommand, stuck } from '../common.ts';
 import {
   classProblem,
   controllerOf,
@@ -34,8 +34,9 @@ import {
 } from './common.ts';
 import { gatewayProblem } from './gateway.ts';
 
-const patch = (target: string, path: string, value: string) =>
-  `kubectl patch ${target} --type=json -p ${shellQuote(JSON.stringify([{ op: 'add', path, value }]))}`;
+const patch = (target: string, path: string, value: string) => jsonPatchCommand(target, { op: 'add', path, value });
+
+type BackendReference = ReturnType<typeof backendRefsOf>[number];
 
 function missingParent(gateways: readonly Gateway[], route: HTTPRoute, parent: ParentReference): Explanation {
   const namespace = namespaceOf(parent, route);
@@ -43,35 +44,40 @@ function missingParent(gateways: readonly Gateway[], route: HTTPRoute, parent: P
   const set = (field: string, value: string) =>
     patch(`httproute ${argsOf(route)}`, `/spec/parentRefs/${route.spec.parentRefs?.indexOf(parent)}/${field}`, value);
   const elsewhere = gateways.find(({ metadata }) => metadata.name === parent.name)?.metadata.namespace;
-  if (elsewhere)
+  if (elsewhere) {
     return stuck(
       `${fact} There is one in ${elsewhere}.`,
       'Set the namespace in parentRefs. It defaults to that of the route.',
       set('namespace', elsewhere),
     );
-  const similar = closestMatch(
-    parent.name,
-    gateways.flatMap(({ metadata }) => (metadata.namespace === namespace ? metadata.name : [])),
-  );
-  if (similar)
+  }
+
+  const local = gateways.filter(({ metadata }) => metadata.namespace === namespace);
+  const names = local.map(({ metadata }) => metadata.name);
+  const similar = closestMatch(parent.name, names);
+  if (similar) {
     return stuck(`${fact} Did you mean ${code(similar)}?`, 'Correct the name in parentRefs.', set('name', similar));
+  }
   return stuck(fact, 'Create the Gateway, or name an existing one.', 'kubectl get gtw -A');
 }
 
 function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, parent: ParentReference): Fix {
   const { listeners } = gateway.spec;
-  if (reason === 'NoMatchingParent')
-    return {
-      text: `Correct or remove sectionName and port. The Gateway has ${formatList(listeners.map(({ name, port }) => `${code(name)} (port ${port})`))}.`,
-    };
-  if (reason === 'NoMatchingListenerHostname')
+  if (reason === 'NoMatchingParent') {
+    const described = listeners.map(({ name, port }) => `${code(name)} (port ${port})`);
+    return { text: `Correct or remove sectionName and port. The Gateway has ${formatList(described)}.` };
+  }
+  if (reason === 'NoMatchingListenerHostname') {
     return { text: 'Use a hostname that the listener matches, or remove spec.hostnames to inherit it.' };
+  }
   if (reason !== 'NotAllowedByListeners') return { text: 'Correct the rule.' };
+
   const listener = selectedListeners(gateway, parent).find(allowsHttpRoutes);
-  if (!listener)
+  if (!listener) {
     return { text: 'Attach it to an HTTP or HTTPS listener whose allowedRoutes.kinds includes HTTPRoute.' };
+  }
   const { from, selector } = listener.allowedRoutes.namespaces;
-  if (from === 'Same')
+  if (from === 'Same') {
     return {
       text: 'Move the route to the Gateway’s namespace, or let the listener accept routes from all namespaces. A ReferenceGrant does not affect attachment.',
       command: patch(
@@ -80,13 +86,16 @@ function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, paren
         'All',
       ),
     };
+  }
+
   const { matchLabels, matchExpressions } = selector ?? {};
   // The API server maintains the label with the namespace's name.
-  if (!matchLabels || matchExpressions?.length || matchLabels['kubernetes.io/metadata.name'])
+  if (!matchLabels || matchExpressions?.length || matchLabels['kubernetes.io/metadata.name']) {
     return {
       text: 'Make the listener’s selector match the route’s namespace.',
       command: 'kubectl get namespaces --show-labels',
     };
+  }
   const labels = Object.entries(matchLabels).map((pair) => shellQuote(pair.join('=')));
   return {
     text: 'Label the route’s namespace.',
@@ -94,44 +103,59 @@ function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, paren
   };
 }
 
+/** The commands that point each backendRef for this Service at the namespace `target`. */
+function namespacePatches(route: HTTPRoute, reference: BackendReference, target: string): string[] {
+  const namespace = namespaceOf(reference, route);
+  const commands: string[] = [];
+  for (const [i, { backendRefs = [] }] of route.spec.rules.entries()) {
+    for (const [j, each] of backendRefs.entries()) {
+      if (each.name !== reference.name || namespaceOf(each, route) !== namespace) continue;
+      commands.push(patch(`httproute ${argsOf(route)}`, `/spec/rules/${i}/backendRefs/${j}/namespace`, target));
+    }
+  }
+  return commands;
+}
+
 async function missingBackend(
   reader: ClusterReader,
   route: HTTPRoute,
-  reference: ReturnType<typeof backendRefsOf>[number],
+  reference: BackendReference,
   gateway?: Gateway,
 ): Promise<Explanation> {
   const { name } = reference;
   const namespace = namespaceOf(reference, route);
   const fact = `It routes to the Service ${code(name)}, which does not exist in the namespace ${namespace}.`;
   const services = (await reader.list('Service')).map(({ metadata }) => metadata);
-  const elsewhere = services.flatMap((each) => (each.name === name && each.namespace) || []);
+  const elsewhere = services.filter((each) => each.name === name).flatMap((each) => each.namespace || []);
   if (!elsewhere[0]) {
-    const similar = closestMatch(
-      name,
-      services.flatMap((each) => (each.namespace === namespace ? each.name : [])),
-    );
+    const names = services.filter((each) => each.namespace === namespace).map((each) => each.name);
+    const similar = closestMatch(name, names);
     return stuck(
-      `${fact}${similar ? ` Did you mean ${code(similar)}?` : ''}`,
+      similar ? `${fact} Did you mean ${code(similar)}?` : fact,
       'Create the Service, or correct the name in backendRefs.',
       `kubectl get services -n ${namespace}`,
     );
   }
+
   const target = elsewhere.find((each) => each === route.metadata.namespace) ?? elsewhere[0];
   const grant = gateway && (await missingGrant(reader, route, [{ ...reference, namespace: target }]));
-  const edits = route.spec.rules.flatMap(({ backendRefs = [] }, i) =>
-    backendRefs.flatMap((each, j) =>
-      each.name === name && namespaceOf(each, route) === namespace
-        ? patch(`httproute ${argsOf(route)}`, `/spec/rules/${i}/backendRefs/${j}/namespace`, target)
-        : [],
-    ),
-  );
+  const grantAdvice = grant ? ', and allow it with a ReferenceGrant in that namespace' : '';
+  const commands = namespacePatches(route, reference, target);
+  const isUnambiguous = commands.length > 0 && elsewhere.length === 1;
+  if (grant?.fix?.command) commands.push(grant.fix.command);
   return stuck(
     `${fact} There is one in ${formatList(elsewhere)}.`,
-    `Set the namespace in the reference${grant ? ', and allow it with a ReferenceGrant in that namespace' : ''}.`,
-    edits.length > 0 && elsewhere.length === 1
-      ? [...edits, ...(grant?.fix?.command ? [grant.fix.command] : [])].join(' && ')
-      : 'kubectl get services -A',
+    `Set the namespace in the reference${grantAdvice}.`,
+    isUnambiguous ? commands.join(' && ') : 'kubectl get services -A',
   );
+}
+
+async function proxyPodOf(reader: ClusterReader, gateway: Gateway) {
+  const deployments = await reader.list<Deployment>('Deployment', gateway.metadata.namespace);
+  const [deployment] = ownedBy(deployments, gateway);
+  if (!deployment) return undefined;
+  const [pod] = await podsOf(reader, deployment);
+  return pod;
 }
 
 async function backendProblem(
@@ -142,15 +166,14 @@ async function backendProblem(
   const references = backendRefsOf(route).filter((each) => groupKind(each) === 'Service');
   const denied = gateway && (await missingGrant(reader, route, references));
   if (denied) return denied;
-  const [deployment] = gateway
-    ? ownedBy(await reader.list<Deployment>('Deployment', gateway.metadata.namespace), gateway)
-    : [];
-  const [proxy] = deployment ? await podsOf(reader, deployment) : [];
+
+  const proxy = gateway && (await proxyPodOf(reader, gateway));
   for (const reference of references) {
     const { name, port } = reference;
     const namespace = namespaceOf(reference, route);
-    if (!(await find(reader, { kind: 'Service', namespace, name })))
+    if (!(await find(reader, { kind: 'Service', namespace, name }))) {
       return { ...(await missingBackend(reader, route, reference, gateway)), inBackend: true };
+    }
     // A backend without traffic needs no pods.
     if ('weight' in reference && reference.weight === 0) continue;
     const why = await explainBackend(reader, namespace, name, { number: port }, proxy);
@@ -174,6 +197,7 @@ async function serviceParentProblem(
   const down = await controllerProblem(reader, istiod);
   if (down) return { ...down, sentence: `Its parent is the ${subject}, which needs a service mesh. ${down.sentence}` };
   if (!isCurrent(route, conditions)) return notReconciled(istiod);
+
   const rejected = failed(conditions, 'Accepted');
   if (!rejected) return (await backendProblem(reader, route)) ?? ruleProblem(conditions);
   const fact = `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`;
@@ -192,33 +216,44 @@ async function parentProblem(
 ): Promise<Explanation | undefined> {
   const conditions = route.status?.parents.find(({ parentRef }) => semanticEqual(parentRef, parent))?.conditions;
   if (isServiceRef(parent)) return serviceParentProblem(reader, route, parent, conditions);
-  if (groupKind(parent) === qualified('Service'))
+  if (groupKind(parent) === qualified('Service')) {
     return stuck(
       `Its parent ${code(parent.name)} has the kind Service, but the default group, ${parent.group}.`,
       'Set the group to "", the core API group.',
       patch(`httproute ${argsOf(route)}`, `/spec/parentRefs/${route.spec.parentRefs?.indexOf(parent)}/group`, ''),
     );
-  if (!isGatewayRef(parent))
-    return findCondition(conditions, 'Accepted')?.status === 'True'
-      ? undefined
-      : stuck(
-          `No controller has attached it to its parent, the ${groupKind(parent)} ${code(parent.name)}.`,
-          'Name a Gateway of Gateway API in parentRefs or, in a service mesh, a Service.',
-        );
+  }
+  if (isGatewayRef(parent)) return gatewayParentProblem(reader, route, parent, conditions);
+  if (findCondition(conditions, 'Accepted')?.status === 'True') return undefined;
+  return stuck(
+    `No controller has attached it to its parent, the ${groupKind(parent)} ${code(parent.name)}.`,
+    'Name a Gateway of Gateway API in parentRefs or, in a service mesh, a Service.',
+  );
+}
+
+async function gatewayParentProblem(
+  reader: ClusterReader,
+  route: HTTPRoute,
+  parent: ParentReference,
+  conditions: Condition[] | undefined,
+): Promise<Explanation | undefined> {
   const gateways = await reader.list<Gateway>(qualified('Gateway'));
   const gateway = parentGateway(gateways, route, parent);
   if (!gateway) return missingParent(gateways, route, parent);
+
   const subject = `Gateway ${code(parent.name)}`;
   const unmanaged = await classProblem(reader, gateway.spec.gatewayClassName);
   if (unmanaged) return causedBy(`Nothing reconciles its ${subject}.`, gateway, unmanaged);
   if (!isCurrent(route, conditions)) return notReconciled(await controllerOf(reader, gateway.spec.gatewayClassName));
   const rejected = failed(conditions, 'Accepted');
-  if (rejected)
+  if (rejected) {
     return {
       state: 'stuck',
       sentence: `It is not attached to the ${subject} (${rejected.reason}). ${sentence(rejected.message)}`,
       fix: attachmentFix(rejected.reason, gateway, route, parent),
     };
+  }
+
   const fault = (await backendProblem(reader, route, gateway)) ?? ruleProblem(conditions);
   if (fault) return fault;
   const listeners = attach(await reader.list<Namespace>('Namespace'), gateway, route, parent);
@@ -228,27 +263,31 @@ async function parentProblem(
 
 export async function explainRoute(reader: ClusterReader, route: HTTPRoute): Promise<Explanation> {
   const { parentRefs = [], rules } = route.spec;
-  if (parentRefs.length === 0)
+  if (parentRefs.length === 0) {
     return stuck(
       'It has no parentRefs, so it is not attached to any Gateway.',
       'Name a Gateway in spec.parentRefs.',
       'kubectl get gtw -A',
     );
+  }
   for (const parent of parentRefs) {
     const why = await parentProblem(reader, route, parent);
     if (why) return why;
   }
+
   const empty = rules.findIndex(
     ({ backendRefs, filters }) =>
       !backendRefs?.some(({ weight }) => weight > 0) && !filters?.some(({ requestRedirect }) => requestRedirect),
   );
-  if (empty >= 0)
+  if (empty >= 0) {
     return {
       state: 'ok',
       warning: true,
-      sentence: `${code(`spec.rules[${empty}]`)} has no backend with a weight above 0 and no redirect, so its requests get status 500.`,
+      sentence: `\`spec.rules[${empty}]\` has no backend with a weight above 0 and no redirect, so its requests get status 500.`,
       fix: { text: 'Give the rule a backend. A dash before backendRefs starts a separate rule.' },
     };
+  }
+
   const parents = new Set(parentRefs.map(({ kind, name }) => `the ${kind} ${code(name)}`));
   return {
     state: 'ok',

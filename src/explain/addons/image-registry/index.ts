@@ -3,6 +3,7 @@
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { parseImageReference } from '../../../cri/image-reference.ts';
+import { groupBy } from '../../../lib/group-by.ts';
 import { type ClusterReader, inspectContainer } from '../../cluster-reader.ts';
 import { localImage } from '../../diagnose/pods/changed-images.ts';
 import { restartPods, setImageCommand } from '../../diagnose/workloads/pod-replacement.ts';
@@ -26,16 +27,27 @@ async function digestInRegistry(reader: ClusterReader, image: string): Promise<s
 }
 
 /** The running containers that name an image in the registry by its tag. */
-const taggedContainers = (pods: readonly Pod[]) =>
-  pods.flatMap((pod) =>
-    pod.spec.containers.flatMap(({ name, image = '', imagePullPolicy }) => {
+function* taggedContainers(pods: readonly Pod[]) {
+  for (const pod of pods) {
+    for (const { name, image = '', imagePullPolicy } of pod.spec.containers) {
       const { state, imageID = '' } = pod.status?.containerStatuses?.find((each) => each.name === name) ?? {};
       const [, digest] = imageID.split('@');
       const isTagged = localhostPortOf(image) && localhostPortOf(imageID) && !image.includes('@');
       const isRunning = state?.running && !pod.metadata.deletionTimestamp;
-      return isTagged && isRunning && digest ? [{ pod, name, image, digest, imagePullPolicy }] : [];
-    }),
-  );
+      if (isTagged && isRunning && digest) yield { pod, name, image, digest, imagePullPolicy };
+    }
+  }
+}
+
+/** "sha256:0123456789ab on node-1; sha256:ba9876543210 on node-2". */
+function describeDigests(containers: { pod: Pod; digest: string }[]): string {
+  const parts: string[] = [];
+  for (const [digest, users] of groupBy(containers, (each) => each.digest)) {
+    const nodes = new Set(users.flatMap(({ pod }) => pod.spec.nodeName ?? []));
+    parts.push(`${short(digest)} on ${formatList([...nodes])}`);
+  }
+  return parts.join('; ');
+}
 
 /** For a container that runs what the registry has. */
 async function unpushed(reader: ClusterReader, pod: Pod, container: string, image: string): Promise<Finding[]> {
@@ -47,22 +59,18 @@ async function unpushed(reader: ClusterReader, pod: Pod, container: string, imag
 }
 
 async function staleTag(reader: ClusterReader, pods: readonly Pod[], image: string): Promise<Finding[]> {
-  const users = taggedContainers(pods).filter((each) => each.image === image);
+  const users = [...taggedContainers(pods)].filter((each) => each.image === image);
   const current = await digestInRegistry(reader, image);
   const stale = users.filter(({ digest }) => digest !== current);
   const { pod, name } = stale[0] ?? users[0]!;
   if (current && stale.length === 0) return unpushed(reader, pod, name, image);
   if (!current && users.every(({ digest }) => digest === users[0]?.digest)) return [];
-  const nodesWith = (wanted: string) => [
-    ...new Set(stale.flatMap(({ pod, digest }) => (digest === wanted ? (pod.spec.nodeName ?? []) : []))),
-  ];
-  const running = [...new Set(stale.map(({ digest }) => digest))]
-    .map((digest) => `${short(digest)} on ${formatList(nodesWith(digest))}`)
-    .join('; ');
+
+  const running = describeDigests(stale);
   const text = current
     ? `The tag ${code(image)} has moved to ${short(current)} in the registry, but what runs is still ${running}.`
     : `The tag ${code(image)} has moved, so its pods run different images: ${running}.`;
-  if (stale.some(({ imagePullPolicy }) => imagePullPolicy !== 'Always'))
+  if (stale.some(({ imagePullPolicy }) => imagePullPolicy !== 'Always')) {
     return [
       finding(
         `${text} Unless imagePullPolicy is Always, a node keeps using its copy, also for new pods.`,
@@ -70,17 +78,16 @@ async function staleTag(reader: ClusterReader, pods: readonly Pod[], image: stri
         current && (await setImageCommand(reader, pod, name, `${image}@${current}`)),
       ),
     ];
-  const fix = await restartPods(
-    reader,
-    stale.map(({ pod }) => pod),
-  );
+  }
+  const stalePods = stale.map(({ pod }) => pod);
+  const fix = await restartPods(reader, stalePods);
   return [{ text: `${text} imagePullPolicy: Always resolves a tag only when a container starts.`, fix }];
 }
 
 export const diagnoses: AddonDiagnoses = {
   byKind: {},
   async unapplied(reader, pods) {
-    const images = new Set(taggedContainers(pods).map(({ image }) => image));
+    const images = new Set(Array.from(taggedContainers(pods), ({ image }) => image));
     return (await Promise.all([...images].map((image) => staleTag(reader, pods, image)))).flat();
   },
 };

@@ -10,15 +10,18 @@ import {
 } from '../../../api/support/ingress-annotations.ts';
 import { shellQuote } from '../../../lib/shell-quote.ts';
 import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';
-import { type Explanation, formatList, namespaceFlag } from '../../explanation.ts';
+import { code, type Explanation, formatList, namespaceFlag } from '../../explanation.ts';
+
+/** Such as "(?i)". They are valid in nginx but not in JavaScript. */
+const inlineFlags = /\(\?[a-z]+\)/g;
 
 export function badExpression({ metadata, spec }: Ingress): Explanation | undefined {
   const { options } = readIngressAnnotations(metadata.annotations);
   if (options['use-regex'] !== 'true' && options['rewrite-target'] === undefined) return undefined;
-  for (const { path = '/' } of (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? []))
+  const paths = (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? []);
+  for (const { path = '/' } of paths) {
     try {
-      // Inline flags are valid in nginx but not in JavaScript.
-      new RegExp(path.replace(/\(\?[a-z]+\)/g, ''));
+      new RegExp(path.replace(inlineFlags, ''));
     } catch {
       return {
         state: 'stuck',
@@ -26,6 +29,7 @@ export function badExpression({ metadata, spec }: Ingress): Explanation | undefi
         fix: { text: 'Correct the path; check its brackets.' },
       };
     }
+  }
   return undefined;
 }
 
@@ -36,58 +40,77 @@ const routesOf = ({ spec }: Ingress): string[] =>
     : [' /'];
 
 function passwordCommand(secret: string, exists: boolean, key: string | undefined): string {
-  const [field, value] = key ? [key, 'ann:{PLAIN}secret'] : ['ann', '{PLAIN}secret'];
+  const field = key ?? 'ann';
+  const value = key ? 'ann:{PLAIN}secret' : '{PLAIN}secret';
   return exists
     ? `kubectl patch secret ${secret} -p '${JSON.stringify({ stringData: { [field]: value } })}'`
     : `kubectl create secret generic ${secret} --from-literal='${field}=${value}'`;
 }
 
+async function explainCanary(reader: ClusterReader, ingress: Ingress): Promise<Explanation> {
+  const routes = routesOf(ingress);
+  const ingresses = await reader.list<Ingress>('Ingress');
+  const main = ingresses.find((other) => !isCanary(other) && routesOf(other).some((route) => routes.includes(route)));
+  if (main) {
+    return {
+      state: 'ok',
+      sentence: `It is a canary: it receives the share of traffic to the Ingress \`${main.metadata.name}\` that its annotations select.`,
+      about: keyOf({ ...main, kind: 'Ingress' }),
+    };
+  }
+  return {
+    state: 'stuck',
+    sentence: 'It is a canary, but there is no primary Ingress with the same host and path.',
+    fix: { text: 'Give it the same host and path as the primary Ingress.' },
+  };
+}
+
+async function missingCredentials(reader: ClusterReader, { metadata }: Ingress): Promise<Explanation | undefined> {
+  const { namespace, annotations } = metadata;
+  const { options } = readIngressAnnotations(annotations);
+  const name = passwordSecretOf(options, namespace);
+  if (name === undefined) return undefined;
+  const key = options['auth-secret-type'] === 'auth-map' ? undefined : 'auth';
+  const secret = name ? await find<Secret>(reader, { kind: 'Secret', namespace, name }) : undefined;
+  const credentials = key ? secret?.data?.[key] : secret?.data;
+  if (credentials || reader.unread?.has('Secret')) return undefined;
+
+  const secretState = secret ? 'has no credentials under the key `auth`' : 'does not exist';
+  const problem = name
+    ? `the Secret ${code(name)} ${secretState}`
+    : 'its `auth-secret` names no Secret of its namespace';
+  return {
+    state: 'stuck',
+    sentence: `Every request gets status 503: it requires basic authentication, and ${problem}.`,
+    fix: {
+      text: 'Create a Secret with a line `user:hash` for each user, and name it in the annotation auth-secret.',
+      command: name
+        ? passwordCommand(`${shellQuote(name)}${namespaceFlag(namespace)}`, Boolean(secret), key)
+        : undefined,
+    },
+  };
+}
+
 export async function explainRouting(reader: ClusterReader, ingress: Ingress): Promise<Explanation | undefined> {
-  const { namespace, annotations } = ingress.metadata;
-  const { options, ignored, deniedBy } = readIngressAnnotations(annotations);
+  const { ignored, deniedBy } = readIngressAnnotations(ingress.metadata.annotations);
   // A real cluster's controller supports more annotations than ours.
   const isOurs = (await reader.list<Node>('Node')).some(isEmulatedNode);
-  if (isCanary(ingress)) {
-    const routes = routesOf(ingress);
-    const main = (await reader.list<Ingress>('Ingress')).find(
-      (other) => !isCanary(other) && routesOf(other).some((route) => routes.includes(route)),
-    );
-    return main
-      ? {
-          state: 'ok',
-          sentence: `It is a canary: it receives the share of traffic to the Ingress \`${main.metadata.name}\` that its annotations select.`,
-          about: keyOf({ ...main, kind: 'Ingress' }),
-        }
-      : {
-          state: 'stuck',
-          sentence: 'It is a canary, but there is no primary Ingress with the same host and path.',
-          fix: { text: 'Give it the same host and path as the primary Ingress.' },
-        };
-  }
-  const taken = isOurs && (await takenByOlder(reader, ingress));
+  if (isCanary(ingress)) return explainCanary(reader, ingress);
+
+  const taken = isOurs ? await takenByOlder(reader, ingress) : undefined;
   if (taken) return taken;
-  if (isOurs && deniedBy)
+  if (isOurs && deniedBy) {
     return {
       state: 'stuck',
       sentence: `Every request gets status 503: its annotation \`${deniedBy}\` restricts access, and the controller does not support its value.`,
       fix: { text: 'Correct or remove that annotation.' },
     };
-  const name = passwordSecretOf(options, namespace);
-  const key = options['auth-secret-type'] === 'auth-map' ? undefined : 'auth';
-  const secret = name ? await find<Secret>(reader, { kind: 'Secret', namespace, name }) : undefined;
-  if (name !== undefined && !(key ? secret?.data?.[key] : secret?.data) && !reader.unread?.has('Secret'))
-    return {
-      state: 'stuck',
-      sentence: `Every request gets status 503: it requires basic authentication, and ${name ? `the Secret \`${name}\` ${secret ? 'has no credentials under the key `auth`' : 'does not exist'}` : 'its `auth-secret` names no Secret of its namespace'}.`,
-      fix: {
-        text: 'Create a Secret with a line `user:hash` for each user, and name it in the annotation auth-secret.',
-        command: name
-          ? passwordCommand(`${shellQuote(name)}${namespaceFlag(namespace)}`, Boolean(secret), key)
-          : undefined,
-      },
-    };
+  }
+  const authProblem = await missingCredentials(reader, ingress);
+  if (authProblem) return authProblem;
+
   if (!isOurs || ignored.length === 0) return undefined;
-  const names = formatList(ignored.map((each) => `\`${each.name}\``));
+  const names = formatList(ignored.map(({ name }) => code(name)));
   return {
     state: 'ok',
     warning: true,
@@ -95,21 +118,31 @@ export async function explainRouting(reader: ClusterReader, ingress: Ingress): P
   };
 }
 
+/** The host and path of each rule. An exact path ends with "$". */
+function claims({ spec }: Ingress): string[] {
+  const found: string[] = [];
+  for (const { host = '', http } of spec?.rules ?? []) {
+    for (const { path = '/', pathType } of http?.paths ?? []) {
+      const anchor = pathType === 'Exact' ? '$' : '';
+      found.push(host + path + anchor);
+    }
+  }
+  return found;
+}
+
 async function takenByOlder(reader: ClusterReader, ingress: Ingress): Promise<Explanation | undefined> {
-  const claims = ({ spec }: Ingress) =>
-    (spec?.rules ?? []).flatMap(({ host = '', http }) =>
-      (http?.paths ?? []).map(({ path = '/', pathType }) => `${host}${path}${pathType === 'Exact' ? '$' : ''}`),
-    );
   for (const other of await reader.list<Ingress>('Ingress')) {
     const hasPrecedence = isOlder(other, ingress) && !isCanary(other) && other.status?.loadBalancer?.ingress?.length;
-    const taken = hasPrecedence && claims(other).find((claim) => claims(ingress).includes(claim));
-    if (taken)
+    if (!hasPrecedence) continue;
+    const taken = claims(other).find((claim) => claims(ingress).includes(claim));
+    if (taken) {
       return {
         state: 'stuck',
         sentence: `The Ingress \`${other.metadata.name}\` also defines \`${taken.replace(/\$$/, '')}\` and receives all of that traffic, because it is older.`,
         fix: { text: 'Give one of them another host or path, or make this one a canary.' },
         about: keyOf({ ...other, kind: 'Ingress' }),
       };
+    }
   }
   return undefined;
 }

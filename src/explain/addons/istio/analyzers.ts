@@ -31,28 +31,33 @@ function* checkValidity({ istioObjects, meshError }: Snapshot): Messages {
     const { errors, warnings } = validate(object);
     const closed = securityWarnings(object);
     for (const error of errors) yield invalid(object, error);
-    for (const warning of warnings)
-      yield closed.includes(warning)
-        ? {
-            type: 'RuleFailsClosed',
-            object,
-            blocking: true,
-            text: `It fails closed: ${sentence(warning)}`,
-            fix: edit(object, 'Replace what cannot be enforced.'),
-          }
-        : {
-            type: 'SchemaWarning',
-            object,
-            text: `Schema validation warning: ${sentence(warning)}`,
-            fix: edit(object, 'Review the setting.'),
-          };
+    for (const warning of warnings) {
+      if (closed.includes(warning)) {
+        yield {
+          type: 'RuleFailsClosed',
+          object,
+          blocking: true,
+          text: `It fails closed: ${sentence(warning)}`,
+          fix: edit(object, 'Replace what cannot be enforced.'),
+        };
+      } else {
+        yield {
+          type: 'SchemaWarning',
+          object,
+          text: `Schema validation warning: ${sentence(warning)}`,
+          fix: edit(object, 'Review the setting.'),
+        };
+      }
+    }
   }
 }
 
 function* checkShadowedRoutes({ virtualServices }: Snapshot): Messages {
-  for (const object of virtualServices)
-    for (const route of shadowedRoutes(object))
+  for (const object of virtualServices) {
+    for (const route of shadowedRoutes(object)) {
       yield { ...route, object, fix: edit(object, 'The first match wins, so put specific rules before general ones.') };
+    }
+  }
 }
 
 async function* checkIstiod({ reader, deployments, isInstalled }: Snapshot): AsyncGenerator<Message> {
@@ -62,7 +67,7 @@ async function* checkIstiod({ reader, deployments, isInstalled }: Snapshot): Asy
   const why = deployment
     ? await unavailable(reader, deployment, 'istiod')
     : stuck('The Deployment istiod does not exist.', 'Repair the add-on.', 'addons enable istio');
-  if (why)
+  if (why) {
     yield {
       type: 'IstiodUnavailable',
       object: deployment ?? object,
@@ -70,6 +75,7 @@ async function* checkIstiod({ reader, deployments, isInstalled }: Snapshot): Asy
       text: `${why.sentence} Proxies keep their last configuration and endpoints, while its webhooks reject new injected pods and changes to Istio objects.`,
       fix: why.fix ?? { text: 'Wait for it to start.' },
     };
+  }
 }
 
 interface Analyzer {
@@ -103,7 +109,7 @@ export const callerAnalyzer: Analyzer = {
 
 export async function runAnalyzers(snapshot: Snapshot, analyzers: readonly Analyzer[]): Promise<Message[]> {
   const messages: Message[] = [];
-  for (const { name, run } of analyzers)
+  for (const { name, run } of analyzers) {
     try {
       for await (const message of run(snapshot)) messages.push(message);
     } catch (error) {
@@ -115,5 +121,6 @@ export async function runAnalyzers(snapshot: Snapshot, analyzers: readonly Analy
         fix: { text: 'Check the input with kubectl apply --dry-run=server.' },
       });
     }
+  }
   return messages;
 }

@@ -13,39 +13,38 @@ import type { Snapshot } from './snapshot.ts';
 
 /** Each costs a request to its node. */
 const maxCallers = 20;
+const httpUrl = /\bhttp:\/\/(?<address>[\w.-]+)(?::(?<port>\d+))?/g;
 
 function urlsIn({ spec }: Pod) {
   const text = spec.containers
     .flatMap((each) => [...argvOf(each), ...(each.env ?? []).map(({ value }) => value)])
     .join(' ');
-  return [...text.matchAll(/\bhttp:\/\/([\w.-]+)(?::(\d+))?/g)].map(([url, address = '', port = 80]) => ({
-    url,
-    address,
-    port: Number(port),
-  }));
+  return [...text.matchAll(httpUrl)].map((match) => {
+    const { address = '', port = '80' } = match.groups ?? {};
+    return { url: match[0], address, port: Number(port) };
+  });
 }
 
 /** The evidence of a call is the node's record of connections, or else a URL in the pod's spec. */
 export async function* checkCallers(snapshot: Snapshot): AsyncGenerator<Message> {
   const { reader, pods, virtualServices, peerAuthentications, authorizationPolicies } = snapshot;
   if (virtualServices.length + peerAuthentications.length + authorizationPolicies.length === 0) return;
+
   const callers = pods.filter(
     (pod) => pod.status?.phase === 'Running' && !proxyTypeOf(pod) && !isSystemNamespace(pod.metadata.namespace),
   );
   for (const pod of callers.slice(0, maxCallers)) {
     const seen = new Set<string>();
-    for (const call of [...(await dialled(reader, pod)), ...urlsIn(pod)]) {
+    const calls = [...(await dialled(reader, pod)), ...urlsIn(pod)];
+    for (const call of calls) {
       const service = await serviceAt(reader, pod, call.address);
       const port = service?.spec.ports?.find((each) => each.port === call.port);
-      const why = service && port && (await checkServiceConnection(reader, pod, withPort(service, port)));
+      if (!service || !port) continue;
+      const why = await checkServiceConnection(reader, pod, withPort(service, port));
+      if (!why?.fix || !why.about || seen.has(why.sentence)) continue;
       // A policy that merely depends on the request has nothing to do with the sidecar.
-      if (
-        !why?.fix ||
-        !why.about ||
-        seen.has(why.sentence) ||
-        (why.state === 'ok' && why.about.kind.startsWith('AuthorizationPolicy'))
-      )
-        continue;
+      if (why.state === 'ok' && why.about.kind.startsWith('AuthorizationPolicy')) continue;
+
       seen.add(why.sentence);
       yield {
         type: 'CallerWithoutSidecar',

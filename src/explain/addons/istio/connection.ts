@@ -15,7 +15,7 @@ import { securityConfigFor } from '../../../addons/istio/api/security/select.ts'
 import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation } from '../../explanation.ts';
-import { destinationFaults, destinationsOf, virtualServiceFor } from './destinations.ts';
+import { destinationFaults, destinationsOf, type RouteDestination, virtualServiceFor } from './destinations.ts';
 import { sidecarFix } from './injection.ts';
 import { edit, fullName } from './messages.ts';
 import { carriesHttp, podsBehind, readSnapshot, type Snapshot, selects, serviceNamed } from './snapshot.ts';
@@ -34,7 +34,9 @@ const warning = (sentence: string): Explanation => ({ state: 'ok', warning: true
 
 /** Replaces the conditions that vary by request with constants, for the best or the worst case. */
 function assume(policy: Policy, varies: (key: string) => boolean, best: boolean): Policy {
-  const constant = { key: 'source.ip', values: [], negated: (policy.action === 'ALLOW') === best };
+  // No address is in an empty list, so the condition holds exactly if it is negated.
+  const holds = policy.action === 'ALLOW' ? best : !best;
+  const constant = { key: 'source.ip', values: [], negated: holds };
   const replace = (conditions: Condition[]) =>
     conditions.map((each) => (varies(each.key) ? { ...each, ...constant } : each));
   return {
@@ -62,26 +64,30 @@ function checkAuthorization(
     destinationPort: port ?? 0,
   };
   const isGateway = proxyTypeOf(pod) === 'router';
+  const mayCarryHttp = !servicePort || carriesHttp(servicePort);
   function varies(key: string): boolean {
     const needs = attributeOf(key)?.needs;
-    if (needs) return isGateway || (needs !== 'mtls' && (!servicePort || carriesHttp(servicePort)));
+    if (needs) return isGateway || (needs !== 'mtls' && mayCarryHttp);
     return key === 'remote.ip' || key === 'connection.sni' || (key === 'destination.port' && !port);
   }
+
   const policies = securityConfigFor(snapshot, workloadOf(pod)).authorization.filter(({ dryRun }) => !dryRun);
+  // A denial in the best case affects every request. One in the worst case affects only some.
   for (const best of [true, false]) {
-    const { allowed, reasons } = authorize(
-      policies.map((policy) => assume(policy, varies, best)),
-      request,
-    );
+    const assumed = policies.map((policy) => assume(policy, varies, best));
+    const { allowed, reasons } = authorize(assumed, request);
     const source = reasons[0]?.source;
     if (allowed || !source) continue;
-    const [policy, route] = [objectOf(source), `from ${caller.metadata.name} to ${pod.metadata.name}`];
+
+    const policy = objectOf(source);
+    const route = `from ${caller.metadata.name} to ${pod.metadata.name}`;
     const details = { about: keyOf(policy), fix: edit(policy, 'If that is not intended, change its rules.') };
-    if (!best)
+    if (!best) {
       return {
         ...warning(`Whether the ${source.kind} ${fullName(policy)} allows a request ${route} depends on the request.`),
         ...details,
       };
+    }
     const cause = reasons
       .slice(0, 2)
       .map(({ message }) => message)
@@ -95,7 +101,8 @@ function checkAuthorization(
 function checkOutbound(snapshot: Snapshot, caller: Pod, { port, servicePort }: Target): Explanation | undefined {
   if (proxyTypeOf(caller) !== 'sidecar') return undefined;
   const request = { sourceIp: '', destinationIp: '', destinationPort: servicePort?.port ?? port ?? 0 };
-  const [reason] = authorize(securityConfigFor(snapshot, workloadOf(caller)).outboundAuthorization, request).reasons;
+  const { outboundAuthorization } = securityConfigFor(snapshot, workloadOf(caller));
+  const [reason] = authorize(outboundAuthorization, request).reasons;
   if (!reason?.source) return undefined;
   const object = objectOf(reason.source);
   return {
@@ -109,6 +116,7 @@ function checkOutbound(snapshot: Snapshot, caller: Pod, { port, servicePort }: T
 function checkTarget(snapshot: Snapshot, caller: Pod, target: Target): Explanation {
   const outboundDenial = checkOutbound(snapshot, caller, target);
   if (outboundDenial) return outboundDenial;
+
   const { pod, port, servicePort, explicit } = target;
   const { name } = caller.metadata;
   const server = serverTls(snapshot, pod, port);
@@ -118,26 +126,29 @@ function checkTarget(snapshot: Snapshot, caller: Pod, target: Target): Explanati
   const mutual = explicit ? explicit.mode === 'ISTIO_MUTUAL' : Boolean(proxyTypeOf(caller) && servicePort && automatic);
   if (isGateway || accepts(server, mutual)) {
     const denial = server || isGateway ? checkAuthorization(snapshot, caller, target, mutual) : undefined;
-    return (
-      denial ?? {
-        state: 'ok',
-        sentence: `No PeerAuthentication or AuthorizationPolicy rejects them, and they ${mutual ? 'use' : 'do not use'} mutual TLS.`,
-      }
-    );
+    if (denial) return denial;
+    const verb = mutual ? 'use' : 'do not use';
+    return {
+      state: 'ok',
+      sentence: `No PeerAuthentication or AuthorizationPolicy rejects them, and they ${verb} mutual TLS.`,
+    };
   }
+
   const rejected = (cause: string, fix: Explanation['fix']): Explanation => ({
     state: 'stuck',
     sentence: `${cause}, but ${describeServerTls(pod, server)}, so connections fail.`,
     fix,
     about: explicit ? keyOf(explicit.rule) : server?.source && keyOf(objectOf(server.source)),
   });
-  if (explicit)
+  if (explicit) {
     return rejected(
       `The DestinationRule ${fullName(explicit.rule)} sets the TLS mode ${explicit.mode}`,
       tlsFix(explicit.rule),
     );
-  if (!proxyTypeOf(caller))
+  }
+  if (!proxyTypeOf(caller)) {
     return rejected(`${name} has no sidecar and cannot use mutual TLS`, sidecarFix(snapshot, caller));
+  }
   return servicePort
     ? rejected('Automatic mutual TLS is off', { text: 'Set the TLS mode ISTIO_MUTUAL in a DestinationRule.' })
     : rejected("A sidecar does not use mutual TLS for a pod's IP address", { text: 'Connect through a Service.' });
@@ -151,41 +162,50 @@ function targetsOf(snapshot: Snapshot, caller: Pod, service: Service, subsetName
   return podsBehind(snapshot, service, subset?.labels).flatMap((pod) =>
     portPairs(service, pod).map((ports) => {
       const mode = clientTls(rule, ports.servicePort.port, subset?.trafficPolicy);
-      return { pod, ...ports, explicit: rule && mode && { rule, mode } };
+      const explicit = rule && mode ? { rule, mode } : undefined;
+      return { pod, ...ports, explicit };
     }),
   );
+}
+
+function checkDestination(
+  snapshot: Snapshot,
+  caller: Pod,
+  routes: VirtualService,
+  destination: RouteDestination,
+): Explanation[] {
+  const name = `VirtualService ${fullName(routes)}`;
+  const { hostname, subset, port, path } = destination;
+  const broken = { state: 'stuck', about: keyOf(routes) } as const;
+  const fault = [...destinationFaults(snapshot, routes, destination)].find(({ blocking }) => blocking);
+  if (fault) return [{ ...broken, sentence: `${name}: ${fault.text}`, fix: fault.fix }];
+
+  const service = serviceNamed(snapshot, hostname);
+  if (!service?.spec.selector) return [warning(`${name} routes to ${code(hostname)}, which was not checked.`)];
+  const targets = targetsOf(snapshot, caller, service, subset).filter(
+    ({ servicePort }) => !port || servicePort?.port === port,
+  );
+  if (targets.length > 0) return targets.map((target) => checkTarget(snapshot, caller, target));
+  const fix = { text: 'Check its host and subset.', command: 'istioctl analyze -A' };
+  return [{ ...broken, sentence: `${name}: ${path} leads to no pod.`, fix }];
 }
 
 function checkRoutes(snapshot: Snapshot, caller: Pod, routes: VirtualService): Explanation[] {
   const name = `VirtualService ${fullName(routes)}`;
   const outcomes = destinationsOf(routes)
     .filter(({ serves }) => serves)
-    .flatMap((destination): Explanation | Explanation[] => {
-      const { hostname, subset, port, path } = destination;
-      const broken = { state: 'stuck', about: keyOf(routes) } as const;
-      const fault = [...destinationFaults(snapshot, routes, destination)].find(({ blocking }) => blocking);
-      if (fault) return { ...broken, sentence: `${name}: ${fault.text}`, fix: fault.fix };
-      const service = serviceNamed(snapshot, hostname);
-      if (!service?.spec.selector) return warning(`${name} routes to ${code(hostname)}, which was not checked.`);
-      const targets = targetsOf(snapshot, caller, service, subset).filter(
-        ({ servicePort }) => !port || servicePort?.port === port,
-      );
-      if (targets.length > 0) return targets.map((target) => checkTarget(snapshot, caller, target));
-      return {
-        ...broken,
-        sentence: `${name}: ${path} leads to no pod.`,
-        fix: { text: 'Check its host and subset.', command: 'istioctl analyze -A' },
-      };
-    });
-  if (routes.spec?.http?.some(({ route, fault }) => !route || fault?.abort))
+    .flatMap((destination) => checkDestination(snapshot, caller, routes, destination));
+  if (routes.spec?.http?.some(({ route, fault }) => !route || fault?.abort)) {
     outcomes.push(warning(`${name} may abort, redirect, delegate or respond to a request itself.`));
+  }
   return outcomes;
 }
 
 function combine(outcomes: Explanation[]): Explanation | undefined {
   const failures = outcomes.filter(({ state }) => state === 'stuck');
-  if (failures[0] && failures.length < outcomes.length)
+  if (failures[0] && failures.length < outcomes.length) {
     return { ...failures[0], ...warning(`Some traffic fails. ${failures[0].sentence}`) };
+  }
   return failures[0] ?? outcomes.find((each) => each.warning) ?? outcomes[0];
 }
 
@@ -202,12 +222,13 @@ export async function checkServiceConnection(
   const applies = service.spec.ports?.some((port) =>
     carriesHttp(port) ? routes?.spec?.http : (routes?.spec?.tcp ?? routes?.spec?.tls),
   );
-  const why = combine(
+  const outcomes =
     routes && applies && hasSidecar
       ? checkRoutes(snapshot, caller, routes)
-      : targetsOf(snapshot, caller, service).map((target) => checkTarget(snapshot, caller, target)),
-  );
+      : targetsOf(snapshot, caller, service).map((target) => checkTarget(snapshot, caller, target));
+  const why = combine(outcomes);
   if (why?.state === 'stuck') return why;
+
   if (routes && applies && !proxyTypeOf(caller)) {
     const bypass = `${name} has no sidecar, so the VirtualService ${fullName(routes)} does not apply to its requests.`;
     return {
@@ -216,14 +237,15 @@ export async function checkServiceConnection(
       about: keyOf(routes),
     };
   }
-  const scope =
-    hasSidecar &&
-    snapshot.sidecars.find(({ metadata }) =>
-      [namespace, snapshot.mesh.rootNamespace].includes(metadata.namespace ?? ''),
-    );
-  return why && scope
-    ? { ...why, sentence: `${why.sentence} Whether the Sidecar ${fullName(scope)} hides this host was not checked.` }
-    : why;
+  if (!why || !hasSidecar) return why;
+
+  const namespaces = [namespace, snapshot.mesh.rootNamespace];
+  const scope = snapshot.sidecars.find(({ metadata }) => namespaces.includes(metadata.namespace ?? ''));
+  if (!scope) return why;
+  return {
+    ...why,
+    sentence: `${why.sentence} Whether the Sidecar ${fullName(scope)} hides this host was not checked.`,
+  };
 }
 
 /** @param ports the pod's TCP ports; empty if they are unknown */
@@ -239,8 +261,7 @@ export async function checkPodConnection(
     .filter((service) => service.spec.clusterIP === 'None' && selects(service, pod.metadata))
     .flatMap((service) => targetsOf(snapshot, caller, service))
     .filter((target) => fullName(target.pod) === fullName(pod));
-  const targets = (ports.length > 0 ? ports : [known[0]?.port]).map(
-    (port) => known.find((each) => each.port === port) ?? { pod, port },
-  );
+  const checkedPorts = ports.length > 0 ? ports : [known[0]?.port];
+  const targets = checkedPorts.map((port) => known.find((each) => each.port === port) ?? { pod, port });
   return combine(targets.map((target) => checkTarget(snapshot, caller, target)));
 }

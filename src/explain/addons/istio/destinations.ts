@@ -40,49 +40,63 @@ export function virtualServiceFor(
   return mostSpecific(visible, serviceHostname(service), hostsOf)[0];
 }
 
-/** `serves`: clients get their responses from it, as opposed to a mirror or a weight of 0. */
-export function destinationsOf(object: VirtualService) {
-  const at = (path: string, { host, subset, port }: Destination, serves = false) => ({
-    path,
-    host,
-    hostname: resolveHost(host, object),
-    subset,
-    port: port?.number,
-    serves,
-  });
-  const routed = (['http', 'tls', 'tcp'] as const).flatMap((protocol) =>
-    (object.spec?.[protocol] ?? []).flatMap(({ route = [] }, i) =>
-      route.map(({ destination, weight }, j) =>
-        at(`spec.${protocol}[${i}].route[${j}]`, destination, route.length === 1 || Boolean(weight)),
-      ),
-    ),
-  );
-  const mirrored = (object.spec?.http ?? []).flatMap(({ mirror, mirrors = [] }, i) =>
-    mirror
-      ? at(`spec.http[${i}].mirror`, mirror)
-      : mirrors.map(({ destination }, j) => at(`spec.http[${i}].mirrors[${j}]`, destination)),
-  );
-  return [...routed, ...mirrored];
+export interface RouteDestination {
+  /** Its field in the VirtualService. */
+  path: string;
+  /** As written. `hostname` is fully qualified. */
+  host: string;
+  hostname: string;
+  subset?: string;
+  port?: number;
+  /** Clients get their responses from it, as opposed to a mirror or a weight of 0. */
+  serves: boolean;
+}
+
+export function destinationsOf(object: VirtualService): RouteDestination[] {
+  const found: RouteDestination[] = [];
+  const add = (path: string, { host, subset, port }: Destination, serves = false) => {
+    found.push({ path, host, hostname: resolveHost(host, object), subset, port: port?.number, serves });
+  };
+
+  for (const protocol of ['http', 'tls', 'tcp'] as const) {
+    for (const [i, { route = [] }] of (object.spec?.[protocol] ?? []).entries()) {
+      for (const [j, { destination, weight }] of route.entries()) {
+        const serves = route.length === 1 || Boolean(weight);
+        add(`spec.${protocol}[${i}].route[${j}]`, destination, serves);
+      }
+    }
+  }
+  for (const [i, { mirror, mirrors = [] }] of (object.spec?.http ?? []).entries()) {
+    if (mirror) {
+      add(`spec.http[${i}].mirror`, mirror);
+    } else {
+      for (const [j, { destination }] of mirrors.entries()) add(`spec.http[${i}].mirrors[${j}]`, destination);
+    }
+  }
+  return found;
 }
 
 /** Undefined for a host that is not in the service registry. */
 function registeredPorts({ services, serviceEntries }: Snapshot, hostname: string): number[] | undefined {
-  const ports = [
-    ...services
-      .filter((each) => hostCovers(hostname, serviceHostname(each)))
-      .map(({ spec }) => (spec?.externalName ? [] : (spec?.ports ?? [])).map(({ port }) => port)),
-    ...serviceEntries
-      .filter(({ spec }) => spec?.hosts.some((host) => hostsOverlap(host, hostname)))
-      .map(({ spec }) => (spec?.ports ?? []).map(({ number }) => number)),
-  ];
-  return ports.length > 0 ? [...new Set(ports.flat())] : undefined;
+  const matchingServices = services.filter((each) => hostCovers(hostname, serviceHostname(each)));
+  const matchingEntries = serviceEntries.filter(({ spec }) => spec?.hosts.some((host) => hostsOverlap(host, hostname)));
+  if (matchingServices.length === 0 && matchingEntries.length === 0) return undefined;
+
+  const ports = new Set<number>();
+  for (const { spec } of matchingServices) {
+    if (spec?.externalName) continue;
+    for (const { port } of spec?.ports ?? []) ports.add(port);
+  }
+  for (const { spec } of matchingEntries) {
+    for (const { number } of spec?.ports ?? []) ports.add(number);
+  }
+  return [...ports];
 }
 
 function hostFix({ services }: Snapshot, host: string, object: KubeObject) {
-  const name = closestMatch(
-    host.split('.')[0] ?? '',
-    services.map(({ metadata }) => metadata.name),
-  );
+  const [firstLabel = ''] = host.split('.');
+  const names = services.map(({ metadata }) => metadata.name);
+  const name = closestMatch(firstLabel, names);
   const similar = services.filter(({ metadata }) => metadata.name === name).map(serviceHostname);
   const suggestion = similar.find((each) => each.startsWith(`${host}.`)) ?? similar[0];
   return edit(
@@ -93,43 +107,50 @@ function hostFix({ services }: Snapshot, host: string, object: KubeObject) {
   );
 }
 
+/** What clients see if the destination does not exist, as text to append. */
+function effectOf({ serves, path }: RouteDestination): string {
+  if (!serves) return '';
+  return path.startsWith('spec.http')
+    ? ' Requests routed there get 503 (NC).'
+    : ' Connections routed there are closed.';
+}
+
 export function* destinationFaults(
   snapshot: Snapshot,
   object: VirtualService,
-  destination: ReturnType<typeof destinationsOf>[number],
+  destination: RouteDestination,
 ): Messages {
   const { path, host, hostname, subset, port, serves } = destination;
   const ports = registeredPorts(snapshot, hostname);
   const related = keysOf(...[hostname, ...hostsOf(object)].map((each) => serviceNamed(snapshot, each)));
-  const effect = !serves
-    ? ''
-    : path.startsWith('spec.http')
-      ? ' Requests routed there get 503 (NC).'
-      : ' Connections routed there are closed.';
+  const effect = effectOf(destination);
+  const isMirror = path.includes('mirror');
   const missing = (what: string, name: string, text: string) => ({
-    ...notFound(
-      object,
-      path.includes('mirror') ? what.replace(/^host(?=\+)/, 'mirror').replace(/^host$/, 'mirror host') : what,
-      name,
-    ),
+    ...notFound(object, what, name),
     blocking: serves,
     related,
     text: `${path} ${text}.${effect}`,
   });
   if (!ports) {
     yield {
-      ...missing('host', host, `names the host ${code(hostname)}, which no Service or ServiceEntry has`),
+      ...missing(
+        isMirror ? 'mirror host' : 'host',
+        host,
+        `names the host ${code(hostname)}, which no Service or ServiceEntry has`,
+      ),
       fix: hostFix(snapshot, host, object),
     };
     return;
   }
+
   const offered = formatList(ports.map(String));
-  if (port && ports.length > 0 && !ports.includes(port))
+  if (port && ports.length > 0 && !ports.includes(port)) {
     yield {
       ...missing('host:port', `${host}:${port}`, `names port ${port}, but ${code(host)} has only ${offered}`),
       fix: edit(object, "Use the Service's port, not its targetPort."),
     };
-  if (!port && ports.length > 1)
+  }
+  if (!port && ports.length > 1) {
     yield {
       type: 'VirtualServiceDestinationPortSelectorRequired',
       object,
@@ -137,35 +158,38 @@ export function* destinationFaults(
       text: `${path} names no port, so it works only for traffic that arrives on a port that ${code(host)} has (${offered}).`,
       fix: edit(object, 'Set destination.port.number.'),
     };
+  }
+
   const rules = snapshot.destinationRules.filter((rule) => ruleCovers(rule, hostname));
   const defined = rules.flatMap(({ spec }) => spec?.subsets ?? []).map(({ name }) => name);
-  if (subset && !defined.includes(subset))
-    yield {
-      ...missing(
-        'host+subset in destinationrule',
-        `${host}+${subset}`,
-        `names the subset ${code(subset)} of ${code(host)}, which no DestinationRule defines`,
-      ),
-      fix: rules[0]
-        ? edit(
-            rules[0],
-            `Add it to the DestinationRule, which defines ${formatList(defined.map(code)) || 'no subsets'}.`,
-          )
-        : { text: `Create a DestinationRule for ${code(host)} with that subset and its pods' labels.` },
-    };
+  if (!subset || defined.includes(subset)) return;
+  const what = isMirror ? 'mirror+subset in destinationrule' : 'host+subset in destinationrule';
+  const subsets = formatList(defined.map(code)) || 'no subsets';
+  yield {
+    ...missing(
+      what,
+      `${host}+${subset}`,
+      `names the subset ${code(subset)} of ${code(host)}, which no DestinationRule defines`,
+    ),
+    fix: rules[0]
+      ? edit(rules[0], `Add it to the DestinationRule, which defines ${subsets}.`)
+      : { text: `Create a DestinationRule for ${code(host)} with that subset and its pods' labels.` },
+  };
 }
 
 export function* checkDestinations(snapshot: Snapshot): Messages {
   for (const object of snapshot.virtualServices) {
     for (const destination of destinationsOf(object)) yield* destinationFaults(snapshot, object, destination);
     for (const [index, { delegate }] of (object.spec?.http ?? []).entries()) {
-      const name = delegate && `${delegate.namespace || object.metadata.namespace}/${delegate.name}`;
-      if (name && !snapshot.virtualServices.some((each) => fullName(each) === name))
+      if (!delegate) continue;
+      const name = `${delegate.namespace || object.metadata.namespace}/${delegate.name}`;
+      if (!snapshot.virtualServices.some((each) => fullName(each) === name)) {
         yield {
           ...notFound(object, 'delegate', name),
           text: `spec.http[${index}] delegates to the VirtualService ${name}, which does not exist.`,
           fix: edit(object, 'Create it, or correct the name.'),
         };
+      }
     }
   }
 }
@@ -174,13 +198,13 @@ export function* checkMeshHosts(snapshot: Snapshot): Messages {
   const all = snapshot.virtualServices.filter(appliesToSidecars);
   const sees = (a: VirtualService, b: VirtualService) =>
     isExportedTo(b, a.metadata.namespace ?? '', snapshot.mesh.defaultVirtualServiceExportTo);
-  for (const object of all)
+  for (const object of all) {
     for (const host of hostsOf(object)) {
       const conflicting = all.filter(
         (other) => hostsOf(other).includes(host) && sees(object, other) && sees(other, object),
       );
       const names = conflicting.map(fullName);
-      if (conflicting.length > 1)
+      if (conflicting.length > 1) {
         yield {
           type: 'ConflictingMeshGatewayVirtualServiceHosts',
           object,
@@ -188,19 +212,19 @@ export function* checkMeshHosts(snapshot: Snapshot): Messages {
           text: `${formatList(names)} have the same host, ${code(host)}, and a sidecar uses the HTTP routes of only one.`,
           fix: edit(object, 'Merge their routes into one VirtualService.'),
         };
+      }
       // Other names may be meant for a gateway or for the Host header.
-      if (
-        host.endsWith('.svc.cluster.local') &&
-        !registeredPorts(snapshot, host) &&
-        !destinationsOf(object).some(({ hostname }) => hostname === host)
-      )
+      const isUnknownService = host.endsWith('.svc.cluster.local') && !registeredPorts(snapshot, host);
+      if (isUnknownService && !destinationsOf(object).some(({ hostname }) => hostname === host)) {
         yield {
           type: 'IneffectivePolicy',
           object,
           text: `Its host ${code(host)} is not a Service, so clients cannot resolve it.`,
           fix: hostFix(snapshot, host, object),
         };
+      }
     }
+  }
 }
 
 const isEmptySubset = ({ workloads }: Snapshot, service: Service, labels: Labels) =>
@@ -210,7 +234,7 @@ export function* checkDestinationRules(snapshot: Snapshot): Messages {
   for (const object of snapshot.destinationRules) {
     const { host = '', subsets = [] } = object.spec ?? {};
     const hostname = resolveHost(host, object);
-    if (!registeredPorts(snapshot, hostname))
+    if (!registeredPorts(snapshot, hostname)) {
       yield {
         type: 'UnknownDestinationRuleHost',
         object,
@@ -218,6 +242,8 @@ export function* checkDestinationRules(snapshot: Snapshot): Messages {
         text: `No Service or ServiceEntry has the host ${code(hostname)}, so the rule has no effect.`,
         fix: hostFix(snapshot, host, object),
       };
+    }
+
     const service = serviceNamed(snapshot, hostname);
     for (const { name, labels } of subsets) {
       if (!service || !isEmptySubset(snapshot, service, labels)) continue;

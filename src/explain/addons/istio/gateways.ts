@@ -37,13 +37,15 @@ export function routeKindFault(
   const { routeKind, encrypted } = classifyServer(server);
   const kinds = (['http', 'tls', 'tcp'] as const).filter((kind) => object.spec?.[kind]?.length);
   if (kinds.length === 0 || kinds.includes(routeKind)) return undefined;
+
   const terminates = encrypted && routeKind !== 'tls';
   let behavior = `has the protocol ${server.port.protocol}`;
   let alternative = '';
   if (routeKind === 'tls') {
     behavior = 'passes TLS through';
-    if (kinds.includes('http'))
+    if (kinds.includes('http')) {
       alternative = ', or terminate TLS at the Gateway with the protocol HTTPS and tls.mode SIMPLE';
+    }
   } else if (terminates) {
     behavior = `terminates TLS (mode ${server.tls?.mode})`;
     if (kinds.includes('tls')) alternative = ', or set tls.mode to PASSTHROUGH if the application serves TLS itself';
@@ -56,7 +58,7 @@ export function routeKindFault(
 }
 
 export function* checkGatewayBindings({ virtualServices, gateways }: Snapshot): Messages {
-  for (const object of virtualServices)
+  for (const object of virtualServices) {
     for (const reference of object.spec?.gateways ?? []) {
       const name = resolveGateway(reference, object);
       if (name === meshGateway) continue;
@@ -73,12 +75,13 @@ export function* checkGatewayBindings({ virtualServices, gateways }: Snapshot): 
         };
         continue;
       }
+
       const servers = gateway.spec?.servers ?? [];
       const bound = servers.filter((server) => boundHosts(gateway, server, object).length > 0);
       const faults = bound
         .filter(({ tls }) => !tls?.httpsRedirect)
         .map((server) => routeKindFault(object, gateway, server));
-      if (faults[0] && faults.every(Boolean))
+      if (faults[0] && faults.every(Boolean)) {
         yield {
           type: 'RouteKindMismatch',
           object,
@@ -86,16 +89,20 @@ export function* checkGatewayBindings({ virtualServices, gateways }: Snapshot): 
           blocking: object.spec?.gateways?.length === 1,
           ...faults[0],
         };
+      }
       if (bound.length > 0) continue;
+
+      const admitted = servers.flatMap(({ hosts }) => hosts).map(code);
       yield {
         type: 'VirtualServiceHostNotFoundInGateway',
         object,
         related: keysOf(gateway),
         headline: `one or more host [${object.spec?.hosts?.join(' ')}] defined in VirtualService ${fullName(object)} not found in Gateway ${name}.`,
-        text: `The Gateway ${name} ignores its routes, because it admits only ${formatList(servers.flatMap(({ hosts }) => hosts).map(code))}.`,
+        text: `The Gateway ${name} ignores its routes, because it admits only ${formatList(admitted)}.`,
         fix: edit(object, 'List the same host in both objects.'),
       };
     }
+  }
 }
 
 async function credentialFault(
@@ -110,23 +117,25 @@ async function credentialFault(
   const secret = await find<Secret>(reader, key);
   if (reader.unread?.has('Secret')) return undefined;
   const effect = `TLS handshakes on port ${port.number} fail`;
-  if (!secret)
+  if (!secret) {
+    const suggestion = await findSimilarName(reader, key);
     return {
       ...notFound(object, 'credentialName', name),
-      text: `${effect}, because there is no Secret ${code(name)} in ${namespace}.${await findSimilarName(reader, key)}`,
+      text: `${effect}, because there is no Secret ${code(name)} in ${namespace}.${suggestion}`,
       fix: {
         text: "Create it in the namespace of the gateway's pods.",
         command: `kubectl create secret tls ${shellQuote(name)} -n ${namespace} --cert=tls.crt --key=tls.key`,
       },
     };
-  const lacks = ({ data, stringData }: Secret, ...keys: string[]) =>
-    keys.some((each) => data?.[each] || stringData?.[each]) ? [] : keys.slice(0, 1);
+  }
+
+  const hasAny = ({ data, stringData }: Secret, keys: string[]) =>
+    keys.some((each) => data?.[each] || stringData?.[each]);
   const ca = (await find<Secret>(reader, { ...key, name: `${name}-cacert` })) ?? secret;
-  const missing = [
-    ...lacks(secret, 'tls.crt', 'cert'),
-    ...lacks(secret, 'tls.key', 'key'),
-    ...(tls?.mode?.endsWith('MUTUAL') ? lacks(ca, 'ca.crt', 'cacert') : []),
-  ];
+  const missing: string[] = [];
+  if (!hasAny(secret, ['tls.crt', 'cert'])) missing.push('tls.crt');
+  if (!hasAny(secret, ['tls.key', 'key'])) missing.push('tls.key');
+  if (tls?.mode?.endsWith('MUTUAL') && !hasAny(ca, ['ca.crt', 'cacert'])) missing.push('ca.crt');
   if (missing.length === 0) return undefined;
   return {
     type: 'InvalidGatewayCredential',
@@ -144,7 +153,7 @@ export async function* checkGateways(snapshot: Snapshot): AsyncGenerator<Message
     if (Object.keys(selector ?? {}).length === 0) continue;
     const labels = formatLabels(selector);
     const namespaces = new Set(workloadsOf(snapshot, object).map(({ namespace }) => namespace));
-    if (namespaces.size === 0)
+    if (namespaces.size === 0) {
       yield {
         ...notFound(object, 'selector', labels),
         text: `No pod has the labels ${code(labels)}, so no proxy serves it.`,
@@ -153,9 +162,11 @@ export async function* checkGateways(snapshot: Snapshot): AsyncGenerator<Message
           'Select a gateway. The profiles default and demo install one with the label istio=ingressgateway.',
         ),
       };
+    }
+
     const services = gatewayServices(snapshot, object);
     for (const server of servers) {
-      if (services[0] && !services.some((service) => exposedPort(service, server)))
+      if (services[0] && !services.some((service) => exposedPort(service, server))) {
         yield {
           type: 'GatewayPortNotDefinedOnService',
           object,
@@ -163,6 +174,7 @@ export async function* checkGateways(snapshot: Snapshot): AsyncGenerator<Message
           text: `The Service ${fullName(services[0])} does not forward port ${server.port.number}.`,
           fix: edit(services[0], 'Add the port to the Service, or use one that it has.'),
         };
+      }
       for (const namespace of namespaces) {
         const fault = await credentialFault(snapshot.reader, object, namespace, server);
         if (fault) yield fault;

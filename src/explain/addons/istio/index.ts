@@ -13,7 +13,8 @@ import { missedByPolicy } from '../../diagnose/network/missed-policy.ts';
 import { explainService } from '../../diagnose/network/service.ts';
 import { selectedPods } from '../../diagnose/network/service-selector.ts';
 import { type Explanation, type Finding, formatList, type ObjectKey, stuckOn } from '../../explanation.ts';
-import { proxyDiagnoses, sameKey } from '../proxies/evidence.ts';
+import { proxyDiagnoses } from '../proxies/evidence.ts';
+import { sameKey } from '../proxies/recorded.ts';
 import type { AddonDiagnoses } from '../registry.ts';
 import { callerAnalyzer, configAnalyzers, runAnalyzers } from './analyzers.ts';
 import { checkPodConnection, checkServiceConnection } from './connection.ts';
@@ -26,6 +27,7 @@ import { kindOf, perReader, readSnapshot } from './snapshot.ts';
 
 const istioKinds = Object.values(istioResources).map(kindOf);
 const workloadKinds = ['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job'];
+const sleepProgram = /(^|\/)sleep$/;
 
 const configMessages = perReader(async (reader) => runAnalyzers(await readSnapshot(reader), configAnalyzers));
 
@@ -33,26 +35,24 @@ const appliesTo = ({ object, related = [] }: Message, key: ObjectKey) =>
   [keyOf(object), ...related].some((each) => sameKey(each, key));
 
 /** Names the message's object if it is not the one being diagnosed. */
-const toFinding = ({ type, object, text, fix, inTls }: Message, key: ObjectKey): Finding => ({
-  text,
-  fix,
-  inTls,
-  field:
-    type === 'IstiodUnavailable' || text.startsWith(`${object.metadata.name} `) || sameKey(keyOf(object), key)
-      ? undefined
-      : `${object.kind} ${fullName(object)}`,
-});
+function toFinding({ type, object, text, fix, inTls }: Message, key: ObjectKey): Finding {
+  const namesItsObject = type === 'IstiodUnavailable' || text.startsWith(`${object.metadata.name} `);
+  const needsName = !namesItsObject && !sameKey(keyOf(object), key);
+  return { text, fix, inTls, field: needsName ? `${object.kind} ${fullName(object)}` : undefined };
+}
 
 async function explainBlocked(reader: ClusterReader, object: KubeObject): Promise<Explanation | undefined> {
   const key = keyOf(object);
   const message = (await configMessages(reader)).find((each) => each.blocking && appliesTo(each, key));
   if (!message) return undefined;
   const { field, text, fix } = toFinding(message, key);
-  return field ? { ...stuckOn({ text: `${field}: ${text}`, fix }), about: keyOf(message.object) } : stuckOn(message);
+  if (!field) return stuckOn(message);
+  return { ...stuckOn({ text: `${field}: ${text}`, fix }), about: keyOf(message.object) };
 }
 
 function scopeOf(object: KubeObject): string[] {
-  const { gateways = [], hosts = [] } = (object.kind === 'VirtualService' && (object as VirtualService).spec) || {};
+  if (object.kind !== 'VirtualService') return [];
+  const { gateways = [], hosts = [] } = (object as VirtualService).spec ?? {};
   if (hosts.length === 0) return [];
   if (gateways.length === 0) return ['Without spec.gateways, it applies only in sidecars, not at a gateway.'];
   return gateways.includes(meshGateway)
@@ -70,8 +70,10 @@ const explainConfig = async (reader: ClusterReader, object: KubeObject): Promise
 /** A gateway's closed ports are no fault while no Gateway uses them. */
 async function explainGatewayService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
   const [pod] = await selectedPods(reader, service);
-  if (!pod || proxyTypeOf(pod) !== 'router' || pod.metadata.labels?.['gateway.networking.k8s.io/gateway-name'])
+  if (!pod || proxyTypeOf(pod) !== 'router' || pod.metadata.labels?.['gateway.networking.k8s.io/gateway-name']) {
     return undefined;
+  }
+
   const snapshot = await readSnapshot(reader);
   const used = snapshot.gateways
     .filter((gateway) => gatewayServices(snapshot, gateway).some((each) => fullName(each) === fullName(service)))
@@ -80,18 +82,15 @@ async function explainGatewayService(reader: ClusterReader, service: Service): P
   const ports = all.filter((port) => port.port === proxyPorts.health || used.includes(port));
   const why = await explainService(reader, { ...service, spec: { ...service.spec, ports } });
   const unused = formatList(all.filter((port) => !ports.includes(port)).map(({ port }) => `${port}`));
-  return unused
-    ? {
-        ...why,
-        facts: [...(why.facts ?? []), `Ports that stay closed until a Gateway has a server for them: ${unused}.`],
-      }
-    : why;
+  if (!unused) return why;
+  const fact = `Ports that stay closed until a Gateway has a server for them: ${unused}.`;
+  return { ...why, facts: [...(why.facts ?? []), fact] };
 }
 
 /** Istio's sample clients have a Service although they serve nothing, which must not occupy the banner. */
 async function explainClientService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
   const pods = await selectedPods(reader, service);
-  const sleeps = ({ command, ports }: Container) => !ports?.length && /(^|\/)sleep$/.test(command?.[0] ?? '');
+  const sleeps = ({ command, ports }: Container) => !ports?.length && sleepProgram.test(command?.[0] ?? '');
   if (pods.length === 0 || !pods.every(({ spec }) => spec.containers.every(sleeps))) return undefined;
   return {
     state: 'ok',
@@ -102,8 +101,10 @@ async function explainClientService(reader: ClusterReader, service: Service): Pr
 
 async function warnings(reader: ClusterReader, object: KubeObject): Promise<Finding[]> {
   const key = keyOf(object);
-  const [isConfig, isWorkload] = [istioKinds.includes(key.kind), workloadKinds.includes(key.kind)];
+  const isConfig = istioKinds.includes(key.kind);
+  const isWorkload = workloadKinds.includes(key.kind);
   if (!isConfig && !isWorkload && key.kind !== 'Service' && key.kind !== 'ConfigMap') return [];
+
   const snapshot = await readSnapshot(reader);
   const pods = await podsOf(reader, object);
   const sample = pods.find((pod) => !proxyTypeOf(pod));
@@ -112,7 +113,10 @@ async function warnings(reader: ClusterReader, object: KubeObject): Promise<Find
     ? snapshot.pods
     : snapshot.pods.filter((pod) => keys.some((each) => sameKey(each, keyOf(pod))));
   const needsIstiod = isConfig || pods.some(proxyTypeOf) || (isWorkload && requestsInjection(snapshot, object));
-  return [...(await configMessages(reader)), ...(await runAnalyzers({ ...snapshot, pods: callers }, [callerAnalyzer]))]
+
+  const aboutConfig = await configMessages(reader);
+  const aboutCallers = await runAnalyzers({ ...snapshot, pods: callers }, [callerAnalyzer]);
+  return [...aboutConfig, ...aboutCallers]
     .filter((message) =>
       message.type === 'IstiodUnavailable' ? needsIstiod : keys.some((each) => appliesTo(message, each)),
     )
@@ -137,7 +141,9 @@ export const diagnoses: AddonDiagnoses = {
     );
   },
   mesh: { checkServiceConnection, checkPodConnection, originalProbe, proxyProbeFailure },
-  candidates: async (reader) => [
-    ...new Set((await configMessages(reader)).flatMap(({ blocking, object }) => (blocking ? object : []))),
-  ],
+  async candidates(reader) {
+    const messages = await configMessages(reader);
+    const blocked = messages.filter(({ blocking }) => blocking).map(({ object }) => object);
+    return [...new Set(blocked)];
+  },
 };

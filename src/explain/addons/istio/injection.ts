@@ -28,7 +28,7 @@ function recreateCommand(pod: Pod): string | undefined {
   const owner = getControllerOf(pod.metadata)?.kind;
   const kind = owner === 'ReplicaSet' && pod.metadata.labels?.['pod-template-hash'] ? 'Deployment' : owner;
   if (!kind) return undefined;
-  return /^(Deployment|StatefulSet|DaemonSet)$/.test(kind)
+  return ['Deployment', 'StatefulSet', 'DaemonSet'].includes(kind)
     ? `kubectl rollout restart ${kind.toLowerCase()} ${peerWorkloadOf(pod).name} -n ${pod.metadata.namespace}`
     : `kubectl delete pod ${argsOf(pod)}`;
 }
@@ -45,7 +45,8 @@ export function sidecarFix(snapshot: Snapshot, pod: Pod): Fix {
 export function* checkInjection(snapshot: Snapshot): Messages {
   for (const object of snapshot.namespaces) {
     const { name, labels = {} } = object.metadata;
-    if (isSystemNamespace(name) || revision in labels || /^(en|dis)abled$/.test(labels[injection] ?? '')) continue;
+    const isLabelled = revision in labels || labels[injection] === 'enabled' || labels[injection] === 'disabled';
+    if (isSystemNamespace(name) || isLabelled) continue;
     yield {
       type: 'NamespaceNotInjected',
       object,
@@ -57,8 +58,8 @@ export function* checkInjection(snapshot: Snapshot): Messages {
     };
   }
   // A pod without a UID comes from a file, and is injected when it is created.
-  for (const object of snapshot.pods)
-    if (object.metadata.uid && !proxyTypeOf(object) && requestsInjection(snapshot, object) && !skipReason(object))
+  for (const object of snapshot.pods) {
+    if (object.metadata.uid && !proxyTypeOf(object) && requestsInjection(snapshot, object) && !skipReason(object)) {
       yield {
         type: 'PodMissingProxy',
         object,
@@ -66,4 +67,6 @@ export function* checkInjection(snapshot: Snapshot): Messages {
         text: 'It has no sidecar, although injection is enabled. Likely cause: the pod is older than the injection label or the mesh.',
         fix: sidecarFix(snapshot, object),
       };
+    }
+  }
 }

@@ -161,7 +161,7 @@ describe('analyzers', () => {
     ]);
     const messages = all.filter(({ type }) => type !== 'NamespaceNotInjected');
     const texts = messages.map((each) => `${each.text} ${each.fix.text}`).join();
-    expect(messages.map(({ type }) => messageTypes[type][0]).join(), texts).toBe(codes);
+    expect(messages.map(({ type }) => messageTypes[type].code).join(), texts).toBe(codes);
     expect(texts).toContain(text);
   });
 

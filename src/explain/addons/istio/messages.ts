@@ -7,32 +7,32 @@ import type { Finding, Fix, ObjectKey } from '../../explanation.ts';
 export const levels = ['Error', 'Warning', 'Info'] as const;
 
 export const messageTypes = {
-  InternalError: ['IST0001', 'Error'],
-  ReferencedResourceNotFound: ['IST0101', 'Error'],
-  NamespaceNotInjected: ['IST0102', 'Info'],
-  PodMissingProxy: ['IST0103', 'Warning'],
-  SchemaValidationError: ['IST0106', 'Error'],
-  ConflictingMeshGatewayVirtualServiceHosts: ['IST0109', 'Error'],
-  VirtualServiceDestinationPortSelectorRequired: ['IST0112', 'Error'],
-  NoMatchingWorkloadsFound: ['IST0127', 'Warning'],
-  VirtualServiceUnreachableRule: ['IST0130', 'Warning'],
-  VirtualServiceIneffectiveMatch: ['IST0131', 'Info'],
-  VirtualServiceHostNotFoundInGateway: ['IST0132', 'Warning'],
-  SchemaWarning: ['IST0133', 'Warning'],
-  InvalidGatewayCredential: ['IST0161', 'Error'],
-  GatewayPortNotDefinedOnService: ['IST0162', 'Warning'],
-  IneffectivePolicy: ['IST0167', 'Warning'],
-  DestinationRuleSubsetNotSelectPods: ['IST0173', 'Error'],
-  UnknownDestinationRuleHost: ['IST0174', 'Warning'],
-  IstiodUnavailable: ['DRY0101', 'Error'],
-  CallerWithoutSidecar: ['DRY0102', 'Warning'],
-  IdentityWithoutMutualTls: ['DRY0103', 'Warning'],
-  TlsModeConflict: ['DRY0104', 'Error'],
-  RuleFailsClosed: ['DRY0105', 'Error'],
-  ConditionNeverMatches: ['DRY0106', 'Warning'],
-  FaultBypassesPolicy: ['DRY0107', 'Warning'],
-  RoutesNotBoundToMesh: ['DRY0108', 'Warning'],
-  RouteKindMismatch: ['DRY0109', 'Warning'],
+  InternalError: { code: 'IST0001', level: 'Error' },
+  ReferencedResourceNotFound: { code: 'IST0101', level: 'Error' },
+  NamespaceNotInjected: { code: 'IST0102', level: 'Info' },
+  PodMissingProxy: { code: 'IST0103', level: 'Warning' },
+  SchemaValidationError: { code: 'IST0106', level: 'Error' },
+  ConflictingMeshGatewayVirtualServiceHosts: { code: 'IST0109', level: 'Error' },
+  VirtualServiceDestinationPortSelectorRequired: { code: 'IST0112', level: 'Error' },
+  NoMatchingWorkloadsFound: { code: 'IST0127', level: 'Warning' },
+  VirtualServiceUnreachableRule: { code: 'IST0130', level: 'Warning' },
+  VirtualServiceIneffectiveMatch: { code: 'IST0131', level: 'Info' },
+  VirtualServiceHostNotFoundInGateway: { code: 'IST0132', level: 'Warning' },
+  SchemaWarning: { code: 'IST0133', level: 'Warning' },
+  InvalidGatewayCredential: { code: 'IST0161', level: 'Error' },
+  GatewayPortNotDefinedOnService: { code: 'IST0162', level: 'Warning' },
+  IneffectivePolicy: { code: 'IST0167', level: 'Warning' },
+  DestinationRuleSubsetNotSelectPods: { code: 'IST0173', level: 'Error' },
+  UnknownDestinationRuleHost: { code: 'IST0174', level: 'Warning' },
+  IstiodUnavailable: { code: 'DRY0101', level: 'Error' },
+  CallerWithoutSidecar: { code: 'DRY0102', level: 'Warning' },
+  IdentityWithoutMutualTls: { code: 'DRY0103', level: 'Warning' },
+  TlsModeConflict: { code: 'DRY0104', level: 'Error' },
+  RuleFailsClosed: { code: 'DRY0105', level: 'Error' },
+  ConditionNeverMatches: { code: 'DRY0106', level: 'Warning' },
+  FaultBypassesPolicy: { code: 'DRY0107', level: 'Warning' },
+  RoutesNotBoundToMesh: { code: 'DRY0108', level: 'Warning' },
+  RouteKindMismatch: { code: 'DRY0109', level: 'Warning' },
 } as const;
 
 export interface Message extends Finding {
@@ -57,7 +57,7 @@ export const notFound = (object: KubeObject, what: string, name: string) =>
   }) as const;
 
 export const keysOf = (...objects: (KubeObject | undefined)[]): ObjectKey[] =>
-  objects.flatMap((each) => (each ? keyOf(each) : []));
+  objects.filter((each) => each !== undefined).map((each) => keyOf(each));
 
 export const fullName = ({ metadata: { namespace, name } }: KubeObject): string =>
   namespace ? `${namespace}/${name}` : name;

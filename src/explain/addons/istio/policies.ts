@@ -13,36 +13,41 @@ import { edit, type Messages } from './messages.ts';
 import { carriesHttp, type Snapshot, selects } from './snapshot.ts';
 import { describeServerTls, portPairs, serverTls } from './tls.ts';
 
+/** TRUST_DOMAIN/ns/NAMESPACE/sa/SERVICEACCOUNT. */
+const principalFormat = /^[^/]+\/ns\/[^/]+\/sa\/[^/]+$/;
+
+function isMalformedPrincipal(value: string): boolean {
+  if (value.startsWith('spiffe:')) return true;
+  return !value.includes('*') && !principalFormat.test(value);
+}
+
 const podsUnder = ({ pods, mesh }: Snapshot, policy: Parameters<typeof policyApplies>[0]) =>
   pods.filter((pod) => policyApplies(policy, workloadOf(pod), mesh.rootNamespace));
 
 const servedPorts = ({ services }: Snapshot, pod: Pod) =>
   services.filter((service) => selects(service, pod.metadata)).flatMap((service) => portPairs(service, pod));
 
-export function* checkSelectors(snapshot: Snapshot): Messages {
-  const {
-    authorizationPolicies,
-    peerAuthentications,
-    requestAuthentications,
-    telemetries,
-    sidecars,
-    envoyFilters,
-    workloads,
-    mesh,
-  } = snapshot;
-  const selectors = [
-    ...[...authorizationPolicies, ...peerAuthentications, ...requestAuthentications, ...telemetries].map(
-      (object) => [object, object.spec?.selector?.matchLabels] as const,
-    ),
-    ...[...sidecars, ...envoyFilters].map((object) => [object, object.spec?.workloadSelector?.labels] as const),
+/** The objects that select workloads, each with the labels of its selector. */
+function selectorsIn(snapshot: Snapshot) {
+  const { authorizationPolicies, peerAuthentications, requestAuthentications, telemetries } = snapshot;
+  const policies = [...authorizationPolicies, ...peerAuthentications, ...requestAuthentications, ...telemetries];
+  const proxySettings = [...snapshot.sidecars, ...snapshot.envoyFilters];
+  return [
+    ...policies.map((object) => ({ object, matchLabels: object.spec?.selector?.matchLabels })),
+    ...proxySettings.map((object) => ({ object, matchLabels: object.spec?.workloadSelector?.labels })),
   ];
-  for (const [object, matchLabels = {}] of selectors) {
+}
+
+export function* checkSelectors(snapshot: Snapshot): Messages {
+  const { workloads, mesh } = snapshot;
+  for (const { object, matchLabels = {} } of selectorsIn(snapshot)) {
     const { namespace } = object.metadata;
     const policy = { metadata: object.metadata, spec: { selector: { matchLabels } } };
     const hasSelector = Object.keys(matchLabels).length > 0;
     const pods = podsUnder(snapshot, policy);
     const outside = pods.filter((pod) => pod.metadata.uid && !proxyTypeOf(pod));
-    if (hasSelector && !workloads.some((workload) => policyApplies(policy, workload, mesh.rootNamespace)))
+    const isNamespaceOutsideMesh = namespace !== mesh.rootNamespace && outside.length === pods.length;
+    if (hasSelector && !workloads.some((workload) => policyApplies(policy, workload, mesh.rootNamespace))) {
       yield {
         type: 'NoMatchingWorkloadsFound',
         object,
@@ -50,13 +55,14 @@ export function* checkSelectors(snapshot: Snapshot): Messages {
         text: `Its selector ${code(formatLabels(matchLabels))} matches no pod in ${namespace}, so it has no effect.`,
         fix: { text: "Use the pods' labels and namespace.", command: `kubectl get pods -n ${namespace} --show-labels` },
       };
-    else if (outside[0] && (hasSelector || (namespace !== mesh.rootNamespace && outside.length === pods.length)))
+    } else if (outside[0] && (hasSelector || isNamespaceOutsideMesh)) {
       yield {
         type: 'IneffectivePolicy',
         object,
         text: `It has no effect on ${outside[0].metadata.name}, which has no sidecar.`,
         fix: sidecarFix(snapshot, outside[0]),
       };
+    }
   }
 }
 
@@ -68,12 +74,17 @@ function* checkIdentity(
 ): Messages {
   const { action = 'ALLOW' } = object.spec ?? {};
   // Under PERMISSIVE, a rule that requires an identity is safe, but one that excludes an identity can be bypassed.
-  const excludes = (action === 'ALLOW') === negated;
+  const excludes = action === 'ALLOW' ? negated : !negated;
   for (const pod of sidecars) {
     const ports = servedPorts(snapshot, pod).map(({ port }) => port);
-    const settings = (ports.length > 0 ? ports : [0]).flatMap((port) => serverTls(snapshot, pod, port) ?? []);
+    const allSettings =
+      ports.length > 0 ? ports.map((port) => serverTls(snapshot, pod, port)) : [serverTls(snapshot, pod)];
+    const settings = allSettings.filter((setting) => setting !== undefined);
     const weak = settings.find(({ mode }) => mode !== 'STRICT');
-    if (!weak || !(excludes || settings.every(({ mode }) => mode === 'DISABLE'))) continue;
+    if (!weak) continue;
+    const isDisabled = settings.every(({ mode }) => mode === 'DISABLE');
+    if (!excludes && !isDisabled) continue;
+
     const effect = excludes
       ? 'A client can avoid the condition by sending plain text.'
       : 'No client has an identity there.';
@@ -98,48 +109,50 @@ function* checkCondition(snapshot: Snapshot, object: AuthorizationPolicy, condit
   const sidecars = pods.filter((pod) => proxyTypeOf(pod) === 'sidecar');
   if (needs === 'mtls') yield* checkIdentity(snapshot, object, condition, sidecars);
 
-  const malformed =
-    key === 'source.principal' &&
-    values.find((value) => value.startsWith('spiffe:') || !/\*|^[^/]+\/ns\/[^/]+\/sa\/[^/]+$/.test(value));
-  if (malformed && sidecars.length === pods.length)
+  const malformed = key === 'source.principal' ? values.find(isMalformedPrincipal) : undefined;
+  if (malformed && sidecars.length === pods.length) {
     yield {
       ...never,
       text: `${fieldPath} has ${code(malformed)}, which is no workload's identity.`,
       fix: edit(object, `Write ${snapshot.mesh.trustDomain}/ns/NAMESPACE/sa/SERVICEACCOUNT.`),
     };
+  }
 
   if (needs === 'jwt') {
     const verifying = snapshot.requestAuthentications.flatMap((each) => podsUnder(snapshot, each));
-    if (pods[0] && !pods.some((pod) => verifying.includes(pod)))
+    if (pods[0] && !pods.some((pod) => verifying.includes(pod))) {
       yield {
         ...never,
         text: `${fieldPath} needs a verified JWT, but no RequestAuthentication applies to ${pods[0].metadata.name}.`,
         fix: { text: "Create a RequestAuthentication with the token's issuer and keys." },
       };
+    }
   }
 
   const ports = sidecars.flatMap((pod) => servedPorts(snapshot, pod));
-  if (
-    (needs === 'http' || needs === 'jwt') &&
-    ports.length > 0 &&
-    ports.every(({ servicePort }) => !carriesHttp(servicePort))
-  )
+  const isTcpOnly = ports.length > 0 && ports.every(({ servicePort }) => !carriesHttp(servicePort));
+  if ((needs === 'http' || needs === 'jwt') && isTcpOnly) {
+    const effect = object.spec?.action === 'DENY' ? 'applies without that condition' : 'allows nothing';
     yield {
       type: 'RuleFailsClosed',
       object,
-      text: `${fieldPath} needs HTTP, but the selected pods' ports are proxied as TCP, so the rule ${object.spec?.action === 'DENY' ? 'applies without that condition' : 'allows nothing'}.`,
+      text: `${fieldPath} needs HTTP, but the selected pods' ports are proxied as TCP, so the rule ${effect}.`,
       fix: edit(object, "Remove the condition or, if the traffic is HTTP/1.1, name the Service's port http."),
     };
+  }
 
-  const mistakenPort =
-    key === 'destination.port' &&
-    ports.find(({ servicePort: { port } }) => values.includes(`${port}`) && !ports.some((each) => each.port === port));
-  if (mistakenPort && !values.includes(`${mistakenPort.port}`))
+  if (key !== 'destination.port') return;
+  const podPorts = ports.map(({ port }) => port);
+  const mistakenPort = ports.find(
+    ({ servicePort }) => values.includes(`${servicePort.port}`) && !podPorts.includes(servicePort.port),
+  );
+  if (mistakenPort && !values.includes(`${mistakenPort.port}`)) {
     yield {
       ...never,
       text: `${fieldPath} has the Service's port ${mistakenPort.servicePort.port}, but a policy sees the pod's port.`,
       fix: edit(object, `Use the targetPort, ${mistakenPort.port}.`),
     };
+  }
 }
 
 export function* checkAuthorization(snapshot: Snapshot): Messages {

@@ -14,18 +14,19 @@ import {
   type VirtualService,
 } from '../../../addons/istio/api/index.ts';
 import { proxyContainerName } from '../../../addons/istio/api/names.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
 import { pluralize } from '../../../lib/pluralize.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
 import { argsOf, keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
 import { podAt } from '../../evidence/subject.ts';
 import { code, finding } from '../../explanation.ts';
+import { jsonPatchCommand } from '../common.ts';
 import { gatewayCause, isGatewayOf } from '../gateway-api/requests.ts';
 import { configuredIn, type Failure, hasUnknownHost } from '../proxies/causes.ts';
 import { readProxies } from '../proxies/envoy.ts';
-import { type Cause, type Recorded, type RequestSource, sameKey, withoutPort } from '../proxies/evidence.ts';
 import { lastEdit } from '../proxies/missed-rules.ts';
+import { pathOf } from '../proxies/patterns.ts';
+import { type Cause, type Recorded, type RequestSource, sameKey, withoutPort } from '../proxies/recorded.ts';
 import { checkGatewayBindings, exposedPort, gatewayServices, routeKindFault } from './gateways.ts';
 import { edit, fullName } from './messages.ts';
 import { readSnapshot, selects } from './snapshot.ts';
@@ -36,7 +37,10 @@ async function dialledPort({ reader, record }: Failure) {
   const pod = await podAt(reader, ip);
   for (const service of (await readSnapshot(reader)).services) {
     const direct = pod && selects(service, pod.metadata);
-    const port = service.spec.ports?.find(({ port, targetPort = port }) => `${direct ? targetPort : port}` === number);
+    const port = service.spec.ports?.find((each) => {
+      const listening = direct ? (each.targetPort ?? each.port) : each.port;
+      return String(listening) === number;
+    });
     if (port && (direct || service.spec.clusterIP === ip)) return { service, port };
   }
   return undefined;
@@ -49,24 +53,78 @@ async function unboundCause({ reader, request, record }: Failure): Promise<Cause
   const hasHost = (hosts: string[] = []) => hosts.some((each) => hostCovers(each, host));
   const object = snapshot.virtualServices.find(({ spec }) => hasHost(spec?.hosts));
   if (!object) return undefined;
+
   const fact = `The VirtualService ${fullName(object)} has that host, but does not apply on this port of the gateway.`;
   const message = [...checkGatewayBindings(snapshot)].find((each) => each.object === object);
   // The diagnosis of a stuck object gives the reason.
   if (message?.blocking) return { text: fact, fix: message.fix, about: keyOf(object) };
+
   const number = Number(record.downstream.local.split(':').at(-1));
   const bound = object.spec?.gateways?.map((each) => resolveGateway(each, object));
-  for (const gateway of snapshot.gateways.filter((each) => bound?.includes(fullName(each))))
+  for (const gateway of snapshot.gateways.filter((each) => bound?.includes(fullName(each)))) {
     for (const server of gateway.spec?.servers ?? []) {
       const targets = gatewayServices(snapshot, gateway).map((service) => exposedPort(service, server)?.targetPort);
       const applies = [server.port.number, ...targets].includes(number) && hasHost(boundHosts(gateway, server, object));
-      const fault = applies && routeKindFault(object, gateway, server);
+      if (!applies) continue;
+      const fault = routeKindFault(object, gateway, server);
       if (fault) return { ...fault, about: keyOf(object) };
     }
+  }
   return {
     text: message ? `${fact} ${message.text}` : fact,
     fix: message?.fix ?? edit(object, "Compare its gateways and its matches with the Gateway's servers."),
     about: keyOf(object),
   };
+}
+
+/** The protocol in a port's name: PROTOCOL[-SUFFIX]. */
+const protocolPrefix = /^[^-]+/;
+
+function wronglyDeclaredAsHttp(service: Service, port: ServicePort): Cause {
+  const field = port.appProtocol ? 'appProtocol' : 'name';
+  const value = port.appProtocol ? 'tcp' : port.name?.replace(protocolPrefix, 'tcp');
+  const path = `/spec/ports/${service.spec.ports?.indexOf(port)}/${field}`;
+  return {
+    ...finding(
+      `Port ${port.port} of the Service ${service.metadata.name} has the ${field} ${code(port.appProtocol ?? port.name ?? '')}, so the proxies parse its traffic as HTTP, but the client sent another protocol or TLS.`,
+      'Declare the port as TCP.',
+      jsonPatchCommand(`service ${argsOf(service)}`, { op: 'replace', path, value }),
+    ),
+    about: keyOf(service),
+  };
+}
+
+/** For a request to a Service that the client's sidecar treated as an unknown host. */
+function unrecognizedService({ request, server }: Failure, service: Service, blocked: boolean): Cause {
+  const host = withoutPort(request.host);
+  const effect = blocked ? 'blocked it' : 'passed it through (PassthroughCluster) without routes or mutual TLS';
+  const refusal = server?.decisions.find(({ rejected }) => rejected)?.message ?? '';
+  const names = [service.metadata.name, service.spec.clusterIP];
+  const hasForeignHost = request.method && !names.includes(host) && !host.startsWith(`${service.metadata.name}.`);
+  const found = hasForeignHost
+    ? finding(
+        `The request went to the Service ${service.metadata.name}, but its Host header was ${code(request.host)}. A sidecar routes HTTP by that header, so it ${effect}. ${refusal}`.trim(),
+        `Send the Host header ${serviceHostname(service)}. A reverse proxy must not forward its client's Host header.`,
+      )
+    : finding(
+        `The sidecar has no route for ${code(request.host)}, which belongs to the Service ${service.metadata.name}, so it ${effect}. ${refusal}`.trim(),
+        "Call the Service by its name, and check that no Sidecar's egress hosts or exportTo hide it from the client.",
+      );
+  return { ...found, about: keyOf(service) };
+}
+
+/** For a connection that a server's sidecar refused because it lacked mutual TLS. */
+async function clientWithoutSidecar({ reader, request, record, server }: Failure): Promise<Cause | undefined> {
+  if (server) return undefined;
+  const refusal = record.decisions.find(({ rejected, type }) => rejected && type === 'tls');
+  if (refusal?.source?.kind !== 'PeerAuthentication') return undefined;
+  const client = await podAt(reader, request.client);
+  if (!client || proxyTypeOf(client)) return undefined;
+  return configuredIn(
+    refusal.source,
+    `${refusal.message} The client, pod ${client.metadata.namespace}/${client.metadata.name}, has no sidecar.`,
+    'Inject a sidecar into the client, or use the mode PERMISSIVE.',
+  );
 }
 
 async function meshCause(failure: Failure): Promise<Cause | undefined> {
@@ -76,56 +134,32 @@ async function meshCause(failure: Failure): Promise<Cause | undefined> {
   const blocked = record.routeName === 'block_all' || record.cluster === 'BlackHoleCluster';
   const unknown = blocked || record.cluster === 'PassthroughCluster';
   if (service && port && record.details === 'http1.codec_error' && servicePortProtocol(port) === 'http') {
-    const [field, value] = port.appProtocol ? ['appProtocol', 'tcp'] : ['name', port.name?.replace(/^[^-]+/, 'tcp')];
-    const patch = [{ op: 'replace', path: `/spec/ports/${service.spec.ports?.indexOf(port)}/${field}`, value }];
-    return {
-      ...finding(
-        `Port ${port.port} of the Service ${service.metadata.name} has the ${field} ${code(port.appProtocol ?? port.name ?? '')}, so the proxies parse its traffic as HTTP, but the client sent another protocol or TLS.`,
-        'Declare the port as TCP.',
-        `kubectl patch service ${argsOf(service)} --type=json -p ${shellQuote(JSON.stringify(patch))}`,
-      ),
-      about: keyOf(service),
-    };
+    return wronglyDeclaredAsHttp(service, port);
   }
   if (service && unknown && (blocked || server?.flags.length || record.flags.length)) {
-    const effect = blocked ? 'blocked it' : 'passed it through (PassthroughCluster) without routes or mutual TLS';
-    const refusal = server?.decisions.find(({ rejected }) => rejected)?.message ?? '';
-    const names = [service.metadata.name, service.spec.clusterIP];
-    const text =
-      request.method && !names.includes(host) && !host.startsWith(`${service.metadata.name}.`)
-        ? finding(
-            `The request went to the Service ${service.metadata.name}, but its Host header was ${code(request.host)}. A sidecar routes HTTP by that header, so it ${effect}. ${refusal}`.trim(),
-            `Send the Host header ${serviceHostname(service)}. A reverse proxy must not forward its client's Host header.`,
-          )
-        : finding(
-            `The sidecar has no route for ${code(request.host)}, which belongs to the Service ${service.metadata.name}, so it ${effect}. ${refusal}`.trim(),
-            "Call the Service by its name, and check that no Sidecar's egress hosts or exportTo hide it from the client.",
-          );
-    return { ...text, about: keyOf(service) };
+    return unrecognizedService(failure, service, blocked);
   }
-  if (blocked && !record.decisions.some(({ rejected }) => rejected))
+  if (blocked && !record.decisions.some(({ rejected }) => rejected)) {
     return configuredIn(
       record.route,
       `${code(host)} is not in the service registry, and the outbound policy REGISTRY_ONLY blocks such hosts (BlackHoleCluster).`,
       'Add a ServiceEntry for the host.',
     );
-  if (unknown && record.flags.includes('UF'))
+  }
+  if (unknown && record.flags.includes('UF')) {
     return finding(
       `${code(host)} is not in the service registry, so the sidecar dialled ${request.upstream} directly (PassthroughCluster), which failed: ${record.transportFailure}.`,
       'Check the address and port that the client uses.',
     );
-  const refusal = (server ?? record).decisions.find(({ rejected, type }) => rejected && type === 'tls');
-  if (refusal?.source?.kind === 'PeerAuthentication' && !server) {
-    const client = await podAt(failure.reader, request.client);
-    if (client && !proxyTypeOf(client))
-      return configuredIn(
-        refusal.source,
-        `${refusal.message} The client, pod ${client.metadata.namespace}/${client.metadata.name}, has no sidecar.`,
-        'Inject a sidecar into the client, or use the mode PERMISSIVE.',
-      );
   }
-  const unbound = request.role === 'gateway' && hasUnknownHost(record) && (await unboundCause(failure));
-  return unbound || gatewayCause(failure);
+
+  const withoutSidecar = await clientWithoutSidecar(failure);
+  if (withoutSidecar) return withoutSidecar;
+  if (request.role === 'gateway' && hasUnknownHost(record)) {
+    const unbound = await unboundCause(failure);
+    if (unbound) return unbound;
+  }
+  return gatewayCause(failure);
 }
 
 /** Objects that should have handled a request, or that configure the proxy that did. */
@@ -142,10 +176,11 @@ function involves(request: Recorded, subject: Subject): boolean {
     const matches = hosts.some((each) => hostCovers(resolveHost(each, object), host));
     return matches && (kind.startsWith('ServiceEntry') || (!request.route && request.failedBy === 'proxy'));
   }
-  if (kind === 'Sidecar.networking.istio.io')
+  if (kind === 'Sidecar.networking.istio.io') {
     return (
       request.role === 'client sidecar' && request.proxy.namespace === object.metadata.namespace && !request.service
     );
+  }
   return isGatewayOf(request, subject);
 }
 
@@ -153,22 +188,35 @@ function involves(request: Recorded, subject: Subject): boolean {
 function unmatched(requests: readonly Recorded[], { kind, object, pods }: Subject): string | undefined {
   const { spec, metadata } = object as AuthorizationPolicy;
   if (kind !== 'AuthorizationPolicy.security.istio.io' || spec?.action !== 'DENY') return undefined;
-  const isSelected = ({ role, proxy }: Recorded) =>
-    role !== 'client sidecar' &&
-    proxy.namespace === metadata.namespace &&
-    (spec.selector ? pods.some((pod) => pod.metadata.name === proxy.pod) : !spec.targetRef && !spec.targetRefs);
+
+  const isSelected = ({ role, proxy }: Recorded) => {
+    if (role === 'client sidecar' || proxy.namespace !== metadata.namespace) return false;
+    return spec.selector ? pods.some((pod) => pod.metadata.name === proxy.pod) : !spec.targetRef && !spec.targetRefs;
+  };
   const seen = requests
     .flatMap((each) => (each.server ? [each, each.server] : each))
     .filter((each) => isSelected(each) && each.time > lastEdit(object));
   const last = seen.at(-1);
   const key = { ...keyOf(object), kind };
-  if (
-    !last ||
-    seen.some(({ involves, failedBy }) => failedBy === 'proxy' || involves.some((each) => sameKey(each, key)))
-  )
-    return undefined;
-  const latest = last.method ? code(`${last.method} ${last.path.replace(/\?.*/, '')}`) : 'a TCP connection';
+  const mayHaveMatched = seen.some(
+    ({ involves, failedBy }) => failedBy === 'proxy' || involves.some((each) => sameKey(each, key)),
+  );
+  if (!last || mayHaveMatched) return undefined;
+
+  const latest = last.method ? code(`${last.method} ${pathOf(last)}`) : 'a TCP connection';
   return `Its rules matched none of the last ${pluralize(seen.length, 'request')} to its pods; the latest was ${latest} from ${last.client}. All conditions of a rule must hold, and a value without \`*\` must match exactly.`;
+}
+
+/** The kinds that a request can involve even if they have no pods. */
+const routingKind = /^Service$|\.istio\.io$|\.gateway\.networking/;
+
+/** Each criterion outweighs all later ones together. */
+function relevance(pod: Pod, subject: Subject | undefined): number {
+  let score = 0;
+  if (subject?.pods.some(({ metadata }) => metadata.uid === pod.metadata.uid)) score += 4;
+  if (proxyTypeOf(pod) === 'router') score += 2;
+  if (pod.metadata.namespace === subject?.object.metadata.namespace) score += 1;
+  return score;
 }
 
 export const meshRequests: RequestSource = {
@@ -176,16 +224,10 @@ export const meshRequests: RequestSource = {
   involves,
   unmatched,
   async read(reader, subject) {
-    if (subject && subject.pods.length === 0 && !/^Service$|\.istio\.io$|\.gateway\.networking/.test(subject.kind))
-      return undefined;
+    if (subject && subject.pods.length === 0 && !routingKind.test(subject.kind)) return undefined;
+    const pods = (await reader.list<Pod>('Pod')).filter(proxyTypeOf);
     // Only so many proxies are read, so the likeliest come first.
-    const relevance = (pod: Pod) =>
-      [
-        subject?.pods.some(({ metadata }) => metadata.uid === pod.metadata.uid),
-        proxyTypeOf(pod) === 'router',
-        pod.metadata.namespace === subject?.object.metadata.namespace,
-      ].reduce((rank, each) => rank * 2 + Number(Boolean(each)), 0);
-    const pods = (await reader.list<Pod>('Pod')).filter(proxyTypeOf).sort((a, b) => relevance(b) - relevance(a));
+    pods.sort((a, b) => relevance(b, subject) - relevance(a, subject));
     return readProxies(reader, { pods, container: proxyContainerName, adminPort: proxyPorts.admin, cause: meshCause });
   },
 };

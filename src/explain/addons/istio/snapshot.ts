@@ -56,9 +56,12 @@ export const readSnapshot = perReader(async (reader) => {
   const pods = allPods.filter(
     ({ metadata, status }) => !metadata.deletionTimestamp && !/Succeeded|Failed/.test(status?.phase ?? ''),
   );
-  const templates = deployments.flatMap(({ metadata: { namespace = '' }, spec }) =>
-    spec?.replicas === 0 ? [] : { namespace, labels: spec?.template?.metadata?.labels ?? {} },
-  );
+  const templates = deployments
+    .filter(({ spec }) => spec?.replicas !== 0)
+    .map(({ metadata, spec }) => ({
+      namespace: metadata.namespace ?? '',
+      labels: spec?.template?.metadata?.labels ?? {},
+    }));
   return {
     ...(Object.fromEntries(lists) as unknown as ObjectLists),
     ...parseSettings(configMap),

@@ -22,10 +22,11 @@ import { podsBehind, type Snapshot } from './snapshot.ts';
 
 /** Undefined if no sidecar receives the port's connections. */
 export function serverTls({ peerAuthentications, mesh }: Snapshot, pod: Pod, port = 0): MtlsSetting | undefined {
-  const lists = (annotation: string) =>
-    pod.metadata.annotations?.[`traffic.sidecar.istio.io/${annotation}`]
-      ?.split(',')
-      .some((each) => ['*', `${port}`].includes(each.trim()));
+  /** Whether the annotation lists the port. Undefined if it is not set. */
+  const lists = (annotation: string) => {
+    const value = pod.metadata.annotations?.[`traffic.sidecar.istio.io/${annotation}`];
+    return value?.split(',').some((each) => ['*', `${port}`].includes(each.trim()));
+  };
   const captured =
     lists('includeInboundPorts') !== false &&
     !lists('excludeInboundPorts') &&
@@ -60,13 +61,16 @@ export function clientTls(rule: DestinationRule | undefined, port: number, subse
   for (const policy of [subset, rule?.spec?.trafficPolicy]) {
     const portLevel = policy?.portLevelSettings?.find((each) => each.port?.number === port);
     const { tls } = portLevel ?? policy ?? {};
-    if (tls || portLevel) return tls && (tls.mode ?? 'DISABLE');
+    if (tls) return tls.mode ?? 'DISABLE';
+    if (portLevel) return undefined;
   }
   return undefined;
 }
 
-export const accepts = (server: MtlsSetting | undefined, mutual: boolean): boolean =>
-  (server?.mode ?? 'DISABLE') !== (mutual ? 'DISABLE' : 'STRICT');
+export function accepts(server: MtlsSetting | undefined, mutual: boolean): boolean {
+  const mode = server?.mode ?? 'DISABLE';
+  return mutual ? mode !== 'DISABLE' : mode !== 'STRICT';
+}
 
 export const tlsFix = (rule: DestinationRule) =>
   edit(rule, 'Remove the tls setting, so that proxies choose the mode for each pod.');
@@ -74,26 +78,21 @@ export const tlsFix = (rule: DestinationRule) =>
 /** The TCP ports of a Service, each with the pod's port. */
 export const portPairs = (service: Service, pod: Pod) =>
   (service.spec.ports ?? []).flatMap((servicePort) =>
-    targetPorts(pod, withPort(service, servicePort)).flatMap(({ port, protocol }) =>
-      protocol === 'TCP' ? { servicePort, port } : [],
-    ),
+    targetPorts(pod, withPort(service, servicePort))
+      .filter(({ protocol }) => protocol === 'TCP')
+      .map(({ port }) => ({ servicePort, port })),
   );
 
 function* conflicts(snapshot: Snapshot, object: DestinationRule, service: Service): Messages {
   const isWildcard = object.spec?.host.startsWith('*');
-  for (const subset of [undefined, ...(object.spec?.subsets ?? [])])
-    for (const pod of podsBehind(snapshot, service, subset?.labels))
+  // `undefined` stands for the rule's own traffic policy.
+  for (const subset of [undefined, ...(object.spec?.subsets ?? [])]) {
+    for (const pod of podsBehind(snapshot, service, subset?.labels)) {
       for (const { servicePort, port } of portPairs(service, pod)) {
-        const [mode, server] = [
-          clientTls(object, servicePort.port, subset?.trafficPolicy),
-          serverTls(snapshot, pod, port),
-        ];
-        if (
-          !mode ||
-          accepts(server, mode === 'ISTIO_MUTUAL') ||
-          (isWildcard && isSystemNamespace(pod.metadata.namespace))
-        )
-          continue;
+        const mode = clientTls(object, servicePort.port, subset?.trafficPolicy);
+        const server = serverTls(snapshot, pod, port);
+        if (!mode || accepts(server, mode === 'ISTIO_MUTUAL')) continue;
+        if (isWildcard && isSystemNamespace(pod.metadata.namespace)) continue;
         // A gateway's TLS mode is set by its Gateway.
         if (proxyTypeOf(pod) === 'router') continue;
         const policy = server?.source;
@@ -107,13 +106,17 @@ function* conflicts(snapshot: Snapshot, object: DestinationRule, service: Servic
         };
         return;
       }
+    }
+  }
 }
 
 export function* checkTlsModes(snapshot: Snapshot): Messages {
   for (const rule of snapshot.destinationRules) {
     const client = { namespace: rule.metadata.namespace ?? '', labels: rule.spec?.workloadSelector?.matchLabels ?? {} };
-    for (const service of snapshot.services)
-      if (ruleCovers(rule, serviceHostname(service)) && rulesFor(snapshot, service, client).includes(rule))
+    for (const service of snapshot.services) {
+      if (ruleCovers(rule, serviceHostname(service)) && rulesFor(snapshot, service, client).includes(rule)) {
         yield* conflicts(snapshot, rule, service);
+      }
+    }
   }
 }

@@ -28,11 +28,15 @@ export async function componentProblem(
   components = Object.keys(effects) as Component[],
 ): Promise<Explanation | undefined> {
   for (const component of components) {
-    const [namespace, name] = component === 'gateway' ? [gatewayNamespace, gateway.name] : [systemNamespace, component];
+    const namespace = component === 'gateway' ? gatewayNamespace : systemNamespace;
+    const name = component === 'gateway' ? gateway.name : component;
     const deployment = await find<Deployment>(reader, { kind: 'Deployment', namespace, name });
-    // A real cluster may use an ingress other than Kourier.
-    if (!deployment && (reader.unread?.has('Deployment') || (name.includes('kourier') && !(await isAddon(reader)))))
-      continue;
+    if (!deployment) {
+      if (reader.unread?.has('Deployment')) continue;
+      // A real cluster may use an ingress other than Kourier.
+      if (name.includes('kourier') && !(await isAddon(reader))) continue;
+    }
+
     const role = `Knative's ${code(name)} Deployment`;
     const why = deployment
       ? await unavailable(reader, deployment, role)
@@ -57,8 +61,9 @@ export async function withComponents(reader: ClusterReader, why: Explanation): P
 /** The gateway's closed HTTPS port is no fault while no host has a certificate. */
 export async function explainGatewayService(reader: ClusterReader, service: Service): Promise<Explanation | undefined> {
   if (service.metadata.namespace !== gatewayNamespace || service.metadata.name !== 'kourier') return undefined;
-  if ((await reader.list<KnativeIngress>(kindOf(knativeIngresses))).some(({ spec }) => spec.tls?.length))
-    return undefined;
+  const ingresses = await reader.list<KnativeIngress>(kindOf(knativeIngresses));
+  if (ingresses.some(({ spec }) => spec.tls?.length)) return undefined;
+
   const ports = service.spec.ports?.filter(({ targetPort }) => targetPort !== gateway.ports.https);
   const why = await explainService(reader, { ...service, spec: { ...service.spec, ports } });
   return { ...why, facts: [...(why.facts ?? []), 'Its HTTPS port opens when a DomainMapping has a TLS Secret.'] };

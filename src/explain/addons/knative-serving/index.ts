@@ -49,6 +49,8 @@ export const diagnoses: AddonDiagnoses = {
       [knativeServices, domainMappings].map((each) => reader.list<KnativeObject>(kindOf(each))),
     );
     const objects = lists.flat();
-    return objects.length > 0 && (await componentProblem(reader)) ? objects : objects.filter((each) => !isReady(each));
+    if (objects.length === 0) return [];
+    const isComponentDown = (await componentProblem(reader)) !== undefined;
+    return isComponentDown ? objects : objects.filter((each) => !isReady(each));
   },
 };

@@ -18,19 +18,26 @@ export const findSibling = <T extends KnativeObject>(
 ) => find<T>(reader, { kind: kindOf(resource), namespace: sibling.metadata.namespace, name });
 
 /** Edits the top-level object, because the controller reverts changes to those that it owns. */
-export function editCommand({ kind = '', metadata: { name, namespace, labels = {} } }: KubeObject): string {
+export function editCommand({ kind = '', metadata }: KubeObject): string {
+  const { name, namespace, labels = {} } = metadata;
   const service = kind === 'Service' ? name : labels[labelKeys.service];
   const configuration = labels[labelKeys.configuration];
-  const owner = configuration ? `configuration ${configuration}` : `${kind.toLowerCase()} ${name}`;
-  return `kubectl edit ${service ? `ksvc ${service}` : owner}${namespaceFlag(namespace)}`;
+  let target = `${kind.toLowerCase()} ${name}`;
+  if (service) target = `ksvc ${service}`;
+  else if (configuration) target = `configuration ${configuration}`;
+  return `kubectl edit ${target}${namespaceFlag(namespace)}`;
 }
 
 export function notReady(object: KnativeObject): Explanation {
-  if (!isObserved(object))
+  if (!isObserved(object)) {
     return { state: 'waiting', sentence: 'The Knative controller has not processed its latest change yet.' };
+  }
   const { reason, message } = conditionOf(object) ?? {};
+  let text = 'It is not ready';
+  if (reason) text += ` (${reason})`;
+  if (message) text += `: ${message}`;
   return {
     state: isFailed(object) ? 'stuck' : 'waiting',
-    sentence: sentence(`It is not ready${reason ? ` (${reason})` : ''}${message ? `: ${message}` : ''}`),
+    sentence: sentence(text),
   };
 }

@@ -14,21 +14,23 @@ import { editCommand } from './objects.ts';
 const sidecarName = 'queue-proxy';
 
 export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
-  const { metadata, spec, status: { containerStatuses = [] } = {} } = pod;
+  const { metadata, spec, status } = pod;
   const sidecar = spec.containers.find(({ name }) => name === sidecarName);
-  const [unready, ...others] = containerStatuses.filter(({ ready }) => !ready);
-  const running = unready?.name === sidecarName && others.length === 0 && unready.state?.running;
+  const unready = status?.containerStatuses?.filter(({ ready }) => !ready) ?? [];
+  if (unready.length !== 1 || unready[0]?.name !== sidecarName) return undefined;
+  const running = unready[0].state?.running;
   if (!sidecar || !running || !metadata.labels?.[labelKeys.revision] || isStartingSlowly(pod)) return undefined;
 
   const port = Number(sidecar.env?.find(({ name }) => name === 'USER_PORT')?.value);
   const { listeners } = (await reader.inspect(pod)) ?? {};
-  const open = [...new Set(listeners?.flatMap((each) => (each.protocol === 'TCP' ? each.port : [])))].filter(
-    (each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each),
-  );
+  const tcpListeners = listeners?.filter(({ protocol }) => protocol === 'TCP') ?? [];
+  const tcpPorts = new Set(tcpListeners.map((each) => each.port));
+  const open = [...tcpPorts].filter((each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each));
+
   const waiting = `Its queue-proxy is waiting for the application on port ${port}`;
   const state = ageAfterSlowStart(pod, running.startedAt, reader.instant) < startupMs ? 'waiting' : 'stuck';
   if (open.length > 0 && !open.includes(port)) {
-    const service = open.length === 1 && metadata.labels[labelKeys.service];
+    const service = open.length === 1 ? metadata.labels[labelKeys.service] : undefined;
     const why = stuck(
       `${waiting}, but the application listens on ${formatList(open.map(String))}.`,
       'Set containerPort to that port, or make the application listen on $PORT.',
@@ -37,10 +39,12 @@ export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promis
     return { ...why, state };
   }
   if (state === 'waiting') return { state, sentence: `${waiting}.` };
+
   const lastLine = (await reader.logTail(pod, sidecarName))?.at(-1);
   const logged = lastLine ? `, and last logged ${code(lastLine)}` : '';
+  const detail = listeners && open.length === 0 ? ', but the application has no listening socket' : logged;
   return stuck(
-    `${waiting}${listeners && open.length === 0 ? ', but the application has no listening socket' : logged}.`,
+    `${waiting}${detail}.`,
     'The container must serve HTTP on that port, and pass its readinessProbe if it has one.',
     `kubectl logs ${argsOf(pod)} --all-containers`,
   );

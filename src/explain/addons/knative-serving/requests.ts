@@ -6,59 +6,75 @@ import { revisions, routes } from '../../../addons/knative-serving/api/resources
 import type { Revision, Route } from '../../../addons/knative-serving/api/types.ts';
 import { adminPort } from '../../../addons/routing/proxy-container.ts';
 import type { Pod } from '../../../api/generated/types.ts';
-import { find, keyOf } from '../../cluster-reader.ts';
+import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';
 import { code, finding, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 import type { Failure } from '../proxies/causes.ts';
 import { readProxies } from '../proxies/envoy.ts';
-import { type Cause, type Recorded, type RequestSource, withoutPort } from '../proxies/evidence.ts';
+import { type Cause, type Recorded, type RequestSource, withoutPort } from '../proxies/recorded.ts';
 import { editCommand, kindOf } from './objects.ts';
 
 /** Hosts have the form [TAG-]NAME.NAMESPACE.DOMAIN. */
 function hasHost({ host }: Recorded, { name, namespace }: { name: string; namespace?: string }): boolean {
   const [first = '', second] = withoutPort(host).split('.');
-  return withoutPort(host) === name || (second === namespace && (first === name || first.endsWith(`-${name}`)));
+  if (withoutPort(host) === name) return true;
+  return second === namespace && (first === name || first.endsWith(`-${name}`));
+}
+
+const timeoutFields = ['timeoutSeconds', 'responseStartTimeoutSeconds', 'idleTimeoutSeconds'] as const;
+const timeoutToleranceMs = 500;
+
+/** For a request whose host resembles that of a Route, but matched none. */
+async function unroutedCause(reader: ClusterReader, request: Recorded): Promise<Cause | undefined> {
+  const route = (await reader.list<Route>(kindOf(routes))).find(({ metadata }) => hasHost(request, metadata));
+  const url = route?.status?.url;
+  if (!route || !url) return undefined;
+
+  const { name, labels } = route.metadata;
+  const [firstLabel = ''] = request.host.split('.');
+  const suffix = `-${name}`;
+  const tag = firstLabel.slice(0, -suffix.length);
+  if (labels?.[labelKeys.visibility] === 'cluster-local') {
+    return finding(
+      `The label ${labelKeys.visibility}=cluster-local makes ${name} reachable only inside the cluster, at ${url}.`,
+      'Call it from a pod, or remove the label.',
+      editCommand(route),
+    );
+  }
+  if (tag && !route.status?.traffic?.some((each) => each.tag === tag)) {
+    return finding(
+      `No traffic target of ${name} has the tag ${code(tag)}.`,
+      'Tag a Revision in spec.traffic.',
+      editCommand(route),
+    );
+  }
+  return withoutPort(request.host) === URL.parse(url)?.hostname
+    ? undefined
+    : finding(`The gateway routes by the Host header, and the URL of ${name} is ${url}.`, 'Use that URL.');
 }
 
 async function knativeCause({ reader, request, record }: Failure): Promise<Cause | undefined> {
-  if (request.flags.includes('NR')) {
-    const route = (await reader.list<Route>(kindOf(routes))).find(({ metadata }) => hasHost(request, metadata));
-    const url = route?.status?.url;
-    if (!route || !url) return undefined;
-    const { name, labels } = route.metadata;
-    const tag = request.host.split('.')[0]!.slice(0, -name.length - 1);
-    if (labels?.[labelKeys.visibility] === 'cluster-local')
-      return finding(
-        `The label ${labelKeys.visibility}=cluster-local makes ${name} reachable only inside the cluster, at ${url}.`,
-        'Call it from a pod, or remove the label.',
-        editCommand(route),
-      );
-    if (tag && !route.status?.traffic?.some((each) => each.tag === tag))
-      return finding(
-        `No traffic target of ${name} has the tag ${code(tag)}.`,
-        'Tag a Revision in spec.traffic.',
-        editCommand(route),
-      );
-    return withoutPort(request.host) === URL.parse(url)?.hostname
-      ? undefined
-      : finding(`The gateway routes by the Host header, and the URL of ${name} is ${url}.`, 'Use that URL.');
-  }
+  if (request.flags.includes('NR')) return unroutedCause(reader, request);
   const revision = request.service && (await find<Revision>(reader, { ...request.service, kind: kindOf(revisions) }));
   if (!revision || request.failedBy !== 'application' || request.loops) return undefined;
+
   const { name, namespace } = revision.metadata;
   const about = keyOf(revision);
-  const timeouts = (['timeoutSeconds', 'responseStartTimeoutSeconds', 'idleTimeoutSeconds'] as const).filter(
-    (field) => record.duration + 500 > (revision.spec[field] || Infinity) * 1000,
-  );
-  if (request.status === 504 && timeouts[0])
+  const expired = timeoutFields.find((field) => {
+    const seconds = revision.spec[field];
+    return seconds && record.duration + timeoutToleranceMs > seconds * 1000;
+  });
+  if (request.status === 504 && expired) {
     return {
       ...finding(
-        `The Revision ${name} did not respond within its ${timeouts[0]} of ${revision.spec[timeouts[0]]}.`,
-        `Raise ${timeouts[0]} in the template, or make the application respond sooner.`,
+        `The Revision ${name} did not respond within its ${expired} of ${revision.spec[expired]}.`,
+        `Raise ${expired} in the template, or make the application respond sooner.`,
         editCommand(revision),
       ),
       about,
     };
+  }
+
   const meanings: Record<number, string> = {
     502: ' queue-proxy also sends 502 if the application closes the connection or does not speak HTTP.',
     503: ' The activator and queue-proxy also send 503 if their queue is full.',

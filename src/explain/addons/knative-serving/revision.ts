@@ -29,8 +29,9 @@ async function explainZero(reader: ClusterReader, revision: Revision): Promise<E
   if (isUnrouted(revision)) return { state: 'ok', sentence: 'It is scaled to zero, and no Route refers to it.' };
   const down = await componentProblem(reader, ['activator', 'autoscaler']);
   if (down) return causedBy('It is scaled to zero and cannot start.', revision, down);
-  if (conditionOf(revision, 'Active')?.reason === 'TimedOut')
+  if (conditionOf(revision, 'Active')?.reason === 'TimedOut') {
     return { state: 'ok', warning: true, sentence: 'It is scaled to zero because its last cold start timed out.' };
+  }
   return {
     state: 'ok',
     sentence: 'It is scaled to zero. The activator will hold the next request while a pod starts.',
@@ -38,10 +39,14 @@ async function explainZero(reader: ClusterReader, revision: Revision): Promise<E
 }
 
 export async function explainRevision(reader: ClusterReader, revision: Revision): Promise<Explanation> {
-  const [deployment] = ownedBy(await reader.list<Deployment>('Deployment', revision.metadata.namespace), revision);
-  const pods = deployment?.spec?.replicas
-    ? ((await sidecarProblem(reader, deployment)) ?? (await explainDeployment(reader, deployment)))
-    : undefined;
+  const deployments = await reader.list<Deployment>('Deployment', revision.metadata.namespace);
+  const [deployment] = ownedBy(deployments, revision);
+  // The diagnosis of its pods, unless it is scaled to zero.
+  let pods: Explanation | undefined;
+  if (deployment?.spec?.replicas) {
+    pods = (await sidecarProblem(reader, deployment)) ?? (await explainDeployment(reader, deployment));
+  }
+
   if (isFailed(revision)) {
     // Once the pods are gone, only the condition records the cause.
     const cause =
@@ -77,8 +82,9 @@ export async function explainPart(reader: ClusterReader, part: KubeObject): Prom
   const name = labels?.[labelKeys.revision];
   if (!name) return undefined;
   const revision = await findSibling(reader, revisions, part, name);
-  if (!revision || revision.metadata.deletionTimestamp)
+  if (!revision || revision.metadata.deletionTimestamp) {
     return { state: 'waiting', sentence: `Its Revision ${code(name)} was deleted.` };
+  }
   const why = causedBy('Knative manages it.', revision, await citeRevision(reader, revision));
   // A failed Revision remains after it has been replaced, and must not keep the banner up.
   return why.state === 'stuck' && isUnrouted(revision) ? { ...why, state: 'ok', warning: true } : why;

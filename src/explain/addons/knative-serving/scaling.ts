@@ -19,34 +19,44 @@ async function readReport(reader: ClusterReader, { metadata }: Revision): Promis
   return reports.find(({ revision }) => revision === metadata.name);
 }
 
+function scalingFacts(
+  { revision: name, blocker, arithmetic, capacity, target }: AutoscalerReport,
+  readyPods: number,
+): string[] {
+  if (!arithmetic) return [];
+  const facts: string[] = [];
+  if (!blocker?.message.includes(arithmetic)) facts.push(`The autoscaler's calculation for ${name}: ${arithmetic}.`);
+  if (readyPods > 1 && target < capacity) {
+    const rounded = Number(target.toFixed(4));
+    const percent = Math.round((100 * target) / capacity);
+    facts.push(
+      `The target is ${rounded} because the autoscaler aims for ${percent}% of the configured ${capacity} per pod, so it adds a pod before one is full. The annotation autoscaling.knative.dev/target-utilization-percentage sets that share.`,
+    );
+  }
+  return facts;
+}
+
 export async function explainScale(reader: ClusterReader, revision: Revision, readyPods: number): Promise<Explanation> {
   const { namespace, name } = revision.metadata;
   const count = `It has ${pluralize(readyPods, 'ready pod')}`;
   const hpa = { kind: 'HorizontalPodAutoscaler', namespace, name };
-  if (await find(reader, hpa))
+  if (await find(reader, hpa)) {
     return {
       state: 'ok',
       sentence: `${count}. A HorizontalPodAutoscaler scales it, and Knative's HPA class never scales to zero.`,
       about: hpa,
     };
+  }
+
   const report = await readReport(reader, revision);
   if (!report) return { state: 'ok', sentence: `${count}. The autoscaler's reasons could not be read.` };
-  const { blocker, arithmetic, capacity, target } = report;
+  const { blocker } = report;
   const remaining = (blocker?.until ?? 0) - reader.now;
   const end = remaining > 0 ? ` Without new requests, that ends in ${formatDuration(remaining)}.` : '';
   return {
     state: 'ok',
     sentence: blocker ? `${count}, and is not scaling down because ${blocker.message}.${end}` : `${count}.`,
-    facts: [
-      ...(arithmetic && !blocker?.message.includes(arithmetic)
-        ? [`The autoscaler's calculation for ${name}: ${arithmetic}.`]
-        : []),
-      ...(readyPods > 1 && arithmetic && target < capacity
-        ? [
-            `The target is ${Number(target.toFixed(4))} because the autoscaler aims for ${Math.round((100 * target) / capacity)}% of the configured ${capacity} per pod, so it adds a pod before one is full. The annotation autoscaling.knative.dev/target-utilization-percentage sets that share.`,
-          ]
-        : []),
-    ],
+    facts: scalingFacts(report, readyPods),
   };
 }
 
@@ -58,15 +68,17 @@ export function misplacedSetting({ kind, metadata, spec }: Configuration): Findi
     'spec.template.metadata.labels': spec.template.metadata?.labels,
   };
   for (const [place, values = {}] of Object.entries(places)) {
-    const settings = Object.entries(values).filter(([key]) => key.startsWith('autoscaling.knative.dev/'));
-    if (!settings[0]) continue;
-    const flag = { 'metadata.annotations': 'annotation-service' }[place] ?? 'label';
-    const moves = settings.map(
-      ([key, value]) => `--${flag} ${key}- --annotation-revision ${shellQuote(`${key}=${value}`)}`,
-    );
+    const keys = Object.keys(values).filter((key) => key.startsWith('autoscaling.knative.dev/'));
+    if (!keys[0]) continue;
+
+    const flag = place === 'metadata.annotations' ? 'annotation-service' : 'label';
+    const moves = keys.map((key) => {
+      const setting = shellQuote(`${key}=${values[key]}`);
+      return `--${flag} ${key}- --annotation-revision ${setting}`;
+    });
     if (spec.template.metadata?.name) moves.push('--revision-name=""');
     return finding(
-      `${code(settings[0][0])} is in ${place}, where it has no effect: the autoscaler reads only a Revision's annotations.`,
+      `${code(keys[0])} is in ${place}, where it has no effect: the autoscaler reads only a Revision's annotations.`,
       'Move it to spec.template.metadata.annotations.',
       kind === 'Service'
         ? `kn service update ${metadata.name}${namespaceFlag(metadata.namespace)} ${moves.join(' ')}`

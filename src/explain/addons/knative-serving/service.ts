@@ -13,13 +13,9 @@ import { findSibling, kindOf, notReady } from './objects.ts';
 import { citeRevision } from './revision.ts';
 import { misplacedSetting } from './scaling.ts';
 
-const split = ({ status }: Route) =>
-  formatList(
-    status?.traffic?.flatMap(({ percent, revisionName }) => (percent ? `${percent}% to ${revisionName}` : [])) ?? [],
-  );
-
 function withSplit(route: Route, why: Explanation): Explanation {
-  const shares = split(route);
+  const targets = route.status?.traffic?.filter(({ percent }) => percent) ?? [];
+  const shares = formatList(targets.map(({ percent, revisionName }) => `${percent}% to ${revisionName}`));
   return shares ? { ...why, facts: [`The traffic split in effect is ${shares}.`, ...(why.facts ?? [])] } : why;
 }
 
@@ -36,12 +32,13 @@ async function targetProblem(reader: ClusterReader, route: Route): Promise<Expla
     if (!revisionName) continue;
     const revision = await findSibling(reader, revisions, route, revisionName);
     if (revision && !isReady(revision)) return citeRevision(reader, revision);
-    if (!revision && isFailed(route))
+    if (!revision && isFailed(route)) {
       return stuck(
         `spec.traffic[${index}] names the Revision ${code(revisionName)}, which does not exist.`,
         'Send that share to an existing Revision.',
         `kn revision list${namespaceFlag(route.metadata.namespace)}`,
       );
+    }
   }
   return undefined;
 }
@@ -50,17 +47,26 @@ export async function explainRoute(reader: ClusterReader, route: Route): Promise
   if (!isReady(route)) return withSplit(route, (await targetProblem(reader, route)) ?? notReady(route));
   const down = await componentProblem(reader, ['gateway']);
   if (down) return down;
+
   const { url = '', traffic = [] } = route.status ?? {};
   const targets: Explanation[] = [];
   for (const name of new Set(traffic.map(({ revisionName }) => revisionName))) {
     const revision = await findSibling(reader, revisions, route, name);
     if (revision) targets.push(await citeRevision(reader, revision));
   }
+
   const main =
     targets.find(({ state }) => state === 'stuck') ?? targets.find(({ state }) => state !== 'ok') ?? targets[0];
-  const facts = targets.flatMap((each) => [...(each === main ? [] : [each.sentence]), ...(each.facts ?? [])]);
-  const ready = `It is ready at ${url}${url.endsWith(clusterDomain) ? ', for clients inside the cluster only' : ''}.`;
-  const sentence = [main?.state !== 'stuck' && ready, main?.sentence].filter(Boolean).join(' ');
+  const facts: string[] = [];
+  for (const target of targets) {
+    if (target !== main) facts.push(target.sentence);
+    facts.push(...(target.facts ?? []));
+  }
+
+  const visibility = url.endsWith(clusterDomain) ? ', for clients inside the cluster only' : '';
+  let sentence = `It is ready at ${url}${visibility}.`;
+  if (main?.state === 'stuck') sentence = main.sentence;
+  else if (main) sentence += ` ${main.sentence}`;
   return withSplit(route, { state: 'ok', ...main, sentence, facts });
 }
 
@@ -77,20 +83,21 @@ export async function explainConfiguration(reader: ClusterReader, configuration:
 }
 
 export async function explainKnativeService(reader: ClusterReader, service: KnativeService): Promise<Explanation> {
-  const latest = !isReady(service) && (await latestRevision(reader, service));
-  return withMisplacedSetting(service, latest ? withSplit(service, latest) : await explainRoute(reader, service));
+  const latest = isReady(service) ? undefined : await latestRevision(reader, service);
+  const why = latest ? withSplit(service, latest) : await explainRoute(reader, service);
+  return withMisplacedSetting(service, why);
 }
 
 export async function explainDomainMapping(reader: ClusterReader, mapping: DomainMapping): Promise<Explanation> {
-  const {
-    metadata: { name, namespace },
-    spec: { ref },
-    status,
-  } = mapping;
-  if (isReady(mapping))
+  const { metadata, spec, status } = mapping;
+  const { name, namespace } = metadata;
+  const { ref } = spec;
+  if (isReady(mapping)) {
     return { state: 'ok', sentence: `It maps ${status?.url} to the ${ref.kind} ${code(ref.name)}.` };
+  }
   const unclaimed = conditionOf(mapping, 'DomainClaimed')?.status === 'False';
   if (!unclaimed || (await find(reader, { kind: kindOf(clusterDomainClaims), name }))) return notReady(mapping);
+
   const { group, version, kind } = clusterDomainClaims;
   const claim = { apiVersion: `${group}/${version}`, kind, metadata: { name }, spec: { namespace } };
   return stuck(

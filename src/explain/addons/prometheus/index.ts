@@ -10,6 +10,13 @@ import type { AddonDiagnoses } from '../registry.ts';
 import { annotationMistakes } from './annotations.ts';
 import { downTargets } from './targets.ts';
 
+const scrapedKinds = ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Pod', 'Service'];
+const logfmtError = / err="(?<error>(?:[^"\\]|\\.)*)/;
+const escapeSequence = /\\(.)/g;
+const rejectionLine = /^Configuration rejected: (?:failed to reload config: )?(?<response>.*)/;
+const configDirectory = /^(?:\.|\/etc\/prometheus)\//;
+const regexSyntax = /[.+(){}|$]/g;
+
 const isServer = ({ metadata }: KubeObject) =>
   metadata.namespace === namespace && (metadata.name === name || metadata.labels?.['app.kubernetes.io/name'] === name);
 
@@ -19,19 +26,22 @@ const serverPod = async (reader: ClusterReader) => (await reader.list<Pod>('Pod'
 /** The response to a reload only says that rules failed. The server's log says which, in logfmt. */
 async function ruleError(reader: ClusterReader, pod: Pod): Promise<string | undefined> {
   const line = (await reader.logTail(pod, name))?.findLast((each) => each.includes('msg="loading groups failed"'));
-  return line && / err="((?:[^"\\]|\\.)*)/.exec(line)?.[1]?.replace(/\\(.)/g, (_, char) => (char === 'n' ? ' ' : char));
+  const escaped = logfmtError.exec(line ?? '')?.groups?.error;
+  return escaped?.replace(escapeSequence, (_, char) => (char === 'n' ? ' ' : char));
 }
 
 async function rejectedEdit(reader: ClusterReader): Promise<Finding[]> {
   const pod = await serverPod(reader);
   if (!pod) return [];
   const latest = (await reader.logTail(pod, reloaderContainer))?.findLast((line) => line.startsWith('Configuration '));
-  const [, response] = /^Configuration rejected: (?:failed to reload config: )?(.*)/.exec(latest ?? '') ?? [];
+  const response = rejectionLine.exec(latest ?? '')?.groups?.response;
   if (!response) return [];
-  const error = (response.startsWith('one or more errors') && (await ruleError(reader, pod))) || response;
+
+  const detail = response.startsWith('one or more errors') ? await ruleError(reader, pod) : undefined;
+  const error = (detail || response).replaceAll('`', "'");
   return [
     finding(
-      `Prometheus rejected the files in the ConfigMap ${name}, and runs with the last ones that it accepted: ${code(error.replaceAll('`', "'"))}`,
+      `Prometheus rejected the files in the ConfigMap ${name}, and runs with the last ones that it accepted: ${code(error)}`,
       'Correct the ConfigMap. It is reloaded within seconds.',
       editCommand,
     ),
@@ -41,14 +51,15 @@ async function rejectedEdit(reader: ClusterReader): Promise<Finding[]> {
 /** Go's filepath.Match, for a pattern in the directory of the configuration. */
 function matchesGlob(pattern: string, key: string): boolean {
   const source = pattern
-    .replace(/^(?:\.|\/etc\/prometheus)\//, '')
-    .replace(/[.+(){}|$]/g, '\\$&')
+    .replace(configDirectory, '')
+    .replace(regexSyntax, '\\$&')
     .replace(/[*?]/g, (wildcard) => (wildcard === '*' ? '.*' : '.'));
   return new RegExp(`^${source}$`).test(key);
 }
 
 function ignoredRules(data: Record<string, string>): Finding[] {
-  const patterns = (parseYamlValue(data['prometheus.yml'] ?? '') as { rule_files?: string[] }).rule_files ?? [];
+  const config = parseYamlValue(data['prometheus.yml'] ?? '') as { rule_files?: string[] };
+  const patterns = config.rule_files ?? [];
   const listed = patterns.length > 0 ? `has only ${formatList(patterns.map(code))}` : 'is empty';
   return Object.entries(data)
     .filter(([key, text]) => /^groups:/m.test(text) && !patterns.some((pattern) => matchesGlob(pattern, key)))
@@ -70,13 +81,14 @@ async function configurationMistakes(reader: ClusterReader): Promise<Finding[]> 
 export const diagnoses: AddonDiagnoses = {
   byKind: {
     async ConfigMap(reader, object) {
-      const [first, ...rest] = isServer(object) ? await configurationMistakes(reader) : [];
+      if (!isServer(object)) return undefined;
+      const [first, ...rest] = await configurationMistakes(reader);
       const facts = rest.map(({ text }) => text);
       return first && { state: 'ok', warning: true, sentence: first.text, fix: first.fix, facts };
     },
   },
   async warnings(reader, object, _, kind) {
-    if (!/^(?:Deployment|ReplicaSet|StatefulSet|DaemonSet|Pod|Service)$/.test(kind)) return [];
+    if (!scrapedKinds.includes(kind)) return [];
     const server = await serverPod(reader);
     return isServer(object)
       ? [...(await configurationMistakes(reader)), ...(await downTargets(reader, server))]

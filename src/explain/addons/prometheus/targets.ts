@@ -15,36 +15,42 @@ interface Target {
 }
 
 const maxReported = 3;
+const maxErrorLength = 200;
+/** Go's HTTP client starts its errors with the request. */
+const requestPrefix = /^Get ".*?": /;
 const annotatedKinds: Record<string, string> = { 'kubernetes-pods': 'pod', 'kubernetes-service-endpoints': 'Service' };
 
 /** By error: the annotation to check, and what it must be. */
-const suspects: readonly (readonly [RegExp, string, string])[] = [
-  [/HTTP response to HTTPS|HTTPS server|tls: /, 'scheme', 'the protocol of that port'],
-  [/connection refused/, 'port', 'the container port that serves the metrics'],
-  [/HTTP status 40[45]|expected |invalid metric|strconv\./, 'path', 'the path that serves the metrics'],
+const suspects = [
+  { pattern: /HTTP response to HTTPS|HTTPS server|tls: /, setting: 'scheme', wanted: 'the protocol of that port' },
+  { pattern: /connection refused/, setting: 'port', wanted: 'the container port that serves the metrics' },
+  {
+    pattern: /HTTP status 40[45]|expected |invalid metric|strconv\./,
+    setting: 'path',
+    wanted: 'the path that serves the metrics',
+  },
 ];
 
 const meta = ({ discoveredLabels }: Target, name: string) => discoveredLabels[`__meta_kubernetes_${name}`];
 
 function explainTarget(target: Target): Finding {
   const { scrapePool, scrapeUrl, lastError } = target;
-  const error = code(
-    lastError
-      .replace(/^Get ".*?": /, '')
-      .replaceAll('`', "'")
-      .slice(0, 200),
-  );
+  const error = code(lastError.replace(requestPrefix, '').replaceAll('`', "'").slice(0, maxErrorLength));
   const pod = meta(target, 'pod_name');
   const subject = pod ? `the pod ${meta(target, 'namespace')}/${pod}` : `a target of the job ${code(scrapePool)}`;
   const text = `Prometheus cannot scrape ${subject} at ${code(scrapeUrl)}: ${error}.`;
+
   const kind = annotatedKinds[scrapePool];
-  const [, setting, wanted] = suspects.find(([pattern]) => pattern.test(lastError)) ?? [];
-  if (!kind || !setting)
+  const { setting, wanted } = suspects.find(({ pattern }) => pattern.test(lastError)) ?? {};
+  if (!kind || !setting) {
     return finding(text, `Check that the URL serves metrics, and that the job ${code(scrapePool)} can reach it.`);
+  }
   const value = meta(target, `${kind.toLowerCase()}_annotation_prometheus_io_${setting}`);
+  const annotation = `prometheus.io/${setting}`;
+  const current = value ? code(value) : 'not set';
   return finding(
-    `${text} The ${kind}'s annotation ${code(`prometheus.io/${setting}`)} is ${value ? code(value) : 'not set'}.`,
-    `Set prometheus.io/${setting} to ${wanted}.`,
+    `${text} The ${kind}'s annotation ${code(annotation)} is ${current}.`,
+    `Set ${annotation} to ${wanted}.`,
   );
 }
 
@@ -55,16 +61,18 @@ export async function downTargets(reader: ClusterReader, server?: Pod, object?: 
   // A pod that is starting or terminating is expected to be down.
   const serving = pods.filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp);
   if (serving.length === 0) return [];
+
   const { namespace, name } = server.metadata;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}:9090/proxy/api/v1/targets?state=active`;
   const text = (await reader.readProxied(path, server)) ?? '';
   const targets = attempt(() => JSON.parse(text).data.activeTargets as Target[]) ?? [];
   const isRelevant = (target: Target) => {
     const uid = meta(target, 'pod_uid');
-    if (uid ? !serving.some(({ metadata }) => metadata.uid === uid) : object) return false;
+    if (!uid) return object === undefined;
+    if (!serving.some(({ metadata }) => metadata.uid === uid)) return false;
+    if (object?.kind !== 'Service') return true;
     return (
-      object?.kind !== 'Service' ||
-      (meta(target, 'namespace') === object.metadata.namespace && meta(target, 'service_name') === object.metadata.name)
+      meta(target, 'namespace') === object.metadata.namespace && meta(target, 'service_name') === object.metadata.name
     );
   };
   const down = targets.filter((target) => target.health === 'down' && isRelevant(target));

@@ -9,7 +9,7 @@ import { checkPort } from '../../diagnose/network/listeners.ts';
 import { explainBackend } from '../../diagnose/network/service.ts';
 import { podAt } from '../../evidence/subject.ts';
 import { code, finding, formatDuration, formatList, namespaceFlag, sentence } from '../../explanation.ts';
-import { type Cause, type Recorded, withoutPort } from './evidence.ts';
+import { type Cause, type Recorded, withoutPort } from './recorded.ts';
 
 export interface Failure {
   reader: ClusterReader;
@@ -54,30 +54,32 @@ function rejection(record: RequestRecord): Cause | undefined {
   const index = decisions.findIndex(({ rejected }) => rejected);
   const decision = decisions[index];
   if (!decision) return undefined;
-  if (wasAborted(record))
+  if (wasAborted(record)) {
     return configuredIn(
       decision.source,
       "The client aborted the TLS handshake. Likely cause: it does not trust the server's certificate, or the certificate is for another name.",
       "Give the client the certificate's CA (curl --cacert FILE), and use one of the certificate's names.",
     );
+  }
   const reasons = decisions.slice(index, index + 3).filter(({ type }) => type === decision.type);
   const text = reasons.map(({ message }) => sentence(message)).join(' ');
   return configuredIn(decision.source, text, decisionAdvice[decision.type] ?? 'Check the port and the protocol.');
 }
 
+function describeValue({ type, value }: { type: string; value: string }): string {
+  if (type === 'exact') return `exactly ${code(value)}`;
+  if (type === 'regex') return `the regular expression ${code(value)}`;
+  return `the prefix ${code(value)}`;
+}
+
 function describeMatch({ path, method, headers = [], withoutHeaders = [], query = [], claims }: RouteMatch = {}) {
-  const types: Record<string, string> = { exact: 'exactly', regex: 'the regular expression' };
-  const value = ({ type, value }: { type: string; value: string }) => `${types[type] ?? 'the prefix'} ${code(value)}`;
-  return [
-    path ? value(path) : 'any path',
-    method && `the method ${method}`,
-    ...headers.map((each) => `the header ${code(each.name)} (${value(each)})`),
-    ...withoutHeaders.map(({ name }) => `no header ${code(name)}`),
-    ...query.map((each) => `the parameter ${code(each.name)} (${value(each)})`),
-    claims?.length && 'a JWT claim',
-  ]
-    .filter(Boolean)
-    .join(' with ');
+  const conditions = [path ? describeValue(path) : 'any path'];
+  if (method) conditions.push(`the method ${method}`);
+  for (const each of headers) conditions.push(`the header ${code(each.name)} (${describeValue(each)})`);
+  for (const { name } of withoutHeaders) conditions.push(`no header ${code(name)}`);
+  for (const each of query) conditions.push(`the parameter ${code(each.name)} (${describeValue(each)})`);
+  if (claims?.length) conditions.push('a JWT claim');
+  return conditions.join(' with ');
 }
 
 /** The listener has no route at all for the request's host. */
@@ -86,20 +88,25 @@ export const hasUnknownHost = ({ flags, unmatched }: RequestRecord): boolean =>
 
 function noRoute({ unmatched, authority, path }: RequestRecord): Cause {
   const { routes = [], otherHosts } = unmatched ?? {};
-  if (otherHosts?.length)
+  if (otherHosts?.length) {
     return finding(
       `No route on that port has the host ${code(withoutPort(authority))}. It serves ${formatList(otherHosts.map(code))}.`,
       'Use such a host in the URL or the Host header, or add this host to a route.',
     );
-  if (routes.length === 0)
+  }
+  if (routes.length === 0) {
     return finding(
       `No route for the host ${code(withoutPort(authority))} is attached to that port.`,
       'Attach a route with that host to the listener.',
     );
+  }
+
   const literal = routes.some(({ match }) => match?.path?.type !== 'regex' && /[*(]/.test(match?.path?.value ?? ''));
+  const literalNote = literal ? ' Outside a regular expression, `*` and `(` are literal characters.' : '';
+  const matches = formatList(routes.map(({ match }) => describeMatch(match)));
   return configuredIn(
     routes[0]?.source,
-    `No rule for that host matches ${code(path)}. The rules match ${formatList(routes.map(({ match }) => describeMatch(match)))}.${literal ? ' Outside a regular expression, `*` and `(` are literal characters.' : ''}`,
+    `No rule for that host matches ${code(path)}. The rules match ${matches}.${literalNote}`,
     'Add a rule that matches the request. There is no default route.',
   );
 }
@@ -112,19 +119,26 @@ export async function backendCause(
 ): Promise<Cause | undefined> {
   const { service, proxy } = request;
   const caller = (await reader.list<Pod>('Pod', proxy.namespace)).find(({ metadata }) => metadata.name === proxy.pod);
-  const why = service && (await explainBackend(reader, service.namespace, service.name, port, caller));
-  return why?.fix && why.state !== 'ok' ? { text: why.sentence, fix: why.fix, about: why.about } : undefined;
+  if (!service) return undefined;
+  const why = await explainBackend(reader, service.namespace, service.name, port, caller);
+  if (!why?.fix || why.state === 'ok') return undefined;
+  return { text: why.sentence, fix: why.fix, about: why.about };
 }
 
 /** For a refused connection to a pod that was starting, or that listens by now. */
 export async function notListeningYet(reader: ClusterReader, { upstream = '' }: Recorded): Promise<Cause | undefined> {
   const pod = await podAt(reader, withoutPort(upstream));
-  const port = pod && (await checkPort(reader, pod, Number(upstream.split(':').at(-1))));
-  if (!pod || !(port === 'open' || (typeof port === 'object' && port.starting))) return undefined;
-  const text = `The pod ${pod.metadata.name} refused the connection, because it was not listening ${port === 'open' ? 'then. It listens now' : 'yet'}.`;
+  if (!pod) return undefined;
+  const port = await checkPort(reader, pod, Number(upstream.split(':').at(-1)));
+  const isOpen = port === 'open';
+  const isStarting = typeof port === 'object' && port.starting;
+  if (!isOpen && !isStarting) return undefined;
+
+  const when = isOpen ? 'then. It listens now' : 'yet';
+  const text = `The pod ${pod.metadata.name} refused the connection, because it was not listening ${when}.`;
   return {
     ...finding(text, 'Try again. A readinessProbe keeps requests away from a pod until it listens.'),
-    resolved: port === 'open',
+    resolved: isOpen,
   };
 }
 
@@ -135,20 +149,20 @@ export async function atEndpoint(reader: ClusterReader, request: Recorded, text:
 }
 
 export function redirectLoop({ upstream, scheme, route }: Recorded): Cause {
-  if (!upstream)
-    return {
-      ...finding(
-        `That is a redirect loop: the ${route?.kind.split('.')[0] ?? 'proxy'} ${route ? `${route.name} ` : ''}also redirects requests for the redirect's target.`,
-        'Limit the redirect to requests that need it.',
-      ),
-      about: route,
-    };
-  return finding(
-    `That is a redirect loop, sent by the application.${scheme === 'https' ? ' Likely cause: the proxy terminates TLS, so the application sees plain HTTP and redirects to HTTPS again.' : ''}`,
-    scheme === 'https'
-      ? 'Make the application trust X-Forwarded-Proto, or turn off its own redirect.'
-      : 'Compare the path and host that the application receives with those that it redirects to.',
-  );
+  if (!upstream) {
+    const redirector = route ? `${route.kind.split('.')[0]} ${route.name}` : 'proxy';
+    const text = `That is a redirect loop: the ${redirector} also redirects requests for the redirect's target.`;
+    return { ...finding(text, 'Limit the redirect to requests that need it.'), about: route };
+  }
+
+  const text = 'That is a redirect loop, sent by the application.';
+  if (scheme === 'https') {
+    return finding(
+      `${text} Likely cause: the proxy terminates TLS, so the application sees plain HTTP and redirects to HTTPS again.`,
+      'Make the application trust X-Forwarded-Proto, or turn off its own redirect.',
+    );
+  }
+  return finding(text, 'Compare the path and host that the application receives with those that it redirects to.');
 }
 
 interface Forwarding {
@@ -168,21 +182,28 @@ export function applicationCause(
   if (request.status !== 404 || !request.route) return undefined;
   const explain = (text: string, advice: string) =>
     atEndpoint(reader, request, `The route ${request.route?.name} ${text}`, advice);
-  if (sentPath !== request.path)
+  if (sentPath !== request.path) {
     return explain(`rewrote the path to ${code(sentPath)}.`, 'Rewrite it to a path that the application serves.');
-  if (prefix.length <= 1)
+  }
+  if (prefix.length <= 1) {
     return explain('forwarded the request, and the application does not serve that path.', 'Check the path.');
+  }
   return explain(
     `forwards the path unchanged, including its prefix ${code(prefix)}.`,
     `Serve that path in the application, or ${rewrite}.`,
   );
 }
 
+/** The literal start of each path that a rule's JSON matches on. */
+const matchedPaths = /(?<="(?:value|prefix|exact|regex)":")\/[\w/-]+/g;
+
 /** The request's leading path segments, if the rule that matched names them. */
 async function matchedPrefix(reader: ClusterReader, { route, path }: Recorded): Promise<string | undefined> {
-  const fields = route?.fieldPath?.match(/\w+/g) ?? [];
-  const rule = fields.reduce<unknown>((value, field) => Object(value)[field], route && (await find(reader, route)));
-  const values = JSON.stringify(rule ?? {}).match(/(?<="(?:value|prefix|exact|regex)":")\/[\w/-]+/g);
+  if (!route) return undefined;
+  let rule: unknown = await find(reader, route);
+  const fields = route.fieldPath?.match(/\w+/g) ?? [];
+  for (const field of fields) rule = Object(rule)[field];
+  const values = JSON.stringify(rule ?? {}).match(matchedPaths);
   return values?.find((each) => path.startsWith(each));
 }
 
@@ -192,11 +213,13 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
   const { route, cluster = '', transportFailure, decisions } = record;
   const rule = decisions.find(({ type, source }) => type === 'destination' && source?.kind === 'DestinationRule');
   const tls = decisions.find(({ type, source }) => type === 'tls' && source?.kind === 'DestinationRule');
+  // In the mesh, a cluster's name is "direction|port|subset|host".
   const subset = cluster.split('|')[2];
   const endpoint = (text: string) =>
     tls
       ? configuredIn(tls.source, `${text} ${tls.message}`, 'Use the TLS mode that the destination expects.')
       : atEndpoint(reader, request, text, protocolAdvice);
+
   switch (flag) {
     case 'NR':
       return noRoute(record);
@@ -211,7 +234,7 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
         (await backendCause(reader, request)) ??
         configuredIn(
           subset ? rule?.source : route,
-          `${subset ? `The subset ${code(subset)}` : 'The destination'} had no ready endpoint.`,
+          subset ? `The subset ${code(subset)} had no ready endpoint.` : 'The destination had no ready endpoint.',
           'Compare its labels with those of the ready pods.',
         )
       );
@@ -238,27 +261,35 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
       return record.status === 431
         ? finding("The request's headers are too large.", 'Send smaller headers or cookies.')
         : finding('The client sent something other than HTTP to a port that the proxy parses as HTTP.', protocolAdvice);
-    case 'DC':
+    case 'DC': {
+      const delayNote = record.flags.includes('DI') ? ' A fault rule delayed the request.' : '';
       return (
         (await backendCause(reader, request)) ??
         finding(
-          `The client disconnected after ${formatDuration(record.duration)} without a response.${record.flags.includes('DI') ? ' A fault rule delayed the request.' : ''}`,
+          `The client disconnected after ${formatDuration(record.duration)} without a response.${delayNote}`,
           "Compare the client's timeout with the destination's response time.",
         )
       );
+    }
     default:
       return undefined;
   }
 }
 
-const byDetails: Record<string, [text: string, advice: string]> = {
-  direct_response: ['The rule sends that response itself.', 'Change the rule if the request should be forwarded.'],
-  invalid_backend: ['The rule has no valid backend.', "Read the route's ResolvedRefs condition."],
-  loop_detected: ['The route leads back to the same proxy.', 'Route to the Service of the application.'],
-  misdirected_request: [
-    'The Host header belongs to another listener than the TLS server name (SNI).',
-    'Use the same name in the URL and in the Host header.',
-  ],
+const byDetails: Record<string, { text: string; advice: string }> = {
+  direct_response: {
+    text: 'The rule sends that response itself.',
+    advice: 'Change the rule if the request should be forwarded.',
+  },
+  invalid_backend: { text: 'The rule has no valid backend.', advice: "Read the route's ResolvedRefs condition." },
+  loop_detected: {
+    text: 'The route leads back to the same proxy.',
+    advice: 'Route to the Service of the application.',
+  },
+  misdirected_request: {
+    text: 'The Host header belongs to another listener than the TLS server name (SNI).',
+    advice: 'Use the same name in the URL and in the Host header.',
+  },
 };
 
 export async function generalCause(failure: Failure): Promise<Cause | undefined> {
@@ -266,6 +297,7 @@ export async function generalCause(failure: Failure): Promise<Cause | undefined>
   if (request.loops) return redirectLoop(request);
   const rejected = rejection(record) ?? (server && rejection(server));
   if (rejected) return rejected;
+
   // A client's sidecar only sees the effect of a failure at the server's.
   for (const each of server ? [server, record] : [record]) {
     for (const flag of each.flags) {
@@ -273,10 +305,12 @@ export async function generalCause(failure: Failure): Promise<Cause | undefined>
       if (cause) return cause;
     }
     const known = byDetails[each.details];
-    if (known) return configuredIn(each.route, ...known);
+    if (known) return configuredIn(each.route, known.text, known.advice);
   }
-  if (request.status === 426)
+
+  if (request.status === 426) {
     return finding('The proxy accepts only HTTP/1.1 and later.', 'Make the client use HTTP/1.1.');
+  }
   if (request.failedBy !== 'application') return undefined;
   return applicationCause(reader, request, {
     sentPath: record.rewrittenPath,

@@ -7,7 +7,7 @@ import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';
 import { type Failure, generalCause, wasAborted } from './causes.ts';
-import { type Cause, type Recorded, withoutPort } from './evidence.ts';
+import { type Cause, type Recorded, withoutPort } from './recorded.ts';
 
 export interface Proxies {
   pods: readonly Pod[];
@@ -21,6 +21,9 @@ export interface Proxies {
 const maxProxies = 16;
 const clockTolerance = 50;
 const roles = { outbound: 'client sidecar', inbound: 'server sidecar', gateway: 'gateway' } as const;
+/** Outside the mesh, a cluster's name is "namespace/name:port". */
+const clusterName = /^(?<namespace>[\w-]+)\/(?<name>[\w-]+):/;
+const routeKind = /Route$|^VirtualService$|^Ingress$/;
 
 const sourceKey = (source: RouteSource): ObjectKey => ({
   kind: qualifiedKind(source),
@@ -31,14 +34,14 @@ const sourceKey = (source: RouteSource): ObjectKey => ({
 function failedBy({ status, flags, decisions, details, attempts }: RequestRecord): Recorded['failedBy'] {
   if (decisions.some(({ rejected }) => rejected)) return 'proxy';
   // Clients may leave during a response, and a delay is not a failure.
-  if (flags.some((flag) => flag !== 'DI' && flag !== 'URX' && (flag !== 'DC' || status === 0))) return 'proxy';
+  const harmlessFlags = status === 0 ? ['DI', 'URX'] : ['DI', 'URX', 'DC'];
+  if (flags.some((flag) => !harmlessFlags.includes(flag))) return 'proxy';
   if (status < 400) return undefined;
   return details === 'via_upstream' && attempts.length > 0 ? 'application' : 'proxy';
 }
 
 function serviceOf({ service, cluster = '' }: RequestRecord): ObjectKey | undefined {
-  // Outside the mesh, a cluster's name is "namespace/name:port".
-  const { namespace, name } = service ?? /^(?<namespace>[\w-]+)\/(?<name>[\w-]+):/.exec(cluster)?.groups ?? {};
+  const { namespace, name } = service ?? clusterName.exec(cluster)?.groups ?? {};
   const isService = name && (!service || service.host.endsWith('.svc.cluster.local'));
   return isService ? { kind: 'Service', namespace, name } : undefined;
 }
@@ -48,8 +51,9 @@ function isServerOf(client: RequestRecord, server: RequestRecord): boolean {
   const { ip, port } = client.attempts.at(-1)?.endpoint ?? {};
   const offset = server.startTime - client.startTime;
   if (offset < -clockTolerance || offset > client.duration + clockTolerance) return false;
+
   const isEndpoint = server.downstream.local === `${ip}:${port}`;
-  const source = client.downstream[client.direction === 'outbound' ? 'remote' : 'local'];
+  const source = client.direction === 'outbound' ? client.downstream.remote : client.downstream.local;
   const isSource = withoutPort(source) === withoutPort(server.downstream.remote);
   // A request that is passed through goes to the cluster IP, and kube-proxy picks the endpoint.
   const wasPassed = isSource && client.cluster === 'PassthroughCluster' && client.requestId !== '';
@@ -61,8 +65,18 @@ function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Record
   const { requestId, method, path, status, flags, location, outdated, route, downstream, unmatched } = record;
   const { endpoint } = record.attempts.at(-1) ?? {};
   const unmatchedKeys = unmatched?.routes.map(({ source }) => sourceKey(source)) ?? [];
+  const involves = record.decisions.flatMap(({ source }) => source ?? []).map(sourceKey);
+  if (!unmatched?.otherHosts) involves.push(...unmatchedKeys);
+
   return {
-    ...{ proxy, requestId, method, path, status, flags, location, outdated },
+    proxy,
+    requestId,
+    method,
+    path,
+    status,
+    flags,
+    location,
+    outdated,
     role: roles[record.direction ?? 'gateway'],
     time: record.startTime,
     sentPath: record.rewrittenPath,
@@ -70,17 +84,11 @@ function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Record
     client: withoutPort(downstream.remote),
     scheme: record.scheme ?? 'tcp',
     host: record.authority || downstream.serverName || downstream.local,
-    route:
-      route && /Route$|^VirtualService$|^Ingress$/.test(route.kind)
-        ? { ...sourceKey(route), fieldPath: route.fieldPath }
-        : undefined,
+    route: route && routeKind.test(route.kind) ? { ...sourceKey(route), fieldPath: route.fieldPath } : undefined,
     service: serviceOf(record),
     upstream: endpoint && `${endpoint.ip}:${endpoint.port}`,
     failedBy: failedBy(record),
-    involves: [
-      ...record.decisions.flatMap(({ source }) => (source ? sourceKey(source) : [])),
-      ...(unmatched?.otherHosts ? [] : unmatchedKeys),
-    ],
+    involves,
     handshake: wasAborted(record),
     candidates: unmatched?.otherHosts && unmatchedKeys,
     // A sidecar's access log is off by default.
@@ -88,31 +96,34 @@ function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Record
   };
 }
 
-export async function readProxies(reader: ClusterReader, proxies: Proxies): Promise<Recorded[] | undefined> {
-  const running = proxies.pods.filter(({ status }) => status?.phase === 'Running').slice(0, maxProxies);
-  const lists = await Promise.all(
-    running.map(async (pod) => {
-      const proxy = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, container: proxies.container };
-      const path = apiPath`/api/v1/namespaces/${proxy.namespace}/pods/${proxy.pod}/portforward`;
-      const text = await reader.readProxied(`${path}?ports=${proxies.adminPort}#/requests?recent`, pod);
-      return parseRecords(text)?.map((record) => {
-        const entry: { record: RequestRecord; request: Recorded; server?: RequestRecord } = {
-          record,
-          request: {
-            ...toRequest(record, proxy),
-            proxyLabels: pod.metadata.labels,
-            async diagnose(request) {
-              const failure = { reader, request, record, server: entry.server };
-              return (await proxies.cause?.(failure)) ?? generalCause(failure);
-            },
-          },
-        };
-        return entry;
-      });
-    }),
-  );
-  if (!lists.some(Boolean)) return undefined;
-  const entries = lists.flatMap((list) => list ?? []);
+interface Entry {
+  record: RequestRecord;
+  request: Recorded;
+  /** The record of the destination's sidecar, once they have been paired. */
+  server?: RequestRecord;
+}
+
+async function readProxy(reader: ClusterReader, proxies: Proxies, pod: Pod): Promise<Entry[] | undefined> {
+  const proxy = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, container: proxies.container };
+  const path = apiPath`/api/v1/namespaces/${proxy.namespace}/pods/${proxy.pod}/portforward`;
+  const text = await reader.readProxied(`${path}?ports=${proxies.adminPort}#/requests?recent`, pod);
+  return parseRecords(text)?.map((record) => {
+    const entry: Entry = {
+      record,
+      request: {
+        ...toRequest(record, proxy),
+        proxyLabels: pod.metadata.labels,
+        async diagnose(request) {
+          const failure = { reader, request, record, server: entry.server };
+          return (await proxies.cause?.(failure)) ?? generalCause(failure);
+        },
+      },
+    };
+    return entry;
+  });
+}
+
+function pairWithServers(entries: Entry[]): void {
   const servers = entries.filter(({ record }) => record.direction === 'inbound');
   for (const client of entries) {
     if (client.record.direction === 'inbound') continue;
@@ -123,6 +134,14 @@ export async function readProxies(reader: ClusterReader, proxies: Proxies): Prom
     client.request.failedBy ??= server.request.failedBy;
     client.request.outdated ||= server.request.outdated;
   }
+}
+
+export async function readProxies(reader: ClusterReader, proxies: Proxies): Promise<Recorded[] | undefined> {
+  const running = proxies.pods.filter(({ status }) => status?.phase === 'Running').slice(0, maxProxies);
+  const lists = await Promise.all(running.map((pod) => readProxy(reader, proxies, pod)));
+  if (!lists.some(Boolean)) return undefined;
+  const entries = lists.flatMap((list) => list ?? []);
+  pairWithServers(entries);
   return entries.map(({ request }) => request);
 }
 

@@ -34,44 +34,63 @@ interface Rule {
   took(request: ProxiedRequest): boolean;
 }
 
-function rulesOf({ kind, metadata, spec = {} }: KubeObject & { spec?: RouteSpec }): Rule[] {
-  const isOwn = ({ route }: ProxiedRequest) => route?.name === metadata.name && route.namespace === metadata.namespace;
-  const isFor = (request: ProxiedRequest, hosts: unknown[] = []) => hosts.includes(request.host.replace(/:\d+$/, ''));
-  if (kind === 'Ingress')
-    return (spec.rules ?? []).flatMap(({ host, http }, i) =>
-      (http?.paths ?? []).map(({ path = '/', pathType, backend }, j) => ({
-        ...{ field: `spec.rules[${i}].http.paths[${j}]`, path, isExact: pathType === 'Exact', conditions: {} },
-        isRegex: Object.keys(metadata.annotations ?? {}).some((key) => /\/(?:use-regex|rewrite-target)$/.test(key)),
-        saw: (request) => (host ? isFor(request, [host]) : isOwn(request)),
-        took: ({ service }) => service?.name === backend?.service?.name,
-      })),
-    );
+type Route = KubeObject & { spec?: RouteSpec };
+
+const regexAnnotation = /\/(?:use-regex|rewrite-target)$/;
+const trailingSlashOrWildcard = /\/?(?:\.?\*.*)?$/;
+
+const wasRoutedBy = ({ route }: ProxiedRequest, { metadata }: Route) =>
+  route?.name === metadata.name && route.namespace === metadata.namespace;
+const isFor = (request: ProxiedRequest, hosts: unknown[] = []) => hosts.includes(request.host.replace(/:\d+$/, ''));
+
+function ingressRules(ingress: Route): Rule[] {
+  const { metadata, spec = {} } = ingress;
+  const isRegex = Object.keys(metadata.annotations ?? {}).some((key) => regexAnnotation.test(key));
+  return (spec.rules ?? []).flatMap(({ host, http }, i) =>
+    (http?.paths ?? []).map(({ path = '/', pathType, backend }, j) => ({
+      field: `spec.rules[${i}].http.paths[${j}]`,
+      path,
+      isExact: pathType === 'Exact',
+      conditions: {},
+      isRegex,
+      saw: (request) => (host ? isFor(request, [host]) : wasRoutedBy(request, ingress)),
+      took: ({ service }) => service?.name === backend?.service?.name,
+    })),
+  );
+}
+
+/** The rules of an HTTPRoute or a VirtualService, one for each match. */
+function routeRules(route: Route): Rule[] {
+  const { spec = {} } = route;
   // A delegate's requests are recorded under its own name.
-  const rules =
-    spec.http?.map(({ match, delegate }) => (delegate ? [] : match)) ?? spec.rules?.map(({ matches }) => matches) ?? [];
+  const virtualServiceMatches = spec.http?.map(({ match, delegate }) => (delegate ? [] : match));
+  const rules = virtualServiceMatches ?? spec.rules?.map(({ matches }) => matches) ?? [];
   return rules.flatMap((matches = [], i) =>
     matches.map(({ path, uri, name, ignoreUriCase, ...conditions }) => {
-      const field = `spec.${spec.http ? 'http' : 'rules'}[${i}]`;
+      const field = spec.http ? `spec.http[${i}]` : `spec.rules[${i}]`;
       return {
-        ...{ field, conditions, isExact: path?.type === 'Exact' || uri?.exact !== undefined },
+        field,
+        conditions,
+        isExact: path?.type === 'Exact' || uri?.exact !== undefined,
         isRegex: path?.type === 'RegularExpression' || uri?.regex !== undefined,
         path: path?.value ?? uri?.exact ?? uri?.prefix ?? uri?.regex ?? '/',
-        saw: (request) => isOwn(request) || isFor(request, spec.hostnames),
-        took: (request) => isOwn(request) && Boolean(request.route?.fieldPath?.startsWith(field)),
+        saw: (request) => wasRoutedBy(request, route) || isFor(request, spec.hostnames),
+        took: (request) => wasRoutedBy(request, route) && Boolean(request.route?.fieldPath?.startsWith(field)),
       };
     }),
   );
 }
 
-const stemOf = ({ path }: Rule) => path.replace(/\/?(?:\.?\*.*)?$/, '');
+const stemOf = ({ path }: Rule) => path.replace(trailingSlashOrWildcard, '');
 
 /** Why a path that resembles the rule's did not match it. */
 function nearMiss(rule: Rule, { path: target }: ProxiedRequest): string | undefined {
   const { path, isExact, isRegex } = rule;
   const stem = stemOf(rule);
   const requested = target.replace(/\?.*/, '');
-  if (!stem || requested === path || !`${requested}/`.toLowerCase().startsWith(`${stem.toLowerCase()}/`))
-    return undefined;
+  const isUnderStem = `${requested}/`.toLowerCase().startsWith(`${stem.toLowerCase()}/`);
+  if (!stem || requested === path || !isUnderStem) return undefined;
+
   if (!requested.startsWith(stem)) return 'Paths are case-sensitive';
   if (path.includes('*') && !(isRegex && path.includes('.*'))) return '`*` is not a wildcard here';
   return isExact ? 'An exact match does not cover subpaths or a trailing slash' : undefined;
@@ -86,15 +105,16 @@ export function lastEdit({ metadata: { creationTimestamp, managedFields = [] } }
 /** One request without a header proves little: the user may be checking both cases. */
 const minMisses = 3;
 
-/**
- * `requests`: oldest first. Those before the route's last edit are ignored. A string is a fact: a rule for a header or
- * method often gets no traffic on purpose.
- */
-export function missedRule(route: KubeObject, requests: readonly ProxiedRequest[]): Finding | string | undefined {
+/** A rule for a header or method often gets no traffic on purpose, so that is only a fact. */
+export type MissedRule = ({ type: 'mistake' } & Finding) | { type: 'fact'; text: string };
+
+/** `requests`: oldest first. Those before the route's last edit are ignored. */
+export function missedRule(route: KubeObject, requests: readonly ProxiedRequest[]): MissedRule | undefined {
   const since = lastEdit(route);
   if (Object.keys(route.metadata.annotations ?? {}).some((key) => key.endsWith('/canary'))) return undefined;
-  const rules = rulesOf(route);
-  let fact: string | undefined;
+
+  const rules = route.kind === 'Ingress' ? ingressRules(route) : routeRules(route);
+  let fact: MissedRule | undefined;
   for (const rule of rules) {
     const seen = requests.filter((each) => each.route && each.time > since && rule.saw(each));
     if (seen.some(rule.took)) continue;
@@ -107,16 +127,24 @@ export function missedRule(route: KubeObject, requests: readonly ProxiedRequest[
     );
     const last = missed.at(-1);
     if (!last) continue;
+
     const name = `${rule.field} of the ${route.kind} ${code(route.metadata.name)}`;
     const instead = last.service ? `the Service ${last.service.name}` : 'another rule';
-    if (!hasConditions)
-      return finding(
+    if (!hasConditions) {
+      const mistake = finding(
         `${code(last.path)} did not match the path ${code(rule.path)} in ${name}, and went to ${instead}. ${nearMiss(rule, last)}.`,
         'If it should match, use a prefix match for the path as clients send it, without `*`.',
         `kubectl edit ${route.kind?.toLowerCase()} ${argsOf(route)}`,
       );
-    if (missed.length >= minMisses)
-      fact ??= `None of the last ${missed.length} requests matched ${name}, which requires ${code(JSON.stringify(rule.conditions))}. If some should have, compare the values exactly${'headers' in rule.conditions ? ', and check that each service on the way forwards the header' : ''}.`;
+      return { type: 'mistake', ...mistake };
+    }
+    if (!fact && missed.length >= minMisses) {
+      const conditions = code(JSON.stringify(rule.conditions));
+      const headerAdvice =
+        'headers' in rule.conditions ? ', and check that each service on the way forwards the header' : '';
+      const text = `None of the last ${missed.length} requests matched ${name}, which requires ${conditions}. If some should have, compare the values exactly${headerAdvice}.`;
+      fact = { type: 'fact', text };
+    }
   }
   return fact;
 }

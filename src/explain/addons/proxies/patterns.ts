@@ -18,6 +18,10 @@ export interface Compared extends ProxiedRequest {
 export const urlOf = ({ scheme, host, path }: ProxiedRequest): string => `${scheme}://${host}${path}`;
 export const pathOf = ({ path }: { path: string }): string => path.replace(/\?.*/, '');
 
+const maxLoopLength = 8;
+
+const normalizedPath = (path: string) => pathOf({ path }).replace(/\/$/, '');
+
 const from = (request: Compared) => URL.parse(urlOf(request))?.href;
 const to = (request: Compared) => URL.parse(request.location ?? '', urlOf(request))?.href;
 
@@ -26,7 +30,7 @@ function markLoops(requests: readonly Compared[]): void {
   const next = new Map(redirects.map((each) => [from(each), to(each)]));
   for (const request of redirects) {
     let url = to(request);
-    for (let hops = 0; url && url !== from(request) && hops < 8; hops++) url = next.get(url);
+    for (let hops = 0; url && url !== from(request) && hops < maxLoopLength; hops++) url = next.get(url);
     request.loops = url !== undefined && url === from(request);
   }
 }
@@ -36,16 +40,19 @@ function markLostPrefixes(requests: readonly Compared[]): void {
   const byUrl = groupBy(requests, from);
   for (const redirect of requests) {
     const { location, upstream, sentPath, host, route } = redirect;
-    if (!location || !upstream || byUrl.get(from(redirect))?.at(-1)?.location !== location) continue;
+    if (!location || !upstream) continue;
+    const latest = byUrl.get(from(redirect))?.at(-1);
+    if (latest?.location !== location) continue;
+
     const targets = byUrl.get(to(redirect)) ?? [];
     const target = targets.at(-1);
     if (!sentPath || target?.status !== 404 || target.host !== host) continue;
-    const [path, sent] = [redirect, { path: sentPath }].map((each) => pathOf(each).replace(/\/$/, '')) as [
-      string,
-      string,
-    ];
+
+    const path = normalizedPath(redirect.path);
+    const sent = normalizedPath(sentPath);
     const prefix = path.endsWith(sent) ? path.slice(0, path.length - sent.length) : '';
     if (!prefix || `${pathOf(target)}/`.startsWith(`${prefix}/`)) continue;
+
     redirect.suspect = true;
     redirect.pattern = {
       ...finding(
@@ -54,7 +61,9 @@ function markLostPrefixes(requests: readonly Compared[]): void {
       ),
       about: route,
     };
-    for (const each of targets) if (each.status === 404) each.pattern = redirect.pattern;
+    for (const each of targets) {
+      if (each.status === 404) each.pattern = redirect.pattern;
+    }
   }
 }
 
@@ -64,25 +73,32 @@ const minRejections = 3;
 /** A request that some endpoints always reject while others always serve it. */
 function markDisagreements(requests: readonly Compared[]): void {
   const answered = requests.filter(({ upstream, failedBy, method }) => method && upstream && failedBy !== 'proxy');
-  for (const same of groupBy(answered, (each) => `${each.method} ${urlOf(each)} ${each.service?.name}`).values()) {
+  const byRequest = groupBy(answered, (each) => `${each.method} ${urlOf(each)} ${each.service?.name}`);
+  for (const same of byRequest.values()) {
     const rejected = same.filter(({ status }) => status >= 400 && status < 500);
     const served = same.filter(({ status }) => status >= 200 && status < 300);
     if (rejected.length < minRejections || served.length < 2) continue;
+
     const endpoints = (group: Compared[]) => [...new Set(group.map(({ upstream = '' }) => upstream))];
-    const [bad, good] = [endpoints(rejected), endpoints(served)];
+    const bad = endpoints(rejected);
+    const good = endpoints(served);
     const overlap = served[0]!.time < rejected.at(-1)!.time && rejected[0]!.time < served.at(-1)!.time;
     if (!overlap || bad.some((each) => good.includes(each))) continue;
-    for (const request of rejected)
+    for (const request of rejected) {
       request.pattern = finding(
         `That URL failed all ${rejected.length} times at ${formatList(bad)}, and succeeded all ${served.length} times at ${formatList(good)}. If the requests were the same, these pods differ in their version or state, such as sessions in memory or local files.`,
         'Keep state in a store that all replicas share, such as Redis or a database, or use session affinity.',
       );
+    }
   }
 }
 
 /** `requests`: oldest first. Those from before a change of configuration are compared only with each other. */
 export function markPatterns(requests: readonly Compared[]): void {
   const outer = requests.filter(({ role }) => role !== 'server sidecar');
-  for (const group of groupBy(outer, ({ outdated }) => Boolean(outdated)).values())
-    for (const mark of [markLoops, markDisagreements, markLostPrefixes]) mark(group);
+  for (const group of groupBy(outer, ({ outdated }) => Boolean(outdated)).values()) {
+    markLoops(group);
+    markDisagreements(group);
+    markLostPrefixes(group);
+  }
 }

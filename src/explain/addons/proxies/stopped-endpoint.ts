@@ -15,6 +15,7 @@ export async function stoppedEndpoint(reader: ClusterReader, request: ProxiedReq
   const { service, upstream, status, flags, failedBy, time, duration = 0 } = request;
   const wasDropped = status === 502 || flags.includes('UC') || flags.includes('UF');
   if (!service || !upstream || failedBy !== 'proxy' || !wasDropped) return undefined;
+
   const end = time + duration + toleranceMs;
   const pod = await podAt(reader, upstream.replace(/:\d+$/, ''));
   const { deletionTimestamp = '', deletionGracePeriodSeconds = 0 } = pod?.metadata ?? {};
@@ -22,8 +23,10 @@ export async function stoppedEndpoint(reader: ClusterReader, request: ProxiedReq
     ? Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000 <= end
     : await wasPodDeleted(reader, service.namespace, time - gracePeriodMs - toleranceMs, end);
   if (!wasStopping) return undefined;
+
+  const subject = pod ? `The pod ${pod.metadata.name}` : `Likely cause: the pod at ${upstream}`;
   return finding(
-    `${pod ? `The pod ${pod.metadata.name}` : `Likely cause: the pod at ${upstream}`} was being deleted, as in a rollout, and stopped serving while the proxy still sent it requests.`,
+    `${subject} was being deleted, as in a rollout, and stopped serving while the proxy still sent it requests.`,
     'Add a preStop hook that sleeps for a few seconds, so that proxies remove the endpoint first. On SIGTERM, let the program finish its open requests.',
   );
 }
@@ -32,7 +35,8 @@ async function wasPodDeleted(reader: ClusterReader, namespace: string | undefine
   for (const event of await reader.list<CoreV1Event>('Event', namespace)) {
     if (event.reason !== 'Killing' || timeOfEvent(event) < from || timeOfEvent(event) > to) continue;
     const { name = '', uid } = event.involvedObject;
-    if ((await find<Pod>(reader, { kind: 'Pod', namespace, name }))?.metadata.uid !== uid) return true;
+    const pod = await find<Pod>(reader, { kind: 'Pod', namespace, name });
+    if (pod?.metadata.uid !== uid) return true;
   }
   return false;
 }

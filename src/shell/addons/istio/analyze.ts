@@ -33,7 +33,7 @@ function suppression({ flags }: CommandContext): (message: Message) => boolean {
     return rule.split('=');
   });
   return ({ type, object }) => {
-    const [code] = messageTypes[type];
+    const { code } = messageTypes[type];
     const annotated = `${object.metadata.annotations?.['galley.istio.io/analyze-suppress']}`.split(',');
     const names = [originOf(object), `${object.kind} ${proxyId(object.metadata)}`];
     return (
@@ -45,7 +45,7 @@ function suppression({ flags }: CommandContext): (message: Message) => boolean {
 }
 
 function toReport({ type, object, headline, text, fix }: Message, reference: string | undefined) {
-  const [code, level] = messageTypes[type];
+  const { code, level } = messageTypes[type];
   return {
     code,
     documentationUrl: code.startsWith('IST') ? `${documentation}/${code.toLowerCase()}/` : undefined,

@@ -66,7 +66,7 @@
     <td>
       <div class="track" class:failed={hasFailed(record)} role="img" aria-label="starts at {formatLatency(offset)}">
         <span class="whole" style:left={percent(offset)} style:width={percent(record.duration)}></span>
-        {#each exclusive as [start, duration] (start)}
+        {#each exclusive as { start, duration } (start)}
           <span style:left={percent(start)} style:width={percent(duration)}></span>
         {/each}
       </div>

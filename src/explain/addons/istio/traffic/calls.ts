@@ -23,6 +23,7 @@ export interface Call {
 /** How far the clocks of two nodes may differ. */
 const clockTolerance = 20;
 const maxConnectDelay = 2000;
+const statusOrClass = /^[1-5](xx|\d\d)$/;
 
 export const podOf = ({ reporter }: MeshRecord): string => `${reporter.namespace}/${reporter.pod}`;
 
@@ -33,7 +34,7 @@ const startsDuring = ({ startTime }: MeshRecord, start: number, duration: number
 function connectionAtServer(client: MeshRecord, records: readonly MeshRecord[]): MeshRecord[] {
   const attempt = client.attempts.at(-1);
   if (!attempt || attempt.status) return [];
-  const ip = withoutPort(client.downstream[client.direction === 'gateway' ? 'local' : 'remote']);
+  const ip = withoutPort(client.direction === 'gateway' ? client.downstream.local : client.downstream.remote);
   const duration = client.open ? maxConnectDelay : Math.min(client.duration - attempt.offset, maxConnectDelay);
   const candidates = records.filter(
     (each) =>
@@ -61,18 +62,19 @@ export const wasSentTo = (client: MeshRecord, server: MeshRecord): boolean =>
 /** Newest first. A mirrored copy, a request to a gateway and each end of a TCP connection are calls of their own. */
 export function listCalls(records: readonly MeshRecord[], resolve: NodeResolver): Call[] {
   const byId = new Map(records.map((record) => [record.id, record]));
-  const calls = records.flatMap((record) => {
+  const calls: Call[] = [];
+  for (const record of records) {
     const client = byId.get(record.caller?.recordId ?? '');
     const side = sideOf(record);
-    if (side === 'server' && client && wasSentTo(client, record)) return [];
+    if (side === 'server' && client && wasSentTo(client, record)) continue;
     const { source, destination } = endsOf(record);
-    return {
+    calls.push({
       record,
       source: resolve(source, record.startTime),
       destination: resolve(destination, record.startTime),
       mtls: side === 'server' || record.attempts.length > 0 ? usesMtls(record, side) : undefined,
-    };
-  });
+    });
+  }
   return calls.sort((a, b) => b.record.startTime - a.record.startTime);
 }
 
@@ -88,8 +90,8 @@ export function matchesQuery(
     .join(' ')
     .toLowerCase();
   return words.every((word) => {
-    if (/^errors?$/.test(word)) return hasFailed(record);
-    if (/^[1-5](xx|\d\d)$/.test(word)) return String(record.status).startsWith(word.replace('xx', ''));
+    if (word === 'error' || word === 'errors') return hasFailed(record);
+    if (statusOrClass.test(word)) return String(record.status).startsWith(word.replace('xx', ''));
     return text.includes(word) || word === record.requestId.toLowerCase() || word === record.span?.traceId;
   });
 }

@@ -58,13 +58,21 @@ export const reporterLabel = ({ reporter }: MeshRecord): string =>
 export const requestLabel = (record: MeshRecord): string =>
   isTcp(record) ? `TCP ${record.downstream.local}` : `${record.method} ${record.authority}${record.path}`;
 
-export function resultLabel(record: MeshRecord): string {
-  const state = record.open ? 'open' : hasFailed(record) ? 'failed' : 'closed';
-  return `${isTcp(record) ? state : record.status} ${record.flags.join(',')}`.trim();
+function connectionState(record: MeshRecord): string {
+  if (record.open) return 'open';
+  return hasFailed(record) ? 'failed' : 'closed';
 }
 
-export const formatLatency = (milliseconds: number): string =>
-  milliseconds < 1000 ? `${Math.round(milliseconds)} ms` : `${Number((milliseconds / 1000).toPrecision(3))} s`;
+export function resultLabel(record: MeshRecord): string {
+  const result = isTcp(record) ? connectionState(record) : record.status;
+  return `${result} ${record.flags.join(',')}`.trim();
+}
+
+export function formatLatency(milliseconds: number): string {
+  if (milliseconds < 1000) return `${Math.round(milliseconds)} ms`;
+  const seconds = Number((milliseconds / 1000).toPrecision(3));
+  return `${seconds} s`;
+}
 
 /** Never rounds to 0% or 100%. */
 export function formatShare(share: number): string {

@@ -76,73 +76,95 @@ function routeSteps({ route, direction, routeName }: MeshRecord): Step[] {
   return [{ label: 'Route', text: isRule ? rule : builtIn, source: route }];
 }
 
-function attemptStep(record: MeshRecord, { endpoint, status, error, duration, tls }: Attempt, index: number): Step {
-  const inbound = record.direction === 'inbound';
+function describeEndpoint({ endpoint, tls }: Attempt): string {
   const address = `${endpoint.ip}:${endpoint.port}`;
   const remote = endpoint.pod ? `Pod ${code(endpoint.pod.replace(/.*\//, ''))} at ${address}` : code(address);
-  const security = tls === 'ISTIO_MUTUAL' ? 'over mTLS' : tls ? 'over TLS' : 'without mTLS';
-  const target = inbound ? `Port ${endpoint.port}` : `${remote}, ${security}`;
-  const result = status ? `responded with ${status}` : error ? `failed with ${code(error)}` : 'connected';
+  if (tls === 'ISTIO_MUTUAL') return `${remote}, over mTLS`;
+  return tls ? `${remote}, over TLS` : `${remote}, without mTLS`;
+}
+
+function describeResult({ status, error }: Attempt): string {
+  if (status) return `responded with ${status}`;
+  return error ? `failed with ${code(error)}` : 'connected';
+}
+
+function attemptStep(record: MeshRecord, attempt: Attempt, index: number): Step {
+  const { endpoint, status, error, duration } = attempt;
+  const inbound = record.direction === 'inbound';
+  const target = inbound ? `Port ${endpoint.port}` : describeEndpoint(attempt);
+  const peer = inbound ? 'Application' : 'Endpoint';
   return {
-    label: record.attempts.length > 1 ? `Attempt ${index + 1}` : inbound ? 'Application' : 'Endpoint',
-    text: `${target}: ${result} after ${formatLatency(duration)}.`,
+    label: record.attempts.length > 1 ? `Attempt ${index + 1}` : peer,
+    text: `${target}: ${describeResult(attempt)} after ${formatLatency(duration)}.`,
     failed: Boolean(error) || (status ?? 0) >= 400,
   };
 }
 
+const decisionStep = ({ type, message, rejected, source }: Decision): Step => ({
+  label: decisionLabels[type],
+  text: sentence(message),
+  failed: rejected,
+  source,
+});
+
+const flagStep = (flag: ResponseFlag): Step => ({
+  label: 'Flag',
+  text: `${code(flag)}: ${flagMeanings[flag]}.`,
+  failed: flag !== 'DI',
+});
+
 function stepsOf(record: MeshRecord): Step[] {
-  const decisions = (late: boolean) =>
-    record.decisions
-      // A server's sidecar has only one destination.
-      .filter(({ type, rejected }) => type !== 'destination' || rejected || record.direction !== 'inbound')
-      .filter(({ type }) => afterAttempts.includes(type) === late)
-      .map(({ type, message, rejected, source }) => ({
-        label: decisionLabels[type],
-        text: sentence(message),
-        failed: rejected,
-        source,
-      }));
-  const transfer = `Received ${pluralize(record.bytesReceived, 'byte')} from the client and sent it ${record.bytesSent}.`;
-  return [
+  // A server's sidecar has only one destination.
+  const decisions = record.decisions.filter(
+    ({ type, rejected }) => type !== 'destination' || rejected || record.direction !== 'inbound',
+  );
+  const early = decisions.filter(({ type }) => !afterAttempts.includes(type));
+  const late = decisions.filter(({ type }) => afterAttempts.includes(type));
+  const steps = [
     ...routeSteps(record),
-    ...decisions(false),
+    ...early.map(decisionStep),
     ...record.attempts.map((attempt, index) => attemptStep(record, attempt, index)),
-    ...decisions(true),
-    ...(isTcp(record) && !record.open && !hasFailed(record) ? [{ label: 'Data', text: transfer }] : []),
-    ...record.flags.map((flag) => ({
-      label: 'Flag',
-      text: `${code(flag)}: ${flagMeanings[flag]}.`,
-      failed: flag !== 'DI',
-    })),
+    ...late.map(decisionStep),
   ];
+  if (isTcp(record) && !record.open && !hasFailed(record)) {
+    const transfer = `Received ${pluralize(record.bytesReceived, 'byte')} from the client and sent it ${record.bytesSent}.`;
+    steps.push({ label: 'Data', text: transfer });
+  }
+  return [...steps, ...record.flags.map(flagStep)];
 }
 
 /** `path` has the proxies of the last attempt, from the client to the server. */
 function summarize(path: readonly MeshRecord[]): string {
-  const [first, last] = [path[0]!, path.at(-1)!];
+  const first = path[0]!;
+  const last = path.at(-1)!;
   const proxyOf = (record: MeshRecord) => `The proxy of ${reporterLabel(record)}`;
   const outcomeOf = (record: MeshRecord) =>
     record.status ? `responded with ${record.status}` : 'closed the connection';
+
   for (const record of path) {
     const rejection = record.decisions.find(({ rejected }) => rejected);
     if (rejection) return `${proxyOf(record)} ${outcomeOf(record)}. ${sentence(rejection.message)}`;
   }
   for (const record of path) {
     const flag = record.flags.find((each) => each !== 'DI' && each !== 'URX');
-    if (flag === 'DC')
+    if (flag === 'DC') {
       return `The client disconnected after ${formatLatency(record.duration)}, before the response was complete.`;
-    if (flag)
-      return `${proxyOf(record)} ${record.attempts.at(-1)?.status ? 'aborted the response' : outcomeOf(record)}: ${flagMeanings[flag]}.`;
+    }
+    if (flag) {
+      const outcome = record.attempts.at(-1)?.status ? 'aborted the response' : outcomeOf(record);
+      return `${proxyOf(record)} ${outcome}: ${flagMeanings[flag]}.`;
+    }
   }
   if (isTcp(first)) return 'The connection was proxied as TCP, so the mesh saw only bytes, not requests.';
   if (last.attempts.length === 0) return `${proxyOf(last)} ${outcomeOf(last)} itself, without contacting an endpoint.`;
+
   const responder = last.direction === 'inbound' ? `The application in ${reporterLabel(last)}` : 'The endpoint';
   const retries = path.reduce((total, { attempts }) => total + Math.max(attempts.length - 1, 0), 0);
-  const delays = [
-    ...(path.some(({ flags }) => flags.includes('DI')) ? ['an injected delay'] : []),
-    ...(retries > 0 ? [pluralize(retries, 'retry', 'retries')] : []),
-  ];
-  return `${responder} responded with ${first.status}${delays.length > 0 ? `, after ${delays.join(' and ')}` : ''}.`;
+  const delays: string[] = [];
+  if (path.some(({ flags }) => flags.includes('DI'))) delays.push('an injected delay');
+  if (retries > 0) delays.push(pluralize(retries, 'retry', 'retries'));
+  const after = delays.length > 0 ? `, after ${delays.join(' and ')}` : '';
+  return `${responder} responded with ${first.status}${after}.`;
 }
 
 const roles = { outbound: 'client sidecar', inbound: 'server sidecar', gateway: 'gateway' };
@@ -150,36 +172,49 @@ const roles = { outbound: 'client sidecar', inbound: 'server sidecar', gateway: 
 /** `selected` may be the record of any proxy on the request's path. */
 export function explainRequest(selected: MeshRecord, records: readonly MeshRecord[]): RequestExplanation {
   let first = selected;
-  for (let depth = 0; depth < maxHops; depth++)
+  for (let depth = 0; depth < maxHops; depth++) {
     first = records.find(({ id }) => id === first.caller?.recordId) ?? first;
+  }
 
   const hops: Hop[] = [];
   const path: MeshRecord[] = [];
   const notes = new Set<string>();
-  if (first.caller) notes.add(`The record of the client, pod ${code(first.caller.pod)}, is not available.`);
-  else if (first.direction === 'inbound' && !isTcp(first))
+  if (first.caller) {
+    notes.add(`The record of the client, pod ${code(first.caller.pod)}, is not available.`);
+  } else if (first.direction === 'inbound' && !isTcp(first)) {
     notes.add(
       `No HTTP proxy identified itself as the client at ${withoutPort(first.downstream.remote)}. Routing rules, retries and timeouts apply only in a client's sidecar or a gateway.`,
     );
+  }
 
-  function visit(record: MeshRecord, isFinal: boolean, isMirror: boolean): void {
-    if (hops.length >= maxHops) return void notes.add(`Only the first ${maxHops} hops are shown.`);
+  /** `isFinal`: the record belongs to the last attempt of each proxy before it. */
+  function visit(record: MeshRecord, { isFinal, isMirror }: { isFinal: boolean; isMirror: boolean }): void {
+    if (hops.length >= maxHops) {
+      notes.add(`Only the first ${maxHops} hops are shown.`);
+      return;
+    }
     hops.push({
       record,
       role: isMirror ? 'mirrored copy' : roles[record.direction ?? 'gateway'],
       steps: stepsOf(record),
     });
     if (isFinal) path.push(record);
+
     const servers = serverRecords(record, records);
     const attempt = record.attempts.at(-1);
-    const final = servers.findLast((server) => wasSentTo({ ...record, attempts: record.attempts.slice(-1) }, server));
-    if (!final && attempt?.endpoint.mtls && record.direction !== 'inbound')
+    const lastAttemptOnly = { ...record, attempts: record.attempts.slice(-1) };
+    const final = servers.findLast((server) => wasSentTo(lastAttemptOnly, server));
+    if (!final && attempt?.endpoint.mtls && record.direction !== 'inbound') {
       notes.add("No record from the server's sidecar could be matched to this one.");
-    if (servers.some(isTcp))
+    }
+    if (servers.some(isTcp)) {
       notes.add("The server's record was matched by address and time, because TCP carries no request ID.");
+    }
     const hasMirror = record.decisions.some(({ type }) => type === 'mirror');
-    for (const server of servers) visit(server, isFinal && server === final, hasMirror && !wasSentTo(record, server));
+    for (const server of servers) {
+      visit(server, { isFinal: isFinal && server === final, isMirror: hasMirror && !wasSentTo(record, server) });
+    }
   }
-  visit(first, true, false);
+  visit(first, { isFinal: true, isMirror: false });
   return { summary: summarize(path), hops, notes: [...notes] };
 }

@@ -58,6 +58,7 @@ export function serviceGraph(
       buckets: each.buckets.filter(({ time }) => time >= start && time <= end),
     };
   });
+
   const byService = groupBy(series, ({ source, service, protocol }) => `${source.id} ${service} ${protocol}`);
   const byEdge = groupBy(series, ({ source, destination, protocol }) => `${source.id} ${destination.id} ${protocol}`);
   const edges = [...byEdge].map(([id, members]): GraphEdge => {
@@ -67,9 +68,12 @@ export function serviceGraph(
     const buckets = clients.length > 0 ? bucketsOf(clients) : atServer;
     const count = sum(buckets, 'count');
     // To its client, a denied TCP connection looks like one that was closed normally.
-    const errors = Math.min(count, Math.max(sum(buckets, 'errors'), protocol === 'tcp' ? sum(atServer, 'errors') : 0));
-    const [service, ...others] = new Set(clients.map((each) => each.service));
-    const siblings = service && others.length === 0 ? byService.get(`${source.id} ${service} ${protocol}`) : undefined;
+    const deniedAtServer = protocol === 'tcp' ? sum(atServer, 'errors') : 0;
+    const errors = Math.min(count, Math.max(sum(buckets, 'errors'), deniedAtServer));
+
+    const service = clients[0]?.service;
+    const hasOneService = service && clients.every((each) => each.service === service);
+    const siblings = hasOneService ? byService.get(`${source.id} ${service} ${protocol}`) : undefined;
     const total = sum(bucketsOf(siblings ?? []), 'count');
     return {
       id,
@@ -88,8 +92,11 @@ export function serviceGraph(
   return edges.sort((a, b) => a.id.localeCompare(b.id));
 }
 
-export const rateLabel = ({ rate, protocol }: GraphEdge): string =>
-  `${Number(rate.toPrecision(rate < 0.1 ? 1 : 2))} ${protocol === 'tcp' ? 'conn/s' : 'rps'}`;
+export function rateLabel({ rate, protocol }: GraphEdge): string {
+  const digits = rate < 0.1 ? 1 : 2;
+  const unit = protocol === 'tcp' ? 'conn/s' : 'rps';
+  return `${Number(rate.toPrecision(digits))} ${unit}`;
+}
 
 export function securityLabel({ count, mtls, destination }: GraphEdge): string {
   if (count === 0 || (mtls === 0 && destination.kind === 'service')) return '';

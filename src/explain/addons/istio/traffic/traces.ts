@@ -18,8 +18,8 @@ interface WaterfallRow {
   depth: number;
   /** From the start of the trace. */
   offset: number;
-  /** The parts of the span that no child covers, as [offset, duration]. */
-  exclusive: [number, number][];
+  /** The parts of the span that no child covers. */
+  exclusive: { start: number; duration: number }[];
   selfTime: number;
 }
 
@@ -54,7 +54,7 @@ export function waterfall({ spans, root }: Trace): WaterfallRow[] {
     let covered = offset;
     const addGap = (until: number) => {
       if (until <= covered) return;
-      row.exclusive.push([covered, until - covered]);
+      row.exclusive.push({ start: covered, duration: until - covered });
       row.selfTime += until - covered;
     };
     for (const child of children.get(record.id) ?? []) {
@@ -97,6 +97,7 @@ const propagationAdvice = 'An application must copy `traceparent` or the `x-b3-*
 export function traceNotes({ spans, root }: Trace, records: readonly MeshRecord[]): TraceNote[] {
   const notes: TraceNote[] = [];
   const traceOf = (all: readonly MeshRecord[]) => all.find(({ span }) => span?.sampled)?.span?.traceId;
+
   const strays = records.filter(
     (each) => each.id !== root.id && lacksContext(each) && spans.some((span) => sentWhileHandling(each, span)),
   );
@@ -108,26 +109,32 @@ export function traceNotes({ spans, root }: Trace, records: readonly MeshRecord[
         : `The trace may be broken at ${name}: during its span it sent ${pluralize(sent.length, 'request')} without trace headers, which a proxy cannot attribute.`;
     notes.push({ text: `${text} ${propagationAdvice}`, traceId: traceOf([...proven, ...sent]) });
   }
+
   const handled = lacksContext(root)
     ? records.filter((each) => each.span && !spans.includes(each) && sentWhileHandling(root, each))
     : [];
-  if (handled.length > 0)
+  if (handled.length > 0) {
     notes.push({
       text: `This may be part of a broken trace: ${reporterLabel(root)} sent the request without trace headers while it was handling another. ${propagationAdvice}`,
       traceId: traceOf(handled),
     });
+  }
+
   const orphans = rootsOf(spans).filter(({ span }) => span?.parentId).length;
-  if (orphans > 0)
+  if (orphans > 0) {
     notes.push({
       text: `The parent of ${pluralize(orphans, 'span')} is missing. It has not ended, is no longer stored, or was not created by a proxy.`,
     });
+  }
+
   const parents = new Set(spans.map(({ span }) => span?.parentId));
   const unanswered = spans.filter(
     ({ id, attempts }) => !parents.has(id) && attempts.some(({ tls, status }) => tls === 'ISTIO_MUTUAL' && status),
   );
-  if (unanswered.length > 0)
+  if (unanswered.length > 0) {
     notes.push({
       text: `The server span of ${pluralize(unanswered.length, 'call')} is not available, so its time counts as the client's self time.`,
     });
+  }
   return notes;
 }

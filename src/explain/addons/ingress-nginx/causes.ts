@@ -1,0 +1,148 @@
+// Explains why a request through ingress-nginx failed.
+
+import type { Ingress } from '../../../api/generated/types.ts';
+import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
+import { clientClosedRequest } from '../../evidence/proxied-request.ts';
+import { code, finding, formatDuration, formatList } from '../../explanation.ts';
+import {
+  applicationCause,
+  atEndpoint,
+  backendCause,
+  notListeningYet,
+  protocolAdvice,
+  redirectLoop,
+} from '../proxies/causes.ts';
+import { type Cause, type Recorded, withoutPort } from '../proxies/recorded.ts';
+import { dropsPath, likelyRule, optionsOf, pathsFor } from './rules.ts';
+
+const annotation = (name: string) => `nginx.ingress.kubernetes.io/${name}`;
+
+function noRule(ingresses: readonly Ingress[], { host }: Recorded): Cause {
+  const name = withoutPort(host);
+  const paths = ingresses.flatMap((ingress) => pathsFor(ingress, name).map((path) => ({ ...path, ingress })));
+  const hosts = new Set(ingresses.flatMap(({ spec }) => spec.rules ?? []).flatMap((rule) => rule.host ?? []));
+  const knownHosts = hosts.size > 0 ? ` The Ingresses match only ${formatList([...hosts].map(code))}.` : '';
+  if (!paths[0]) {
+    return finding(`No rule has that host.${knownHosts}`, 'Use the host name of a rule in the URL or the Host header.');
+  }
+
+  const literal = paths.some(({ path = '', ingress }) => {
+    const options = optionsOf(ingress);
+    return /[*(]/.test(path) && options['rewrite-target'] === undefined && options['use-regex'] !== 'true';
+  });
+  const literalNote = literal ? ' Without the annotation use-regex, `*` and `(` are literal characters.' : '';
+  const described = paths.map((each) => `${code(each.path ?? '/')} (${each.pathType})`);
+  const allRewrite = paths.every(({ ingress }) => optionsOf(ingress)['rewrite-target'] !== undefined);
+  const advice = allRewrite
+    ? "If the application links there, make its links include the Ingress's prefix. Otherwise add the path in another Ingress, because rewrite-target applies to every path of this one."
+    : 'Add a path with pathType Prefix that covers it.';
+  const text = `It matched none of the paths ${formatList(described)}.${literalNote}`;
+  return { ...finding(text, advice), about: keyOf(paths[0].ingress) };
+}
+
+interface Context {
+  reader: ClusterReader;
+  ingresses: readonly Ingress[];
+  ingress?: Ingress;
+  /** What nginx logged about the request before its access line. */
+  error?: string;
+}
+
+/** A cause in the Ingress. `setting` is the change of an annotation that fixes it: "NAME=VALUE", or "NAME-". */
+function causeIn(ingress: Ingress, text: string, advice: string, setting?: string): Cause {
+  const command = setting && `kubectl annotate ingress ${argsOf(ingress)} --overwrite ${annotation(setting)}`;
+  return { ...finding(text, advice, command), about: keyOf(ingress) };
+}
+
+const usesTls = (ingress: Ingress) => optionsOf(ingress)['backend-protocol']?.toUpperCase() === 'HTTPS';
+
+const httpsPort = /:8?443$/;
+
+export async function diagnose(request: Recorded, { reader, ingresses, ingress, error = '' }: Context) {
+  if (request.loops) return redirectLoop(request);
+  if (!ingress) return request.status === 404 ? noRule(ingresses, request) : undefined;
+  if (request.failedBy === 'proxy') return controllerCause(reader, request, ingress, error);
+  return forwardedCause(reader, request, ingress);
+}
+
+/** For a response that the application sent. */
+function forwardedCause(reader: ClusterReader, request: Recorded, ingress: Ingress) {
+  const { status, upstream, host, path, sentPath = path } = request;
+  if (dropsPath(ingress, host, path)) {
+    return causeIn(
+      ingress,
+      `The annotation rewrite-target replaces the whole path, so the backend receives ${code(sentPath)} for every request.`,
+      'Remove the annotation, or capture the rest of the path: /app(/|$)(.*) with the target /$2.',
+    );
+  }
+  if (status === 400 && !usesTls(ingress) && httpsPort.test(upstream ?? '')) {
+    return causeIn(
+      ingress,
+      'Likely cause: that port expects TLS, and the controller sends plain HTTP.',
+      'Set the annotation backend-protocol.',
+      'backend-protocol=HTTPS',
+    );
+  }
+
+  const verb = optionsOf(ingress)['rewrite-target'] ? 'change' : 'set';
+  return applicationCause(reader, request, {
+    sentPath: sentPath === path.replace(/\?.*/, '') ? path : sentPath,
+    prefix: likelyRule([ingress], withoutPort(host), path)?.prefix,
+    rewrite: `${verb} the annotation ${annotation('rewrite-target')}`,
+  });
+}
+
+/** For a failure in nginx itself. */
+async function controllerCause(reader: ClusterReader, request: Recorded, ingress: Ingress, error: string) {
+  const { status, upstream, host, path } = request;
+  const options = optionsOf(ingress);
+  const own = (text: string, advice: string, setting?: string): Cause => causeIn(ingress, text, advice, setting);
+
+  if (status === 413) {
+    const bytes = Number(/(?<size>\d+) bytes/.exec(error)?.groups?.size ?? 0);
+    const megabytes = Math.ceil(bytes / 2 ** 20);
+    return own(
+      `The body exceeds the controller's limit of ${options['proxy-body-size'] ?? '1m'}.`,
+      'Raise the annotation proxy-body-size.',
+      megabytes > 0 ? `proxy-body-size=${megabytes + 1}m` : undefined,
+    );
+  }
+  if (status === 401) {
+    return own('The annotation auth-type requires a user and password.', 'Send credentials from its auth-secret.');
+  }
+  if (status === 403) {
+    return own(`The Ingress's source ranges exclude the client's address, ${request.client}.`, 'Allow that address.');
+  }
+  if (error.startsWith('limiting')) {
+    return own("The Ingress's rate or connection limit was reached.", 'Send fewer requests, or raise the limit.');
+  }
+  if (usesTls(ingress) && error.includes('SSL')) {
+    return own(
+      `The annotation backend-protocol is HTTPS, but the TLS handshake with ${upstream} failed.`,
+      'Remove the annotation if the backend serves plain HTTP.',
+      'backend-protocol-',
+    );
+  }
+  if (status === clientClosedRequest && upstream) {
+    return (
+      (await backendCause(reader, request)) ??
+      finding(
+        `The client gave up after ${formatDuration(request.duration ?? 0)}, before ${upstream} had responded. No timeout of the controller expired.`,
+        "Make the application respond sooner, or raise the client's timeout.",
+      )
+    );
+  }
+  if (status === 504 && error.includes('while reading')) {
+    return own(
+      `${upstream} did not respond within the read timeout of ${options['proxy-read-timeout'] ?? 60} s.`,
+      `Raise the annotation ${annotation('proxy-read-timeout')}, or make the application respond sooner.`,
+    );
+  }
+
+  const target = likelyRule([ingress], withoutPort(host), path)?.rule.backend.service;
+  const port = target?.name === request.service?.name ? target?.port : undefined;
+  let backend = await backendCause(reader, request, port);
+  if (!backend && error.includes('refused')) backend = await notListeningYet(reader, request);
+  if (backend || !error) return backend;
+  return atEndpoint(reader, request, `nginx logged ${code(error)}.`, protocolAdvice);
+}

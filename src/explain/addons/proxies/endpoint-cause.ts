@@ -1,0 +1,41 @@
+// Combines a proxy's cause of a failure with what happened in the endpoint's pod.
+
+import type { ClusterReader } from '../../cluster-reader.ts';
+import { interruptionOf } from '../../diagnose/pods/interruption.ts';
+import { delayDuring } from '../../diagnose/pods/timeouts.ts';
+import { clientClosedRequest } from '../../evidence/proxied-request.ts';
+import { podAt } from '../../evidence/subject.ts';
+import { type Cause, type Recorded, sameKey, withoutPort } from './recorded.ts';
+import { stoppedEndpoint } from './stopped-endpoint.ts';
+
+export type RequestCause = Cause & { interrupted?: boolean };
+
+const minDelayMs = 1000;
+
+/** The proxy's own cause, continued or replaced by what the endpoint did during the request. */
+export async function causeOf(reader: ClusterReader, request: Recorded): Promise<RequestCause | undefined> {
+  const { status, flags, time: from, duration = 0, upstream } = request;
+  const stopped = await stoppedEndpoint(reader, request);
+  if (stopped) return stopped;
+
+  const own = request.pattern ?? (await request.diagnose(request));
+  const mayBeEndpointFault = status === 0 || status >= clientClosedRequest;
+  if (!mayBeEndpointFault || !upstream) return own;
+  const pod = await podAt(reader, withoutPort(upstream));
+  if (!pod) return own;
+
+  const period = { from, to: from + duration };
+  const clientLeft = status === clientClosedRequest || flags.includes('DC');
+  const timedOut = request.failedBy === 'proxy' && (clientLeft || status === 504);
+  if (!timedOut) {
+    const interruption = await interruptionOf(reader, pod, period);
+    return interruption ? { ...interruption, interrupted: true } : own;
+  }
+
+  // The connection may not have been made at all.
+  const isBlocked = own?.about && !sameKey(request.route, own.about);
+  if (isBlocked || flags.includes('DI') || duration < minDelayMs) return own;
+  const delay = await delayDuring(reader, pod, period);
+  if (!own || !delay) return own;
+  return { ...own, text: `${own.text} ${delay.text}`, fix: delay.obstacle ? delay.fix : own.fix };
+}
