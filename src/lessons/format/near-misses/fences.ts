@@ -4,28 +4,44 @@ import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts
 import type { SourceLine } from '../source-lines.ts';
 import { intendedName } from './typo.ts';
 
-/** One typo away from "sh" or "node" are other languages and words, such as "ssh" and "none". */
-const runnableLanguage = (written: string) =>
-  ['sh', 'node'].find((each) => each === written.toLowerCase()) ?? intendedName(written, ['bash', 'shell', 'console']);
+const fenceLine = /^\s*(?<fence>`{3,}|~{3,})\s*(?<language>\S*)/;
+/** Only two backticks or tildes, or three characters that resemble backticks. */
+const mistypedFence = /^ {0,3}(?:``|~~|['´‘’｀]{3})\w*\s*$/;
+
+function runnableLanguage(written: string): string | undefined {
+  const lowercase = written.toLowerCase();
+  // These allow no typo, because other languages and words are that close, such as "ssh" and "none".
+  if (lowercase === 'sh' || lowercase === 'node') return lowercase;
+  return intendedName(written, ['bash', 'shell', 'console']);
+}
 
 export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<LessonWarning> {
-  let opening = '';
-  let inMistyped = false;
+  let openFence: string | undefined;
+  let inMistypedBlock = false;
   for (const { text, literal, number } of lines) {
     const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
-    const [, fence, language = ''] = (literal === 'code' && /^\s*(`{3,}|~{3,})\s*(\S*)/.exec(text)) || [];
-    if (!literal && text.trim()) opening = '';
-    if (fence && opening) {
-      if (fence.startsWith(opening) && !language) opening = '';
-    } else if (fence) {
-      opening = fence;
-      const meant = runnableLanguage(language);
-      if (meant && meant !== language)
-        yield warning('mistyped-language', `"${language}" gets no run buttons: write ${fence}${meant}`);
-    } else if (!literal && /^ {0,3}(?:``|~~|['´‘’｀]{3})\w*\s*$/.test(text)) {
-      inMistyped = !inMistyped;
-      if (inMistyped)
+    if (!literal) {
+      if (text.trim()) openFence = undefined;
+      if (!mistypedFence.test(text)) continue;
+      inMistypedBlock = !inMistypedBlock;
+      if (inMistypedBlock) {
         yield warning('mistyped-fence', 'this is not a code fence: start and end the block with three backticks (```)');
+      }
+    }
+    if (literal !== 'code') continue;
+
+    const { fence, language = '' } = fenceLine.exec(text)?.groups ?? {};
+    if (!fence) continue;
+    if (openFence) {
+      const closesBlock = fence.startsWith(openFence) && !language;
+      if (closesBlock) openFence = undefined;
+      continue;
+    }
+
+    openFence = fence;
+    const meant = runnableLanguage(language);
+    if (meant && meant !== language) {
+      yield warning('mistyped-language', `"${language}" gets no run buttons: write ${fence}${meant}`);
     }
   }
 }

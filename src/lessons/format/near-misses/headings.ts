@@ -8,12 +8,23 @@ import { intendedName } from './typo.ts';
 
 const vocabulary = 'for the teacher instructor presenter teaching notes solution answer model key terms'.split(' ');
 const teacher = '(?:teacher|instructor|presenter|teaching)';
-const notes = new RegExp(`^(?:(?:notes )?(?:for|to) (?:the )?${teacher}(?: only)?|${teacher} (?:notes|only))$`);
+/** Such as "notes for the teacher" or "instructor only". */
+const notesLabel = new RegExp(`^(?:(?:notes )?(?:for|to) (?:the )?${teacher}(?: only)?|${teacher} (?:notes|only))$`);
+const solutionLabel = /^(?:(?:the|model) )?(?:solution|answer)$/;
+const keyTermsHeading = /^key terms\b/i;
+
+/** A line that starts with "#", or is entirely bold. */
+const headingLike = /^ {0,3}(?:#+|\*\*(?=[^*]+\*\*:?\s*$)|__(?=[^_]+__:?\s*$))(?<label>.*)/;
+/** Hashes without a space after them, or full-width ones. */
+const mistypedHeading = /^ {0,3}(?<hashes>#{2,6}(?=[^\s#])|＃{2,6})\s*(?<rest>.+)/;
+/** A comment such as "added in version 2", with a number above 1. */
+const revisionMarkerLike = /<!--\s*added\s+(?:in\s+)?(?:rev|ver|rel)\D*(?:[2-9]|1\d)/i;
+const possessive = /['’]s?/g;
 
 /** The words of a line that looks like a heading, in lowercase and without typos. Otherwise ''. */
 function labelOf({ text, heading }: SourceLine): string {
-  const label = heading?.text ?? /^ {0,3}(?:#+|\*\*(?=[^*]+\*\*:?\s*$)|__(?=[^_]+__:?\s*$))(.*)/.exec(text)?.[1] ?? '';
-  const words = label.replace(/['’]s?/g, '').match(/\p{L}+/gu) ?? [];
+  const label = heading?.text ?? headingLike.exec(text)?.groups?.['label'] ?? '';
+  const words = label.replace(possessive, '').match(/\p{L}+/gu) ?? [];
   return words.map((word) => intendedName(word, vocabulary) ?? word.toLowerCase()).join(' ');
 }
 
@@ -25,30 +36,33 @@ export function* headingNearMisses(
 ): Generator<LessonWarning> {
   let inNotes = false;
   const awaitsSolution = isExamTask && !lines.some(({ text }) => solutionHeading.test(text));
-  for (const line of title ? [title, ...lines] : lines) {
+  const allLines = title ? [title, ...lines] : lines;
+  for (const line of allLines) {
     const { text, heading, number } = line;
     if (line.literal) continue;
     const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
     if (heading?.depth === 3) inNotes = title !== undefined && notesHeading.test(heading.text);
     const label = labelOf(line);
-    const [, hashes, rest] = /^ {0,3}(#{2,6}(?=[^\s#])|＃{2,6})\s*(.+)/.exec(text) ?? [];
-    if (!inNotes && notes.test(label))
+    const { hashes, rest = '' } = mistypedHeading.exec(text)?.groups ?? {};
+
+    if (!inNotes && notesLabel.test(label)) {
       yield warning('visible-notes', 'students see these notes: write "### For the teacher", inside a step');
-    else if (awaitsSolution && /^(?:(?:the|model) )?(?:solution|answer)$/.test(label))
+    } else if (awaitsSolution && solutionLabel.test(label)) {
       yield warning('visible-solution', 'candidates see this solution in the task: write "### Solution"');
-    else if (hashes)
-      yield warning(
-        'mistyped-heading',
-        `this line is not a heading: write "${'#'.repeat(hashes.length)} ${rest?.trim()}"`,
-      );
-    else if (heading?.depth === 1)
+    } else if (hashes) {
+      const marker = '#'.repeat(hashes.length);
+      yield warning('mistyped-heading', `this line is not a heading: write "${marker} ${rest.trim()}"`);
+    } else if (heading?.depth === 1) {
       yield warning('level-one-heading', `this heading is not a step: write "## ${heading.text}"`);
-    else if (heading && label === 'key terms' && !/^key terms\b/i.test(heading.text))
+    } else if (heading && label === 'key terms' && !keyTermsHeading.test(heading.text)) {
       yield warning('key-terms-heading', 'the search does not find these terms: write "### Key terms"');
-    if (/<!--\s*added\s+(?:in\s+)?(?:rev|ver|rel)\D*(?:[2-9]|1\d)/i.test(text) && !additionOf(line).revision)
+    }
+
+    if (revisionMarkerLike.test(text) && !additionOf(line).revision) {
       yield warning(
         'ignored-revision-marker',
         'this marker is ignored: end the line with "<!-- added in revision NUMBER -->"',
       );
+    }
   }
 }

@@ -9,82 +9,153 @@ const warning = (rule: Rule, { number }: SourceLine, problem: string) => textWar
 
 const invalidChoice = 'invalid choice: write "- ( ) wrong" or "- (x) right"';
 
-const looksLikeChoice = ({ text, literal }: SourceLine) =>
-  !literal && /^\s*(?:(?:[-*+–—•]|\d+[.)])\s*)?[(（]\s*(?:[x×*✓✔]\s*)?[)）]\s*(?![=\s])./i.test(text);
+/** An optional list marker, then parentheses that are empty or hold a mark, then text. */
+const choiceLike = /^\s*(?:(?:[-*+–—•]|\d+[.)])\s*)?[(（]\s*(?:[x×*✓✔]\s*)?[)）]\s*(?![=\s])./i;
+const emptyFirstParentheses = /^[^(（]*[(（]\s*[)）]/;
+const answerLabel = /^[*_]*(?:answer|explanation)[*_]*:/i;
+const lowercaseStart = /^\p{Ll}/u;
+const unfinishedSentence = /[^.!?]$/;
+/** A heading, table, HTML tag, image, link definition or rule. */
+const markup = /^\s*(?:[#|<]|!\[|\[[^\]]*\]:|[-*_\s]+$)/;
 
-/** "(x)" alone may be a Roman numeral, and "(*)" a footnote. */
-const isUnmarked = ({ text }: SourceLine) => /^[^(（]*[(（]\s*[)）]/.test(text);
+/** How many lines are searched for the choices that belong together. */
+const maxChoiceLines = 10;
 
-function kindOf(text: string): string | undefined {
-  const [word = ''] = /\p{L}+/u.exec(text) ?? [];
-  const name = intendedName(word, ['predict', 'prediction', 'quiz', 'question']);
-  return name && (name.startsWith('p') ? 'Predict' : 'Quiz');
+const looksLikeChoice = ({ text, literal }: SourceLine) => !literal && choiceLike.test(text);
+const isUnmarked = ({ text }: SourceLine) => emptyFirstParentheses.test(text);
+
+/** The kind of question that the text's first word names, if any. */
+function kindOf(text: string): 'Predict' | 'Quiz' | undefined {
+  const firstWord = /\p{L}+/u.exec(text)?.[0] ?? '';
+  const name = intendedName(firstWord, ['predict', 'prediction', 'quiz', 'question']);
+  if (!name) return undefined;
+  return name.startsWith('predict') ? 'Predict' : 'Quiz';
 }
 
-/** `next` is the first line that the parser did not take as part of the question, which ends with `last`. */
-function cutShort(last: SourceLine, next: SourceLine, hasAnswer: boolean, isWholeQuiz: boolean): string | undefined {
+/** A question as the parser reads it. */
+interface Question {
+  heading: SourceLine;
+  isQuiz: boolean;
+  hasAnswer: boolean;
+  /** The lines of its choices and its answer. */
+  body: SourceLine[];
+  /** All lines after the body. */
+  following: SourceLine[];
+}
+
+function questionAt(lines: readonly SourceLine[], index: number): Question | undefined {
+  const line = lines[index];
+  if (line?.heading?.depth !== 3 || !questionHeading.test(line.heading.text)) return undefined;
+  const below = lines.slice(index + 1);
+  const { length, answer } = readChoices(below);
+  return {
+    heading: line,
+    isQuiz: kindOf(line.heading.text) === 'Quiz',
+    hasAnswer: answer !== '',
+    body: below.slice(0, length),
+    following: below.slice(length),
+  };
+}
+
+/** Describes the mistake if `next`, the first line after the question, was meant to be part of it. */
+function cutShortProblem(question: Question, next: SourceLine): string | undefined {
   if (next.literal || next.heading || isTask(next.item ?? '')) return undefined;
+  const { hasAnswer } = question;
+  const last = question.body.at(-1) ?? question.heading;
   const isAdjacent = next.number === last.number + 1;
+
   // Checkboxes are reported as invalid tasks.
-  if (looksLikeChoice(next) || (isAdjacent && !hasAnswer && /^[^[]/.test(next.item ?? ''))) return invalidChoice;
-  if (!hasAnswer && /^[*_]*(?:answer|explanation)[*_]*:/i.test(next.text))
-    return 'the answer is shown as text: start its lines with "> "';
-  if (isAdjacent && /^\p{Ll}/u.test(next.text) && /[^.!?]$/.test(last.text.trim()))
-    return `this line is shown as text, outside the question: ${hasAnswer ? 'start it with "> "' : 'indent it'}`;
-  // Lists, images, tables, rules and HTML are not prose.
-  if (isWholeQuiz && !hasAnswer && !next.item && !/^\s*(?:[#|<]|!\[|\[[^\]]*\]:|[-*_\s]+$)/.test(next.text))
-    return 'students see this text before they answer: start it with "> " if it explains the quiz, or else add a "> " explanation above it';
-  return undefined;
+  const isPlainItem = next.item && !next.item.startsWith('[');
+  if (looksLikeChoice(next) || (isAdjacent && !hasAnswer && isPlainItem)) return invalidChoice;
+  if (!hasAnswer && answerLabel.test(next.text)) return 'the answer is shown as text: start its lines with "> "';
+
+  const continuesSentence = lowercaseStart.test(next.text) && unfinishedSentence.test(last.text.trim());
+  if (isAdjacent && continuesSentence) {
+    const fix = hasAnswer ? 'start it with "> "' : 'indent it';
+    return `this line is shown as text, outside the question: ${fix}`;
+  }
+
+  // The text after a prediction is hidden until the learner has chosen.
+  if (!question.isQuiz || hasAnswer) return undefined;
+  // Text between choices is reported at the next choice.
+  const nextChoiceOrHeading = question.following.find((line) => line.heading || looksLikeChoice(line));
+  if (nextChoiceOrHeading?.item) return undefined;
+  const isProse = !next.item && !markup.test(next.text);
+  if (!isProse) return undefined;
+  return 'students see this text before they answer: start it with "> " if it explains the quiz, or else add a "> " explanation above it';
+}
+
+function checkQuestion(question: Question, inStep: boolean): LessonWarning | undefined {
+  if (!inStep) {
+    return warning(
+      'question-outside-step',
+      question.heading,
+      'a question must be in a step: add a "## " heading above it',
+    );
+  }
+  const malformed = question.body.find((line) => looksLikeChoice(line) && !choiceItem.test(line.item ?? ''));
+  if (malformed) return warning('invalid-choice', malformed, invalidChoice);
+
+  const [next] = question.following;
+  if (!next) return undefined;
+  const problem = cutShortProblem(question, next);
+  return problem ? warning('question-cut-short', next, problem) : undefined;
+}
+
+/** The lines from one heading to the next. */
+interface Section {
+  start: SourceLine | undefined;
+  isQuestion: boolean;
+  /** Only the first mistake in a section is reported, because it causes the others. */
+  isReported: boolean;
+}
+
+/** `hasLabel`: a line such as "Quiz: ..." precedes the choices. */
+function isMeantAsQuestion(choices: SourceLine[], hasLabel: boolean): boolean {
+  const isPoll = !hasLabel && choices.every(isUnmarked);
+  if (isPoll) return false;
+  if (choices.some(isUnmarked)) return choices.length > 1 || Boolean(choices[0]?.item);
+  // "(x)" alone may be a Roman numeral, and "(*)" a footnote.
+  return hasLabel && choices.length > 1;
+}
+
+/** Reports the line at `index` if it is a choice that belongs to no question. */
+function checkStrayChoice(lines: readonly SourceLine[], index: number, section: Section): LessonWarning | undefined {
+  const line = lines[index];
+  if (!line || !looksLikeChoice(line)) return undefined;
+  if (notesHeading.test(section.start?.heading?.text ?? '')) return undefined;
+
+  const label = [lines[index - 1], section.start].find((above) => above && !above.item && kindOf(above.text));
+  const choices = lines.slice(index, index + maxChoiceLines).filter(looksLikeChoice);
+  if (!isMeantAsQuestion(choices, label !== undefined)) return undefined;
+
+  if (section.isQuestion && label === section.start) {
+    const problem = 'this choice is shown as text: put the choices together, directly below their heading';
+    return warning('choice-apart-from-question', line, problem);
+  }
+  const kind = label ? kindOf(label.text) : 'Quiz';
+  const problem = `this question is shown as text, with its answer: write "### ${kind}: QUESTION" directly above the choices`;
+  return warning('question-read-as-text', label ?? line, problem);
 }
 
 /** `title` is the heading of the step, if the lines are in one. */
 export function* questionNearMisses(all: readonly SourceLine[], title?: SourceLine): Generator<LessonWarning> {
   const lines = all.filter(({ text }) => text.trim());
-  /** The latest heading. Only the first mistake below each is reported, because it causes the others. */
-  let heading = title;
-  let isReported = false;
-  let isQuestion = false;
-  let next = 0;
+  let section: Section = { start: title, isQuestion: false, isReported: false };
+  let questionEnd = 0;
   for (const [index, line] of lines.entries()) {
-    if (index < next || line.literal) continue;
-    if (/^\s*#/.test(line.text) || line.heading) [heading, isReported, isQuestion] = [line, false, false];
-    if (line.heading?.depth === 3 && questionHeading.test(line.heading.text)) {
-      const { length, answer } = readChoices(lines.slice(index + 1));
-      next = index + 1 + length;
-      const merged = lines
-        .slice(index + 1, next)
-        .find((each) => looksLikeChoice(each) && !choiceItem.test(each.item ?? ''));
-      const [last = line, after] = [lines[next - 1], lines[next]];
-      // The text after a prediction is hidden until the learner has chosen. Text between choices is reported below.
-      const isWholeQuiz =
-        kindOf(line.heading.text) === 'Quiz' &&
-        !lines.slice(next).find((each) => each.heading || looksLikeChoice(each))?.item;
-      const problem = after && cutShort(last, after, answer !== '', isWholeQuiz);
-      [isQuestion, isReported] = [true, Boolean(!title || merged || problem)];
-      if (!title)
-        yield warning('question-outside-step', line, 'a question must be in a step: add a "## " heading above it');
-      else if (merged) yield warning('invalid-choice', merged, invalidChoice);
-      else if (problem) yield warning('question-cut-short', after, problem);
-    } else if (!isReported && looksLikeChoice(line) && !notesHeading.test(heading?.heading?.text ?? '')) {
-      const above = [lines[index - 1], heading].find((each) => each && !each.item && kindOf(each.text));
-      const choices = lines.slice(index, index + 10).filter(looksLikeChoice);
-      const unmarked = choices.filter(isUnmarked).length;
-      // Without a right choice or a question's heading, this is a poll.
-      const isPoll = !above && unmarked === choices.length;
-      if (isPoll || !(unmarked > 0 ? line.item || choices.length > 1 : above && choices.length > 1)) continue;
-      isReported = true;
-      if (isQuestion && above === heading)
-        yield warning(
-          'choice-apart-from-question',
-          line,
-          'this choice is shown as text: put the choices together, directly below their heading',
-        );
-      else
-        yield warning(
-          'question-read-as-text',
-          above ?? line,
-          `this question is shown as text, with its answer: write "### ${(above && kindOf(above.text)) ?? 'Quiz'}: QUESTION" directly above the choices`,
-        );
+    if (index < questionEnd || line.literal) continue;
+    const question = questionAt(lines, index);
+    if (line.heading || line.text.trimStart().startsWith('#')) {
+      section = { start: line, isQuestion: question !== undefined, isReported: false };
+    }
+    if (question) questionEnd = index + 1 + question.body.length;
+    if (section.isReported) continue;
+
+    const found = question ? checkQuestion(question, title !== undefined) : checkStrayChoice(lines, index, section);
+    if (found) {
+      section.isReported = true;
+      yield found;
     }
   }
 }

@@ -8,28 +8,51 @@ import { intendedName } from './typo.ts';
 
 const fields = ['check', 'hint', 'points', 'answer'];
 
+/** How a condition starts: with an object ("2 Pod[", "no Pod/"), a file, a URL, "happened" or "$answer". */
+const conditionStart = String.raw`(?:no |\d+\+? )?(?:[A-Z][\w.]+[/[]|~/|[\w-]+:/)|happened |\$answer`;
 /** "check" and "answer" also begin sentences, so they count only before a condition or a label. */
-const withoutColon = new RegExp(
-  String.raw`^\s+[-*+]\s+[*_]*(${[
-    String.raw`[Hh]int(?=[*_]*[\s;.,=])`,
-    String.raw`[Pp]oints(?=[\s;=-]+\d+\s*$)`,
-    String.raw`check(?=[\s;]+(?:(?:no |\d+\+? )?(?:[A-Z][\w.]+[/[]|~/|[\w-]+:/)|happened |\$answer))`,
-    String.raw`answer(?=[\s;]+(?:[A-Z]|\w+\s*$))`,
-  ].join('|')})`,
-);
+const nameBeforeValue = [
+  String.raw`[Hh]int(?=[*_]*[\s;.,=])`,
+  String.raw`[Pp]oints(?=[\s;=-]+\d+\s*$)`,
+  String.raw`check(?=[\s;]+(?:${conditionStart}))`,
+  String.raw`answer(?=[\s;]+(?:[A-Z]|\w+\s*$))`,
+].join('|');
+const fieldWithoutColon = new RegExp(String.raw`^\s+[-*+]\s+[*_]*(?<word>${nameBeforeValue})`);
+/** Any indented word before a colon, with or without a bullet and emphasis. */
+const wordWithColon = /^\s+(?:[-*+–—•]\s*)?[*_]*(?<word>[A-Za-z]+)[*_]*\s*[:：]/;
+const indentedProse = /^\s+\w/;
+const fieldItem = /^(?<name>check|hint|answer|points(?=:\s*\d+\s*$)):/i;
 
-const isCheckbox = ({ item = '' }: SourceLine) => /^\[[\sx]?\](?![([])/i.test(item);
+/** "[ ]", "[x]" or "[]", unless it starts a link. */
+const checkboxItem = /^\[[\sx]?\](?![([])/i;
+const boxAfterBullet = /^\s*[-*+–—•]\s*\[\s+\]\s/;
+const boxBeforeId = /^\s*(?:[-*+–—•]\s*)?(?:\[\s*[x*✓✔]?\s*\]|☐)\s*`[\w-]+`/i;
+
+const isCheckbox = ({ item = '' }: SourceLine) => checkboxItem.test(item);
 
 /** Without an ID after it, only a bullet distinguishes a checkbox from other brackets. */
-const resemblesCheckbox = ({ text }: SourceLine) =>
-  /^\s*[-*+–—•]\s*\[\s+\]\s/.test(text) || /^\s*(?:[-*+–—•]\s*)?(?:\[\s*[x*✓✔]?\s*\]|☐)\s*`[\w-]+`/i.test(text);
+const resemblesCheckbox = ({ text }: SourceLine) => boxAfterBullet.test(text) || boxBeforeId.test(text);
 
 /** The field that an indented line was meant to be: "- chek:", "- **hint:**", "-check:" or "- points 2". */
 function intendedField({ text }: SourceLine): string | undefined {
-  const [, word] = /^\s+(?:[-*+–—•]\s*)?[*_]*([A-Za-z]+)[*_]*\s*[:：]/.exec(text) ?? withoutColon.exec(text) ?? [];
-  const name = word && intendedName(word, fields);
+  const match = wordWithColon.exec(text) ?? fieldWithoutColon.exec(text);
+  const word = match?.groups?.['word'];
+  if (!word) return undefined;
+  const name = intendedName(word, fields);
   // Wrapped prose can begin a line with a similar word: "the mount / point: ...".
-  return /^\s+\w/.test(text) && name !== word?.toLowerCase() ? undefined : name;
+  if (indentedProse.test(text) && name !== word.toLowerCase()) return undefined;
+  return name;
+}
+
+function* checkTaskLine(line: SourceLine, isStep: boolean): Generator<LessonWarning> {
+  if (!isStep) {
+    const rule = isCheckbox(line) ? 'task-outside-step' : 'mistyped-task';
+    yield textWarning(rule, line.number, 'a task must be in a step: add a "## " heading above it');
+  } else if (!isTask(line.item ?? '')) {
+    const rule = isCheckbox(line) ? 'invalid-task' : 'mistyped-task';
+    const problem = 'invalid task: write "- [ ] `id` Text", with an ID of lowercase letters, digits and "-"';
+    yield textWarning(rule, line.number, problem);
+  }
 }
 
 export function* taskNearMisses(lines: readonly SourceLine[], isStep: boolean): Generator<LessonWarning> {
@@ -42,25 +65,21 @@ export function* taskNearMisses(lines: readonly SourceLine[], isStep: boolean): 
     if (line.literal || !text.trim()) continue;
     const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
     const indent = text.search(/\S/);
-    const [, name] = /^(check|hint|answer|points(?=:\s*\d+\s*$)):/i.exec(item) ?? [];
+    const name = fieldItem.exec(item)?.groups?.['name'];
     const field = taskIndent === undefined ? undefined : fieldOf(line);
+
     if (isCheckbox(line) || resemblesCheckbox(line)) {
       hasCheckbox ||= isCheckbox(line);
-      [taskIndent, inTask] = [indent, true];
-      const ruleFor = (rule: Rule) => (isCheckbox(line) ? rule : 'mistyped-task');
-      if (!isStep)
-        yield warning(ruleFor('task-outside-step'), 'a task must be in a step: add a "## " heading above it');
-      else if (!isTask(item))
-        yield warning(
-          ruleFor('invalid-task'),
-          'invalid task: write "- [ ] `id` Text", with an ID of lowercase letters, digits and "-"',
-        );
+      taskIndent = indent;
+      inTask = true;
+      yield* checkTaskLine(line, isStep);
     } else if (field) {
-      const problem = field.name === 'check' && conditionNearMiss(withoutComment(field.value));
+      if (field.name !== 'check') continue;
+      const problem = conditionNearMiss(withoutComment(field.value));
       if (problem) yield warning('condition-typo', problem);
-    } else if (inTask && intendedField(line))
+    } else if (inTask && intendedField(line)) {
       yield warning('field-read-as-text', `this line is read as text: write "  - ${intendedField(line)}: ..."`);
-    else if (name) {
+    } else if (name) {
       // 0.5 did not know "points", and accepted an indented field anywhere below a task.
       const isNewerCase = /points/i.test(name) || (hasCheckbox && fieldOf(line));
       const problem = `"${name}:" must be indented below its task: "  - ${name}: ..."`;

@@ -1,3 +1,5 @@
+// Recognizes misspelt keywords.
+
 import { editDistance } from '../../../lib/edit-distance.ts';
 
 /** The name that `word` spells in any case, with at most one typo. Stricter than a suggestion: prose must not match. */

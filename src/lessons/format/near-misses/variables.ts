@@ -4,20 +4,37 @@ import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 
 const name = String.raw`[\w-]+(?:\.[\w-]+)*`;
+/** {{name}} or {name}. */
 const braces = String.raw`\{\{ *${name} *\}\}|\{ *${name} *\}`;
+/** Braces with an optional "$" or "@" before them, or else $name or @name. */
 const inText = new RegExp(String.raw`(?<![$@%{\\])[$@]?(?:${braces})|(?<![\w$@\\])[$@]${name}`, 'g');
 /** In code, "$" is the shell's, "@name" may be a file, and quoted braces belong to JSONPath or a template. */
 const inCode = new RegExp(String.raw`(?<![^\s=/])@?(?:${braces})(?!\S)`, 'g');
 const quoted = /"[^"]*"|'[^']*'/g;
-const declaration = /(?:^[ \t]*(?=\w+=)|\b(?:export|read(?: -r)?|for(?= \w+ in ))[ \t]+|\bvariable `\$?\{?)(\w+)/gm;
+const indentedCode = /^(?: {4}|\t)/;
 
-/** A code span without spaces is a value, and not a command. */
+/** What precedes a shell variable's name in an assignment, in a command that sets it, and in prose. */
+const beforeShellVariable = [/^[ \t]*(?=\w+=)/, /\b(?:export|read(?: -r)?|for(?= \w+ in ))[ \t]+/, /\bvariable `\$?\{?/]
+  .map((pattern) => pattern.source)
+  .join('|');
+const declaration = new RegExp(String.raw`(?:${beforeShellVariable})(?<variable>\w+)`, 'gm');
+
+function declaredShellVariables({ text }: SourceLine) {
+  return [...text.matchAll(declaration)].map((match) => match.groups?.['variable']);
+}
+
+const candidatesInText = (text: string): string[] => text.match(inText) ?? [];
+const candidatesInCode = (code: string): string[] => code.replace(quoted, '""').match(inCode) ?? [];
+
+/** The parts of a line that look like references to variables. */
 function candidates({ text, literal, item }: SourceLine): string[] {
   if (literal === 'comment') return [];
-  const parts = literal || (!item && /^(?: {4}|\t)/.test(text)) ? ['', text] : text.split(/`+/);
-  return parts.flatMap((part, index) => {
-    const isCode = index % 2 === 1 && (literal || /\s/.test(part));
-    return (isCode ? part.replace(quoted, '""').match(inCode) : part.match(inText)) ?? [];
+  if (literal === 'code' || (!item && indentedCode.test(text))) return candidatesInCode(text);
+  return text.split(/`+/).flatMap((part, index) => {
+    const isCodeSpan = index % 2 === 1;
+    // A code span without spaces is a value, and not a command.
+    const isCommand = isCodeSpan && /\s/.test(part);
+    return isCommand ? candidatesInCode(part) : candidatesInText(part);
   });
 }
 
@@ -26,15 +43,14 @@ export function* variableNearMisses(
   lines: readonly SourceLine[],
   names: ReadonlySet<string>,
 ): Generator<LessonWarning> {
-  const shellVariables = new Set(lines.flatMap(({ text }) => [...text.matchAll(declaration)].map(([, each]) => each)));
-  for (const line of lines)
+  const shellVariables = new Set(lines.flatMap(declaredShellVariables));
+  for (const line of lines) {
     for (const written of new Set(candidates(line))) {
       const meant = written.replace(/[$@{} ]/g, '');
-      if (names.has(meant) && !(written.startsWith('$') && shellVariables.has(meant)))
-        yield textWarning(
-          'unreplaced-variable',
-          line.number,
-          `${written} is not replaced by its value: write @{${meant}}`,
-        );
+      const isShellVariable = written.startsWith('$') && shellVariables.has(meant);
+      if (!names.has(meant) || isShellVariable) continue;
+      const problem = `${written} is not replaced by its value: write @{${meant}}`;
+      yield textWarning('unreplaced-variable', line.number, problem);
     }
+  }
 }

@@ -14,10 +14,24 @@ const frontMatterKeys = `title summary minutes part after goals paths addons ass
 
 const lineAt = (source: string, offset = 0) => source.slice(0, offset).split('\n').length;
 
+/** A comment after exactly one space. More spaces show that it is meant as a comment. */
+const adjacentComment = /^(?<before>.*?\S) (?<comment>#.*)/;
+const numberSign = /^#(?:\d| \d+(?:$|[:.]))/;
+const hashtag = /^#[^\s#]/;
+const restOfSentence = /^# \p{Ll}.*[.?]$/u;
+const finishedSentence = /[.!?]$/;
+
 /** "#1", "# 1" and the rest of a sentence belong to the text. "# autumn" is an ordinary comment. */
 function continuesText(value: string, comment: string, isTitle: boolean): boolean {
-  if (/^#(?:\d| \d+(?:$|[:.]))/.test(comment)) return true;
-  return !/[.!?]$/.test(value) && (/^#[^\s#]/.test(comment) || (!isTitle && /^# \p{Ll}.*[.?]$/u.test(comment)));
+  if (numberSign.test(comment)) return true;
+  if (finishedSentence.test(value)) return false;
+  return hashtag.test(comment) || (!isTitle && restOfSentence.test(comment));
+}
+
+/** Whether a line ends with an unquoted value, which may be empty or have started on an earlier line. */
+function endsWithValue(line: string, value: string): boolean {
+  if (!value) return line.endsWith(':') || line.endsWith('-');
+  return line.endsWith(value) || value.endsWith(line.trim());
 }
 
 /** `document` was parsed from `parsed`, which is `written` with quotes added to some values. */
@@ -27,14 +41,17 @@ export function cutValues(file: string, written: string, parsed: string, documen
   visit(document, {
     Scalar(role, node, path) {
       if (role === 'key' || node.type?.startsWith('BLOCK')) return;
-      const key = path.map((each) => (isPair(each) ? String(each.key) : '')).find((each) => textKeys.includes(each));
+      const enclosingKeys = path.filter(isPair).map((pair) => String(pair.key));
+      const key = enclosingKeys.find((each) => textKeys.includes(each));
       if (!key) return;
+
       const line = lineAt(parsed, node.range?.[1]);
-      // More space than one sets a comment apart.
-      const [, before = '', comment] = /^(.*?\S) (#.*)/.exec(lines[line - 1]?.trimEnd() ?? '') ?? [];
+      const text = lines[line - 1]?.trimEnd() ?? '';
+      const { before = '', comment } = adjacentComment.exec(text)?.groups ?? {};
       const value = node.source ?? '';
-      const isCut = value ? before.endsWith(value) || value.endsWith(before.trim()) : /[:-]$/.test(before);
-      if (!comment || !isCut || !continuesText(value, comment, key === 'title' || key === 'part')) return;
+      const isTitle = key === 'title' || key === 'part';
+      if (!comment || !endsWithValue(before, value) || !continuesText(value, comment, isTitle)) return;
+
       const fix = JSON.stringify(`${value} ${comment}`.trim());
       const problem = `"#" starts a comment, so the value is "${value}": write ${fix}`;
       found.push(new LessonWarning('value-cut-by-comment', file, line, problem));
@@ -48,10 +65,14 @@ export function frontMatterNearMisses(yaml: string): LessonWarning[] {
   const parsed = parseAllDocuments(yaml)[0]?.errors.length ? repair(yaml) : yaml;
   const [document] = parseAllDocuments(parsed);
   if (!document || !isMap(document.contents)) return [];
-  const misspelt = document.contents.items.flatMap(({ key }) => {
-    const name = intendedName(String(key).replace(/[-_ ]/g, ''), frontMatterKeys);
-    if (!name || document.has(name) || !isScalar(key)) return [];
-    return textWarning('misspelt-key', lineAt(parsed, key.range?.[0]), `"${key}" is ignored: did you mean "${name}"?`);
-  });
-  return [...cutValues('lesson.md', yaml, parsed, document), ...misspelt];
+
+  const warnings = cutValues('lesson.md', yaml, parsed, document);
+  for (const { key } of document.contents.items) {
+    const withoutSeparators = String(key).replace(/[-_ ]/g, '');
+    const name = intendedName(withoutSeparators, frontMatterKeys);
+    if (!name || document.has(name) || !isScalar(key)) continue;
+    const line = lineAt(parsed, key.range?.[0]);
+    warnings.push(textWarning('misspelt-key', line, `"${key}" is ignored: did you mean "${name}"?`));
+  }
+  return warnings;
 }
