@@ -16,15 +16,19 @@ type EncryptingClient = EtcdClient & { reload(settings: EncryptionSettings): voi
 export function encryptingClient(etcd: EtcdClient, initial: EncryptionSettings, random: Random): EncryptingClient {
   let settings = initial;
   let reloaded = new AbortController();
-  const read = <T extends { kvs: KeyValue[] }>(it: T) => ({ ...it, kvs: it.kvs.map((kv) => decrypt(settings, kv)) });
+
+  function decryptResponse<T extends { kvs: KeyValue[] }>(response: T) {
+    return { ...response, kvs: response.kvs.map((kv) => decrypt(settings, kv)) };
+  }
+
   const overrides: Partial<EncryptingClient> = {
-    range: async (request, signal) => read(await etcd.range(request, signal)),
+    range: async (request, signal) => decryptResponse(await etcd.range(request, signal)),
     async txn(request, signal) {
       const success = request.success.map((op) =>
         op.type === 'put' ? { ...op, value: encrypt(settings, op.key, op.value, random) } : op,
       );
       const response = await etcd.txn({ ...request, success }, signal);
-      return { ...response, responses: response.responses.map(read) };
+      return { ...response, responses: response.responses.map(decryptResponse) };
     },
     async *watch(request, signal) {
       if (reloaded.signal.aborted) {
@@ -32,27 +36,34 @@ export function encryptingClient(etcd: EtcdClient, initial: EncryptionSettings, 
         // As after a compaction, the watcher lists again, and so finds which values are now stale or unreadable.
         throw new EtcdError(grpc.outOfRange, 'the encryption configuration has changed');
       }
-      for await (const response of etcd.watch(request, AbortSignal.any([signal, reloaded.signal])))
-        yield { ...response, events: response.events.map((event) => ({ ...event, kv: decrypt(settings, event.kv) })) };
+      const untilReload = AbortSignal.any([signal, reloaded.signal]);
+      for await (const response of etcd.watch(request, untilReload)) {
+        const events = response.events.map((event) => ({ ...event, kv: decrypt(settings, event.kv) }));
+        yield { ...response, events };
+      }
     },
     reload(next) {
       settings = next;
       reloaded.abort();
     },
   };
+  // All other methods are inherited from the plain client.
   return Object.assign(Object.create(etcd), overrides);
 }
 
 /** Rewrites the values that only the retained keys can read, so that the rules can read them. */
 export function rewriteUnreadable(env: Env, endpoints: string[], settings: EncryptionSettings, signal: AbortSignal) {
   const { clock, random, network } = env;
-  const etcd = encryptingClient(createEtcdClient({ endpoints, fetch: network.fetch, clock, random }), settings, random);
+  const plainClient = createEtcdClient({ endpoints, fetch: network.fetch, clock, random });
+  const etcd = encryptingClient(plainClient, settings, random);
   return retryTransient(clock, async () => {
     signal.throwIfAborted();
     const { kvs } = await etcd.range({ key: '/registry/', rangeEnd: prefixRangeEnd('/registry/') }, signal);
     for (const { key, value, modRevision, error } of kvs as StoredValue[]) {
-      const compare = { target: 'modRevision', key, result: 'equal', value: modRevision } as const;
-      if (error && !isEncrypted(value)) await etcd.txn({ compare: [compare], success: [{ type: 'put', key, value }] });
+      const wasReadWithRetainedKey = error && !isEncrypted(value);
+      if (!wasReadWithRetainedKey) continue;
+      const unchanged = { target: 'modRevision', key, result: 'equal', value: modRevision } as const;
+      await etcd.txn({ compare: [unchanged], success: [{ type: 'put', key, value }] });
     }
   });
 }

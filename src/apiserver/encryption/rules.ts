@@ -27,4 +27,10 @@ export const keyRingBlob = 'encryption-keys';
 export const reloadHost = (process: string) => `${process}-encryption:80`;
 
 /** The names that select a resource, most specific first. */
-export const namesFor = (resource: string) => [resource, resource.replace(/^[^.]*/, '*'), '*.*'];
+export function namesFor(resource: string): string[] {
+  const wholeGroup = resource.replace(/^[^.]*/, '*');
+  return [resource, wholeGroup, '*.*'];
+}
+
+/** "secrets" is short for "secrets.", whose group is the core one. */
+export const qualify = (name: string) => (name.includes('.') ? name : `${name}.`);

@@ -26,25 +26,42 @@ const prefixOf = ({ provider, name }: Key) => utf8ToBytes(`k8s:enc:${provider}:v
 function cipherOf({ provider, secret }: Key, nonce: Uint8Array, etcdKey: string) {
   const key = bytesOfBinary(fromBase64(secret) ?? '');
   if (provider === 'aesgcm') return gcm(key, nonce, toBytes(etcdKey));
-  return (provider === 'aescbc' ? cbc : xsalsa20poly1305)(key, nonce);
+  if (provider === 'aescbc') return cbc(key, nonce);
+  return xsalsa20poly1305(key, nonce);
 }
 
-const builtIn = resources.map(({ group, plural }) => [storagePrefixOf(group, plural, false), `${plural}.${group}`]);
+const builtInResources = resources.map(({ group, plural }) => ({
+  prefix: storagePrefixOf(group, plural, false),
+  resource: `${plural}.${group}`,
+}));
+
+/** An etcd key that includes the API group, as those of custom resources do. */
+const keyWithGroup = /^\/registry\/(?<group>[^/]+\.[^/]+)\/(?<plural>[^/]+)\//;
+
+/** The RESOURCE.GROUP of the object at an etcd key. */
+function resourceAt(etcdKey: string): string | undefined {
+  const { group, plural } = keyWithGroup.exec(etcdKey)?.groups ?? {};
+  if (group) return `${plural}.${group}`;
+  return builtInResources.find(({ prefix }) => etcdKey.startsWith(prefix))?.resource;
+}
 
 /** Undefined if no rule selects the key's resource. */
 function keysFor(rules: Rule[], etcdKey: string): Rule['keys'] | undefined {
-  const [, group, plural] = /^\/registry\/([^/]+\.[^/]+)\/([^/]+)\//.exec(etcdKey) ?? [];
-  const resource = group ? `${plural}.${group}` : builtIn.find(([prefix]) => etcdKey.startsWith(prefix!))?.[1];
-  return (resource ? namesFor(resource) : [])
-    .map((name) => rules.flatMap((rule) => (rule.resource === name ? rule.keys : [])))
-    .find((keys) => keys.length > 0);
+  const resource = resourceAt(etcdKey);
+  if (!resource) return undefined;
+  for (const name of namesFor(resource)) {
+    const keys = rules.filter((rule) => rule.resource === name).flatMap((rule) => rule.keys);
+    if (keys.length > 0) return keys;
+  }
+  return undefined;
 }
 
 export function encrypt({ rules }: EncryptionSettings, etcdKey: string, value: string, random: Random): string {
-  const [key = 'identity'] = keysFor(rules, etcdKey) ?? [];
+  const key = keysFor(rules, etcdKey)?.[0] ?? 'identity';
   if (key === 'identity') return value;
   const nonce = Uint8Array.from({ length: providers[key.provider].nonceSize }, () => randomInt(random, 256));
-  return prefixOf(key) + byteString(nonce) + byteString(cipherOf(key, nonce, etcdKey).encrypt(toBytes(value)));
+  const ciphertext = cipherOf(key, nonce, etcdKey).encrypt(toBytes(value));
+  return prefixOf(key) + byteString(nonce) + byteString(ciphertext);
 }
 
 function decryptWith(key: Key | 'identity', stored: StoredValue): string | undefined {
@@ -52,13 +69,14 @@ function decryptWith(key: Key | 'identity', stored: StoredValue): string | undef
   if (!stored.value.startsWith(prefixOf(key))) return undefined;
   const bytes = bytesOfBinary(stored.value.slice(prefixOf(key).length));
   const { nonceSize } = providers[key.provider];
+  const nonce = bytes.slice(0, nonceSize);
+  const ciphertext = bytes.slice(nonceSize);
   // With the wrong key, AES-CBC's padding is valid once in 256 times, but the result is not UTF-8.
   const decoder = new TextDecoder('utf-8', { fatal: true });
-  return attempt(() =>
-    decoder.decode(cipherOf(key, bytes.slice(0, nonceSize), stored.key).decrypt(bytes.slice(nonceSize))),
-  );
+  return attempt(() => decoder.decode(cipherOf(key, nonce, stored.key).decrypt(ciphertext)));
 }
 
+/** Upstream's error for a value that none of the keys decrypts. */
 function failureOf(keys: Rule['keys'], value: string): string {
   const ofProvider = keys
     .filter((key) => key !== 'identity')
@@ -73,10 +91,16 @@ function failureOf(keys: Rule['keys'], value: string): string {
 export function decrypt<T extends StoredValue>({ rules, retained }: EncryptionSettings, stored: T): T & StoredValue {
   if (stored.value === '') return stored;
   const keys = keysFor(rules, stored.key);
-  for (const [i, key] of (keys ?? ['identity' as const]).entries()) {
+  const candidates: Rule['keys'] = keys ?? ['identity'];
+  for (const [i, key] of candidates.entries()) {
     const value = decryptWith(key, stored);
     if (value !== undefined) return { ...stored, value, stale: i > 0 };
   }
-  const value = retained.reduce<string | undefined>((found, key) => found ?? decryptWith(key, stored), undefined);
-  return { ...stored, value: value ?? stored.value, error: keys ? failureOf(keys, stored.value) : identityError };
+
+  const error = keys ? failureOf(keys, stored.value) : identityError;
+  for (const key of retained) {
+    const value = decryptWith(key, stored);
+    if (value !== undefined) return { ...stored, value, error };
+  }
+  return { ...stored, error };
 }
