@@ -1,18 +1,17 @@
-// A control-plane machine. Unless it is bare, it does at first what `kubeadm init` does: it writes the files, creates
-// kubeadm's objects and labels the Node.
+// Sets up and restores a control-plane machine. Unless it is bare, its first boot does what `kubeadm init` does: it
+// writes the files, creates kubeadm's objects and labels the Node.
 
 import type { Program } from '../../addons/addon.ts';
-import { resourceOf } from '../../addons/manager/objects.ts';
-import { configMaps, ignoreNotFound, isAlreadyExists, nodes, RestClient } from '../../client/index.ts';
+import { RestClient } from '../../client/index.ts';
 import type { NodeFiles } from '../../cri/node-files.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
-import { rfc3339, sleep } from '../../env/clock.ts';
+import { rfc3339 } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
 import { defaultConfiguration } from '../../kubeadm/files/configuration.ts';
 import { nodeFiles } from '../../kubeadm/files/index.ts';
 import { componentImages, kubernetesDir, manifestsDir, pkiDir } from '../../kubeadm/files/layout.ts';
-import { controlPlaneLabels, controlPlaneTaint, kubeadmObjects } from '../../kubeadm/files/objects.ts';
+import { controlPlaneTaint, kubeadmObjects } from '../../kubeadm/files/objects.ts';
 import { installedVersion, releases } from '../../kubeadm/files/versions.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type Component, components, controlPlaneNodes, type WorkerNode } from '../config/config.ts';
@@ -20,6 +19,7 @@ import type { ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../config/plan.ts';
 import { adoptPrefix, defaultDataDir, idFile } from './data-directory.ts';
 import { Endpoints } from './endpoints.ts';
+import { initializeNode, publishCa } from './initial-objects.ts';
 import { filesBlob, installedBlob, parseInstalled } from './installed.ts';
 import { KeyRing } from './key-ring.ts';
 import { componentPrograms } from './programs.ts';
@@ -27,6 +27,9 @@ import type { NodeSupervisor } from './supervisor.ts';
 
 /** A component that has not started this long after its node counts as stopped. */
 const bootTimeout = 15_000;
+
+/** Exists once the node has created kubeadm's objects. */
+const objectsBlob = 'kubeadm-objects';
 
 const decode = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
@@ -75,11 +78,14 @@ export class ControlPlaneNode {
     this.programs = Object.fromEntries(
       components.map((component) => {
         const { images, load } = programs[component]!;
-        const noting =
-          (program: Program): Program =>
-          (...args) =>
-            this.#noteInstalled(component).then(() => program(...args));
-        return [component, { images, load: () => load().then(noting) }];
+        const loadAndRecord = async (): Promise<Program> => {
+          const program = await load();
+          return async (...args) => {
+            await this.#noteInstalled(component);
+            return program(...args);
+          };
+        };
+        return [component, { images, load: loadAndRecord }];
       }),
     );
     this.taints = config.kubeadm?.taint && !config.kubeadm.bare ? [controlPlaneTaint] : [];
@@ -93,12 +99,15 @@ export class ControlPlaneNode {
     const probeHttp = os.probeHttp.bind(os);
     os.probeHttp = (probe) => this.#endpoints.probe(probe) ?? probeHttp(probe);
     this.#env.clock.after(bootTimeout, () => void this.#supervisor.endBoot());
+
     const isPreset = !(await this.#installed);
-    await this.#once(filesBlob, async (isFirst) => (isPreset || !isFirst) && this.#writeFiles(isFirst));
+    await this.#once(filesBlob, async (isFirst) => {
+      if (isPreset || !isFirst) await this.#writeFiles(isFirst);
+    });
     // If the disk is full, this is repeated at the next start.
-    this.#once('kubeadm-objects', async (isFirst) => (isPreset || !isFirst) && this.#createObjects(isFirst)).catch(
-      () => {},
-    );
+    this.#once(objectsBlob, async (isFirst) => {
+      if (isPreset || !isFirst) await this.#createObjects(isFirst);
+    }).catch(() => {});
   }
 
   /** Serves /kubeadm/{installed,reset,restore,decrypt} on the node's console. Responds with the installed components. */
@@ -106,8 +115,11 @@ export class ControlPlaneNode {
     if (url.endsWith('/reset')) {
       await this.#env.disk.put(installedBlob, toBytes('[]'));
       this.#installed = this.#readInstalled();
-    } else if (url.endsWith('/restore')) await this.#restore();
-    else if (url.endsWith('/decrypt')) await this.#layout.keyRing.recover([], signal);
+    } else if (url.endsWith('/restore')) {
+      await this.#restore();
+    } else if (url.endsWith('/decrypt')) {
+      await this.#layout.keyRing.recover([], signal);
+    }
     return Response.json((await this.#installed) ?? null);
   }
 
@@ -160,17 +172,18 @@ export class ControlPlaneNode {
     await this.#writeFiles(true, moveAside);
     // Otherwise, a component that starts before the reboot would write the record again.
     this.#installed = Promise.resolve(undefined);
-    for (const blob of ['kubeadm-objects', installedBlob]) await this.#env.disk.delete(blob);
+    for (const blob of [objectsBlob, installedBlob]) await this.#env.disk.delete(blob);
   }
 
-  /** That of most manifests, or else the kubelet's, so that a restore does not undo an upgrade. */
+  /** The version of most manifests, or else the kubelet's, so that a restore does not undo an upgrade. */
   async #currentVersion(): Promise<string> {
     const versions = [];
     for (const component of components) {
       const manifest = decode(await this.#files.read(`${manifestsDir}/${component}.yaml`));
       versions.push(...releases.filter((release) => manifest?.includes(`${component}:${release}\n`)));
     }
-    return versions.sort()[versions.length >> 1] ?? installedVersion(this.#files, this.#plan.config, 'kubelet');
+    const median = versions.sort()[Math.floor(versions.length / 2)];
+    return median ?? installedVersion(this.#files, this.#plan.config, 'kubelet');
   }
 
   /** Runs a step once for each CA: a sandbox file that is opened in another browser gets that browser's CA. */
@@ -185,12 +198,15 @@ export class ControlPlaneNode {
   /** Without `all`, replaces only the certificates and kubeconfigs that exist. */
   async #writeFiles(all: boolean, beforeWrite?: (path: string) => Promise<void>): Promise<void> {
     const { clock, random } = this.#env;
-    const contents = {
-      ...(all && { [`${defaultDataDir}/${idFile}`]: `${adoptPrefix}${randomHex(random, 16)}\n` }),
-      ...(await nodeFiles({ ...this.#layout, now: clock.now() })),
-    };
+    const contents: Record<string, string> = {};
+    if (all) contents[`${defaultDataDir}/${idFile}`] = `${adoptPrefix}${randomHex(random, 16)}\n`;
+    Object.assign(contents, await nodeFiles({ ...this.#layout, now: clock.now() }));
+
     for (const [path, text] of Object.entries(contents)) {
-      if (!all && (path.startsWith(manifestsDir) || !(await this.#files.stat(path)))) continue;
+      if (!all) {
+        if (path.startsWith(manifestsDir)) continue;
+        if (!(await this.#files.stat(path))) continue;
+      }
       await beforeWrite?.(path);
       await this.#files.write(path, text, path.endsWith('.crt') ? 0o644 : 0o600);
     }
@@ -207,36 +223,12 @@ export class ControlPlaneNode {
       userAgent: 'kubeadm/v1.36.0',
       clock,
     });
-    const type = 'application/merge-patch+json';
     const { certificate } = pki.authority;
-    const publishCa = async () => {
-      const info = await client
-        .get(configMaps, { namespace: 'kube-public', name: 'cluster-info' })
-        .catch(ignoreNotFound);
-      const kubeconfig = info?.data?.['kubeconfig']?.replace(/(?<=authority-data: )\S+/, btoa(certificate));
-      if (info && kubeconfig) await client.patch(configMaps, info.metadata, type, { data: { kubeconfig } });
-    };
     this.#layout.configuration.kubernetesVersion = await this.#currentVersion();
-    const objects = name === controlPlanes[0]?.name ? kubeadmObjects(this.#layout, certificate) : [];
-    const steps = objects.map((object) => async () => {
-      await client.create(resourceOf(object), object).catch((error) => {
-        if (!isAlreadyExists(error)) throw error;
-        // The user's own StorageClass of that name may differ in immutable fields.
-        if (object.kind !== 'StorageClass') return client.patch(resourceOf(object), object.metadata, type, object);
-        return undefined;
-      });
-    });
-    const metadata = { labels: controlPlaneLabels };
-    steps.push(async () => void (await client.patch(nodes, { name }, type, { metadata })));
-    for (const step of all ? steps : [publishCa])
-      for (
-        let delay = 100;
-        await step().then(
-          () => false,
-          () => true,
-        );
-        delay = Math.min(delay * 1.2, 250)
-      )
-        await sleep(clock, delay);
+    if (!all) return publishCa(client, clock, certificate);
+
+    const isFirstNode = name === controlPlanes[0]?.name;
+    const objects = isFirstNode ? kubeadmObjects(this.#layout, certificate) : [];
+    await initializeNode(client, clock, name, objects);
   }
 }

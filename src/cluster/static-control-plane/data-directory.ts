@@ -39,10 +39,12 @@ async function readTable(disk: Disk): Promise<PartitionTable> {
 
 const writeTable = (disk: Disk, table: PartitionTable) => disk.put(tableBlob, toBytes(JSON.stringify(table)));
 
+const partitionPrefixOf = (blob: string) => /^partition-\d+\./.exec(blob)?.[0] ?? '';
+
 /** Partition 0 has no prefix, so that it is what other clusters and opened sandbox files use. */
 function partitionOf(disk: Disk, table: PartitionTable, partition: number): Disk {
   const prefix = partition === 0 ? '' : `partition-${partition}.`;
-  const isOwn = (name: string) => name !== tableBlob && (/^partition-\d+\./.exec(name)?.[0] ?? '') === prefix;
+  const isOwn = (name: string) => name !== tableBlob && partitionPrefixOf(name) === prefix;
   const names = async () => (await disk.list()).filter(isOwn);
   return {
     openLog: (name) => disk.openLog(prefix + name),
@@ -94,8 +96,9 @@ export async function openDataDirectory(
 
   async function create() {
     // Without a table, the cluster is new or was restored from the etcd backup in a sandbox file.
-    if (table.directories.length === 0 || id.startsWith(adoptPrefix))
+    if (table.directories.length === 0 || id.startsWith(adoptPrefix)) {
       return { id, partition: table.working, blank: false };
+    }
     const partition = table.next++;
     // An interrupted restore must not leave data in the partition of the next one.
     await writeTable(disk, table);
@@ -106,11 +109,13 @@ export async function openDataDirectory(
   const known = table.directories.find((each) => each.id === id);
   const forcesNewCluster = !known && table.directories.length > 0 && id.startsWith(forcePrefix);
   const directory = known ?? (await create());
+
   table.directories = [...table.directories.filter((each) => each !== directory), directory];
   const evicted = table.directories.length > maxDirectories ? table.directories.shift() : undefined;
   await writeTable(disk, table);
   const used = [table.working, ...table.directories.map(({ partition }) => partition)];
   if (evicted && !used.includes(evicted.partition)) await erase(partitionOf(disk, table, evicted.partition));
+
   return {
     disk: partitionOf(disk, table, directory.partition),
     forcesNewCluster,

@@ -47,12 +47,15 @@ export class Endpoints {
 
   /** Runs a probe without a TLS handshake in the emulator. Undefined unless it addresses one of these ports. */
   probe(probe: HttpProbe): Promise<ProbeOutcome> | undefined {
-    const found = [...this.#open].find(
-      ([{ addresses, port, keyPair }]) =>
-        port === probe.port && addresses.includes(probe.host) && probe.scheme === (keyPair ? 'https' : 'http'),
-    );
-    if (!found) return undefined;
-    const [{ handle }, { clock }] = found;
+    for (const [{ addresses, port, keyPair, handle }, container] of this.#open) {
+      const scheme = keyPair ? 'https' : 'http';
+      const matches = port === probe.port && addresses.includes(probe.host) && scheme === probe.scheme;
+      if (matches) return this.#runProbe(probe, handle, container);
+    }
+    return undefined;
+  }
+
+  #runProbe(probe: HttpProbe, handle: FetchTarget, { clock }: ContainerHost): Promise<ProbeOutcome> {
     return followProbe(probe, async ({ host, port, path, headers, timeoutSeconds }) => {
       const { signal, cancel } = timeoutSignal(clock, Math.max(1, timeoutSeconds) * 1000);
       try {

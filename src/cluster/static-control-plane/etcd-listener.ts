@@ -15,13 +15,30 @@ export const isLocalhost = (host: string): boolean => ['localhost', '127.0.0.1',
 export function memberAt(config: ClusterConfig, host: string, from: string | undefined) {
   const nodes = controlPlaneNodes(config);
   const node = nodes.find(({ name, ip }) => (isLocalhost(host) ? name === from : name === host || ip === host));
-  return (
-    node && {
-      node: node.name,
-      member: `etcd-${nodes.indexOf(node) + 1}`,
-      address: isLocalhost(host) ? '127.0.0.1' : node.ip,
-    }
-  );
+  if (!node) return undefined;
+  return {
+    node: node.name,
+    member: `etcd-${nodes.indexOf(node) + 1}`,
+    address: isLocalhost(host) ? '127.0.0.1' : node.ip,
+  };
+}
+
+async function readOrEmpty(files: NodeFiles, path: string | undefined): Promise<string> {
+  return path ? new TextDecoder().decode(await files.read(path)) : '';
+}
+
+/** The user may have renamed etcd.yaml. */
+async function findManifest(files: NodeFiles): Promise<string | undefined> {
+  const standard = await readOrEmpty(files, `${manifestsDir}/etcd.yaml`);
+  if (standard) return standard;
+  const entries = await files.list(manifestsDir);
+  const manifests = await Promise.all(entries.map(({ path }) => readOrEmpty(files, path)));
+  return manifests.find((text) => text.includes('--listen-client-urls'));
+}
+
+function flagValue(manifest: string, name: string): string | undefined {
+  const uncommentedFlag = new RegExp(String.raw`^[^#\n]*--${name}=(?<value>[^\s"']+)`, 'm');
+  return uncommentedFlag.exec(manifest)?.groups?.['value'];
 }
 
 /** Undefined if etcd does not listen on the address. */
@@ -30,24 +47,23 @@ export async function etcdListener(
   address: string,
   fetch: Listener['fetch'],
 ): Promise<Listener | undefined> {
-  const read = async (path: string | undefined) => (path ? new TextDecoder().decode(await files.read(path)) : '');
-  const manifest =
-    (await read(`${manifestsDir}/etcd.yaml`)) ||
-    (await Promise.all((await files.list(manifestsDir)).map(({ path }) => read(path)))).find((text) =>
-      text.includes('--listen-client-urls'),
-    );
-  const flag = (name: string) => new RegExp(`^[^#\\n]*--${name}=([^\\s"']+)`, 'm').exec(manifest ?? '')?.[1];
-  const urls = (flag('listen-client-urls') ?? 'http://localhost:2379').replaceAll('localhost', '127.0.0.1').split(',');
+  const manifest = await findManifest(files);
+  if (!manifest) return undefined;
+
+  const listenUrls = flagValue(manifest, 'listen-client-urls') ?? 'http://localhost:2379';
+  const urls = listenUrls.replaceAll('localhost', '127.0.0.1').split(',');
   const url = urls.find((each) => each.includes(`//${address}:`) || each.includes('//0.0.0.0:'));
-  if (!manifest || !url) return undefined;
+  if (!url) return undefined;
   if (url.startsWith('http:')) return { fetch };
+
+  const caFile = flagValue(manifest, 'trusted-ca-file');
   const [cert, key, ca] = await Promise.all([
-    read(flag('cert-file')),
-    read(flag('key-file')),
-    read(flag('trusted-ca-file')),
+    readOrEmpty(files, flagValue(manifest, 'cert-file')),
+    readOrEmpty(files, flagValue(manifest, 'key-file')),
+    readOrEmpty(files, caFile),
   ]);
   // A trusted CA makes etcd require client certificates, whatever --client-cert-auth says.
-  return { fetch, tls: { keyPair: { cert, key }, ca: flag('trusted-ca-file') && ca } };
+  return { fetch, tls: { keyPair: { cert, key }, ca: caFile ? ca : undefined } };
 }
 
 /** Members know each other by process name. Clients on a node see their nodes' names and addresses. */

@@ -9,5 +9,7 @@ export const filesBlob = 'kubeadm-files';
 export const installedBlob = 'kubeadm-installed';
 
 /** The components that have run since the machine was bare or was reset. Undefined if Drydock set it up. */
-export const parseInstalled = (config: ClusterConfig, record: string | undefined): Component[] | undefined =>
-  record || config.kubeadm?.bare ? components.filter((each) => record?.includes(`"${each}"`)) : undefined;
+export function parseInstalled(config: ClusterConfig, record: string | undefined): Component[] | undefined {
+  if (record) return components.filter((component) => record.includes(`"${component}"`));
+  return config.kubeadm?.bare ? [] : undefined;
+}

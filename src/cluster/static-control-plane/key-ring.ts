@@ -54,7 +54,9 @@ export class KeyRing {
   async ignores(feature: 'Encryption' | 'Audit', text: string | undefined): Promise<boolean> {
     const field = `ignored${feature}` as const;
     const previous = this.#stored?.[field];
-    const ignored = previous === undefined || previous === text ? (text ?? null) : null;
+    const isFirstStart = previous === undefined;
+    const isUnchanged = previous === text;
+    const ignored = isFirstStart || isUnchanged ? (text ?? null) : null;
     // A full disk must not stop an API server that needs no new key.
     await this.#update({ [field]: ignored }).catch(() => {});
     return ignored !== null;
@@ -67,11 +69,19 @@ export class KeyRing {
 
   /** Retains the keys of `rules`, and carries out a requested recovery. Undefined if the server needs no ciphers. */
   async settingsFor(rules: Rule[], signal: AbortSignal): Promise<EncryptionSettings | undefined> {
-    const all = [...(this.#stored?.keys ?? []), ...rules.flatMap(({ keys }) => keys.filter((it) => it !== 'identity'))];
-    const retained = [...new Map(all.map((key) => [JSON.stringify(key), key])).values()];
-    const settings = retained.length + rules.length > 0 ? { rules, retained } : undefined;
+    const storedKeys = this.#stored?.keys ?? [];
+    const configuredKeys = rules.flatMap(({ keys }) => keys).filter((key) => key !== 'identity');
+    const distinct = new Map<string, Key>();
+    for (const key of [...storedKeys, ...configuredKeys]) distinct.set(JSON.stringify(key), key);
+    const retained = [...distinct.values()];
+
+    const needsCiphers = retained.length > 0 || rules.length > 0;
+    const settings = needsCiphers ? { rules, retained } : undefined;
     if (settings) await this.#update({ keys: retained });
-    if (this.#recovers) await this.recover(rules, signal).then(() => this.#update({ recover: false }));
+    if (this.#recovers) {
+      await this.recover(rules, signal);
+      await this.#update({ recover: false });
+    }
     this.#recovers = false;
     return settings;
   }

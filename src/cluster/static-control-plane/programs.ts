@@ -38,26 +38,32 @@ interface Context {
 /** A leader cannot release its Lease while the API server is down. */
 const drainTimeout = 2000;
 
-export const componentPrograms = (context: Context): NonNullable<Addon['programs']> =>
-  Object.fromEntries(
-    components.map((component) => [
-      component,
-      {
-        images: [componentImages[component]],
-        load: async () => async (_: Env, host: ContainerHost) => {
-          if (host.print && component === 'etcd') return execEtcdctl(context, host);
-          if (host.print) throw new Error(`${component} cannot be run with exec in Drydock`);
-          // Not awaited: the container is running while the program retries a wrong address.
-          run(context, component, host).catch((error: Error) => {
-            if (host.signal.aborted) return;
-            host.log(error.message);
-            host.exit(1);
-            void context.supervisor.endBoot(component);
-          });
-        },
-      },
-    ]),
-  );
+const imageVersion = /:(?<version>v1\.\d+\.\d+)/;
+
+/** etcd is live without a leader, but not ready. Its client API is not served on this port. */
+const etcdHealthPaths: Record<string, string> = { '/livez': '/version', '/readyz': '/health', '/health': '/health' };
+
+export function componentPrograms(context: Context): NonNullable<Addon['programs']> {
+  const entries = components.map((component) => {
+    const program = (_: Env, host: ContainerHost) => startProgram(context, component, host);
+    return [component, { images: [componentImages[component]], load: async () => program }];
+  });
+  return Object.fromEntries(entries);
+}
+
+async function startProgram(context: Context, component: Component, host: ContainerHost): Promise<void> {
+  const isExec = Boolean(host.print);
+  if (isExec && component === 'etcd') return execEtcdctl(context, host);
+  if (isExec) throw new Error(`${component} cannot be run with exec in Drydock`);
+
+  // Not awaited: the container is running while the program retries a wrong address.
+  run(context, component, host).catch((error: Error) => {
+    if (host.signal.aborted) return;
+    host.log(error.message);
+    host.exit(1);
+    void context.supervisor.endBoot(component);
+  });
+}
 
 async function execEtcdctl({ env, config, files }: Context, host: ContainerHost): Promise<void> {
   const { runInContainer } = await loadModule(() => import('../../etcdctl/container.ts'));
@@ -69,44 +75,54 @@ async function execEtcdctl({ env, config, files }: Context, host: ContainerHost)
   });
 }
 
+/** Undefined if there is no audit log to write. */
+async function openAuditWriter(context: Context, host: ContainerHost, { options }: Settings[Component]) {
+  if (!('audit' in options) || !options.audit) return undefined;
+  const { openAuditLog } = await loadModule(() => import('./audit-log.ts'));
+  return openAuditLog(host, context.files(), options.audit);
+}
+
 async function run(context: Context, component: Component, host: ContainerHost): Promise<void> {
   const { env, layout, supervisor } = context;
   if (!host.pod.name.endsWith(`-${env.name}`)) throw staticPodOnly(component);
   // Hollow nodes start an image's program whatever the command is.
   const [executable = '', ...args] = host.command;
-  if (!new RegExp(`(^|/)(${component}|hosted-program)(:|$)`).test(executable))
-    throw new Error(`exec: "${executable}": executable file not found in $PATH`);
-  const log = (level: 'info' | 'error', msg: string) =>
-    host.log(
-      component === 'etcd'
-        ? JSON.stringify({ level, ts: formatMicroTime(env.clock.now()), msg })
-        : klog(env.clock, level === 'info' ? 'I' : 'E', component, msg),
-    );
+  const knownExecutable = new RegExp(`(^|/)(${component}|hosted-program)(:|$)`);
+  if (!knownExecutable.test(executable)) throw new Error(`exec: "${executable}": executable file not found in $PATH`);
+
+  function log(level: 'info' | 'error', msg: string): void {
+    if (component === 'etcd') host.log(JSON.stringify({ level, ts: formatMicroTime(env.clock.now()), msg }));
+    else host.log(klog(env.clock, level === 'info' ? 'I' : 'E', component, msg));
+  }
 
   const settings = await readSettings(component, args, { ...layout, host, clock: env.clock });
-  const version = /:(v1\.\d+\.\d+)/.exec(host.image ?? '')?.[1];
-  if (version && !releases.includes(version))
+  const version = imageVersion.exec(host.image ?? '')?.groups?.['version'];
+  if (version && !releases.includes(version)) {
     host.log(klog(env.clock, 'W', component, `Drydock has no version ${version}. Every version runs the same code`));
+  }
   if (component === 'kube-apiserver' && version) Object.assign(settings.options, { version });
+
   await serve(context, component, host, settings.health);
   const dataDirectory = 'dataDir' in settings ? await readDataDirectory(context, host, settings.dataDir) : undefined;
-  const audit = 'audit' in settings.options && settings.options.audit;
-  const writeAudit =
-    audit && (await (await loadModule(() => import('./audit-log.ts'))).openAuditLog(host, context.files(), audit));
+  const writeAudit = await openAuditWriter(context, host, settings);
   if (host.signal.aborted) return;
-  log('info', `Starting ${component}${'dataDir' in settings ? ` with the data directory ${settings.dataDir}` : ''}`);
+
+  if ('dataDir' in settings) log('info', `Starting ${component} with the data directory ${settings.dataDir}`);
+  else log('info', `Starting ${component}`);
   const id = await supervisor.start(component, { settings: { [component]: settings }, dataDirectory });
   onAbort(host.signal, () => void supervisor.kill(id));
   host.onTerminate(async () => {
     log('info', 'Received SIGTERM, shutting down');
     await Promise.race([supervisor.drain(id), sleep(env.clock, drainTimeout)]);
   });
-  for (;;) {
+
+  while (true) {
     const { lines, exitCode } = await supervisor.read(id);
     if (host.signal.aborted) return;
-    for (const { severity, message } of lines)
+    for (const { severity, message } of lines) {
       if (severity !== 'audit') log(severity, message);
       else if (writeAudit) await writeAudit(message);
+    }
     if (exitCode !== undefined) return host.exit(exitCode);
   }
 }
@@ -120,8 +136,6 @@ async function serve(
   const replica = layout.controlPlanes.findIndex(({ name }) => name === env.name) + 1;
   const ports = { etcd: 2379, 'kube-apiserver': port, 'kube-controller-manager': 10257, 'kube-scheduler': 10259 };
   const origin = `http://${component}-${replica}:${ports[component]}`;
-  // etcd is live without a leader, but not ready. Its client API is not served here.
-  const etcdPaths: Record<string, string> = { '/livez': '/version', '/readyz': '/health', '/health': '/health' };
 
   async function keyPair() {
     const flags = new CommandLine(component, host.command.slice(1));
@@ -138,20 +152,18 @@ async function serve(
     port,
     keyPair: component === 'etcd' ? undefined : keyPair,
     async handle(target, init) {
-      const path = target.startsWith('/') && (component === 'etcd' ? etcdPaths[target.replace(/\?.*/, '')] : target);
-      return path ? env.network.fetch(origin + path, init) : textResponse(404, '404 page not found');
+      const withoutQuery = target.replace(/\?.*/, '');
+      const path = component === 'etcd' ? etcdHealthPaths[withoutQuery] : target;
+      if (!target.startsWith('/') || !path) return textResponse(404, '404 page not found');
+      return env.network.fetch(origin + path, init);
     },
   });
 }
 
 /** Gives the directory an ID if it has none. Outside a volume, it lasts only as long as the container. */
 async function readDataDirectory({ env, files }: Context, host: ContainerHost, path: string): Promise<DataDirectory> {
-  const directory = host.nodePath?.(
-    `/${path
-      .split('/')
-      .filter((part) => part && part !== '.')
-      .join('/')}`,
-  );
+  const segments = path.split('/').filter((segment) => segment && segment !== '.');
+  const directory = host.nodePath?.(`/${segments.join('/')}`);
   const newId = randomHex(env.random, 16);
   if (!directory) return { id: newId };
   const pathOf = (file: string) => `${directory}/${file}`.replace(/\/+/g, '/');

@@ -4,7 +4,7 @@ import { encodeValue } from '../../cri/wire/calls.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { MemberInspection } from '../../etcd/server/inspect.ts';
 import type { Cluster, ProcessStatus } from '../cluster.ts';
-import { controlPlaneNodes, nodeOfProcess, processesOn } from '../config/config.ts';
+import { type Component, controlPlaneNodes, nodeOfProcess, processesOn } from '../config/config.ts';
 import { defaultDataDir, forcePrefix, idFile, rejoinPrefix } from './data-directory.ts';
 
 type Restorable = Required<
@@ -22,105 +22,188 @@ const settleTimeout = 20_000;
 const cannotStart = ({ role, state, damage }: ProcessStatus) =>
   role === 'node' ? state !== 'starting' : damage?.state === 'no quorum';
 
-const notStarted = ({ name, message, state }: ProcessStatus) =>
-  new Error(`${name} did not start: ${message ?? `its state is "${state}"`}`);
+function notStarted({ name, message, state }: ProcessStatus): Error {
+  const reason = message ?? `its state is "${state}"`;
+  return new Error(`${name} did not start: ${reason}`);
+}
+
+/** The members of the cluster that most former voters belong to, the most up-to-date first. */
+function majorityCluster(members: MemberInspection[], formerVoters: readonly string[]): MemberInspection[] {
+  const voters = members.filter(({ name }) => formerVoters.includes(name));
+  const votes = ({ clusterId }: MemberInspection) => voters.filter((voter) => voter.clusterId === clusterId).length;
+  const lastTerm = ({ log }: MemberInspection) => log.at(-1)?.term ?? 0;
+  const ranked = members.toSorted(
+    (a, b) => votes(b) - votes(a) || lastTerm(b) - lastTerm(a) || b.lastIndex - a.lastIndex,
+  );
+  return ranked.filter(({ clusterId }) => clusterId === ranked[0]?.clusterId);
+}
 
 /** `clock` must not follow a fast-forward, which does not make a node boot sooner. */
 export async function restoreControlPlane(cluster: Restorable, clock: Clock): Promise<void> {
-  const { config, conductor, faults } = cluster;
-  if (config.kubeadm?.bare) throw new Error(builtByUser);
-  let nodes = controlPlaneNodes(config).map(({ name }) => name);
-  let all = nodes.flatMap((node) => [node, ...processesOn(config, node)]);
+  if (cluster.config.kubeadm?.bare) throw new Error(builtByUser);
+  await new Restore(cluster, clock).run();
+}
 
-  async function waitUntilRunning(names: string[]): Promise<void> {
-    for (let waited = 0; ; waited += cluster.clock.paused ? 0 : pollInterval) {
-      const down = cluster.processes().filter(({ name, state }) => names.includes(name) && state !== 'running');
-      if (down.length === 0) return;
-      const failed = waited > timeout ? down[0] : down.find(cannotStart);
-      if (failed) throw notStarted(failed);
-      await sleep(clock, pollInterval);
+class Restore {
+  readonly #cluster: Restorable;
+  readonly #clock: Clock;
+  readonly #formerVoters: readonly string[];
+  /** The nodes to restore. */
+  #nodes: string[];
+  /** The etcd members that must form a cluster. */
+  #members: string[];
+
+  constructor(cluster: Restorable, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+    this.#nodes = controlPlaneNodes(cluster.config).map(({ name }) => name);
+    this.#members = this.#nodes.map((_, i) => `etcd-${i + 1}`);
+    this.#formerVoters = this.#statuses(this.#members)[0]?.membership?.voters ?? this.#members;
+  }
+
+  async run(): Promise<void> {
+    this.#cluster.conductor.resume();
+    this.#clearFaults();
+    const stopped = this.#nodes.filter((node) => this.#notRunning([node]).length > 0);
+    await this.#reboot(stopped);
+    await this.#excludeRebuiltNodes();
+
+    // The first reboot repairs whatever was done to the operating system, and the second clears the restart backoff.
+    await this.#reboot(this.#nodes.filter((node) => !stopped.includes(node)));
+    await this.#postToAll('/kubeadm/restore');
+    await this.#postToAll('/units/restore');
+    await this.#reboot(this.#nodes);
+
+    await this.#restoreMembers();
+    await this.#waitUntilRunning(this.#nodesAndComponents());
+  }
+
+  #clearFaults(): void {
+    const { faults } = this.#cluster;
+    const names = this.#nodesAndComponents();
+    for (const { a, b } of [...faults.cuts]) {
+      if (names.includes(a) || names.includes(b)) faults.heal(a, b);
+    }
+    for (const name of names) {
+      if (faults.troubles?.has(name)) faults.setTrouble?.(name, {});
     }
   }
 
-  async function reboot(names = nodes): Promise<void> {
-    for (const node of names) faults.kill(node);
-    for (const node of names) faults.start(node);
-    await waitUntilRunning(nodes);
+  /** A node that the user reset and set up again is left as it is. */
+  async #excludeRebuiltNodes(): Promise<void> {
+    const responses = await this.#postToAll('/kubeadm/installed');
+    // A node that Drydock set up responds with null.
+    const installed: (Component[] | null)[] = responses.map((text) => JSON.parse(text));
+    const isRebuilt = installed.map((components) => components !== null && components.length > 0);
+    if (isRebuilt.includes(true) && !installed.includes(null)) throw new Error(builtByUser);
+    this.#members = this.#members.filter((_, i) => !isRebuilt[i] || installed[i]?.includes('etcd'));
+    this.#nodes = this.#nodes.filter((_, i) => !isRebuilt[i]);
   }
 
-  async function post(node: string, path: string, body: string | null = null): Promise<string> {
-    const response = await cluster.fetchNode(node, path, { method: 'POST', body });
+  /** Makes every node a voter. If the membership was changed, the most up-to-date member first removes the others. */
+  async #restoreMembers(): Promise<void> {
+    const found = await this.#inspectEtcd(settleTimeout);
+    // Even with the right membership, a member that missed a snapshot restore is in another cluster.
+    const outsiders = this.#members.filter((member) => !found.some(({ name }) => name === member));
+    const changed = this.#hasLeaderOfAll(found) ? outsiders : this.#members;
+    if (changed.length === 0) return;
+
+    const nodeOf = (member: string) => nodeOfProcess(this.#cluster.config, member)?.name as string;
+    for (const member of changed) {
+      const prefix = member === found[0]?.name ? forcePrefix : rejoinPrefix;
+      const id = `${prefix}${this.#cluster.clock.now()}\n`;
+      await this.#post(nodeOf(member), '/files/remove', encodeValue([`${defaultDataDir}/member/snap`]));
+      await this.#post(nodeOf(member), '/files/write', encodeValue([`${defaultDataDir}/${idFile}`, id, 0o600]));
+    }
+    await this.#reboot(changed.map(nodeOf));
+
+    const restored = await this.#inspectEtcd(timeout);
+    if (!this.#hasLeaderOfAll(restored)) throw new Error("etcd's members did not form a cluster");
+    // At boot, a node may have decrypted the data of a cluster that has now been discarded.
+    for (const node of this.#nodes) await this.#post(node, '/kubeadm/decrypt');
+  }
+
+  /** Waits until the members form one cluster, or for `maxWait` after all have started. Returns `majorityCluster`. */
+  async #inspectEtcd(maxWait: number): Promise<MemberInspection[]> {
+    const unstarted = new Set(this.#members);
+    let waited = 0;
+    let waitedSinceStart = 0;
+    let joined: MemberInspection[];
+    while (true) {
+      joined = await this.#joinedMembers();
+      for (const { name, state } of this.#statuses(this.#members)) {
+        if (state === 'running' || state === 'failed') unstarted.delete(name);
+      }
+      if (!this.#cluster.clock.paused) {
+        waited += pollInterval;
+        if (unstarted.size === 0) waitedSinceStart += pollInterval;
+      }
+      if (waitedSinceStart >= maxWait || waited >= timeout || this.#formsOneCluster(joined)) break;
+      await sleep(this.#clock, pollInterval);
+    }
+
+    for (const status of this.#statuses(this.#members)) {
+      if (unstarted.has(status.name) || cannotStart(status) || joined.length === 0) throw notStarted(status);
+    }
+    return majorityCluster(joined, this.#formerVoters);
+  }
+
+  async #joinedMembers(): Promise<MemberInspection[]> {
+    const responses = await Promise.all(this.#members.map((name) => this.#cluster.inspect(name)));
+    const inspections = responses as unknown as (MemberInspection | undefined)[];
+    return inspections.filter((member): member is MemberInspection => Boolean(member?.id));
+  }
+
+  #formsOneCluster(joined: MemberInspection[]): boolean {
+    const clusterIds = new Set(joined.map(({ clusterId }) => clusterId));
+    return joined.length === this.#members.length && clusterIds.size === 1 && this.#hasLeaderOfAll(joined);
+  }
+
+  /** Whether there is a leader with exactly the expected voters, and no learners. */
+  #hasLeaderOfAll(inspections: MemberInspection[]): boolean {
+    const expected = this.#members.join();
+    const leaders = inspections.filter(({ role }) => role === 'leader');
+    return leaders.some(({ voters, learners }) => voters.toSorted().join() === expected && learners.length === 0);
+  }
+
+  async #reboot(nodes: string[]): Promise<void> {
+    for (const node of nodes) this.#cluster.faults.kill(node);
+    for (const node of nodes) this.#cluster.faults.start(node);
+    await this.#waitUntilRunning(this.#nodes);
+  }
+
+  async #waitUntilRunning(names: string[]): Promise<void> {
+    let waited = 0;
+    while (true) {
+      const down = this.#notRunning(names);
+      if (down.length === 0) return;
+      const failed = waited > timeout ? down[0] : down.find(cannotStart);
+      if (failed) throw notStarted(failed);
+      await sleep(this.#clock, pollInterval);
+      if (!this.#cluster.clock.paused) waited += pollInterval;
+    }
+  }
+
+  #nodesAndComponents(): string[] {
+    return this.#nodes.flatMap((node) => [node, ...processesOn(this.#cluster.config, node)]);
+  }
+
+  #statuses(names: string[]): ProcessStatus[] {
+    return this.#cluster.processes().filter(({ name }) => names.includes(name));
+  }
+
+  #notRunning(names: string[]): ProcessStatus[] {
+    return this.#statuses(names).filter(({ state }) => state !== 'running');
+  }
+
+  #postToAll(path: string): Promise<string[]> {
+    return Promise.all(this.#nodes.map((node) => this.#post(node, path)));
+  }
+
+  async #post(node: string, path: string, body: string | null = null): Promise<string> {
+    const response = await this.#cluster.fetchNode(node, path, { method: 'POST', body });
     const text = await response.text();
     if (!response.ok) throw new Error(`${node} could not be restored: ${text}`);
     return text;
   }
-
-  let members = nodes.map((_, i) => `etcd-${i + 1}`);
-  const statuses = () => cluster.processes().filter(({ name }) => members.includes(name));
-  const formerVoters = statuses()[0]?.membership?.voters ?? members;
-
-  /** The members of the cluster that most voters belong to, the most up-to-date first. Waits until it is complete. */
-  async function inspectEtcd(maxWait: number): Promise<MemberInspection[]> {
-    const unstarted = new Set(members);
-    for (let waited = 0, left = maxWait; ; await sleep(clock, pollInterval)) {
-      const inspections = await Promise.all(members.map((name) => cluster.inspect(name)));
-      const joined = (inspections as unknown as (MemberInspection | undefined)[]).flatMap((each) =>
-        each?.id ? each : [],
-      );
-      for (const { name, state } of statuses()) if (state === 'running' || state === 'failed') unstarted.delete(name);
-      if (!cluster.clock.paused) waited += pollInterval;
-      if (!cluster.clock.paused && unstarted.size === 0) left -= pollInterval;
-      const isComplete = joined.length === members.length && new Set(joined.map((each) => each.clusterId)).size === 1;
-      if (left > 0 && waited < timeout && !(isComplete && joined.some(leadsAll))) continue;
-      const failed = statuses().find((each) => unstarted.has(each.name) || cannotStart(each) || joined.length === 0);
-      if (failed) throw notStarted(failed);
-      const votes = ({ clusterId }: MemberInspection) =>
-        joined.filter((each) => each.clusterId === clusterId && formerVoters.includes(each.name)).length;
-      const lastTerm = ({ log }: MemberInspection) => log.at(-1)?.term ?? 0;
-      joined.sort((a, b) => votes(b) - votes(a) || lastTerm(b) - lastTerm(a) || b.lastIndex - a.lastIndex);
-      return joined.filter(({ clusterId }) => clusterId === joined[0]?.clusterId);
-    }
-  }
-
-  const leadsAll = ({ role, voters, learners }: MemberInspection) =>
-    role === 'leader' && voters.toSorted().join() === members.join() && learners.length === 0;
-
-  /** Makes every node a voter. If the membership was changed, the most up-to-date member first removes the others. */
-  async function restoreMembers(): Promise<void> {
-    const found = await inspectEtcd(settleTimeout);
-    const isIntact = found.some(leadsAll);
-    // Even with the right membership, a member that missed a snapshot restore is in another cluster.
-    const changed = members.filter((member) => !isIntact || !found.some(({ name }) => name === member));
-    if (changed.length === 0) return;
-    const nodeOf = (member: string) => nodeOfProcess(config, member)?.name as string;
-    for (const member of changed) {
-      const id = `${member === found[0]?.name ? forcePrefix : rejoinPrefix}${cluster.clock.now()}\n`;
-      await post(nodeOf(member), '/files/remove', encodeValue([`${defaultDataDir}/member/snap`]));
-      await post(nodeOf(member), '/files/write', encodeValue([`${defaultDataDir}/${idFile}`, id, 0o600]));
-    }
-    await reboot(changed.map(nodeOf));
-    if (!(await inspectEtcd(timeout)).some(leadsAll)) throw new Error("etcd's members did not form a cluster");
-    // At boot, a node may have decrypted the data of a cluster that has now been discarded.
-    for (const node of nodes) await post(node, '/kubeadm/decrypt');
-  }
-
-  conductor.resume();
-  for (const { a, b } of [...faults.cuts]) if (all.includes(a) || all.includes(b)) faults.heal(a, b);
-  for (const name of all) if (faults.troubles?.has(name)) faults.setTrouble?.(name, {});
-  const off = nodes.filter((node) =>
-    cluster.processes().some(({ name, state }) => name === node && state !== 'running'),
-  );
-  await reboot(off);
-  const installed = await Promise.all(nodes.map(async (node) => JSON.parse(await post(node, '/kubeadm/installed'))));
-  // A node that the user reset and set up again is left as it is.
-  if (installed.some((each) => each?.length) && !installed.includes(null)) throw new Error(builtByUser);
-  members = members.filter((_, i) => !installed[i]?.length || installed[i].includes('etcd'));
-  nodes = nodes.filter((_, i) => !installed[i]?.length);
-  all = nodes.flatMap((node) => [node, ...processesOn(config, node)]);
-  // The first reboot repairs whatever was done to the operating system, and the second clears the restart backoff.
-  await reboot(nodes.filter((node) => !off.includes(node)));
-  for (const path of ['/kubeadm/restore', '/units/restore']) await Promise.all(nodes.map((node) => post(node, path)));
-  await reboot();
-  await restoreMembers();
-  await waitUntilRunning(all);
 }

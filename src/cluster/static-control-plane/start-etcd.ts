@@ -23,29 +23,31 @@ export async function startInDirectory(
     return restoreBackup(disk, snapshot, { name, members: members.filter((each) => listed.includes(each.name)) });
   };
   const data = await openDataDirectory(env.disk, directory, restore);
-  const member = await start(
-    { ...env, disk: data.disk },
-    {
-      ...config,
-      ...(data.forcesNewCluster && { forceNewCluster: true }),
-      ...(directory.id.startsWith(rejoinPrefix) && { initialCluster: { members, state: 'rejoin' } }),
-    },
-  );
+
+  const memberConfig = { ...config };
+  if (data.forcesNewCluster) memberConfig.forceNewCluster = true;
+  if (directory.id.startsWith(rejoinPrefix)) memberConfig.initialCluster = { members, state: 'rejoin' };
+  const member = await start({ ...env, disk: data.disk }, memberConfig);
+
   const cancel = every(env.clock, 200, () => {
     if (!member.server.replica?.raft.leader) return;
     cancel();
     const { id, initial = [] } = member.server.identity ?? {};
+    const hasJoined = !initial.some((founder) => founder.id === id);
     // On a full disk, the member itself fails.
-    data.markWorking(!initial.some((founder) => founder.id === id)).catch(() => {});
+    data.markWorking(hasJoined).catch(() => {});
   });
-  let marked = 0;
-  // Polled, because the date can jump. A blank directory may be a mistyped path, and must not displace real data.
+
+  // Records when the data was last in use. This polls, because the date can jump.
+  let markedAt = 0;
   every(env.clock, 1000, () => {
     const { halted, replica } = member.server;
-    if (halted || !replica?.raft.leader || data.isBlank() || Math.abs(env.clock.now() - marked) < activeInterval)
-      return;
-    marked = env.clock.now();
-    data.disk.put(activeBlob, toBytes(String(marked))).catch(() => {});
+    if (halted || !replica?.raft.leader) return;
+    // A blank directory may be a mistyped path, and must not displace real data.
+    if (data.isBlank()) return;
+    if (Math.abs(env.clock.now() - markedAt) < activeInterval) return;
+    markedAt = env.clock.now();
+    data.disk.put(activeBlob, toBytes(String(markedAt))).catch(() => {});
   });
   return member;
 }

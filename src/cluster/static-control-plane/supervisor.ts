@@ -52,6 +52,7 @@ interface Run {
 type Supervised = Pick<Cluster, 'config' | 'processes' | 'onProcesses' | 'trace'>;
 
 const maxUnreadLines = 200;
+const killedExitCode = 137;
 const isAlive = ({ state }: ProcessStatus) => state === 'running' || state === 'starting';
 const notRunning = (node: string) => `Its static pod on ${node} is not running`;
 
@@ -92,23 +93,27 @@ export class Supervisor {
         const process = processes.find((name) => name.startsWith(component));
         if (!process || !isCurrent()) throw new Error(`${node} is not a running control-plane node`);
         if (this.#alive.has(process)) throw new Error(`Drydock runs one ${component} per node, and ${node} has one`);
+
         if (launch.dataDirectory) this.#noteDataDirectory(process, launch.dataDirectory.id);
         const { voters, unstarted } = statuses().find(({ name }) => name === process)?.membership ?? {};
         const started = voters?.filter((name) => !unstarted?.includes(name));
         const dataDirectory = launch.dataDirectory && { ...launch.dataDirectory, voters: started };
         this.#control.start(process, { ...launch, dataDirectory, generation: this.#generation });
+
         const run: Run = { process, node, output: { lines: [] } };
         this.#alive.set(process, run);
-        runs.set(++lastId, run);
+        lastId++;
+        runs.set(lastId, run);
         return lastId;
       },
       async read(id) {
         const run = runs.get(id);
-        if (!run) return { lines: [], exitCode: 137 };
-        if (run.output.lines.length === 0 && run.output.exitCode === undefined)
+        if (!run) return { lines: [], exitCode: killedExitCode };
+        if (run.output.lines.length === 0 && run.output.exitCode === undefined) {
           await new Promise<void>((resolve) => {
             run.wake = resolve;
           });
+        }
         return { ...run.output, lines: run.output.lines.splice(0) };
       },
       drain: async (id) => {
@@ -121,14 +126,17 @@ export class Supervisor {
         runs.delete(id);
       },
       endBoot: async (component) => {
-        for (const { name, role, state } of statuses())
-          if ((component ? role === component : state !== 'absent') && !this.#alive.has(name))
-            this.#control.end(name, notRunning(node));
+        for (const { name, role, state } of statuses()) {
+          const isSelected = component ? role === component : state !== 'absent';
+          if (isSelected && !this.#alive.has(name)) this.#control.end(name, notRunning(node));
+        }
       },
       markAbsent: async (components) => {
-        for (const { name, role } of statuses())
-          if (components.some((each) => each === role))
+        for (const { name, role } of statuses()) {
+          if (components.some((each) => each === role)) {
             this.#control.end(name, `kubeadm has not set it up on ${node}`, 'absent');
+          }
+        }
         this.#isReset = this.#cluster.processes().every(({ role, state }) => role !== 'etcd' || state === 'absent');
         if (this.#isReset) this.#generation++;
       },
@@ -138,7 +146,9 @@ export class Supervisor {
   log(process: string, severity: 'info' | 'error' | 'audit', message: string): void {
     const run = this.#alive.get(process);
     if (!run) return;
-    if (run.output.lines.push({ severity, message }) > maxUnreadLines) run.output.lines.shift();
+    const { lines } = run.output;
+    lines.push({ severity, message });
+    if (lines.length > maxUnreadLines) lines.shift();
     run.wake?.();
   }
 
@@ -152,7 +162,7 @@ export class Supervisor {
     }
     if (isAlive(status)) return;
     if (state === 'failed' && message) this.log(name, 'error', message);
-    run.output.exitCode ??= state === 'failed' ? 1 : 137;
+    run.output.exitCode ??= state === 'failed' ? 1 : killedExitCode;
     this.#alive.delete(name);
     run.wake?.();
   }
@@ -160,10 +170,13 @@ export class Supervisor {
   #logEvent(event: TraceEvent): void {
     const { component, gate, subject, intents } = event;
     const change = intentOf(event, 'changeRole');
-    if (change) this.log(component, 'info', `became ${change.role} in term ${change.term}`);
-    else if (gate === 'raft' && intents) this.log(component, 'info', `${describeIntents(event)}`);
-    else if (subject && (gate === 'leader' || gate === 'bind' || gate === 'schedule failed'))
+    if (change) {
+      this.log(component, 'info', `became ${change.role} in term ${change.term}`);
+    } else if (gate === 'raft' && intents) {
+      this.log(component, 'info', `${describeIntents(event)}`);
+    } else if (subject && (gate === 'leader' || gate === 'bind' || gate === 'schedule failed')) {
       this.log(component, 'info', `${subject.kind} ${subject.namespace}/${subject.name}: ${describeIntents(event)}`);
+    }
   }
 
   /**
@@ -176,17 +189,24 @@ export class Supervisor {
       .filter(({ name, role, state }) => role === 'etcd' && (state !== 'absent' || name === member));
     // A machine that joins after a reset has a new directory, but receives the same data.
     const isJoining = members.some(isAlive) && members.some(({ state }) => state === 'absent');
-    if (!isJoining && (this.#dataDirectories.get(member) ?? id) !== id) this.#replaced.add(member);
+    const previousId = this.#dataDirectories.get(member);
+    const hasChanged = previousId !== undefined && previousId !== id;
+    if (hasChanged && !isJoining) this.#replaced.add(member);
     this.#dataDirectories.set(member, id);
     const wasReset = this.#isReset;
     this.#isReset = false;
-    if (this.#replaced.size * 2 <= (members[0]?.membership?.voters ?? members).length) return;
+
+    const voters = members[0]?.membership?.voters ?? members;
+    const isQuorumReplaced = this.#replaced.size > voters.length / 2;
+    if (!isQuorumReplaced) return;
     this.#replaced.clear();
     this.#control.record(member, { type: 'dataReplaced' });
     if (wasReset) return;
+
     this.#generation++;
     for (const { process, node, output } of [...this.#alive.values()]) {
-      if (this.#dataDirectories.has(process)) continue;
+      const isEtcd = this.#dataDirectories.has(process);
+      if (isEtcd) continue;
       this.log(process, 'error', "Exiting to discard caches, because etcd's data directory has changed");
       output.exitCode = 1;
       this.#control.end(process, notRunning(node));

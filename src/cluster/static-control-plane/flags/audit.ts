@@ -3,7 +3,15 @@
 import { klog } from '../../../api/util/klog.ts';
 import { parsePolicy } from '../../../apiserver/audit/parse-policy.ts';
 import { readFile } from './checks.ts';
+import type { CommandLine } from './command-line.ts';
 import type { Startup } from './settings.ts';
+
+/** A flag that is missing or 0 sets no limit. */
+function readLimit(flags: CommandLine, flag: string): number {
+  const value = flags.int(flag) || Infinity;
+  if (value < 0) throw new Error(`--${flag} ${value} can't be a negative number`);
+  return value;
+}
 
 export async function auditSettings(startup: Startup, file: string) {
   const { flags, host, clock } = startup;
@@ -12,14 +20,22 @@ export async function auditSettings(startup: Startup, file: string) {
   const policy = await parsePolicy(text, warn).catch((error) => {
     throw new Error(`loading audit policy file: ${error.message}: from file ${file}`);
   });
+
   const path = flags.string('audit-log-path');
-  if (!path) return void flags.unused.add('audit-policy-file');
+  if (!path) {
+    flags.unused.add('audit-policy-file');
+    return undefined;
+  }
   const format = flags.string('audit-log-format') ?? 'json';
-  if (!/^(json|legacy)$/.test(format))
+  if (!['json', 'legacy'].includes(format)) {
     throw new Error(`invalid audit log format ${format}, allowed formats are "legacy,json"`);
-  const limit = (name: string, value = flags.int(`audit-log-${name}`) || Infinity) => {
-    if (value < 0) throw new Error(`--audit-log-${name} ${value} can't be a negative number`);
-    return value;
+  }
+  return {
+    policy,
+    format,
+    path,
+    maxAge: readLimit(flags, 'audit-log-maxage'),
+    maxBackups: readLimit(flags, 'audit-log-maxbackup'),
+    maxSize: readLimit(flags, 'audit-log-maxsize'),
   };
-  return { policy, format, path, maxAge: limit('maxage'), maxBackups: limit('maxbackup'), maxSize: limit('maxsize') };
 }

@@ -15,15 +15,15 @@ export async function readFile({ host }: Startup, path: string, errorPrefix = ''
 /** The file that a flag names, if the flag is given. */
 export async function readFlagFile(startup: Startup, flag: string, errorPrefix = ''): Promise<string | undefined> {
   const path = startup.flags.string(flag);
-  return path && readFile(startup, path, errorPrefix);
+  return path ? readFile(startup, path, errorPrefix) : undefined;
 }
 
 export async function readCa(startup: Startup, flag: string, errorPrefix = ''): Promise<string | undefined> {
   const pem = await readFlagFile(startup, flag, errorPrefix);
-  if (pem !== undefined && !parseCertificate(pem))
-    throw new Error(
-      `${errorPrefix}error reading ${startup.flags.string(flag)}: data does not contain any valid RSA or ECDSA certificates`,
-    );
+  if (pem !== undefined && !parseCertificate(pem)) {
+    const path = startup.flags.string(flag);
+    throw new Error(`${errorPrefix}error reading ${path}: data does not contain any valid RSA or ECDSA certificates`);
+  }
   return pem;
 }
 
@@ -31,7 +31,8 @@ export async function readCa(startup: Startup, flag: string, errorPrefix = ''): 
 export async function readKeyPair(startup: Startup, certificateFlag: string, keyFlag: string) {
   const certificate = await readFlagFile(startup, certificateFlag);
   const key = await readFlagFile(startup, keyFlag);
-  return certificate === undefined && key === undefined ? undefined : proofOf(certificate ?? '', key ?? '');
+  if (certificate === undefined && key === undefined) return undefined;
+  return proofOf(certificate ?? '', key ?? '');
 }
 
 export function readCidr({ flags }: Startup, flag: string): string | undefined {
@@ -43,8 +44,9 @@ export function readCidr({ flags }: Startup, flag: string): string | undefined {
 export const isLoopback = (host: string) => host === '127.0.0.1' || host === 'localhost';
 
 export function checkListenAddress({ node }: Startup, address: string, port: number | string): void {
-  if (!isLoopback(address) && !['0.0.0.0', '::', node.ip].includes(address))
+  if (!isLoopback(address) && !['0.0.0.0', '::', node.ip].includes(address)) {
     throw new Error(`listen tcp ${address}:${port}: bind: cannot assign requested address`);
+  }
 }
 
 /** Checks the serving flags of a Kubernetes component, and returns its address. */

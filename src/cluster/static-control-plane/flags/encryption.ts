@@ -12,10 +12,11 @@ const flag = 'encryption-provider-config';
 const reloadInterval = 60_000;
 
 async function rulesOf(text: string | undefined, file: string): Promise<Rule[]> {
-  if (text === undefined)
+  if (text === undefined) {
     throw new Error(
       `error while parsing file: error while loading file: error reading encryption provider configuration file ${quote(file)}: open ${file}: no such file or directory`,
     );
+  }
   const { readEncryptionConfiguration } = await loadModule(
     () => import('../../../apiserver/encryption/configuration.ts'),
   );
@@ -24,7 +25,8 @@ async function rulesOf(text: string | undefined, file: string): Promise<Rule[]> 
 
 /** Runs until the container ends. After an invalid change, the previous configuration stays in effect. */
 async function reloadOnChange({ host, clock, keyRing }: Startup, file: string, initial: string | undefined) {
-  for (let loaded = initial; ; ) {
+  let loaded = initial;
+  while (true) {
     await sleep(clock, reloadInterval, host.signal);
     const text = await host.read(file);
     if (text === loaded) continue;
@@ -42,15 +44,19 @@ export async function encryptionSettings(startup: Startup): Promise<EncryptionSe
   const { flags, host, clock, keyRing } = startup;
   const file = flags.string(flag);
   const reloads = flags.bool(`${flag}-automatic-reload`);
-  const text = file && (await host.read(file));
-  if (await keyRing.ignores('Encryption', file ? text : reloads ? '' : undefined)) {
-    host.log(
-      klog(clock, 'W', 'flags.go', `--${flag} was set in a release that ignored it. To enable it, change its file`),
-    );
+  const text = file ? await host.read(file) : undefined;
+
+  // The reload flag without a file is recorded as an empty configuration, since earlier releases accepted that too.
+  const recorded = reloads && !file ? '' : text;
+  if (await keyRing.ignores('Encryption', recorded)) {
+    const warning = `--${flag} was set in a release that ignored it. To enable it, change its file`;
+    host.log(klog(clock, 'W', 'flags.go', warning));
     return undefined;
   }
+
   if (reloads && !file) throw new Error(`--${flag}-automatic-reload must be set with --${flag}`);
-  const settings = await keyRing.settingsFor(file ? await rulesOf(text, file) : [], host.signal);
+  const rules = file ? await rulesOf(text, file) : [];
+  const settings = await keyRing.settingsFor(rules, host.signal);
   if (reloads && file) reloadOnChange(startup, file, text).catch(() => {});
   return settings;
 }

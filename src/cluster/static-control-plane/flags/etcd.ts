@@ -17,51 +17,91 @@ function listenUrls(startup: Startup, flag: string): URL[] {
   });
 }
 
+/** The name of the etcd process on a control-plane node. */
+function processOn({ controlPlanes }: Startup, nodeName: string): string {
+  const index = controlPlanes.findIndex(({ name }) => name === nodeName);
+  return `etcd-${index + 1}`;
+}
+
+/** The name of the etcd process at a peer URL, or else the URL's host. */
+function processAt(startup: Startup, peerUrl: string): string {
+  if (!URL.canParse(peerUrl)) return peerUrl;
+  const url = new URL(peerUrl);
+  const node = nodeAt(startup, url);
+  return node ? processOn(startup, node.name) : url.hostname;
+}
+
+/** Parses "NAME=URL,NAME=URL". */
+function parsePeerUrls(text: string): Map<string, string> {
+  const urls = new Map<string, string>();
+  for (const entry of text.split(',')) {
+    const [name = '', url = ''] = entry.split('=');
+    urls.set(name, url);
+  }
+  return urls;
+}
+
 /** etcd checks these flags, except for the state, only if its data directory is empty. */
 function initialCluster(startup: Startup): NonNullable<EtcdMemberConfig['initialCluster']> {
-  const { flags, controlPlanes, node } = startup;
+  const { flags, node } = startup;
   const state = flags.string('initial-cluster-state') ?? 'new';
-  if (state !== 'new' && state !== 'existing')
+  if (state !== 'new' && state !== 'existing') {
     throw new FatalError(
       `invalid value ${quote(state)} for flag -initial-cluster-state: invalid value ${quote(state)}`,
     );
+  }
   const name = flags.string('name') ?? 'default';
   const advertised = flags.string('initial-advertise-peer-urls') ?? 'http://localhost:2380';
   const given = flags.string('initial-cluster') ?? `${name}=${advertised}`;
-  const urls = new Map(given.split(',').map((each) => each.split('=', 2) as [string, string | undefined]));
-  const processOn = (host = '') => `etcd-${controlPlanes.findIndex((each) => each.name === host) + 1}`;
-  const processAt = (url = '') => {
-    const parsed = URL.canParse(url) ? new URL(url) : undefined;
-    const host = parsed && nodeAt(startup, parsed);
-    return host ? processOn(host.name) : (parsed?.hostname ?? url);
-  };
-  const names = new Set([...urls].map(([each, url]) => (each === name ? processOn(node.name) : processAt(url))));
-  const own = urls.get(name);
+  const urls = parsePeerUrls(given);
+
+  const processes = new Set<string>();
+  for (const [member, url] of urls) {
+    processes.add(member === name ? processOn(startup, node.name) : processAt(startup, url));
+  }
+  const members = [...processes].map((process) => ({ name: process, client: `${process}:2379` }));
+
+  const ownUrl = urls.get(name);
+  const advertisedProcesses = advertised.split(',').map((url) => processAt(startup, url));
   let error: string | undefined;
-  if (!own) error = `couldn't find local name ${quote(name)} in the initial cluster configuration`;
-  else if (!advertised.split(',').some((url) => processAt(url) === processAt(own)))
-    error = `--initial-cluster has ${name}=${own} but missing from --initial-advertise-peer-urls=${advertised}`;
-  else if (names.size < urls.size) error = `initial cluster ${given} has duplicate url`;
-  return { members: [...names].map((each) => ({ name: each, client: `${each}:2379` })), state, error };
+  if (!ownUrl) {
+    error = `couldn't find local name ${quote(name)} in the initial cluster configuration`;
+  } else if (!advertisedProcesses.includes(processAt(startup, ownUrl))) {
+    error = `--initial-cluster has ${name}=${ownUrl} but missing from --initial-advertise-peer-urls=${advertised}`;
+  } else if (processes.size < urls.size) {
+    error = `initial cluster ${given} has duplicate url`;
+  }
+  return { members, state, error };
+}
+
+interface Listener {
+  urlsFlag: string;
+  tlsFlagPrefix: string;
+  port: string;
+}
+
+async function checkListener(startup: Startup, { urlsFlag, tlsFlagPrefix, port }: Listener): Promise<void> {
+  const urls = listenUrls(startup, urlsFlag);
+  const secureUrl = urls.find(({ protocol }) => protocol === 'https:');
+  const keyPair = await readKeyPair(startup, `${tlsFlagPrefix}cert-file`, `${tlsFlagPrefix}key-file`);
+  if (secureUrl && !keyPair) {
+    throw new Error(`cannot listen on TLS for ${secureUrl.host}: KeyFile and CertFile are not presented`);
+  }
+  await readCa(startup, `${tlsFlagPrefix}trusted-ca-file`);
+  // A member's ports are fixed.
+  if (urls.some((url) => url.port !== port)) startup.flags.unused.add(urlsFlag);
 }
 
 export async function etcdSettings(startup: Startup): Promise<Settings['etcd']> {
   const { flags } = startup;
-  for (const [flag, prefix, port] of [
-    ['listen-peer-urls', 'peer-', '2380'],
-    ['listen-client-urls', '', '2379'],
-  ] as const) {
-    const urls = listenUrls(startup, flag);
-    const secure = urls.find(({ protocol }) => protocol === 'https:');
-    if (!(await readKeyPair(startup, `${prefix}cert-file`, `${prefix}key-file`)) && secure)
-      throw new Error(`cannot listen on TLS for ${secure.host}: KeyFile and CertFile are not presented`);
-    await readCa(startup, `${prefix}trusted-ca-file`);
-    // A member's ports are fixed.
-    if (urls.some((url) => url.port !== port)) flags.unused.add(flag);
-  }
+  await checkListener(startup, { urlsFlag: 'listen-peer-urls', tlsFlagPrefix: 'peer-', port: '2380' });
+  await checkListener(startup, { urlsFlag: 'listen-client-urls', tlsFlagPrefix: '', port: '2379' });
+
   const [metrics] = listenUrls(startup, 'listen-metrics-urls');
+  const name = flags.string('name') ?? 'default';
+  const quota = flags.int('quota-backend-bytes') ?? 0;
   return {
-    dataDir: flags.string('data-dir') ?? `/${flags.string('name') ?? 'default'}.etcd`,
+    dataDir: flags.string('data-dir') ?? `/${name}.etcd`,
     health: {
       address: !metrics || isLoopback(metrics.hostname) ? '127.0.0.1' : metrics.hostname,
       port: Number(metrics?.port ?? 2379),
@@ -69,7 +109,7 @@ export async function etcdSettings(startup: Startup): Promise<Settings['etcd']> 
     options: defined({
       initialCluster: initialCluster(startup),
       forceNewCluster: flags.bool('force-new-cluster'),
-      quotaBytes: Math.max(0, flags.int('quota-backend-bytes') ?? 0) || undefined,
+      quotaBytes: quota > 0 ? quota : undefined,
     }),
   };
 }

@@ -30,20 +30,21 @@ export async function readSettings<C extends Component>(
 ): Promise<Settings[C]> {
   const { clock, host } = context;
   const isEtcd = component === 'etcd';
+  // etcd logs JSON with zap, and Kubernetes logs text with klog.
   const zap = (level: string, fields: object) => JSON.stringify({ level, ts: formatMicroTime(clock.now()), ...fields });
   try {
     const flags = new CommandLine(component, args);
     const settings = await readers[component]({ ...context, flags });
-    const msg = `These flags have no effect in Drydock: --${[...flags.unused].join(', --')}`;
-    if (flags.unused.size > 0) host.log(isEtcd ? zap('warn', { msg }) : klog(clock, 'W', 'flags.go', msg));
+    if (flags.unused.size > 0) {
+      const names = [...flags.unused].map((name) => `--${name}`).join(', ');
+      const msg = `These flags have no effect in Drydock: ${names}`;
+      host.log(isEtcd ? zap('warn', { msg }) : klog(clock, 'W', 'flags.go', msg));
+    }
     return settings;
   } catch (cause) {
     if (cause instanceof FatalError || cause instanceof UsageError || host.signal.aborted) throw cause;
     const error = messageOf(cause);
-    throw new FatalError(
-      isEtcd
-        ? zap('fatal', { msg: 'failed to start etcd', error })
-        : klog(clock, 'E', 'run.go', `"command failed" err=${quote(error)}`),
-    );
+    if (isEtcd) throw new FatalError(zap('fatal', { msg: 'failed to start etcd', error }));
+    throw new FatalError(klog(clock, 'E', 'run.go', `"command failed" err=${quote(error)}`));
   }
 }

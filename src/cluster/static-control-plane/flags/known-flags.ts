@@ -118,16 +118,19 @@ const etcd: FlagGroup = {
     tls-min-version trusted-ca-file wal-dir`,
 };
 
-const index = (...groups: FlagGroup[]): ReadonlyMap<string, FlagType> =>
-  new Map(
-    groups
-      .flatMap((group) => Object.entries(group))
-      .flatMap(([type, names]) => names.split(/\s+/).map((name) => [name, type as FlagType] as const)),
-  );
+function typesByName(...groups: FlagGroup[]): ReadonlyMap<string, FlagType> {
+  const types = new Map<string, FlagType>();
+  for (const group of groups) {
+    for (const [type, names] of Object.entries(group)) {
+      for (const name of names.split(/\s+/)) types.set(name, type as FlagType);
+    }
+  }
+  return types;
+}
 
 export const knownFlags = {
-  etcd: index(etcd),
-  'kube-apiserver': index(common, apiServer),
-  'kube-controller-manager': index(common, apiClient, controllerManager),
-  'kube-scheduler': index(common, apiClient, scheduler),
+  etcd: typesByName(etcd),
+  'kube-apiserver': typesByName(common, apiServer),
+  'kube-controller-manager': typesByName(common, apiClient, controllerManager),
+  'kube-scheduler': typesByName(common, apiClient, scheduler),
 };

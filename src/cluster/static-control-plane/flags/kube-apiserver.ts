@@ -19,7 +19,7 @@ import {
   readServing,
   unknownAuthority,
 } from './checks.ts';
-import { FatalError, invalidArgument, quote } from './command-line.ts';
+import { type CommandLine, FatalError, invalidArgument, quote } from './command-line.ts';
 import { encryptionSettings } from './encryption.ts';
 import { defined, type Settings, type Startup } from './settings.ts';
 
@@ -36,16 +36,31 @@ const otherPlugins = `AlwaysDeny ClusterTrustBundleAttest EventRateLimit Extende
 /** Files that must exist, although Drydock lacks their feature. */
 const unusedFiles = ['authentication-config', 'authorization-config', 'token-auth-file'];
 
+const authorizationModes = ['AlwaysAllow', 'AlwaysDeny', 'ABAC', 'Webhook', 'RBAC', 'Node'];
+
+/** PORT, FIRST-LAST or FIRST+OFFSET. */
+const portRange = /^(?<first>\d+)(?:-(?<last>\d+)|\+(?<offset>\d+))?$/;
+
+const etcdDialAttempts = 4;
+const etcdRetryInterval = 5000;
+
+function pluginNames(flags: CommandLine, flag: string): string[] {
+  const names = flags.list(flag);
+  const unknown = names.find((name) => !implementedPlugins.includes(name) && !otherPlugins.includes(name));
+  if (unknown) throw new Error(`${flag} plugin ${quote(unknown)} is unknown`);
+  return names;
+}
+
 function admissionPlugins({ flags }: Startup) {
-  const [enable = [], disable = []] = ['enable-admission-plugins', 'disable-admission-plugins'].map((flag) => {
-    const unknown = flags.list(flag).find((name) => !implementedPlugins.includes(name) && !otherPlugins.includes(name));
-    if (unknown) throw new Error(`${flag} plugin ${quote(unknown)} is unknown`);
-    return flags.list(flag);
-  });
+  const enable = pluginNames(flags, 'enable-admission-plugins');
+  const disable = pluginNames(flags, 'disable-admission-plugins');
   const both = enable.filter((name) => disable.includes(name));
-  if (both.length > 0)
+  if (both.length > 0) {
     throw new Error(`[${both.join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`);
-  for (const name of enable) if (otherPlugins.includes(name)) flags.unused.add(`enable-admission-plugins=${name}`);
+  }
+  for (const name of enable) {
+    if (otherPlugins.includes(name)) flags.unused.add(`enable-admission-plugins=${name}`);
+  }
   // NodeRestriction is on by default in Drydock's API server, but not in upstream's.
   return { enable, disable: enable.includes('NodeRestriction') ? disable : [...disable, 'NodeRestriction'] };
 }
@@ -55,11 +70,17 @@ async function admissionConfiguration(startup: Startup) {
   if (!file) return undefined;
   const text = await readFile(startup, file, 'failed to read plugin config: ');
   const { plugins } = (parseYaml(text)[0]?.value ?? {}) as { plugins?: unknown };
+
+  // A plugin's configuration may be in a file of its own.
+  const paths = Array.isArray(plugins) ? plugins.map((plugin) => plugin?.path) : [];
+  const directory = file.slice(0, file.lastIndexOf('/') + 1);
   const included = new Map<string, string>();
-  for (const path of Array.isArray(plugins) ? plugins.map((plugin) => plugin?.path) : []) {
+  for (const path of paths) {
     if (typeof path !== 'string' || !path) continue;
-    included.set(path, await readFile(startup, path.startsWith('/') ? path : file.replace(/[^/]*$/, '') + path));
+    const resolved = path.startsWith('/') ? path : directory + path;
+    included.set(path, await readFile(startup, resolved));
   }
+
   const { readAdmissionConfiguration } = await loadModule(
     () => import('../../../apiserver/admission/configuration.ts'),
   );
@@ -68,10 +89,12 @@ async function admissionConfiguration(startup: Startup) {
 
 function authorization({ flags }: Startup): Settings['kube-apiserver']['options'] {
   const modes = flags.list('authorization-mode');
-  const unknown = modes.find((mode) => !/^(AlwaysAllow|AlwaysDeny|ABAC|Webhook|RBAC|Node)$/.test(mode));
+  const unknown = modes.find((mode) => !authorizationModes.includes(mode));
   if (unknown) throw new Error(`authorization-mode ${quote(unknown)} is not a valid mode`);
-  if (modes.includes('AlwaysAllow') || (modes.length === 0 && !flags.string('authorization-config')))
-    return { authorizationMode: 'AlwaysAllow' };
+
+  const isUnconfigured = modes.length === 0 && !flags.string('authorization-config');
+  if (isUnconfigured || modes.includes('AlwaysAllow')) return { authorizationMode: 'AlwaysAllow' };
+
   const authorizers = modes.filter((mode) => mode === 'Node' || mode === 'RBAC' || mode === 'AlwaysDeny');
   if (modes.length > 0 && authorizers.length === modes.length) return { authorizationMode: 'RBAC', authorizers };
   flags.unused.add('authorization-mode');
@@ -82,9 +105,11 @@ function nodePortRange({ flags }: Startup): [number, number] | undefined {
   const flag = 'service-node-port-range';
   const text = flags.string(flag);
   if (!text) return undefined;
-  const [, first, sign, second = first] = /^(\d+)(?:([-+])(\d+))?$/.exec(text) ?? [];
-  const [low, high] = [Number(first), Number(second) + (sign === '+' ? Number(first) : 0)];
+  const { first, last, offset } = portRange.exec(text)?.groups ?? {};
   if (!first) throw invalidArgument(flag, text, `unable to parse port range: ${text}`);
+
+  const low = Number(first);
+  const high = offset ? low + Number(offset) : Number(last ?? first);
   if (high > 65535) throw invalidArgument(flag, text, `the port range cannot be greater than 65535: ${text}`);
   if (high < low) throw invalidArgument(flag, text, `end port cannot be less than start port: ${text}`);
   return [low, high];
@@ -92,8 +117,9 @@ function nodePortRange({ flags }: Startup): [number, number] | undefined {
 
 async function checkServiceAccountKeys(startup: Startup): Promise<void> {
   const { flags } = startup;
-  if (!flags.string('service-account-signing-key-file') || !flags.string('service-account-issuer'))
+  if (!flags.string('service-account-signing-key-file') || !flags.string('service-account-issuer')) {
     throw new Error('--service-account-signing-key-file and --service-account-issuer are required flags');
+  }
   await readFlagFile(startup, 'service-account-signing-key-file', 'failed to parse service-account-issuer-key-file: ');
   await readFlagFile(startup, 'service-account-key-file');
 }
@@ -114,35 +140,39 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
     if (!trustsServer) return `transport: authentication handshake failed: ${unknownAuthority}`;
     return isTrusted ? undefined : 'error reading server preface: remote error: tls: bad certificate';
   };
+
   const reachable = urls.filter((url) => !errorOf(url)).map((url) => nodeAt(startup, url)!.name);
-  for (let attempt = 0; attempt < 4; attempt++) {
+  for (let attempt = 0; attempt < etcdDialAttempts; attempt++) {
     for (const url of urls.filter(errorOf)) {
       const message = `grpc: addrConn.createTransport failed to connect to {Addr: "${url.host}"}. Err: connection error: desc = "${errorOf(url)}"`;
       host.log(klog(clock, 'W', 'logging.go', message));
     }
     if (reachable.length > 0) return reachable;
-    await sleep(clock, 5000, host.signal);
+    await sleep(clock, etcdRetryInterval, host.signal);
   }
   throw new FatalError(
     klog(clock, 'F', 'instance.go', 'Error creating leases: error creating storage factory: context deadline exceeded'),
   );
 }
 
-async function audited(startup: Startup) {
+async function loadAuditSettings(startup: Startup) {
   const { flags, host, clock, keyRing } = startup;
   const file = flags.string('audit-policy-file');
   const text = file ? await host.read(file) : undefined;
   if (await keyRing.ignores('Audit', text)) {
     const warning = '--audit-policy-file was set in a release that ignored it. To enable it, change its file';
-    return void host.log(klog(clock, 'W', 'flags.go', warning));
+    host.log(klog(clock, 'W', 'flags.go', warning));
+    return undefined;
   }
-  return file ? (await loadModule(() => import('./audit.ts'))).auditSettings(startup, file) : undefined;
+  if (!file) return undefined;
+  const { auditSettings } = await loadModule(() => import('./audit.ts'));
+  return auditSettings(startup, file);
 }
 
 export async function apiServerSettings(startup: Startup): Promise<Settings['kube-apiserver']> {
   const { flags } = startup;
   const encryption = await encryptionSettings(startup);
-  const audit = await audited(startup);
+  const audit = await loadAuditSettings(startup);
   const options = defined({
     nodePortRange: nodePortRange(startup),
     serviceCidr: readCidr(startup, 'service-cluster-ip-range'),
@@ -157,6 +187,9 @@ export async function apiServerSettings(startup: Startup): Promise<Settings['kub
   const health = await readServing(startup, 6443);
   await readKeyPair(startup, 'kubelet-client-certificate', 'kubelet-client-key');
   await readKeyPair(startup, 'proxy-client-cert-file', 'proxy-client-key-file');
-  for (const flag of unusedFiles) if ((await readFlagFile(startup, flag)) !== undefined) flags.unused.add(flag);
+  for (const flag of unusedFiles) {
+    const content = await readFlagFile(startup, flag);
+    if (content !== undefined) flags.unused.add(flag);
+  }
   return { options, health, encryption, etcdNodes: await etcdNodes(startup) };
 }

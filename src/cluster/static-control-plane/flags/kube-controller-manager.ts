@@ -29,22 +29,31 @@ const irregularAliases = new Map(
 );
 
 /** The same for a controller's name and its older alias, such as token-cleaner-controller and tokencleaner. */
-const keyOf = (name: string) => (irregularAliases.get(name) ?? name).replace(/-controller$|-/g, '');
+function keyOf(name: string): string {
+  const regularName = irregularAliases.get(name) ?? name;
+  return regularName.replace(/-controller$/, '').replaceAll('-', '');
+}
+
+const kubeadmControllers = '*,bootstrapsigner,tokencleaner';
+const leadingIpv4Cidr = /^[\d.]+\/\d+/;
 
 async function controllerNames({ flags }: Startup): Promise<string[] | undefined> {
   const entries = flags.list('controllers');
   // These select the defaults, so the node's worker need not load every controller.
-  if (['', '*,bootstrapsigner,tokencleaner'].includes(entries.join())) return undefined;
+  if (entries.length === 0 || entries.join() === kubeadmControllers) return undefined;
   const { controllers } = await loadModule(() => import('../../../controllers/registry.ts'));
-  return entries.flatMap((entry) => {
+
+  const selected: string[] = [];
+  for (const entry of entries) {
+    // A leading "-" disables the controller.
     const written = entry.replace(/^-/, '');
     const matches = (name: string) => keyOf(name) === keyOf(written);
     const name = ['*', ...Object.keys(controllers)].find(matches);
-    if (name) return entry.replace(written, name);
-    if (!otherControllers.some(matches)) throw new Error(`${quote(written)} is not in the list of known controllers`);
-    flags.unused.add(`controllers=${entry}`);
-    return [];
-  });
+    if (name) selected.push(entry.replace(written, name));
+    else if (otherControllers.some(matches)) flags.unused.add(`controllers=${entry}`);
+    else throw new Error(`${quote(written)} is not in the list of known controllers`);
+  }
+  return selected;
 }
 
 export async function controllerManagerSettings(startup: Startup): Promise<Settings['kube-controller-manager']> {
@@ -77,7 +86,7 @@ export async function controllerManagerSettings(startup: Startup): Promise<Setti
   });
   const networking = defined({
     podSubnet: options.allocateNodeCidrs ? options.clusterCidr : '',
-    serviceSubnet: flags.string('service-cluster-ip-range')?.match(/^[\d.]+\/\d+/)?.[0],
+    serviceSubnet: flags.string('service-cluster-ip-range')?.match(leadingIpv4Cidr)?.[0],
   });
   return { options, health, networking };
 }

@@ -15,7 +15,9 @@ async function readConfig(startup: Startup) {
   const text = await readFlagFile(startup, 'config');
   if (text === undefined) return undefined;
   const { readSchedulerConfiguration } = await loadModule(() => import('../../../scheduler/config/read.ts'));
-  return { configuration: readSchedulerConfiguration(text), ...(parseYaml(text)[0]?.value as ConnectionFields) };
+  const configuration = readSchedulerConfiguration(text);
+  const connection = parseYaml(text)[0]?.value as ConnectionFields;
+  return { configuration, ...connection };
 }
 
 export async function schedulerSettings(startup: Startup): Promise<Settings['kube-scheduler']> {

@@ -17,6 +17,7 @@ type Fields = Record<string, unknown>;
 
 const noConfiguration =
   'invalid configuration: no configuration has been provided, try setting KUBERNETES_MASTER environment variable';
+const retryInterval = 5000;
 
 /** A kubeconfig, with the cluster and user of its current context. */
 export function parseKubeconfig(text: string, path: string): Record<'document' | 'cluster' | 'user', Fields> {
@@ -24,7 +25,9 @@ export function parseKubeconfig(text: string, path: string): Record<'document' |
     const document = (parseYaml(text)[0]?.value ?? {}) as Fields;
     const entry = (kind: string, name: unknown): Fields => {
       const list = document[`${kind}s`];
-      return (Array.isArray(list) && list.find((each) => each?.name === (name ?? ''))?.[kind]) || {};
+      if (!Array.isArray(list)) return {};
+      const named = list.find((each) => each?.name === (name ?? ''));
+      return named?.[kind] || {};
     };
     const context = entry('context', document['current-context']);
     return { document, cluster: entry('cluster', context['cluster']), user: entry('user', context['user']) };
@@ -39,6 +42,24 @@ async function load({ host }: Startup, path: string) {
   return parseKubeconfig(text, path);
 }
 
+/** Reads the file that the field `name` refers to, or else the embedded field `name`-data. */
+async function readPem(startup: Startup, fields: Fields, name: string): Promise<string> {
+  const path = fields[name];
+  if (path) return readFile(startup, String(path), `invalid configuration: unable to read ${name}: `);
+  const embedded = fields[`${name}-data`] ?? '';
+  return textOfBase64(String(embedded));
+}
+
+/** Rejects when the container ends. */
+async function retryForever({ host, clock }: Startup, component: string, server: URL, error: string): Promise<never> {
+  const lease = `${server.origin}/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${component}`;
+  const message = `error retrieving resource lock kube-system/${component}: Get "${lease}": ${error}`;
+  while (true) {
+    host.log(klog(clock, 'E', 'leaderelection.go', message));
+    await sleep(clock, retryInterval, host.signal);
+  }
+}
+
 /**
  * Resolves with a bearer token if the kubeconfig's user is not the component's usual one. If the server is wrong, it
  * logs connection errors until the container ends, as the real component would.
@@ -48,38 +69,29 @@ export async function readCredentials(
   component: string,
   path: string | undefined,
 ): Promise<string | undefined> {
-  const { flags, host, clock, pki } = startup;
-  for (const flag of ['authentication-kubeconfig', 'authorization-kubeconfig'])
+  const { flags, clock, pki } = startup;
+  for (const flag of ['authentication-kubeconfig', 'authorization-kubeconfig']) {
     for (const file of flags.list(flag)) await load(startup, file);
+  }
   if (!path) throw new Error(noConfiguration);
   const { cluster, user } = await load(startup, path);
   if (!cluster['server']) throw new Error(noConfiguration);
-  const pem = async (fields: Fields, name: string) =>
-    fields[name]
-      ? readFile(startup, String(fields[name]), `invalid configuration: unable to read ${name}: `)
-      : textOfBase64(String(fields[`${name}-data`] ?? ''));
 
   const ca = pki.authority.certificate;
   const url = parseUrl(flags.string('master') ?? String(cluster['server']));
-  const trusts =
-    cluster['insecure-skip-tls-verify'] || includesCertificate(await pem(cluster, 'certificate-authority'), ca);
+  const trustsServer =
+    cluster['insecure-skip-tls-verify'] ||
+    includesCertificate(await readPem(startup, cluster, 'certificate-authority'), ca);
   const hostExists = url.hostname === advertiseAddress.address || nodeAt(startup, url) !== undefined;
-  const error = dialError(url, hostExists, advertiseAddress.port) ?? (trusts ? undefined : unknownAuthority);
-  while (error) {
-    const lease = `${url.origin}/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${component}`;
-    host.log(
-      klog(
-        clock,
-        'E',
-        'leaderelection.go',
-        `error retrieving resource lock kube-system/${component}: Get "${lease}": ${error}`,
-      ),
-    );
-    await sleep(clock, 5000, host.signal);
-  }
+  const error = dialError(url, hostExists, advertiseAddress.port);
+  if (error) await retryForever(startup, component, url, error);
+  if (!trustsServer) await retryForever(startup, component, url, unknownAuthority);
 
   if (user['token']) return String(user['token']);
-  const proof = await proofOf(await pem(user, 'client-certificate'), await pem(user, 'client-key'));
+  const certificate = await readPem(startup, user, 'client-certificate');
+  const key = await readPem(startup, user, 'client-key');
+  const proof = await proofOf(certificate, key);
+  const identity = await userOfProof(proof, ca, validationDates(clock));
   // The usual user has a static token, which saves verifying a certificate on every request.
-  return (await userOfProof(proof, ca, validationDates(clock)))?.user === `system:${component}` ? undefined : proof;
+  return identity?.user === `system:${component}` ? undefined : proof;
 }
