@@ -39,22 +39,33 @@ async function open({ kube: { io }, flags }: CommandContext, name: string) {
   const path = isKubeconfig ? `${kubernetesDir}/${name}` : `${base}.crt`;
   const content = await read(path);
   if (content === undefined) return undefined;
-  const config = isKubeconfig && parseKubeconfig(content, path);
+
+  const config = isKubeconfig ? parseKubeconfig(content, path) : undefined;
   const pem = config ? textOfBase64(String(config.user['client-certificate-data'] ?? '')) : content;
   const certificate = parseCertificate(pem);
-  if (!certificate)
+  if (!certificate) {
     throw new Error(`failed to load ${path}: data does not contain any valid RSA or ECDSA certificates`);
+  }
   return {
     pem,
     certificate,
     readKey: () => read(`${base}.key`),
     async replace(pair: KeyPairPem) {
-      if (config) Object.assign(config.user, embeddedPair(pair));
-      else await io.files.write?.(`${base}.key`, pair.key);
-      await io.files.write?.(path, config ? toYaml(config.document) : pair.certificate);
+      if (config) {
+        Object.assign(config.user, embeddedPair(pair));
+        await io.files.write?.(path, toYaml(config.document));
+      } else {
+        await io.files.write?.(`${base}.key`, pair.key);
+        await io.files.write?.(path, pair.certificate);
+      }
     },
   };
 }
+
+const utcDate = /^\w+, (?<day>\d+) (?<month>\w+) (?<year>\d+) (?<time>\d+:\d+).*/;
+
+/** Such as "Jan 02, 2027 15:04 UTC". */
+const formatExpiry = (date: Date) => date.toUTCString().replace(utcDate, '$<month> $<day>, $<year> $<time> UTC');
 
 const checkExpiration: Command = {
   use: 'check-expiration',
@@ -63,23 +74,28 @@ const checkExpiration: Command = {
   async run(context) {
     const { kube } = context;
     const isExternal = new Map<string, boolean>();
+
+    /** Without `ca`, the row is that of a CA. Those are read first, because they fill `isExternal`. */
     const row = async (name: string, ca?: string) => {
       const found = await open(context, name);
-      if (!found) return `!MISSING! ${displayName(name)}\t\t\t${ca ? '\t' : ''}`;
+      if (!found) {
+        const emptyCells = '\t'.repeat(ca ? 4 : 3);
+        return `!MISSING! ${displayName(name)}${emptyCells}`;
+      }
       if (!ca) isExternal.set(name, (await found.readKey()) === undefined);
       const { notAfter } = found.certificate;
-      return [
-        displayName(name),
-        notAfter.toUTCString().replace(/^\w+, (\d+) (\w+) (\d+ \d+:\d+).*/, '$2 $1, $3 UTC'),
-        shortHumanDuration(notAfter.getTime() - kube.io.clock.now()),
-        ...(ca ? [displayName(ca)] : []),
-        isExternal.get(ca ?? name) ? 'yes' : 'no',
-      ].join('\t');
+      const residualTime = shortHumanDuration(notAfter.getTime() - kube.io.clock.now());
+      const cells = [displayName(name), formatExpiry(notAfter), residualTime];
+      if (ca) cells.push(displayName(ca));
+      cells.push(isExternal.get(ca ?? name) ? 'yes' : 'no');
+      return cells.join('\t');
     };
+
     const authorities = await Promise.all(authorityNames.map((name) => row(name)));
+    const certificates = await Promise.all(Object.entries(managedCertificates).map(([name, { ca }]) => row(name, ca)));
     const lines = [
       'CERTIFICATE\tEXPIRES\tRESIDUAL TIME\tCERTIFICATE AUTHORITY\tEXTERNALLY MANAGED',
-      ...(await Promise.all(Object.entries(managedCertificates).map(([name, { ca }]) => row(name, ca)))),
+      ...certificates,
       '',
       'CERTIFICATE AUTHORITY\tEXPIRES\tRESIDUAL TIME\tEXTERNALLY MANAGED',
       ...authorities,
@@ -105,9 +121,16 @@ export async function renew(context: CommandContext, name: string): Promise<unde
   const { kube } = context;
   const label = `certificate ${displayName(name)}`;
   const existing = await open(context, name);
-  if (!existing) return void kube.out(`MISSING! ${label}\n`);
+  if (!existing) {
+    kube.out(`MISSING! ${label}\n`);
+    return;
+  }
   const authority = await loadAuthority(context, name);
-  if (!authority) return void kube.out(`Detected external CA, ${label} can't be renewed\n`);
+  if (!authority) {
+    kube.out(`Detected external CA, ${label} can't be renewed\n`);
+    return;
+  }
+
   const pair = await withCrypto(() => authority.issue(profileOf(existing.certificate)));
   kube.signal?.throwIfAborted();
   await existing.replace(pair);
@@ -142,7 +165,9 @@ export const certs: Command = {
     {
       use: 'certificate-key',
       short: 'Print a random key for --upload-certs',
-      run: async ({ kube }) => void kube.out(`${newCertificateKey()}\n`),
+      async run({ kube }) {
+        kube.out(`${newCertificateKey()}\n`);
+      },
     },
     checkExpiration,
     {

@@ -28,7 +28,7 @@ const printDefaults: Command = {
   async run(context) {
     const { kubernetesVersion } = (await readInitOptions(context)).configuration;
     const cluster = { ...baseConfiguration, kubernetesVersion, apiServer: {}, controllerManager: {}, scheduler: {} };
-    return void context.kube.out(`${toYaml(initDefaults)}---\n${toYaml(cluster)}`);
+    context.kube.out(`${toYaml(initDefaults)}---\n${toYaml(cluster)}`);
   },
 };
 
@@ -39,7 +39,7 @@ const validate: Command = {
   async run(context) {
     if (!context.flags.string('config')) throw new Error('the --config flag is mandatory');
     await readInitOptions(context, true);
-    return void context.kube.out('ok\n');
+    context.kube.out('ok\n');
   },
 };
 
@@ -52,7 +52,10 @@ const listImages: Command = {
   use: 'list',
   short: "List the images of the control plane and CoreDNS. Drydock's kube-proxy and pod sandboxes need none",
   flags: [configFlag, versionFlag],
-  run: async (context) => void context.kube.out(`${(await imagesOf(context)).join('\n')}\n`),
+  async run(context) {
+    const images = await imagesOf(context);
+    context.kube.out(`${images.join('\n')}\n`);
+  },
 };
 
 const pullImages: Command = {

@@ -74,39 +74,64 @@ export const shapes: Record<string, Shape> = {
   },
 };
 
-const typeOf = (value: unknown) => (Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool'));
+/** The name of a value's type in Go's JSON errors. */
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  return typeof value === 'boolean' ? 'bool' : typeof value;
+}
 
 /** Converts a document to v1beta4, without its empty and unknown fields. Throws if a value has the wrong type. */
 export function decodeFields(document: Record<string, unknown>, kind: string) {
-  const [unknown, ineffective]: [string[], string[]] = [[], []];
+  const unknown: string[] = [];
+  const ineffective: string[] = [];
+  // In v1beta3, extra arguments are a map instead of a list.
   const hasArgumentMaps = String(document['apiVersion']).endsWith('v1beta3');
 
-  function decode(value: unknown, shape: Shape, path: string): unknown {
-    if (shape === null) {
-      if (!isObject(value) || Object.keys(value).length > 0) ineffective.push(path);
+  function checkType(value: unknown, expected: string, path: string, goType = expected): void {
+    if (typeOf(value) === expected) return;
+    throw new Error(`json: cannot unmarshal ${typeOf(value)} into Go struct field ${kind}.${path} of type ${goType}`);
+  }
+
+  function argumentList(value: unknown, path: string): unknown {
+    if (!hasArgumentMaps) {
+      checkType(value, 'array', path, '[]v1beta4.Arg');
       return value;
     }
-    const isMap = shape === args && hasArgumentMaps;
-    if (typeOf(value) !== (isMap ? 'object' : typeOf(shape))) {
-      const type = isMap ? 'map[string]string' : shape === args ? '[]v1beta4.Arg' : typeOf(shape);
-      throw new Error(`json: cannot unmarshal ${typeOf(value)} into Go struct field ${kind}.${path} of type ${type}`);
-    }
-    if (Array.isArray(shape)) {
-      const items = isMap ? Object.entries(value as object).map(([name, value]) => ({ name, value })) : value;
-      return (items as unknown[]).map((item, i) => decode(item ?? {}, shape[0]!, `${path}[${i}]`));
-    }
-    if (typeof shape !== 'object') {
-      if (shape && value !== shape) ineffective.push(path);
-      return shape || value;
-    }
+    checkType(value, 'object', path, 'map[string]string');
+    return Object.entries(value as object).map(([name, value]) => ({ name, value }));
+  }
+
+  function decodeObject(object: object, shape: Record<string, Shape>, path: string) {
     const fields: Record<string, unknown> = {};
-    for (const [name, child] of Object.entries(value as object)) {
+    for (const [name, child] of Object.entries(object)) {
       const childPath = path ? `${path}.${name}` : name;
+      // An argument, a variable or a taint can have an empty value.
+      const isUnset = child === null || (child === '' && name !== 'value');
       if (!Object.hasOwn(shape, name)) unknown.push(childPath);
-      else if (child !== null && (child !== '' || name === 'value'))
-        fields[name] = decode(child, shape[name]!, childPath);
+      else if (!isUnset) fields[name] = decode(child, shape[name]!, childPath);
     }
     return fields;
+  }
+
+  function decode(written: unknown, shape: Shape, path: string): unknown {
+    const value = shape === args ? argumentList(written, path) : written;
+    if (shape === null) {
+      const isEmptyObject = isObject(value) && Object.keys(value).length === 0;
+      if (!isEmptyObject) ineffective.push(path);
+      return value;
+    }
+
+    checkType(value, typeOf(shape), path);
+    if (Array.isArray(shape)) {
+      const itemShape = shape[0]!;
+      return (value as unknown[]).map((item, i) => decode(item ?? {}, itemShape, `${path}[${i}]`));
+    }
+    if (typeof shape === 'object') return decodeObject(value as object, shape, path);
+
+    const acceptsAnyValue = !shape;
+    if (acceptsAnyValue) return value;
+    if (value !== shape) ineffective.push(path);
+    return shape;
   }
 
   return { fields: decode(document, shapes[kind]!, '') as Record<string, unknown>, unknown, ineffective };

@@ -13,8 +13,80 @@ import { configurationObjects } from '../files/objects.ts';
 import { decodeFields, shapes } from './config-fields.ts';
 import { createOrUpdate } from './host.ts';
 
+type Document = Record<string, unknown>;
+
 /** A file's documents by kind. */
-export type Documents = Record<string, Record<string, unknown> | undefined>;
+export type Documents = Record<string, Document | undefined>;
+
+interface TypeMeta {
+  apiVersion: string;
+  group: string;
+  version: string;
+  kind: string;
+}
+
+interface Reporter {
+  warn(message: string): void;
+  /** Reports what upstream's strict decoding rejects. */
+  reject(message: string): void;
+}
+
+interface Decoded {
+  fields: Document;
+  /** The paths of the fields that have no effect in Drydock. */
+  ineffective: string[];
+}
+
+function readTypeMeta(document: Document): TypeMeta {
+  const apiVersion = String(document['apiVersion'] ?? '');
+  const kind = String(document['kind'] ?? '');
+  const parts = apiVersion.split('/');
+  const group = parts.at(-2) ?? '';
+  const version = parts.at(-1) ?? '';
+  if (!apiVersion || !kind) {
+    throw new Error(
+      `invalid configuration for GroupVersionKind ${group}/${version}, Kind=${kind}: kind and apiVersion is mandatory information that must be specified`,
+    );
+  }
+  return { apiVersion, group, version, kind };
+}
+
+const formatType = ({ group, version, kind }: TypeMeta) =>
+  `schema.GroupVersionKind{Group:"${group}", Version:"${version}", Kind:"${kind}"}`;
+
+function decodeKubeadmKind(document: Document, type: TypeMeta, { warn, reject }: Reporter): Decoded {
+  const { apiVersion, version, kind } = type;
+  const spec = `API spec: "${apiVersion}" (kind: "${kind}"). Please use ${kubeadmApiVersion}`;
+  if (version === 'v1beta3') warn(`your configuration file uses a deprecated ${spec}`);
+  else if (version !== 'v1beta4') throw new Error(`your configuration file uses an old ${spec}`);
+
+  const context = `error unmarshaling configuration ${formatType(type)}`;
+  const { fields, unknown, ineffective } = withErrorContext(context, () => decodeFields(document, kind));
+  if (unknown.length > 0) {
+    const problems = unknown.map((path) => `unknown field "${path}"`).join(', ');
+    reject(`${context}: strict decoding error: ${problems}`);
+  }
+  return { fields: { ...fields, apiVersion: kubeadmApiVersion }, ineffective };
+}
+
+/** Undefined for a kind that is ignored. */
+function decodeDocument(document: Document, type: TypeMeta, reporter: Reporter): Decoded | undefined {
+  const { apiVersion, group, kind } = type;
+  if (group === 'kubeadm.k8s.io' && Object.hasOwn(shapes, kind)) return decodeKubeadmKind(document, type, reporter);
+  if (kind === 'KubeletConfiguration') {
+    const ineffective = ineffectiveFields(decodeConfiguration(JSON.stringify(document)));
+    return { fields: document, ineffective };
+  }
+  if (kind === 'KubeProxyConfiguration') {
+    const ineffective = Object.keys(document).filter((field) => !['apiVersion', 'kind', 'mode'].includes(field));
+    return { fields: document, ineffective };
+  }
+
+  const isKnown = apiVersion === kubeadmApiVersion && ['ResetConfiguration', 'UpgradeConfiguration'].includes(kind);
+  if (isKnown) reporter.warn(`Drydock ignores a ${kind}`);
+  else reporter.reject(`unknown configuration ${formatType(type)}`);
+  return undefined;
+}
 
 /** With `strict`, what upstream's strict decoding rejects is an error instead of a warning. */
 export function decodeDocuments(values: unknown[], warn: (message: string) => void, strict = false): Documents {
@@ -25,52 +97,33 @@ export function decodeDocuments(values: unknown[], warn: (message: string) => vo
   };
   for (const value of values.filter(Boolean)) {
     const document = isObject(value) ? value : {};
-    const [apiVersion, kind] = [String(document['apiVersion'] ?? ''), String(document['kind'] ?? '')];
-    const [version, group = ''] = apiVersion.split('/').reverse();
-    const type = `schema.GroupVersionKind{Group:"${group}", Version:"${version}", Kind:"${kind}"}`;
-    const spec = `API spec: "${apiVersion}" (kind: "${kind}"). Please use ${kubeadmApiVersion}`;
-    if (!apiVersion || !kind)
-      throw new Error(
-        `invalid configuration for GroupVersionKind ${group}/${version}, Kind=${kind}: kind and apiVersion is mandatory information that must be specified`,
-      );
-    if (Object.hasOwn(documents, kind))
+    const type = readTypeMeta(document);
+    const { kind } = type;
+    if (Object.hasOwn(documents, kind)) {
       throw new Error(`invalid configuration: kind "${kind}" is specified twice in YAML file`);
-    let withoutEffect: string[] = [];
-    if (group === 'kubeadm.k8s.io' && Object.hasOwn(shapes, kind)) {
-      if (version === 'v1beta3') warn(`your configuration file uses a deprecated ${spec}`);
-      else if (version !== 'v1beta4') throw new Error(`your configuration file uses an old ${spec}`);
-      const context = `error unmarshaling configuration ${type}`;
-      const { fields, unknown, ineffective } = withErrorContext(context, () => decodeFields(document, kind));
-      if (unknown.length > 0)
-        reject(`${context}: strict decoding error: ${unknown.map((path) => `unknown field "${path}"`).join(', ')}`);
-      documents[kind] = { ...fields, apiVersion: kubeadmApiVersion };
-      withoutEffect = ineffective;
-    } else if (kind === 'KubeletConfiguration') {
-      withoutEffect = ineffectiveFields(decodeConfiguration(JSON.stringify(document)));
-      documents[kind] = document;
-    } else if (kind === 'KubeProxyConfiguration') {
-      withoutEffect = Object.keys(document).filter((field) => !['apiVersion', 'kind', 'mode'].includes(field));
-      documents[kind] = document;
-    } else if (apiVersion === kubeadmApiVersion && /^(Reset|Upgrade)Configuration$/.test(kind))
-      warn(`Drydock ignores a ${kind}`);
-    else reject(`unknown configuration ${type}`);
-    if (withoutEffect.length > 0)
-      warn(`these fields of the ${kind} have no effect in Drydock: ${withoutEffect.join(', ')}`);
+    }
+
+    const decoded = decodeDocument(document, type, { warn, reject });
+    if (!decoded) continue;
+    documents[kind] = decoded.fields;
+    if (decoded.ineffective.length > 0) {
+      warn(`these fields of the ${kind} have no effect in Drydock: ${decoded.ineffective.join(', ')}`);
+    }
   }
   return documents;
 }
 
 const valuesOf = (text: string) => parseYaml(text).map(({ value }) => value);
 
-export const warner =
-  ({ kube }: CommandContext) =>
-  (message: string) =>
-    kube.err(`[config] WARNING: ${message}\n`);
+export function warner({ kube }: CommandContext) {
+  return (message: string) => kube.err(`[config] WARNING: ${message}\n`);
+}
 
 export async function readConfigFile(context: CommandContext, path: string, strict = false): Promise<Documents> {
   const content = await context.kube.io.files.read(path);
-  if (content === undefined)
+  if (content === undefined) {
     throw new Error(`unable to read config from "${path}" : open ${path}: no such file or directory`);
+  }
   const text = typeof content === 'string' ? content : new TextDecoder().decode(content);
   return decodeDocuments(valuesOf(text), warner(context), strict);
 }
@@ -79,10 +132,11 @@ export async function fetchConfiguration(context: CommandContext, client: ApiCli
   const { data } = await client.json<ConfigMap>('/api/v1/namespaces/kube-system/configmaps/kubeadm-config');
   const values = valuesOf(data?.['ClusterConfiguration'] ?? '');
   const stored = decodeDocuments(values, warner(context))['ClusterConfiguration'];
-  if (!stored)
+  if (!stored) {
     throw new Error(
       'unexpected error when reading kubeadm-config ConfigMap: ClusterConfiguration key value pair missing',
     );
+  }
   return applyMergePatch(baseConfiguration, stored) as ClusterConfiguration;
 }
 

@@ -14,10 +14,12 @@ import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import { parseCertificate } from '../files/certificates.ts';
 
+const tokenFormat = /^(?<id>[a-z0-9]{6})\.(?<key>[a-z0-9]{16})$/;
+/** The same format, as upstream's errors print it. */
 export const tokenPattern = String.raw`"\\A([a-z0-9]{6})\\.([a-z0-9]{16})\\z"`;
 
 export function parseToken(token: string) {
-  const [, id, key] = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(token) ?? [];
+  const { id, key } = tokenFormat.exec(token)?.groups ?? {};
   if (!id || !key) throw new Error(`the bootstrap token ${JSON.stringify(token)} was not of the form ${tokenPattern}`);
   return { id, key };
 }
@@ -29,7 +31,8 @@ export async function readClusterInfo(client: ApiClient) {
   const ca = textOfBase64(String(cluster['certificate-authority-data'] ?? ''));
   const publicKey = parseCertificate(ca)?.publicKey.rawData;
   if (!publicKey) throw new Error('the cluster-info ConfigMap has no CA certificate');
-  const hash = `sha256:${hexOf(new Uint8Array(await withCrypto((subtle) => subtle.digest('SHA-256', publicKey))))}`;
+  const digest = await withCrypto((subtle) => subtle.digest('SHA-256', publicKey));
+  const hash = `sha256:${hexOf(new Uint8Array(digest))}`;
   return { data, kubeconfig, server: String(cluster['server']), ca, hash };
 }
 
@@ -45,15 +48,22 @@ export async function discover(io: KubectlIo, endpoint: string, tokenText: strin
   for (let waited = 0; waited < signatureWaitSeconds; waited++) {
     const info = await readClusterInfo(anonymous);
     const signature = info.data[`jws-kubeconfig-${token.id}`];
-    if (!signature) await sleep(io.clock, 1000, io.signal);
-    else if (signature !== (await signDetached(info.kubeconfig, token)))
+    if (!signature) {
+      await sleep(io.clock, 1000, io.signal);
+      continue;
+    }
+
+    if (signature !== (await signDetached(info.kubeconfig, token))) {
       throw tokenError("failed to verify JWS signature of received cluster info object, can't trust this API Server");
-    else if (pins.length > 0 && !pins.some((pin) => pin.toLowerCase() === info.hash))
+    }
+    const isPinned = pins.some((pin) => pin.toLowerCase() === info.hash);
+    if (pins.length > 0 && !isPinned) {
       throw new ExplainedError(
         `cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "${info.hash}" are pinned`,
         wrongCaHash,
       );
-    else return info;
+    }
+    return info;
   }
   throw tokenError(`could not find a JWS signature in the cluster-info ConfigMap for token ID "${token.id}"`);
 }

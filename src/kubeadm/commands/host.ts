@@ -43,15 +43,17 @@ export function requireControlPlane(io: KubeadmIo): NodeClient {
 /** The client of --kubeconfig, or else of one of the node's kubeconfigs. */
 export async function adminClient({ kube: { io }, flags }: CommandContext, name = 'admin.conf'): Promise<ApiClient> {
   const kubeconfig = flags.string('kubeconfig') || `${kubernetesDir}/${name}`;
-  if ((await io.files.read(kubeconfig)) === undefined)
+  if ((await io.files.read(kubeconfig)) === undefined) {
     throw new Error(`failed to load admin kubeconfig: open ${kubeconfig}: no such file or directory`);
+  }
   return (await connect({ ...io, kubeconfig }, flags)).client;
 }
 
 export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Promise<void> {
   for (const body of objects) {
     const { resource: plural, ...rest } = resourceOf(body);
-    const [resource, { namespace, name }] = [{ plural, ...rest }, body.metadata];
+    const resource = { plural, ...rest };
+    const { namespace, name } = body.metadata;
     await client.json(collectionPath(resource, namespace), { method: 'POST', body }).catch((error) => {
       if (!isReason(error, 'AlreadyExists')) throw error;
       return client.json(objectPath(resource, namespace, name), { method: 'PUT', body });
@@ -62,8 +64,8 @@ export async function createOrUpdate(client: ApiClient, objects: Manifest[]): Pr
 /** Why the node cannot connect to an API server at HOST:PORT, if it cannot. HOST may be a name in its /etc/hosts. */
 export async function endpointError(io: KubeadmIo, node: NodeClient, endpoint: string) {
   const url = parseUrl(endpoint);
-  url.hostname =
-    lookUpHost(new TextDecoder().decode(await node.files.read('/etc/hosts')), url.hostname) ?? url.hostname;
+  const hostsFile = new TextDecoder().decode(await node.files.read('/etc/hosts'));
+  url.hostname = lookUpHost(hostsFile, url.hostname) ?? url.hostname;
   const host = isLoopback(url.hostname) ? node.name : url.hostname;
   const server = controlPlaneNodes(requirePreset(io).config).find(({ name, ip }) => [name, ip].includes(host));
   const exists = server !== undefined || host === advertiseAddress.address;
@@ -78,7 +80,8 @@ export const isKubeletRunning = (node: NodeClient): Promise<boolean> =>
 
 export async function confirm(kube: Kube, action: string): Promise<boolean> {
   kube.out(`[${action}] Are you sure you want to proceed? [y/N]: `);
-  for await (const line of linesOf(new Response(kube.io.stdin), kube.signal)) return /^y(es)?$/i.test(line.trim());
+  const input = linesOf(new Response(kube.io.stdin), kube.signal);
+  for await (const firstLine of input) return /^y(es)?$/i.test(firstLine.trim());
   return false;
 }
 

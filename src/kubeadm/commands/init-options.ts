@@ -1,28 +1,22 @@
 // The settings of `kubeadm init`: its flags or its --config file, with defaults, validated as upstream does.
 
 import type { Taint } from '../../api/generated/types.ts';
-import { isDns1123Subdomain, isWildcardDns1123Subdomain } from '../../api/names.ts';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
-import { parseDuration } from '../../api/time.ts';
-import { isIpv6Address, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 import { bool, duration, type FlagSpec, type Flags, int, strings, text } from '../../command/flags.ts';
 import type { CommandContext } from '../../kubectl/cli/command.ts';
 import { versionOf } from '../../kubectl/commands/version.ts';
 import { decodeDefaults } from '../../kubelet/service/configuration.ts';
-import { joinErrors } from '../../lib/errors.ts';
 import { addressText, subnetOf } from '../../network/subnet.ts';
-import { proxyModes } from '../../proxy/backend.ts';
 import {
   baseConfiguration,
-  type ClusterConfiguration,
   type ComponentOverrides,
   defaultConfiguration,
   kubeadmApiVersion,
 } from '../files/configuration.ts';
 import type { KubeadmIo } from '../io.ts';
 import { type Documents, decodeDocuments, readConfigFile, warner } from './config.ts';
-import { parseToken } from './discovery.ts';
 import { criSocketFlag } from './host.ts';
+import { validateInitOptions } from './init-validation.ts';
 import { ignoreErrorsFlag } from './preflight.ts';
 import { checkControlPlaneVersion, checkReleased, resolveVersion } from './version-policy.ts';
 
@@ -82,70 +76,35 @@ const allowedWithConfig =
 export async function readConfigFlag(context: CommandContext, strict = false): Promise<Documents> {
   const { flags } = context;
   const path = flags.string('config');
-  const mixed = [...new Set(flags.given.map(([name]) => name))].filter((name) => !allowedWithConfig.test(name));
-  if (path && mixed.length > 0) throw new Error(`can not mix '--config' with arguments [${mixed.sort().join(' ')}]`);
-  return path ? await readConfigFile(context, path, strict) : {};
+  if (!path) return {};
+
+  const given = new Set(flags.given.map(([name]) => name));
+  const mixed = [...given].filter((name) => !allowedWithConfig.test(name)).sort();
+  if (mixed.length > 0) throw new Error(`can not mix '--config' with arguments [${mixed.join(' ')}]`);
+  return await readConfigFile(context, path, strict);
 }
 
+function flagValue(flags: Flags, { name, kind }: FlagSpec): unknown {
+  if (kind === 'strings') return flags.list(name);
+  if (kind === 'bool') return flags.bool(name);
+  if (kind === 'int') return flags.int(name);
+  return flags.string(name);
+}
+
+/** Builds a configuration document from the flags that were given. The keys of `fields` are dotted paths. */
 export function documentOf(flags: Flags, kind: string, fields: Record<string, FlagSpec>): unknown {
   let document: unknown = { apiVersion: kubeadmApiVersion, kind };
-  for (const [path, { name, kind }] of Object.entries(fields)) {
-    if (!flags.changed(name)) continue;
-    const value = flags[kind === 'strings' ? 'list' : kind === 'bool' || kind === 'int' ? kind : 'string'](name);
-    const patch = path.split('.').reduceRight<unknown>((child, key) => ({ [key]: child }), value);
+  for (const [path, spec] of Object.entries(fields)) {
+    if (!flags.changed(spec.name)) continue;
+    let patch = flagValue(flags, spec);
+    for (const key of path.split('.').reverse()) patch = { [key]: patch };
     document = applyMergePatch(document, patch);
   }
   return document;
 }
 
-function subnetProblem(subnet: string, isPods: boolean): string | false {
-  const cidrs = subnet.split(',').map((each) => parseCidrBlock(each));
-  if (cidrs.includes(undefined)) return "couldn't parse subnet";
-  const { ip, bits } = cidrs[0]!;
-  if (cidrs.length > 1 || isIpv6Address(ip)) return 'Drydock supports one IPv4 subnet only';
-  if (bits > 28) return `subnet with ${2 ** (32 - bits)} address(es) is too small, the minimum is ${isPods ? 14 : 10}`;
-  if (!isPods)
-    return bits < 12 && 'specified service subnet is too large; for 32-bit addresses, the mask must be >= 12';
-  if (bits > 24) return `the size of pod subnet with mask ${bits} is smaller than the size of node subnet with mask 24`;
-  return bits < 8 && `pod subnet mask (${bits}) and node-mask (24) difference is greater than 16`;
-}
-
-function validate(configuration: ClusterConfiguration, init: InitConfiguration, proxyMode: string | undefined): void {
-  const { apiServer, controllerManager, scheduler, networking, etcd, controlPlaneEndpoint: endpoint } = configuration;
-  const address = init.localAPIEndpoint?.advertiseAddress;
-  if (address && !parseIp(address))
-    throw new Error(`couldn't use "${address}" as "apiserver-advertise-address", must be ipv4 or ipv6 address`);
-  const [, host = '', port = '6443'] = /^([^:]*)(?::(.*))?$/.exec(endpoint ?? '') ?? [];
-  if (!/^\d+$/.test(port) || Number(port) < 1 || Number(port) > 65_535)
-    throw new Error(`hostport ${endpoint}: port ${port} must be a valid number between 1 and 65535, inclusive`);
-  if (endpoint && isDns1123Subdomain(host).length > 0)
-    throw new Error(
-      `hostport ${endpoint}: host '${host}' must be a valid IP address or a valid RFC-1123 DNS subdomain`,
-    );
-  if ('external' in etcd) throw new Error("etcd.external is not supported by Drydock's kubeadm");
-
-  const errors: string[] = [];
-  const check = (path: string, value: string | undefined, problem: string | false | undefined) =>
-    problem && errors.push(`${path}: Invalid value: ${JSON.stringify(value ?? '')}: ${problem}`);
-  const { dnsDomain, podSubnet, serviceSubnet } = networking;
-  check('networking.dnsDomain', dnsDomain, isDns1123Subdomain(dnsDomain)[0]);
-  check('networking.serviceSubnet', serviceSubnet, subnetProblem(serviceSubnet, false));
-  check('networking.podSubnet', podSubnet, podSubnet && subnetProblem(podSubnet, true));
-  for (const name of apiServer?.certSANs ?? [])
-    if (!parseIp(name) && isDns1123Subdomain(name).length > 0 && isWildcardDns1123Subdomain(name).length > 0)
-      check('apiServer.certSANs', name, 'altname is not a valid IP address or DNS label');
-  for (const [path, component] of Object.entries({ apiServer, controllerManager, scheduler, 'etcd.local': etcd.local }))
-    for (const [i, { name }] of (component?.extraArgs ?? []).entries())
-      check(`${path}.extraArgs`, `index ${i}`, !name && 'argument has no name');
-  check('etcd.local.dataDir', etcd.local.dataDir, !etcd.local.dataDir.startsWith('/') && 'path is not absolute');
-  for (const { token, ttl = '0' } of init.bootstrapTokens) {
-    if (token) parseToken(token);
-    check('bootstrapTokens.ttl', ttl, parseDuration(ttl) === undefined && 'must be a duration, such as 24h');
-  }
-  if (proxyMode && !proxyModes.some((mode) => mode === proxyMode))
-    check('mode', proxyMode, `Drydock's kube-proxy has the modes ${proxyModes.join(', ')}`);
-  if (errors.length > 0) throw new Error(joinErrors(errors));
-}
+/** The DNS Service has the tenth IP address of the Service subnet. */
+const dnsAddressOffset = 10;
 
 /** A cluster that the page initialized supplies its own networking and endpoint as the defaults. */
 export async function readInitOptions(context: CommandContext, strict = false) {
@@ -155,8 +114,12 @@ export async function readInitOptions(context: CommandContext, strict = false) {
     [documentOf(flags, 'ClusterConfiguration', clusterFlags), documentOf(flags, 'InitConfiguration', nodeFlags)],
     warner(context),
   );
-  const merge = <T>(defaults: T, kind: string) =>
-    [file[kind] ?? {}, given[kind] ?? {}].reduce<unknown>(applyMergePatch, defaults) as T;
+
+  /** Flags override the file, which overrides the defaults. */
+  function merge<T>(defaults: T, kind: string): T {
+    const withFile = applyMergePatch(defaults, file[kind] ?? {});
+    return applyMergePatch(withFile, given[kind] ?? {}) as T;
+  }
 
   const io: KubeadmIo = kube.io;
   const config = io.cluster?.config;
@@ -166,14 +129,15 @@ export async function readInitOptions(context: CommandContext, strict = false) {
   configuration.kubernetesVersion = resolveVersion(configuration.kubernetesVersion, own);
   checkControlPlaneVersion(own, configuration.kubernetesVersion);
   checkReleased(configuration.kubernetesVersion);
+
   const description = "The default bootstrap token generated by 'kubeadm init'.";
   const bootstrapTokens = [{ token: flags.string('token'), ttl: flags.string('token-ttl') || '24h', description }];
   const init = merge<InitConfiguration>({ bootstrapTokens }, 'InitConfiguration');
   const kubeProxyMode = String(file['KubeProxyConfiguration']?.['mode'] ?? '') || undefined;
-  validate(configuration, init, kubeProxyMode);
+  validateInitOptions(configuration, init, kubeProxyMode);
 
   const { dnsDomain: clusterDomain, serviceSubnet } = configuration.networking;
-  const clusterDNS = [addressText(subnetOf(serviceSubnet).first + 10)];
+  const clusterDNS = [addressText(subnetOf(serviceSubnet).first + dnsAddressOffset)];
   const kubelet = merge<object>({ ...decodeDefaults(), clusterDNS, clusterDomain }, 'KubeletConfiguration');
   return { configuration, init, kubelet, kubeProxyMode };
 }

@@ -31,40 +31,59 @@ export const joinFlags = [
   bool('discovery-token-unsafe-skip-ca-verification', 'Join without checking the CA'),
 ];
 
-/** A single `phase` that can use admin.conf needs no endpoint or token. */
+/** Any other phase, when run alone, can use admin.conf and needs no endpoint or token. */
+const phasesWithDiscovery = /^(preflight|kubelet-start)|download/;
+const hostAndPort = /^[\w.-]+:\d+$/;
+const caCertHash = /^sha256:[0-9a-f]{64}$/i;
+
+/** Reads how the node finds the cluster, verifies it and authenticates to it. */
+function readDiscovery({ flags, args }: CommandContext, file: JoinConfiguration, phase: string) {
+  const { bootstrapToken, tlsBootstrapToken } = file.discovery ?? {};
+  const endpoint = bootstrapToken?.apiServerEndpoint ?? args[0] ?? '';
+  const discoveryToken = bootstrapToken?.token ?? (flags.string('discovery-token') || flags.string('token'));
+  const token = tlsBootstrapToken || flags.string('tls-bootstrap-token') || flags.string('token') || discoveryToken;
+  const pins = bootstrapToken?.caCertHashes ?? flags.list('discovery-token-ca-cert-hash');
+  const discovery = { endpoint, discoveryToken, token, pins };
+  if (!endpoint && !phasesWithDiscovery.test(phase)) return discovery;
+
+  if (!endpoint || !discoveryToken) throw new Error('discovery: Invalid value: "": bootstrapToken or file must be set');
+  if (!hostAndPort.test(endpoint)) {
+    throw new Error(`discovery.bootstrapToken.apiServerEndpoint: Invalid value: "${endpoint}": must be HOST:PORT`);
+  }
+  parseToken(token);
+
+  const skipsVerification =
+    bootstrapToken?.unsafeSkipCAVerification ?? flags.bool('discovery-token-unsafe-skip-ca-verification');
+  if (pins.length === 0 && !skipsVerification) {
+    throw new Error(
+      'discovery.bootstrapToken: Invalid value: "": using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-unsafe-skip-ca-verification flag to continue',
+    );
+  }
+  if (!pins.every((pin) => caCertHash.test(pin))) {
+    throw new Error('invalid discovery token CA certificate hash: expected "sha256:" and 64 hexadecimal digits');
+  }
+  return discovery;
+}
+
 export async function readJoinOptions(context: CommandContext, phase = 'preflight') {
-  const { kube, flags, args } = context;
+  const { kube, flags } = context;
   const file: JoinConfiguration = (await readConfigFlag(context))['JoinConfiguration'] ?? {};
   if (file.dryRun) throw new Error("dryRun is not supported by Drydock's kubeadm join");
   const isControlPlane = flags.bool('control-plane') || file.controlPlane !== undefined;
   const node = isControlPlane ? requireControlPlane(kube.io) : requireNode(kube.io, 'node01');
-  const {
-    apiServerEndpoint: endpoint = args[0] ?? '',
-    token: discoveryToken = flags.string('discovery-token') || flags.string('token'),
-    caCertHashes: pins = flags.list('discovery-token-ca-cert-hash'),
-    unsafeSkipCAVerification = flags.bool('discovery-token-unsafe-skip-ca-verification'),
-  } = file.discovery?.bootstrapToken ?? {};
-  const token =
-    file.discovery?.tlsBootstrapToken || flags.string('tls-bootstrap-token') || flags.string('token') || discoveryToken;
-  if (endpoint || /^(preflight|kubelet-start)|download/.test(phase)) {
-    if (!endpoint || !discoveryToken)
-      throw new Error('discovery: Invalid value: "": bootstrapToken or file must be set');
-    if (!/^[\w.-]+:\d+$/.test(endpoint))
-      throw new Error(`discovery.bootstrapToken.apiServerEndpoint: Invalid value: "${endpoint}": must be HOST:PORT`);
-    parseToken(token);
-    if (pins.length === 0 && !unsafeSkipCAVerification)
-      throw new Error(
-        'discovery.bootstrapToken: Invalid value: "": using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-unsafe-skip-ca-verification flag to continue',
-      );
-    if (!pins.every((pin) => /^sha256:[0-9a-f]{64}$/i.test(pin)))
-      throw new Error('invalid discovery token CA certificate hash: expected "sha256:" and 64 hexadecimal digits');
+  const discovery = readDiscovery(context, file, phase);
+
+  // With the fields of `controlPlane` at the top level, the file has the layout that `nodeFlags` refers to.
+  const flattened = { ...file, ...file.controlPlane };
+  const settings = applyMergePatch(flattened, documentOf(flags, '', nodeFlags)) as InitConfiguration;
+  const { certificateKey, localAPIEndpoint, nodeRegistration = {}, skipPhases } = settings;
+  if (nodeRegistration.name && nodeRegistration.name !== node.name) {
+    throw new Error(`Drydock cannot rename ${node.name}`);
   }
-  const own = applyMergePatch({ ...file, ...file.controlPlane }, documentOf(flags, '', nodeFlags)) as InitConfiguration;
-  const { certificateKey, localAPIEndpoint, nodeRegistration = {}, skipPhases } = own;
-  if (![node.name, ''].includes(nodeRegistration.name ?? '')) throw new Error(`Drydock cannot rename ${node.name}`);
   checkCriSocket(nodeRegistration.criSocket);
   if (certificateKey) parseCertificateKey(certificateKey);
-  const ip = localAPIEndpoint?.advertiseAddress?.replace(/^0\.0\.0\.0$/, '') || node.ip;
-  const discovery = { endpoint, discoveryToken, token, pins };
+
+  const advertised = localAPIEndpoint?.advertiseAddress;
+  const ip = advertised && advertised !== '0.0.0.0' ? advertised : node.ip;
   return { ...discovery, node, ip, isControlPlane, certificateKey, nodeRegistration, skipPhases };
 }

@@ -17,10 +17,11 @@ import { fetchConfiguration } from './config.ts';
 import { discover } from './discovery.ts';
 import { connectEtcd } from './etcd.ts';
 import { adminClient, controlKubelet, endpointError } from './host.ts';
-import { markControlPlane, poll, waitForControlPlane, writeCertificates, writeManifests } from './init-phases.ts';
+import { markControlPlane, waitForControlPlane, writeCertificates, writeManifests } from './init-phases.ts';
 import { joinFlags, readJoinOptions } from './join-options.ts';
 import { fetchKubeletConfig } from './kubelet-config.ts';
 import { type Phase, phasedCommand } from './phase.ts';
+import { poll } from './poll.ts';
 import { checkControlPlaneNode, runChecks } from './preflight.ts';
 import { downloadCerts, sharedFiles } from './upload-certs.ts';
 import { checkControlPlaneVersion } from './version-policy.ts';
@@ -31,6 +32,7 @@ async function load(context: CommandContext, phase?: string) {
   const { kube } = context;
   const options = await readJoinOptions(context, phase);
   const { node, ip, endpoint, discoveryToken, token, pins } = options;
+
   async function trust() {
     const error = await endpointError(kube.io, node, endpoint);
     if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
@@ -38,6 +40,7 @@ async function load(context: CommandContext, phase?: string) {
     const headers = async () => ({ Authorization: `Bearer ${token}` });
     return { server, ca, client: new ApiClient(kube.io, headers, server, 10_000) };
   }
+
   async function connect() {
     const found = endpoint
       ? await trust().catch(wrapError("couldn't validate the identity of the API Server"))
@@ -49,43 +52,73 @@ async function load(context: CommandContext, phase?: string) {
     checkControlPlaneVersion(gitVersion, configuration.kubernetesVersion, context);
     return { ...found, layout: { node: { name: node.name, ip }, configuration, etcdMembers: [] } };
   }
-  let cluster: ReturnType<typeof connect> | undefined;
-  return { ...options, context, kube, cluster: () => (cluster ??= connect()) };
+
+  let connection: ReturnType<typeof connect> | undefined;
+  /** Connects when a phase first needs the cluster. */
+  function cluster() {
+    connection ??= connect();
+    return connection;
+  }
+  return { ...options, context, kube, cluster };
 }
 
 type Data = Awaited<ReturnType<typeof load>>;
 
-async function preflight({ context, kube, node, cluster, isControlPlane, certificateKey, nodeRegistration }: Data) {
+async function checkMachine({ context, kube, node, isControlPlane, nodeRegistration }: Data): Promise<void> {
   kube.out('[preflight] Running pre-flight checks\n');
   const problems = new Map<string, string>();
-  for (const path of [kubeconfigFile, bootstrapConf, ...(isControlPlane ? [] : [caFile])])
-    if (await node.files.stat(path))
+  const mustBeAbsent = [kubeconfigFile, bootstrapConf];
+  if (!isControlPlane) mustBeAbsent.push(caFile);
+  for (const path of mustBeAbsent) {
+    if (await node.files.stat(path)) {
       problems.set(`FileAvailable-${path.replaceAll('/', '-')}`, `${path} already exists`);
+    }
+  }
   await node.runtime
     .listPodSandboxes()
     .catch((error) => problems.set('CRI', `container runtime is not running: ${messageOf(error)}`));
-  const [kubeadm, kubelet] = [await versionOf(kube.io, 'kubeadm'), await versionOf(kube.io, 'kubelet')];
+
+  const kubeadm = await versionOf(kube.io, 'kubeadm');
+  const kubelet = await versionOf(kube.io, 'kubelet');
   const tooOld = `Kubelet version "${kubelet.gitVersion}" is lower than kubeadm can support. Please upgrade kubelet`;
   if (Number(kubeadm.minor) - Number(kubelet.minor) > maxKubeletSkew) problems.set('KubeletVersion', tooOld);
   runChecks(context, problems, nodeRegistration.ignorePreflightErrors);
+}
+
+async function preflight(data: Data): Promise<void> {
+  const { context, node, cluster, isControlPlane, certificateKey, nodeRegistration } = data;
+  await checkMachine(data);
   const { layout } = await cluster();
   if (!isControlPlane) return;
-  let problem = layout.configuration.controlPlaneEndpoint
-    ? ''
-    : "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address\n";
-  for (const path of certificateKey ? [] : sharedFiles.map((file) => `${pkiDir}/${file}`))
-    if (!(await node.files.stat(path))) problem += `failure loading ${path}: no such file or directory\n`;
-  if (problem)
+
+  let problem = '';
+  if (!layout.configuration.controlPlaneEndpoint) {
+    problem +=
+      "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address\n";
+  }
+  if (!certificateKey) {
+    for (const file of sharedFiles) {
+      const path = `${pkiDir}/${file}`;
+      if (!(await node.files.stat(path))) problem += `failure loading ${path}: no such file or directory\n`;
+    }
+  }
+  if (problem) {
     throw new Error(
       `\nOne or more conditions for hosting a new control plane instance is not satisfied.\n\n${problem}\nPlease ensure that:\n* The cluster has a stable controlPlaneEndpoint address.\n* The certificates that must be shared among control plane instances are provided.`,
     );
+  }
   await checkControlPlaneNode(context, layout, nodeRegistration, ' before initializing the new control plane instance');
 }
 
-const getNode = async ({ node, cluster }: Data) =>
-  (await cluster()).client
-    .json<Node>(apiPath`/api/v1/nodes/${node.name}`)
-    .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
+async function getNode({ node, cluster }: Data): Promise<Node | undefined> {
+  const { client } = await cluster();
+  try {
+    return await client.json<Node>(apiPath`/api/v1/nodes/${node.name}`);
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
+}
 
 async function startKubelet(data: Data): Promise<void> {
   const { kube, node, token, nodeRegistration } = data;
@@ -93,10 +126,11 @@ async function startKubelet(data: Data): Promise<void> {
   // An interrupted join may have registered the Node before it joined etcd.
   const isResumed = data.isControlPlane && (await node.files.stat(kubeconfigFile));
   const { conditions = [] } = (await getNode(data))?.status ?? {};
-  if (!isResumed && conditions.some(({ type, status }) => type === 'Ready' && status === 'True'))
+  if (!isResumed && conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) {
     throw new Error(
       `a Node with name "${node.name}" and status "Ready" already exists in the cluster. You must delete the existing Node or change the name of this new joining Node`,
     );
+  }
   // Clusters of earlier releases have neither the ConfigMap nor its role.
   const configuration = await fetchKubeletConfig(client).catch((error) => {
     kube.out(`[kubelet-start] WARNING: using the default kubelet configuration: ${messageOf(error)}\n`);
@@ -105,6 +139,7 @@ async function startKubelet(data: Data): Promise<void> {
   const args = nodeRegistration.kubeletExtraArgs?.map(({ name, value = '' }) => `--${name}=${value}`);
   const kubeconfig = kubeconfigText(server, ca, 'tls-bootstrap-token-user', { token });
   const files = { [caFile]: ca, [bootstrapConf]: kubeconfig, ...kubeletConfigFiles(configuration, args) };
+
   await controlKubelet(node, 'stop');
   for (const [path, content] of Object.entries(files)) {
     kube.out(`[kubelet-start] Writing "${path}"\n`);
@@ -117,9 +152,14 @@ async function startKubelet(data: Data): Promise<void> {
 async function waitForKubelet(data: Data): Promise<void> {
   const { kube, node } = data;
   kube.out('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n');
-  const isRegistered = async () => (await node.files.stat(kubeconfigFile)) && getNode(data);
-  if (!(await poll(kube, 40, isRegistered).finally(() => node.files.remove(bootstrapConf))))
+  const registeredNode = async () => {
+    const hasKubeconfig = await node.files.stat(kubeconfigFile);
+    return hasKubeconfig ? getNode(data) : undefined;
+  };
+  const registered = await poll(kube, 40, registeredNode).finally(() => node.files.remove(bootstrapConf));
+  if (!registered) {
     throw new Error("timed out waiting for the kubelet. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
+  }
 }
 
 async function joinEtcd({ context, kube }: Data, layout: ControlPlaneNode): Promise<void> {
@@ -135,13 +175,20 @@ async function joinEtcd({ context, kube }: Data, layout: ControlPlaneNode): Prom
 const controlPlane = (name: string, short: string, run: typeof joinEtcd): Phase<Data> => ({
   name,
   short,
-  run: async (data) => (data.isControlPlane ? run(data, (await data.cluster()).layout) : undefined),
+  async run(data) {
+    if (!data.isControlPlane) return;
+    const { layout } = await data.cluster();
+    await run(data, layout);
+  },
 });
 
-const credentials = (name: string, short: string, pattern: RegExp) => {
-  const names = Object.keys(managedCertificates).filter((each) => pattern.test(each));
-  return controlPlane(name, short, ({ context }, layout) => writeCertificates(context, layout, names));
-};
+const credentials = (name: string, short: string, names: string[]) =>
+  controlPlane(name, short, ({ context }, layout) => writeCertificates(context, layout, names));
+
+const managedNames = Object.keys(managedCertificates);
+const keyPairs = managedNames.filter((name) => !name.endsWith('.conf'));
+const kubeconfigs = managedNames.filter((name) => name.endsWith('.conf') && name !== 'super-admin.conf');
+const kubeComponents = components.filter((name) => name !== 'etcd');
 
 export const join = phasedCommand<Data>({
   use: 'join [api-server-endpoint]',
@@ -163,16 +210,17 @@ export const join = phasedCommand<Data>({
             if (certificateKey) await downloadCerts(kube, (await cluster()).client, certificateKey);
           },
         ),
-        credentials('certs', "Issue this node's certificates", /^[^.]+$/),
-        credentials('kubeconfig', 'Generate the kubeconfigs', /^(?!super-admin).*\.conf$/),
+        credentials('certs', "Issue this node's certificates", keyPairs),
+        credentials('kubeconfig', 'Generate the kubeconfigs', kubeconfigs),
         controlPlane('control-plane', "Write the static pods, except etcd's", ({ context }, layout) =>
-          writeManifests(context, layout, components.slice(1)),
+          writeManifests(context, layout, kubeComponents),
         ),
       ],
     },
     controlPlane('check-etcd', "Check that etcd's members respond", async ({ context, kube }) => {
       kube.out('[check-etcd] Checking that the etcd cluster is healthy\n');
-      await (await connectEtcd(context)).checkHealth();
+      const etcd = await connectEtcd(context);
+      await etcd.checkHealth();
     }),
     { name: 'kubelet-start', short: 'Configure and restart the kubelet', run: startKubelet },
     controlPlane('etcd-join', 'Add an etcd learner, start it and promote it', joinEtcd),

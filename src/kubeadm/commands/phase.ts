@@ -8,7 +8,7 @@ import { wrapError } from '../../lib/errors.ts';
 export interface Phase<Data> {
   name: string;
   short: string;
-  /** They follow `run`. */
+  /** Subphases, which run after this phase's own `run`. */
   phases?: Phase<Data>[];
   run?(data: Data): Promise<void>;
 }
@@ -25,6 +25,7 @@ interface Workflow<Data> extends Pick<Command, 'use' | 'short' | 'examples'> {
   done?(data: Data): void | Promise<void>;
 }
 
+/** Lists phases and their subphases in order, named by their paths, such as "certs/ca". */
 const flatten = <Data>(phases: Phase<Data>[] = [], prefix = ''): Phase<Data>[] =>
   phases.flatMap((phase) => [
     { ...phase, name: prefix + phase.name },
@@ -35,13 +36,17 @@ export function phasedCommand<Data>({ phases, flags, load, skipped, done, ...com
   const all = flatten(phases);
   const operands = command.use.replace(/^\S+/, '');
 
+  function unskippedPhases({ flags }: CommandContext, data: Data): Phase<Data>[] {
+    const skip = flags.changed('skip-phases') ? flags.list('skip-phases') : (skipped?.(data) ?? []);
+    const invalid = skip.find((name) => !all.some((phase) => phase.name === name));
+    if (invalid !== undefined) throw new Error(`invalid phase name: ${invalid}`);
+    return all.filter(({ name }) => !skip.some((parent) => isWithin(name, parent)));
+  }
+
   async function run(context: CommandContext, only?: string): Promise<undefined> {
     const data = await load(context, only);
-    const skip = only ? [] : context.flags.changed('skip-phases') ? context.flags.list('skip-phases') : skipped?.(data);
-    const invalid = skip?.find((name) => !all.some((phase) => phase.name === name));
-    if (invalid !== undefined) throw new Error(`invalid phase name: ${invalid}`);
-    for (const { name, run } of all) {
-      if (only ? !isWithin(name, only) : skip?.some((parent) => isWithin(name, parent))) continue;
+    const selected = only ? all.filter(({ name }) => isWithin(name, only)) : unskippedPhases(context, data);
+    for (const { name, run } of selected) {
       context.kube.signal?.throwIfAborted();
       await run?.(data).catch(wrapError(`error execution phase ${name}`));
     }
@@ -51,7 +56,8 @@ export function phasedCommand<Data>({ phases, flags, load, skipped, done, ...com
   function commandOf({ name, short, phases }: Phase<Data>, path: string): Command {
     if (!phases) return { use: name + operands, short, flags, run: (context) => run(context, path) };
     const children = phases.map((phase) => commandOf(phase, `${path}/${phase.name}`));
-    return { use: name, short, commands: [commandOf({ name: 'all', short: 'Run all of these' }, path), ...children] };
+    const runAll = commandOf({ name: 'all', short: 'Run all of these' }, path);
+    return { use: name, short, commands: [runAll, ...children] };
   }
 
   return {

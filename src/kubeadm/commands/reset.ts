@@ -39,8 +39,11 @@ async function removePods({ runtime }: NodeClient): Promise<void> {
 }
 
 /** As upstream, a failed step does not stop the others. */
-const warn = (kube: Kube, what: string) => (error: unknown) =>
-  void (kube.signal?.aborted || kube.err(`[reset] WARNING: ${what}: ${messageOf(error)}\n`));
+function warn(kube: Kube, what: string) {
+  return (error: unknown): undefined => {
+    if (!kube.signal?.aborted) kube.err(`[reset] WARNING: ${what}: ${messageOf(error)}\n`);
+  };
+}
 
 /** `etcd` is the data directory to delete. As upstream, it stays if the phase remove-etcd-member is left out. */
 type Data = CommandContext & { node: NodeClient; etcd?: string | undefined };
@@ -48,17 +51,21 @@ type Data = CommandContext & { node: NodeClient; etcd?: string | undefined };
 async function removeMember(data: Data): Promise<void> {
   data.etcd = await etcdDataDirectory(data.node).catch(warn(data.kube, "Failed to read etcd's manifest"));
   const failed = warn(data.kube, 'Failed to remove the etcd member. If other members remain, remove it with etcdctl');
-  if (await data.node.files.stat(`${pkiDir}/etcd/healthcheck-client.crt`))
-    await connectEtcd(data).then((etcd) => etcd.remove().catch(failed), failed);
+  const hasCredentials = await data.node.files.stat(`${pkiDir}/etcd/healthcheck-client.crt`);
+  if (!hasCredentials) return;
+  const etcd = await connectEtcd(data).catch(failed);
+  await etcd?.remove().catch(failed);
 }
 
 async function cleanUpNode({ kube, node, etcd }: Data): Promise<void> {
   kube.out('[reset] Stopping the kubelet service\n');
   await controlKubelet(node, 'stop').catch(warn(kube, 'The kubelet service could not be stopped'));
   // From here on, the page does not report this machine's control-plane components as an outage.
-  await (await node.fetch('/kubeadm/reset', { method: 'POST' })).text();
+  const response = await node.fetch('/kubeadm/reset', { method: 'POST' });
+  await response.text();
   await removePods(node).catch(warn(kube, 'Failed to remove containers'));
-  // Upstream deletes it a phase earlier, while the kubelet could still restart etcd.
+
+  // Upstream deletes etcd's data a phase earlier, while the kubelet could still restart etcd.
   const member = `${etcd?.replace(/\/$/, '')}/member`;
   const hadData = etcd && (await node.files.stat(member));
   if (hadData) {
@@ -66,8 +73,9 @@ async function cleanUpNode({ kube, node, etcd }: Data): Promise<void> {
     kube.out(`[reset] Deleted contents of the etcd data directory: ${etcd}\n`);
   }
   kube.out(`[reset] Deleting contents of directories: [${manifestsDir} ${pkiDir}]\n`);
-  for (const directory of [manifestsDir, pkiDir])
+  for (const directory of [manifestsDir, pkiDir]) {
     for (const { path } of await node.files.list(directory)) await node.files.remove(path);
+  }
   const files = [
     ...Object.keys(kubeletConfigFiles()),
     clientCertificateFile,
@@ -75,10 +83,12 @@ async function cleanUpNode({ kube, node, etcd }: Data): Promise<void> {
   ];
   kube.out(`[reset] Deleting files: [${files.join(' ')}]\n`);
   for (const path of files) await node.files.remove(path);
+
   kube.out('[reset] The CNI configuration in /etc/cni/net.d, and iptables and nftables rules, are not removed\n');
   kube.out('[reset] Neither are copies of kubeconfig files. Check $HOME/.kube/config\n');
-  const back = ' To bring this node back, use `kubeadm join` or `init`, or Menu > Restore control plane.';
-  kube.io.hint?.(`The Node object remains until you run \`kubectl delete node ${node.name}\`.${hadData ? back : ''}`);
+  let hint = `The Node object remains until you run \`kubectl delete node ${node.name}\`.`;
+  if (hadData) hint += ' To bring this node back, use `kubeadm join` or `init`, or Menu > Restore control plane.';
+  kube.io.hint?.(hint);
 }
 
 export const reset = phasedCommand<Data>({

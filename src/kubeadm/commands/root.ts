@@ -12,22 +12,26 @@ import { reset } from './reset.ts';
 import { token } from './token.ts';
 import { upgrade } from './upgrade.ts';
 
+function formatVersion(clientVersion: { gitVersion: string }, format: string): string {
+  if (format === 'short') return clientVersion.gitVersion;
+  if (format === 'json') return JSON.stringify({ clientVersion }, null, 2);
+  if (format === 'yaml') return toYaml({ clientVersion });
+  if (format) throw new Error(`invalid output format: ${format}`);
+
+  const fields = Object.entries(clientVersion).map(([name, value]) => {
+    const goName = name.charAt(0).toUpperCase() + name.slice(1);
+    return `${goName}:"${value}"`;
+  });
+  return `kubeadm version: &version.Info{${fields.join(', ')}}`;
+}
+
 const version: Command = {
   use: 'version',
   short: 'Print the version of kubeadm',
   flags: [text('output', 'One of yaml, json and short', { short: 'o' })],
   async run({ kube, flags }) {
     const clientVersion = await versionOf(kube.io, 'kubeadm');
-    const fields = Object.entries(clientVersion).map(
-      ([name, value]) => `${name[0]?.toUpperCase()}${name.slice(1)}:"${value}"`,
-    );
-    const printed = new Map([
-      ['', `kubeadm version: &version.Info{${fields.join(', ')}}`],
-      ['short', clientVersion.gitVersion],
-      ['json', JSON.stringify({ clientVersion }, null, 2)],
-      ['yaml', toYaml({ clientVersion })],
-    ]).get(flags.string('output'));
-    if (!printed) throw new Error(`invalid output format: ${flags.string('output')}`);
+    const printed = formatVersion(clientVersion, flags.string('output'));
     kube.out(`${printed}\n`);
     return 0;
   },

@@ -20,6 +20,7 @@ import { requirePreset } from './host.ts';
 const secrets = '/api/v1/namespaces/kube-system/secrets';
 const type = 'bootstrap.kubernetes.io/token';
 const knownUsages = ['authentication', 'signing'];
+const tokenOrId = /^(?<id>[a-z0-9]{6})(\.[a-z0-9]{16})?$/;
 
 const randomPart = (length: number) =>
   Array.from({ length }, () => pick(systemRandom, [...'0123456789abcdefghijklmnopqrstuvwxyz'])).join('');
@@ -33,12 +34,16 @@ export async function createToken(
 ) {
   const { id, key } = parseToken(token);
   const badUsages = usages.filter((usage) => !knownUsages.includes(usage));
-  if (badUsages.length > 0)
+  if (badUsages.length > 0) {
     throw new Error(`invalid bootstrap token usage string: ${badUsages}, valid usage options: ${knownUsages}`);
+  }
   const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
-  for (const group of groups)
-    if (!groupPattern.test(group))
+  for (const group of groups) {
+    if (!groupPattern.test(group)) {
       throw new Error(`bootstrap group "${group}" is invalid (must match ${groupPattern.source})`);
+    }
+  }
+
   const stringData = {
     'token-id': id,
     'token-secret': key,
@@ -68,16 +73,28 @@ const create: Command = {
   async run({ kube, flags, args: [token = randomToken()] }) {
     requirePreset(kube.io);
     const key = flags.string('certificate-key');
-    if (key && !flags.bool('print-join-command'))
+    if (key && !flags.bool('print-join-command')) {
       throw new Error('cannot use --certificate-key without --print-join-command');
-    const info = flags.bool('print-join-command') && (await readClusterInfo(kube.client));
-    const [usages, groups, ttl] = [flags.list('usages'), flags.list('groups'), flags.duration('ttl')];
-    await createToken(kube, kube.client, { token, description: flags.string('description'), ttl, usages, groups });
-    kube.out(
-      info
-        ? `kubeadm join ${new URL(info.server).host} --token ${token} --discovery-token-ca-cert-hash ${info.hash} ${key && `--control-plane --certificate-key ${key}`}\n`
-        : `${token}\n`,
-    );
+    }
+
+    const info = flags.bool('print-join-command') ? await readClusterInfo(kube.client) : undefined;
+    await createToken(kube, kube.client, {
+      token,
+      description: flags.string('description'),
+      ttl: flags.duration('ttl'),
+      usages: flags.list('usages'),
+      groups: flags.list('groups'),
+    });
+
+    if (info) {
+      const { host } = new URL(info.server);
+      const controlPlaneFlags = key ? `--control-plane --certificate-key ${key}` : '';
+      kube.out(
+        `kubeadm join ${host} --token ${token} --discovery-token-ca-cert-hash ${info.hash} ${controlPlaneFlags}\n`,
+      );
+    } else {
+      kube.out(`${token}\n`);
+    }
     return 0;
   },
 };
@@ -95,6 +112,17 @@ function describe({ data = {} }: Secret) {
   };
 }
 
+function tokenTable(tokens: ReturnType<typeof describe>[], now: number): string {
+  let table = 'TOKEN\tTTL\tEXPIRES\tUSAGES\tDESCRIPTION\tEXTRA GROUPS\n';
+  for (const { token, expires, usages, description, groups } of tokens) {
+    const ttl = expires ? shortHumanDuration(Date.parse(expires) - now) : '<forever>';
+    const cells = [token, ttl, expires ?? '<never>', usages.join(), description, groups.join()];
+    const row = cells.map((cell) => cell || '<none>').join('\t');
+    table += `${row}\n`;
+  }
+  return alignTabs(table, { minWidth: 10, padding: 3 });
+}
+
 const list: Command = {
   use: 'list',
   short: 'List the bootstrap tokens on the server',
@@ -106,23 +134,14 @@ const list: Command = {
     });
     const tokens = items.map(describe);
     const format = flags.string('output');
-    if (format === 'json') kube.out(tokens.map((each) => `${JSON.stringify(each, null, 4)}\n`).join(''));
-    else if (format === 'yaml') kube.out(tokens.map((each) => toYaml(each)).join('---\n'));
-    else if (format !== 'text')
+    if (format === 'json') {
+      kube.out(tokens.map((each) => `${JSON.stringify(each, null, 4)}\n`).join(''));
+    } else if (format === 'yaml') {
+      kube.out(tokens.map((each) => toYaml(each)).join('---\n'));
+    } else if (format !== 'text') {
       throw new Error(`the output format "${format}" is not supported here; use text, json or yaml`);
-    else if (tokens.length > 0) {
-      const rows = tokens.map(({ token, expires, usages, description, groups }) => {
-        const ttl = expires ? shortHumanDuration(Date.parse(expires) - kube.io.clock.now()) : '<forever>';
-        return [token, ttl, expires ?? '<never>', usages.join(), description, groups.join()]
-          .map((cell) => cell || '<none>')
-          .join('\t');
-      });
-      kube.out(
-        alignTabs(`TOKEN\tTTL\tEXPIRES\tUSAGES\tDESCRIPTION\tEXTRA GROUPS\n${rows.join('\n')}\n`, {
-          minWidth: 10,
-          padding: 3,
-        }),
-      );
+    } else if (tokens.length > 0) {
+      kube.out(tokenTable(tokens, kube.io.clock.now()));
     }
     return 0;
   },
@@ -136,7 +155,7 @@ const remove: Command = {
     const forms = String.raw`${tokenPattern} or "\\A([a-z0-9]{6})\\z"`;
     if (args.length === 0) throw new Error(`missing argument; 'token delete' is missing token of form ${forms}`);
     for (const arg of args) {
-      const id = /^([a-z0-9]{6})(\.[a-z0-9]{16})?$/.exec(arg)?.[1];
+      const id = tokenOrId.exec(arg)?.groups?.['id'];
       if (!id) throw new Error(`given token didn't match pattern ${forms}`);
       await kube.client
         .json(`${secrets}/bootstrap-token-${id}`, { method: 'DELETE' })
@@ -150,7 +169,9 @@ const remove: Command = {
 const generate: Command = {
   use: 'generate',
   short: 'Print a random token without creating it on the server',
-  run: async ({ kube }) => void kube.out(`${randomToken()}\n`),
+  async run({ kube }) {
+    kube.out(`${randomToken()}\n`);
+  },
 };
 
 export const token: Command = {

@@ -19,7 +19,7 @@ import type { ClusterConfiguration } from '../files/configuration.ts';
 import { kubernetesDir, manifestsDir } from '../files/layout.ts';
 import { manifestFiles } from '../files/manifests.ts';
 import { renew } from './certs.ts';
-import { poll } from './init-phases.ts';
+import { poll } from './poll.ts';
 
 export interface Upgrade {
   context: CommandContext;
@@ -38,13 +38,30 @@ const certificates = {
   'kube-scheduler': ['scheduler.conf'],
 };
 
-export const backupPath = ({ kube }: CommandContext, name: string) =>
-  `${kubernetesDir}/tmp/kubeadm-${name}-${rfc3339(kube.io.clock.now()).replace(/[T:]/g, '-').slice(0, -1)}`;
+const maxCrashes = 3;
+const initialClusterEntry = /(?<name>[^=,]+)=https:\/\/(?<ip>[\d.]+)/g;
 
-const settingsOf = ({ spec }: Pod) => [
-  ...spec.containers.flatMap(({ command = [], args = [] }) => [...command, ...args]),
-  ...(spec.volumes ?? []).flatMap(({ hostPath }) => (hostPath ? `hostPath ${hostPath.path}` : [])),
-];
+export function backupPath({ kube }: CommandContext, name: string): string {
+  const timestamp = rfc3339(kube.io.clock.now()).replace(/[T:]/g, '-').replace('Z', '');
+  return `${kubernetesDir}/tmp/kubeadm-${name}-${timestamp}`;
+}
+
+/** A pod's command-line words and host paths. */
+function settingsOf({ spec }: Pod): string[] {
+  const settings = spec.containers.flatMap(({ command = [], args = [] }) => [...command, ...args]);
+  for (const { hostPath } of spec.volumes ?? []) {
+    if (hostPath) settings.push(`hostPath ${hostPath.path}`);
+  }
+  return settings;
+}
+
+function initialMembers(settings: string[]) {
+  const flag = settings.find((setting) => setting.startsWith('--initial-cluster=')) ?? '';
+  return [...flag.matchAll(initialClusterEntry)].map((match) => {
+    const { name = '', ip = '' } = match.groups ?? {};
+    return { name, ip };
+  });
+}
 
 /** Each component's manifest on the node, and the one that the configuration generates. */
 export async function planManifests({ context: { flags }, node, configuration }: Upgrade) {
@@ -57,11 +74,11 @@ export async function planManifests({ context: { flags }, node, configuration }:
   }
   // etcd ignores the initial cluster once it has data, so it is kept, and etcd need not restart.
   const settings = current.flatMap(({ pod }) => settingsOf(pod));
-  const initial = settings.find((flag) => flag.startsWith('--initial-cluster=')) ?? '';
-  const members = [...initial.matchAll(/([^=,]+)=https:\/\/([\d.]+)/g)].map(([, name = '', ip = '']) => ({ name, ip }));
+  const members = initialMembers(settings);
   const joinsEtcd = settings.includes('--initial-cluster-state=existing');
   const etcdMembers = members.length > 0 ? members : [node];
   const generated = manifestFiles({ node, configuration, etcdMembers, joinsEtcd });
+
   return current.map(({ pod, ...manifest }) => {
     const newText = generated[manifest.path]!;
     const newPod = parseManifest(manifest.path, toBytes(newText), node.name);
@@ -71,14 +88,20 @@ export async function planManifests({ context: { flags }, node, configuration }:
   });
 }
 
+function consequenceOfLoss(component: string, dropped: string[]): string {
+  if (dropped.some((flag) => flag.startsWith('--encryption-provider-config'))) {
+    return ' Without its encryption configuration, the API server CANNOT READ the objects that it has encrypted.';
+  }
+  if (component === 'etcd') {
+    return ' With another data directory, etcd serves OTHER DATA. --etcd-upgrade=false leaves it alone.';
+  }
+  return '';
+}
+
 export async function warnOfLosses(upgrade: Upgrade): Promise<void> {
   for (const { name, path, dropped } of await planManifests(upgrade)) {
     if (dropped.length === 0) continue;
-    const consequence = dropped.some((flag) => flag.startsWith('--encryption-provider-config'))
-      ? ' Without its encryption configuration, the API server CANNOT READ the objects that it has encrypted.'
-      : name === 'etcd'
-        ? ' With another data directory, etcd serves OTHER DATA. --etcd-upgrade=false leaves it alone.'
-        : '';
+    const consequence = consequenceOfLoss(name, dropped);
     upgrade.context.kube.err(
       `[upgrade] WARNING: ${path} is regenerated from the kubeadm-config ConfigMap, which drops:\n\t${dropped.join('\n\t')}\nTo keep them, add them there as extraArgs and extraVolumes.${consequence}\n`,
     );
@@ -87,15 +110,18 @@ export async function warnOfLosses(upgrade: Upgrade): Promise<void> {
 
 /** Waits until the mirror pod is that of the manifest with this UID, and is ready. */
 async function waitForPod({ context: { kube }, node, client }: Upgrade, name: string, uid: string | undefined) {
-  const path = apiPath`/api/v1/namespaces/kube-system/pods/${`${name}-${node.name}`}`;
-  const [start, crashes] = [kube.io.clock.now(), new Set<string>()];
+  const podName = `${name}-${node.name}`;
+  const path = apiPath`/api/v1/namespaces/kube-system/pods/${podName}`;
+  const start = kube.io.clock.now();
+  const crashes = new Set<string>();
   // Upstream waits for the whole five minutes, however often the container crashes.
   const outcome = await poll(kube, 300, async () => {
     const pod = await client.json<Pod>(path).catch(() => undefined);
     if (pod && pod.metadata.annotations?.[hashAnnotation] === uid && isReady(pod)) return 'ready';
-    for (const { id, labels, finishedAt } of await node.runtime.listContainers())
+    for (const { id, labels, finishedAt } of await node.runtime.listContainers()) {
       if (labels['io.kubernetes.pod.uid'] === uid && finishedAt >= start) crashes.add(id);
-    return crashes.size >= 3;
+    }
+    return crashes.size >= maxCrashes ? 'crashing' : undefined;
   });
   if (outcome !== 'ready') throw new Error((await inspectStaticPod(node, name)).sentence);
 }
@@ -105,7 +131,8 @@ export async function upgradeStaticPods(upgrade: Upgrade): Promise<void> {
   const { kube, flags } = context;
   const log = (line: string) => kube.out(`[upgrade/staticpods] ${line}\n`);
   const renewAll = async (names: string[]) => {
-    for (const name of flags.bool('certificate-renewal') ? names : []) {
+    if (!flags.bool('certificate-renewal')) return;
+    for (const name of names) {
       kube.out('[upgrade/staticpods] ');
       await renew(context, name);
     }
@@ -114,17 +141,20 @@ export async function upgradeStaticPods(upgrade: Upgrade): Promise<void> {
 [upgrade/control-plane] In Drydock, the components are the same code at every version. Only the version that they report changes.\n`);
   const manifests = await planManifests(upgrade);
   if (flags.bool('dry-run')) {
-    for (const { path, newText, changes } of manifests)
+    for (const { path, newText, changes } of manifests) {
       if (changes) kube.out(`[dryrun] Would write file "${path}" with content:\n${newText}`);
+    }
     return;
   }
+
+  const anyChanges = manifests.some(({ changes }) => changes);
   const backups = backupPath(context, 'backup-manifests');
   const replaced: typeof manifests = [];
   try {
     for (const manifest of manifests) {
       const { name, path, text, newText, changes, uid } = manifest;
       log(`Preparing for "${name}" upgrade`);
-      if (changes || (name === 'etcd' && manifests.some((each) => each.changes))) await renewAll(certificates[name]);
+      if (changes || (name === 'etcd' && anyChanges)) await renewAll(certificates[name]);
       kube.signal?.throwIfAborted();
       if (changes) {
         log(`Moving new manifest to "${path}" and backing up old manifest to "${backups}/${name}.yaml"`);
@@ -132,7 +162,9 @@ export async function upgradeStaticPods(upgrade: Upgrade): Promise<void> {
         replaced.push(manifest);
         await node.files.write(path, newText);
         log('Waiting for the kubelet to restart the component');
-      } else log(`Current and new manifests of ${name} are equal, skipping upgrade`);
+      } else {
+        log(`Current and new manifests of ${name} are equal, skipping upgrade`);
+      }
       // Also if it is unchanged: an interrupted upgrade may have replaced it.
       await waitForPod(upgrade, name, uid);
       if (changes) log(`Component "${name}" upgraded successfully!`);

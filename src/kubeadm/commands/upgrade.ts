@@ -28,8 +28,11 @@ const flags = [
   ignoreErrorsFlag,
 ];
 
-const isControlPlane = async ({ kube }: CommandContext) =>
-  (await requireNode(kube.io, 'controlplane').files.stat(`${manifestsDir}/kube-apiserver.yaml`)) !== undefined;
+async function isControlPlane({ kube }: CommandContext): Promise<boolean> {
+  const { files } = requireNode(kube.io, 'controlplane');
+  const manifest = await files.stat(`${manifestsDir}/kube-apiserver.yaml`);
+  return manifest !== undefined;
+}
 
 async function load(context: CommandContext, kubeconfig?: string): Promise<Upgrade> {
   const { kube, args } = context;
@@ -46,9 +49,14 @@ async function load(context: CommandContext, kubeconfig?: string): Promise<Upgra
 async function checkCluster({ context, client, kubeadm }: Upgrade) {
   context.kube.out('[upgrade] Running cluster health checks\n');
   const { items: nodes } = await client.json<{ items: Node[] }>('/api/v1/nodes');
-  const down = nodes.filter((node) => controlPlaneTaint.key in (node.metadata.labels ?? {}) && !isReady(node));
-  const problem = `there are NotReady control-planes in the cluster: [${down.map(({ metadata }) => metadata.name).join(' ')}]`;
-  runChecks(context, new Map(down.length > 0 ? [['ControlPlaneNodesReady', problem]] : []));
+  const controlPlanes = nodes.filter(({ metadata }) => controlPlaneTaint.key in (metadata.labels ?? {}));
+  const down = controlPlanes.filter((node) => !isReady(node)).map(({ metadata }) => metadata.name);
+  const problems = new Map<string, string>();
+  if (down.length > 0) {
+    problems.set('ControlPlaneNodesReady', `there are NotReady control-planes in the cluster: [${down.join(' ')}]`);
+  }
+  runChecks(context, problems);
+
   const { gitVersion: cluster } = await client.json<{ gitVersion: string }>('/version');
   context.kube.out(`[upgrade/versions] Cluster version: ${cluster}\n[upgrade/versions] kubeadm version: ${kubeadm}\n`);
   return { cluster, nodes };
@@ -58,10 +66,11 @@ async function pullImages({ context, node, configuration }: Upgrade): Promise<vo
   if (context.flags.bool('dry-run')) return;
   context.kube.out('[upgrade/preflight] Pulling images required for setting up a Kubernetes cluster\n');
   const problems = new Map<string, string>();
-  for (const image of components.map((name) => imageOf(name, configuration.kubernetesVersion)))
+  for (const image of components.map((name) => imageOf(name, configuration.kubernetesVersion))) {
     await node.runtime
       .pullImage(image)
       .catch((error) => problems.set('ImagePull', `failed to pull image ${image}: ${messageOf(error)}`));
+  }
   runChecks(context, problems);
 }
 
@@ -71,16 +80,23 @@ const change = (name: string, short: string, run: (upgrade: Upgrade) => Promise<
   short,
   async run(upgrade) {
     const { kube, flags } = upgrade.context;
-    kube.out(`[${flags.bool('dry-run') ? 'dryrun' : `upgrade/${name}`}] ${short}\n`);
-    if (!flags.bool('dry-run')) await run(upgrade);
+    if (flags.bool('dry-run')) {
+      kube.out(`[dryrun] ${short}\n`);
+      return;
+    }
+    kube.out(`[upgrade/${name}] ${short}\n`);
+    await run(upgrade);
   },
 });
 
 const kubeletConfig = change('kubelet-config', "Update the kubelet's file", async ({ context, node, client }) => {
-  const [text, old] = [await fetchKubeletConfig(client), await node.files.read(configFile)];
-  const backup = `${backupPath(context, 'kubelet-config')}/config.yaml`;
-  if (old) await node.files.write(backup, old);
-  if (old) context.kube.out(`[upgrade] Backing up kubelet config file to ${backup}\n`);
+  const text = await fetchKubeletConfig(client);
+  const old = await node.files.read(configFile);
+  if (old) {
+    const backup = `${backupPath(context, 'kubelet-config')}/config.yaml`;
+    await node.files.write(backup, old);
+    context.kube.out(`[upgrade] Backing up kubelet config file to ${backup}\n`);
+  }
   await node.files.write(configFile, text);
   context.kube.out(`[kubelet-start] Writing kubelet configuration to file "${configFile}"\n`);
 });
@@ -88,10 +104,10 @@ const kubeletConfig = change('kubelet-config', "Update the kubelet's file", asyn
 const controlPlane: Phase<Upgrade> = {
   name: 'control-plane',
   short: "Replace this node's static pods",
-  run: async (upgrade) =>
-    (await isControlPlane(upgrade.context))
-      ? upgradeStaticPods(upgrade)
-      : upgrade.context.kube.out('[upgrade/control-plane] Skipping phase. Not a control plane node.\n'),
+  async run(upgrade) {
+    if (await isControlPlane(upgrade.context)) await upgradeStaticPods(upgrade);
+    else upgrade.context.kube.out('[upgrade/control-plane] Skipping phase. Not a control plane node.\n');
+  },
 };
 
 const skipped = (name: string, reason: string): Phase<Upgrade> => ({
@@ -113,8 +129,10 @@ async function preflight(upgrade: Upgrade): Promise<void> {
   enforcePolicies(context, await checkCluster(upgrade), kubeadm, target);
   checkReleased(target);
   await warnOfLosses(upgrade);
-  if (!['yes', 'force', 'dry-run'].some((name) => flags.bool(name)) && !(await confirm(kube, 'upgrade')))
+  const skipsPrompt = flags.bool('yes') || flags.bool('force') || flags.bool('dry-run');
+  if (!skipsPrompt && !(await confirm(kube, 'upgrade'))) {
     throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
+  }
   await pullImages(upgrade);
 }
 
@@ -135,16 +153,15 @@ const apply = phasedCommand<Upgrade>({
     kubeletConfig,
     change('bootstrap-token', 'Configure the RBAC rules that joining nodes need', ({ client, node, configuration }) => {
       const objects = bootstrapObjects({ node, configuration, etcdMembers: [] }, '');
-      return createOrUpdate(
-        client,
-        objects.filter(({ kind }) => kind !== 'ConfigMap'),
-      );
+      const rbacObjects = objects.filter(({ kind }) => kind !== 'ConfigMap');
+      return createOrUpdate(client, rbacObjects);
     }),
     ...lastPhases,
   ],
   async load(context, phase) {
-    if (!phase && context.args.length !== 1)
+    if (!phase && context.args.length !== 1) {
       throw new Error('missing one or more required arguments. Required arguments: [version]');
+    }
     return load(context);
   },
   done: ({ context: { kube, flags }, configuration }) =>
@@ -168,9 +185,10 @@ const node = phasedCommand<Upgrade>({
   phases: [{ name: 'preflight', short: 'Pull images', run: prepare }, controlPlane, kubeletConfig, ...lastPhases],
   async load(context, phase) {
     const { kube } = context;
-    // It also repairs a node whose kubeconfig is broken, and needs nothing else.
-    if (phase === 'kubelet-config')
+    // This phase must also repair a node whose kubeconfig is broken, and uses only these fields.
+    if (phase === 'kubelet-config') {
       return { context, node: requireNode(kube.io, 'node01'), client: kube.client } as Upgrade;
+    }
     return load(context, (await isControlPlane(context)) ? 'admin.conf' : 'kubelet.conf');
   },
 });
@@ -190,8 +208,9 @@ const diff: Command = {
   use: 'diff [version]',
   short: "Show how an upgrade would change this node's static pod manifests",
   async run(context) {
-    for (const { path, text, newText } of await planManifests(await load(context)))
+    for (const { path, text, newText } of await planManifests(await load(context))) {
       context.kube.out(unifiedDiff(text, newText, path, 'new manifest'));
+    }
   },
 };
 

@@ -22,6 +22,7 @@ import { createToken } from './token.ts';
 const metadata = { namespace: 'kube-system', name: 'kubeadm-certs' };
 const where = 'in Secret "kubeadm-certs" in the "kube-system" Namespace';
 const nonceLength = 12;
+const twoHours = 7_200_000;
 const bytesOfHex = (hex: string) => Uint8Array.from(hex.match(/../g)!, (byte) => Number.parseInt(byte, 16));
 
 /** In the PKI directory. */
@@ -30,8 +31,9 @@ export const sharedFiles = [...authorityNames.flatMap((name) => [`${name}.crt`, 
 export const newCertificateKey = () => randomHex(systemRandom, 64);
 
 export function parseCertificateKey(key: string) {
-  if (!/^[\da-f]{64}$/i.test(key))
+  if (!/^[\da-f]{64}$/i.test(key)) {
     throw new Error(`certificateKey: Invalid value: "${key}": the key must be a hex encoded AES key of 32 bytes`);
+  }
   return bytesOfHex(key);
 }
 
@@ -43,7 +45,8 @@ const aesGcm = (use: 'encrypt' | 'decrypt', key: BufferSource, iv: BufferSource,
 
 /** The Secret's owner is a token without usages, so the garbage collector deletes it when that expires. */
 export async function uploadCerts(kube: Kube, client: ApiClient, keyText: string): Promise<void> {
-  const [key, { files }] = [parseCertificateKey(keyText), requireNode(kube.io, 'controlplane')];
+  const key = parseCertificateKey(keyText);
+  const { files } = requireNode(kube.io, 'controlplane');
   kube.out(`[upload-certs] Storing the certificates ${where}\n`);
   const data: Record<string, string> = {};
   for (const file of sharedFiles) {
@@ -52,8 +55,9 @@ export async function uploadCerts(kube: Kube, client: ApiClient, keyText: string
     const sealed = content ? [nonce, await aesGcm('encrypt', key, nonce, content)] : [];
     data[file.replace('/', '-')] = base64OfBytes(concat(sealed));
   }
+
   const description = 'Proxy for managing TTL for the kubeadm-certs secret';
-  const { name, uid = '' } = await createToken(kube, client, { description, ttl: 7_200_000, usages: [], groups: [] });
+  const { name, uid = '' } = await createToken(kube, client, { description, ttl: twoHours, usages: [], groups: [] });
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name, uid, controller: true, blockOwnerDeletion: true }];
   await createOrUpdate(client, [
     manifest(secrets, { metadata: { ...metadata, ownerReferences }, data }),
@@ -62,7 +66,8 @@ export async function uploadCerts(kube: Kube, client: ApiClient, keyText: string
 }
 
 export async function downloadCerts(kube: Kube, client: ApiClient, keyText: string): Promise<void> {
-  const [key, { files }] = [parseCertificateKey(keyText), requireNode(kube.io, 'controlplane')];
+  const key = parseCertificateKey(keyText);
+  const { files } = requireNode(kube.io, 'controlplane');
   kube.out(`[download-certs] Downloading the certificates ${where}\n`);
   const command = 'kubeadm init phase upload-certs --upload-certs';
   const fix = { text: 'On a working control-plane node, upload the certificates. Join with the new key.', command };

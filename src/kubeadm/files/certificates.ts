@@ -101,23 +101,27 @@ export const embeddedPair = ({ certificate, key }: KeyPairPem) => ({
   'client-key-data': encode(key),
 });
 
-/** A kubeconfig, or the public and the private half of a key pair. */
-export const pathsOf = (name: string): [string, ...string[]] =>
-  name.endsWith('.conf')
-    ? [`${kubernetesDir}/${name}`]
-    : [`${pkiDir}/${name}.${name === 'sa' ? 'pub' : 'crt'}`, `${pkiDir}/${name}.key`];
+/** The service account key, "sa", has a public key in place of a certificate. */
+export function keyPairPaths(name: string) {
+  const extension = name === 'sa' ? 'pub' : 'crt';
+  return { certificate: `${pkiDir}/${name}.${extension}`, key: `${pkiDir}/${name}.key` };
+}
 
-const pairFiles = (name: string, { certificate, key }: KeyPairPem) =>
-  Object.fromEntries(pathsOf(name).map((path, i) => [path, i === 0 ? certificate : key]));
+function pairFiles(name: string, { certificate, key }: KeyPairPem): Record<string, string> {
+  const paths = keyPairPaths(name);
+  return { [paths.certificate]: certificate, [paths.key]: key };
+}
 
 function authorityOf(name: string, { authority, kubeadm }: ClusterPki): KeyPairPem {
   if (!kubeadm) throw new Error("the cluster's PKI was not generated for kubeadm");
   const { etcd, frontProxy, serviceAccount } = kubeadm;
-  if (name !== 'sa') return { 'etcd/ca': etcd, 'front-proxy-ca': frontProxy }[name] ?? authority;
-  return {
-    ...serviceAccount,
-    certificate: `${new X509Certificate(serviceAccount.certificate).publicKey.toString('pem')}\n`,
-  };
+  if (name === 'etcd/ca') return etcd;
+  if (name === 'front-proxy-ca') return frontProxy;
+  if (name === 'sa') {
+    const publicKey = new X509Certificate(serviceAccount.certificate).publicKey.toString('pem');
+    return { ...serviceAccount, certificate: `${publicKey}\n` };
+  }
+  return authority;
 }
 
 /** One of the `authorityNames`, or "sa". They are fixed when the cluster is created. */
@@ -133,20 +137,20 @@ export async function issuedFiles(
   const pair = await withCrypto(() => authority.issue(profile));
   if (!name.endsWith('.conf')) return pairFiles(name, pair);
   const { configuration, node } = layout;
-  const server = `https://${name.endsWith('admin.conf') ? endpointOf(configuration, node.ip) : `${node.ip}:6443`}`;
-  return {
-    [`${kubernetesDir}/${name}`]: kubeconfigText(server, authority.certificate, profile.commonName, embeddedPair(pair)),
-  };
+  const endpoint = name.endsWith('admin.conf') ? endpointOf(configuration, node.ip) : `${node.ip}:6443`;
+  const text = kubeconfigText(`https://${endpoint}`, authority.certificate, profile.commonName, embeddedPair(pair));
+  return { [`${kubernetesDir}/${name}`]: text };
 }
 
-/** Contents by absolute path. `now`: cluster ms. */
+/** Contents by absolute path. `now` is the cluster's time, in milliseconds. */
 export async function certificateFiles(layout: ControlPlaneNode, pki: ClusterPki, now: number) {
   const files = authorityFiles('sa', pki);
   for (const ca of authorityNames) {
     Object.assign(files, authorityFiles(ca, pki));
     const authority = await withCrypto(() => openAuthority(now, authorityOf(ca, pki)));
-    for (const [name, entry] of Object.entries(managedCertificates))
+    for (const [name, entry] of Object.entries(managedCertificates)) {
       if (entry.ca === ca) Object.assign(files, await issuedFiles(name, authority, layout));
+    }
   }
   return files;
 }

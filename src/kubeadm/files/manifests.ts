@@ -138,30 +138,39 @@ const staticPods = {
   'kube-scheduler': scheduler,
 };
 
-function manifest(component: Component, layout: ControlPlaneNode): [string, string] {
-  const { flags, cpu, probe, volumes, annotations, overrides } = staticPods[component](layout);
-  const { extraArgs = [], extraEnvs, extraVolumes = [] } = overrides ?? {};
-  const notIn = (extras: { name: string }[]) => (name: string) => !extras.some((extra) => extra.name === name);
-  const args = Object.keys(flags)
-    .filter(notIn(extraArgs))
-    .sort()
-    .map((name) => ({ name, value: flags[name] }));
-  const mounts = Object.keys(volumes)
-    .filter(notIn(extraVolumes))
-    .map((name): (typeof extraVolumes)[number] => ({
-      name,
-      hostPath: volumes[name]!,
-      mountPath: volumes[name]!,
-      readOnly: component !== 'etcd',
-      pathType: name === 'kubeconfig' ? 'FileOrCreate' : 'DirectoryOrCreate',
-    }))
-    .concat(extraVolumes);
+/** An extra argument replaces the flag of the same name. */
+function argumentsOf({ flags, overrides }: StaticPod): string[] {
+  const extraArgs = overrides?.extraArgs ?? [];
+  const keptNames = Object.keys(flags).filter((name) => !extraArgs.some((extra) => extra.name === name));
+  const defaults = keptNames.sort().map((name) => `--${name}=${flags[name]}`);
+  const extras = extraArgs.map(({ name, value = '' }) => `--${name}=${value}`);
+  return [...defaults, ...extras];
+}
+
+/** An extra volume replaces the volume of the same name. */
+function mountsOf(component: Component, { volumes, overrides }: StaticPod) {
+  const extraVolumes = overrides?.extraVolumes ?? [];
+  const kept = Object.entries(volumes).filter(([name]) => !extraVolumes.some((extra) => extra.name === name));
+  const defaults = kept.map(([name, path]) => ({
+    name,
+    hostPath: path,
+    mountPath: path,
+    readOnly: component !== 'etcd',
+    pathType: name === 'kubeconfig' ? 'FileOrCreate' : 'DirectoryOrCreate',
+  }));
+  return [...defaults, ...extraVolumes];
+}
+
+function manifest(component: Component, layout: ControlPlaneNode): string {
+  const staticPod = staticPods[component](layout);
+  const { cpu, probe, annotations, overrides } = staticPod;
+  const mounts = mountsOf(component, staticPod);
   const container = {
     name: component,
     image: imageOf(component, layout.configuration.kubernetesVersion),
     imagePullPolicy: 'IfNotPresent',
-    command: [component, ...[...args, ...extraArgs].map(({ name, value = '' }) => `--${name}=${value}`)],
-    env: extraEnvs,
+    command: [component, ...argumentsOf(staticPod)],
+    env: overrides?.extraEnvs,
     resources: { requests: { cpu } },
     // kubeadm's period is 10 s, with the same total of four minutes.
     startupProbe: {
@@ -196,8 +205,12 @@ function manifest(component: Component, layout: ControlPlaneNode): [string, stri
     },
     status: {},
   };
-  return [`${manifestsDir}/${component}.yaml`, toYaml(pod)];
+  return toYaml(pod);
 }
 
-export const manifestFiles = (layout: ControlPlaneNode): Record<string, string> =>
-  Object.fromEntries(components.map((component) => manifest(component, layout)));
+/** Contents by absolute path. */
+export function manifestFiles(layout: ControlPlaneNode): Record<string, string> {
+  const files: Record<string, string> = {};
+  for (const component of components) files[`${manifestsDir}/${component}.yaml`] = manifest(component, layout);
+  return files;
+}

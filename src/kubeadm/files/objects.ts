@@ -51,9 +51,24 @@ export function readerRole(
   ];
 }
 
+interface ConfigMapKey {
+  namespace: string;
+  name: string;
+  key: string;
+}
+
+const kubeadmConfig = { namespace: 'kube-system', name: 'kubeadm-config', key: 'ClusterConfiguration' };
+const kubeletConfig = { namespace: 'kube-system', name: 'kubelet-config', key: 'kubelet' };
+const clusterInfo = { namespace: 'kube-public', name: 'cluster-info', key: 'kubeconfig' };
+
 /** A ConfigMap with one YAML document, and its readers' role. */
-function sharedConfig(path: string, document: object, role: string, kind: 'User' | 'Group', readers: string[]) {
-  const [namespace = '', name = '', key = ''] = path.split('/');
+function sharedConfig(
+  { namespace, name, key }: ConfigMapKey,
+  document: object,
+  role: string,
+  kind: 'User' | 'Group',
+  readers: string[],
+) {
   return [
     manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
     ...readerRole('configmaps', { namespace, name }, role, kind, readers),
@@ -66,16 +81,10 @@ const nodeGroups = [nodeTokenGroup, 'system:nodes'];
 export const adminBinding = bind('kubeadm:cluster-admins', 'cluster-admin', 'kubeadm:cluster-admins');
 
 export const configurationObjects = (configuration: ClusterConfiguration): Manifest[] =>
-  sharedConfig(
-    'kube-system/kubeadm-config/ClusterConfiguration',
-    configuration,
-    'kubeadm:nodes-kubeadm-config',
-    'Group',
-    nodeGroups,
-  );
+  sharedConfig(kubeadmConfig, configuration, 'kubeadm:nodes-kubeadm-config', 'Group', nodeGroups);
 
 export const kubeletConfigObjects = (kubelet: object): Manifest[] =>
-  sharedConfig('kube-system/kubelet-config/kubelet', kubelet, 'kubeadm:kubelet-config', 'Group', nodeGroups);
+  sharedConfig(kubeletConfig, kubelet, 'kubeadm:kubelet-config', 'Group', nodeGroups);
 
 /** What joining nodes need. `ca`: the cluster's CA certificate, in PEM. */
 export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: string): Manifest[] {
@@ -88,9 +97,7 @@ export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: 
     bind('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', nodeTokenGroup),
     bind('kubeadm:node-autoapprove-bootstrap', `${approval}:nodeclient`, nodeTokenGroup),
     bind('kubeadm:node-autoapprove-certificate-rotation', `${approval}:selfnodeclient`, 'system:nodes'),
-    ...sharedConfig('kube-public/cluster-info/kubeconfig', info, 'kubeadm:bootstrap-signer-clusterinfo', 'User', [
-      'system:anonymous',
-    ]),
+    ...sharedConfig(clusterInfo, info, 'kubeadm:bootstrap-signer-clusterinfo', 'User', ['system:anonymous']),
   ];
 }
 

@@ -14,11 +14,15 @@ export const initialVersion = (config: ClusterConfig): string => config.kubeadm?
 
 export const dpkgStatusFile = '/var/lib/dpkg/status';
 
+/** Such as "Version: 1.36.0-1.1". */
+const versionField = /^Version: (?<number>.*)-/m;
+
 /** A package's entry in dpkg's database, or the initial one if the node has none. */
 export async function installedPackage(files: NodeFiles, config: ClusterConfig, name: string) {
   const status = config.kubeadm ? new TextDecoder().decode(await files.read(dpkgStatusFile)) : '';
   const entry = status.split('\n\n').find((each) => each.startsWith(`Package: ${name}\n`)) ?? '';
-  const version = `v${/^Version: (.*)-/m.exec(entry)?.[1]}`;
+  const number = versionField.exec(entry)?.groups?.['number'];
+  const version = `v${number}`;
   return {
     version: releases.includes(version) ? version : initialVersion(config),
     held: !/^Status: install/m.test(entry),
