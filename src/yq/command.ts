@@ -4,15 +4,17 @@ import { decodeText } from '../lib/encoding/text.ts';
 import { messageOf } from '../lib/errors.ts';
 import { manualUrl } from '../lib/manual.ts';
 import { compile } from './compile.ts';
-import { toJson } from './documents.ts';
 import { evaluate, type Input, type State } from './evaluate.ts';
+import type { Evaluation } from './evaluation.ts';
 import type { Expression } from './expression.ts';
 import type { YqIo } from './io.ts';
+import { toJson } from './json.ts';
 import { Notations } from './notation.ts';
 import { formatOf, type Options, parseArguments, usage } from './options.ts';
 import { unsupported } from './prelude.ts';
-import { checkAliases, checkIndexes, type Evaluation, printYaml } from './print.ts';
+import { printYaml } from './print.ts';
 import { parseFile } from './source.ts';
+import { checkAliases, checkIndexes } from './uncertain.ts';
 
 const maxWarnings = 3;
 const version = 'yq (Drydock, with the syntax of https://github.com/mikefarah/yq/) version v4\n';
@@ -150,7 +152,7 @@ async function transform(options: Options, operands: string[], io: YqIo): Promis
   const evaluations = await evaluate({ expression, inputs, isEvalAll }, state, io);
   collectWarnings(evaluations, inputs, format, state);
 
-  const results = evaluations.flatMap(([values]) => values);
+  const results = evaluations.flatMap((evaluation) => evaluation.results);
   const combines = isEvalAll && Boolean(expression.combined);
   const parts =
     format === 'yaml'

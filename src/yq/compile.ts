@@ -1,30 +1,27 @@
 // Compiles a yq expression to jq. The two look alike, but differ in tokens, precedence and many operators.
 
+import { compileCall } from './calls.ts';
 import {
-  applyTo,
-  binary,
   checkInOrder,
   completeOf,
   copied,
-  type Effect,
   type Expression,
   effectOn,
   inspected,
-  inspectedAt,
   isSelection,
   literal,
   originOf,
   overAll,
-  pipe,
   read,
   readOnly,
-  tested,
   tracked,
   union,
   visitsOf,
 } from './expression.ts';
 import type { Notations } from './notation.ts';
-import { functions, unsupported } from './prelude.ts';
+import { binary, pipe } from './operators.ts';
+import { functions } from './prelude.ts';
+import { Precedence, precedenceOf, tokenize } from './tokens.ts';
 
 export interface Environment {
   /** The JSON for env(NAME), strenv(NAME), load("FILE") or load_str("FILE"). */
@@ -39,69 +36,86 @@ export interface Environment {
   uncertain: Set<string>;
 }
 
-const stringToken = String.raw`"(?:\\\([^)]*\)|\\.|[^"\\])*"`;
-const stringPart = /\\\(((?:[^()]|\([^()]*\))*)\)|\\(.)|[^\\]+/gs;
-const tokenPattern = new RegExp(
-  String.raw`\s+|#.*|(\.?${stringToken}|\.\.\.?|\.[^\s;{}:[\],|.()=!?"]*|0x[\da-fA-F]+|0o[0-7]+|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|[$@]?\w+|\*=?[+?dn]*(?!\w)|[=!<>|+*-]=|//|\S)`,
-  'g',
-);
-const precedences: [RegExp, number][] = [
-  [/^,$/, 10],
-  [/^(and|or)$/, 20],
-  [/^\|$/, 30],
-  [/^(as|[=!<>|+-]?=|[<>]|\*=.*)$/, 40],
-  [/^(\/\/|[-+/%]|\*.*)$/, 42],
-];
-const mutators = /^(del|delpaths|setpath|with|withentries|sortkeys|pick|omit|mapvalues)$/;
-const listMutators = /^(map|filter|sort|sortby|unique|uniqueby|reverse)$/;
-const conditions = /^(select|filter|anyc|allc)$/;
-const constructors = /^(keys|map|filter)$/;
-/** Their result takes the place of their input in its parent, so for a root it is outside the document. */
-const replacers = /^(has|length|tag|type|kind|[df]i|(document|file)index|filename|tojson|@json|toentries)$/;
-const iterators = /^(map|mapvalues|filter|first|with|withentries|anyc|allc|(sort|group|unique)by)$/;
-/** They do not look at the values in their input, except through their arguments. */
-const structural = /^(select|del|with|explode|true|false|null|key|path|splitdoc|[df]i|(document|file)index|filename)$/;
-/** yq shows them a merge key as an entry named "<<". */
-const entryReaders = /^(keys|toentries|withentries|pick|omit|contains|mapvalues)$/;
-/** yq applies them to an alias itself, not to its value. */
-const inspectors =
-  /^(length|has|tag|type|kind|tostring|upcase|downcase|trim|omit|sortkeys|mapvalues|setpath|delpaths)$/;
-/** The same goes for their arguments. */
-const textOperators = /^(test|match|capture|sub|split)$/;
-const maxTokens = 5000;
+const interpolation = /\\\(((?:[^()]|\([^()]*\))*)\)/g;
+/** An interpolation, an escaped character, or plain text. */
+const stringPart = new RegExp(String.raw`${interpolation.source}|\\(.)|[^\\]+`, 'gs');
+const escapes: Record<string, string> = { n: '\n', t: '\t', r: '\r', '"': '"', '\\': '\\' };
 
-function iterationEffects(name: string, argument: Expression): string | undefined {
-  if (name === 'withentries')
-    return union(effectOn('.[]', 'copy'), argument.effects && `_untracked(to_entries[]; ${argument.effects})`);
-  const each = pipe({ jq: '.[]' }, argument);
-  if (name === 'map') return copied(each);
-  if (name === 'mapvalues') return union(inspected({ jq: '.' }), each.effects);
-  return union(
-    read({ jq: '.' }),
-    name.endsWith('by') ? inspected(each) : conditions.test(name) ? tested(each) : each.effects,
-  );
+/** The operators whose result `Environment.resolve` supplies. */
+const externalOperators = ['env', 'strenv', 'load', 'loadstr'];
+
+/** The token sequences after ".." that are compiled specially. */
+const clearsAttribute = { length: 3, pattern: /^(comments|style)\|?=""$/ };
+const selectsScalars = { length: 7, pattern: /^\|select\((tag|type)=="!!(str|int|float|bool)"\)$/ };
+
+function unexpected(token: string | undefined): Error {
+  if (token && /^@?[a-z]/i.test(token)) {
+    return new Error(`invalid input text "${token}": it is not a file, or an operator that is supported here`);
+  }
+  const place = token ? `near ${token}` : 'at its end';
+  return new Error(`bad expression, please check expression syntax ${place}`);
+}
+
+function spansDocuments(operator: string, left: Expression, right: Expression): boolean {
+  if (operator === '|') return isSelection(left) && Boolean(right.combined);
+  return /[=<>-]/.test(operator) && isSelection(right);
+}
+
+function recordOperator(operator: string, left: Expression, right: Expression, { used, uncertain }: Environment): void {
+  if (spansDocuments(operator, left, right)) used.add('acrossDocuments');
+  if (operator.startsWith('*')) used.add('merge');
+  if (operator.startsWith('+') && right.jq.startsWith('"')) used.add('appendString');
+
+  const changesInput = [left, right].some(({ assigns, detached }) => assigns && !detached);
+  if (operator === ',' && changesInput) uncertain.add('an assignment next to ","');
+}
+
+/** VALUE as $NAME ireduce (INITIAL; STEP) */
+function reduction(value: Expression, name: string, operands: Expression[]): Expression {
+  const [initial, step] = operands;
+  const steps = operands.map(completeOf).join('; ');
+  const reduce = (items: string) => `(reduce ${items} as ${name} (${steps}))`;
+  const mergesRoots = value.jq === '(.)' && steps.includes('_multiply((.);');
+
+  let stepEffects: string | undefined;
+  if (initial && step?.effects) stepEffects = `(${value.jq} as ${name} | _untracked(${initial.jq}; ${step.effects}))`;
+  return {
+    jq: reduce(completeOf(value)),
+    crosses: '"roots"',
+    combined: reduce(overAll(value, value.jq)),
+    effects: union(copied(value), stepEffects),
+    origin: mergesRoots ? '.' : 'empty',
+  };
+}
+
+function variable(name: string): Expression {
+  const jq = `(select(${name} != _unbound) | ${name})`;
+  return { jq, withoutInput: jq, apply: (input) => `([${input}] as $_ignored | ${jq})` };
 }
 
 /** Throws for a syntax error or an unsupported operator. */
 export function compile(source: string, environment: Environment): Expression {
-  const tokens = [...source.matchAll(tokenPattern)].flatMap(([, token]) => token ?? []);
-  if (tokens.length > maxTokens) throw new Error('the expression is too long');
-  const accept = (token: string) => tokens[0] === token && tokens.shift();
-  const unexpected = (token: string | undefined) =>
-    new Error(
-      /^@?[a-z]/i.test(token ?? '')
-        ? `invalid input text "${token}": it is not a file, or an operator that is supported here`
-        : `bad expression, please check expression syntax ${token ? `near ${token}` : 'at its end'}`,
-    );
+  const tokens = tokenize(source);
+
+  function accept(token: string): boolean {
+    if (tokens[0] !== token) return false;
+    tokens.shift();
+    return true;
+  }
+
+  function isNext({ length, pattern }: { length: number; pattern: RegExp }): boolean {
+    return pattern.test(tokens.slice(0, length).join(''));
+  }
+
   function expect(token: string): void {
     if (!accept(token)) throw unexpected(tokens[0]);
   }
 
-  function parse(minimum = 0): Expression {
+  function parse(minimum = Precedence.None): Expression {
     let left = postfix(primary());
     for (;;) {
       const [operator = ''] = tokens;
-      const precedence = precedences.find(([pattern]) => pattern.test(operator))?.[1] ?? 0;
+      const precedence = precedenceOf(operator);
       if (precedence <= minimum) return left;
       tokens.shift();
       if (operator === 'as') {
@@ -109,13 +123,8 @@ export function compile(source: string, environment: Environment): Expression {
         continue;
       }
       // Operators of equal precedence associate to the right in yq. For pipes it makes no difference.
-      const right = parse(precedence - Number(operator !== '|'));
-      if (operator === '|' ? isSelection(left) && right.combined : /[=<>-]/.test(operator) && isSelection(right))
-        environment.used.add('acrossDocuments');
-      if (operator.startsWith('*')) environment.used.add('merge');
-      if (operator.startsWith('+') && right.jq.startsWith('"')) environment.used.add('appendString');
-      if (operator === ',' && [left, right].some(({ assigns, detached }) => assigns && !detached))
-        environment.uncertain.add('an assignment next to ","');
+      const right = parse(operator === '|' ? precedence : precedence - 1);
+      recordOperator(operator, left, right, environment);
       left = binary(operator, left, right);
     }
   }
@@ -123,26 +132,11 @@ export function compile(source: string, environment: Environment): Expression {
   function binding(value: Expression): Expression {
     const name = tokens.shift();
     if (!name?.startsWith('$')) throw unexpected(name);
-    if (accept('ireduce')) {
-      const operands = callArguments();
-      const [initial, step] = operands;
-      const steps = operands.map(completeOf).join('; ');
-      const reduce = (items: string) => `(reduce ${items} as ${name} (${steps}))`;
-      const mergesRoots = value.jq === '(.)' && steps.includes('_multiply((.);');
-      return {
-        jq: reduce(completeOf(value)),
-        crosses: '"roots"',
-        combined: reduce(overAll(value, value.jq)),
-        effects: union(
-          copied(value),
-          initial && step?.effects && `(${value.jq} as ${name} | _untracked(${initial.jq}; ${step.effects}))`,
-        ),
-        origin: mergesRoots ? '.' : 'empty',
-      };
-    }
+    if (accept('ireduce')) return reduction(value, name, callArguments());
+
     expect('|');
     if (isSelection(value)) environment.used.add('acrossDocuments');
-    const body = parse(20);
+    const body = parse(Precedence.Logical);
     const bind = (jq: string, values = completeOf(value)) =>
       `(_or_else(${readOnly(values)}; _unbound) as ${name} | ${jq})`;
     return {
@@ -158,69 +152,94 @@ export function compile(source: string, environment: Environment): Expression {
   function callArguments(commasSeparate = false): Expression[] {
     if (!accept('(') || accept(')')) return [];
     const all: Expression[] = [];
-    do all.push(parse(commasSeparate ? 10 : 0));
+    do all.push(parse(commasSeparate ? Precedence.Comma : Precedence.None));
     while (accept(';') || accept(','));
     expect(')');
     return all;
   }
 
   function stringLiteral(token: string): string {
-    const escapes: Record<string, string> = { n: '\n', t: '\t', r: '\r', '"': '"', '\\': '\\' };
-    const parts = token
-      .slice(1, -1)
-      .replace(stringPart, (text, code, escaped) =>
-        code
-          ? `\\(_or_else(${completeOf(compile(code, environment))}; "") | tostring)`
-          : JSON.stringify(escapes[escaped] ?? text).slice(1, -1),
-      );
-    return `"${parts}"`;
+    const content = token.slice(1, -1).replace(stringPart, (text, code, escaped) => {
+      if (!code) return JSON.stringify(escapes[escaped] ?? text).slice(1, -1);
+      const value = completeOf(compile(code, environment));
+      return `\\(_or_else(${value}; "") | tostring)`;
+    });
+    return `"${content}"`;
+  }
+
+  function string(token: string): Expression {
+    const jq = stringLiteral(token);
+    const interpolated: Expression[] = [];
+    for (const [, code] of token.matchAll(stringPart)) {
+      if (code) interpolated.push(compile(code, environment));
+    }
+    return {
+      ...literal(jq),
+      effects: union(...interpolated.map(inspected)),
+      withoutInput: stringLiteral(token.replace(interpolation, '')),
+    };
   }
 
   function field(token: string): Expression {
     const name = token.slice(1);
+    if (!name) return { jq: '(.)' };
+    const key = name.startsWith('"') ? stringLiteral(name) : JSON.stringify(name);
+    return { jq: `_get(${key}; $_readOnly)` };
+  }
+
+  function slice(target: Expression, from: string): Expression {
+    const to = tokens[0] === ']' ? 'null' : parse().jq;
+    expect(']');
     return {
-      jq: name ? `_get(${name.startsWith('"') ? stringLiteral(name) : JSON.stringify(name)}; $_readOnly)` : '(.)',
+      jq: `(${target.jq})[${from}:${to}]`,
+      origin: originOf(target),
+      movesItems: true,
+      effects: inspected(target),
     };
   }
 
   function index(target: Expression): Expression {
-    if (accept(']'))
-      return pipe(target, { jq: '.[]?', lists: '.', visits: '(select(. == null and ($_readOnly | not)) | [null])' });
-    const from = tokens[0] === ':' ? '0' : parse().jq;
-    const to = accept(':') && (tokens[0] === ']' ? 'null' : parse().jq);
+    if (accept(']')) {
+      const visits = '(select(. == null and ($_readOnly | not)) | [null])';
+      return pipe(target, { jq: '.[]?', lists: '.', visits });
+    }
+    if (accept(':')) return slice(target, '0');
+    const key = parse().jq;
+    if (accept(':')) return slice(target, key);
     expect(']');
-    if (to)
-      return {
-        jq: `(${target.jq})[${from}:${to}]`,
-        origin: originOf(target),
-        movesItems: true,
-        effects: inspected(target),
-      };
+
+    const isNumber = /^\(\d+\)$/.test(key);
+    const missingItem = `${target.jq} | arrays | select(length <= ${key})[${key}]`;
     return {
-      jq: `(${from} as $_key | ${target.jq} | _get($_key; $_readOnly))`,
+      jq: `(${key} as $_key | ${target.jq} | _get($_key; $_readOnly))`,
       detached: target.detached,
-      effects: /^\(\d+\)$/.test(from)
-        ? union(target.effects, effectOn(`${target.jq} | arrays | select(length <= ${from})[${from}]`, 'index'))
-        : target.effects,
+      effects: isNumber ? union(target.effects, effectOn(missingItem, 'index')) : target.effects,
     };
   }
 
   function postfix(target: Expression): Expression {
     if (accept('[')) return postfix(index(target));
     if (accept('?')) return postfix({ jq: `(${target.jq})?` });
-    return /^\.(?!\.)/.test(tokens[0] ?? '') ? postfix(pipe(target, field(tokens.shift()!))) : target;
+    const [next = ''] = tokens;
+    if (!next.startsWith('.') || next.startsWith('..')) return target;
+    tokens.shift();
+    return postfix(pipe(target, field(next)));
   }
 
   function object(): Expression {
     const entries: [key: Expression, value: Expression][] = [];
     while (!accept('}')) {
-      const key = parse(10);
+      const key = parse(Precedence.Comma);
       expect(':');
-      entries.push([key, parse(10)]);
+      entries.push([key, parse(Precedence.Comma)]);
       accept(',');
     }
-    const build = (jqOf: (part: Expression) => string) =>
-      `_object([${entries.map(([key, value]) => `[{(${jqOf(key)} | tostring): (${jqOf(value)})}]`).join(', ')}])`;
+
+    function build(jqOf: (part: Expression) => string): string {
+      const pairs = entries.map(([key, value]) => `[{(${jqOf(key)} | tostring): (${jqOf(value)})}]`);
+      return `_object([${pairs.join(', ')}])`;
+    }
+
     const values = entries.map(([, value]) => value);
     return {
       jq: `(${checkInOrder(values)} as $_checked | ${build(completeOf)})`,
@@ -231,98 +250,75 @@ export function compile(source: string, environment: Environment): Expression {
     };
   }
 
-  function call(token: string | undefined): Expression {
-    const name = token?.toLowerCase().replaceAll('_', '') ?? '';
-    if (/^(env|strenv|load|loadstr)$/.test(name)) {
+  function call(token: string): Expression {
+    const name = token.toLowerCase().replaceAll('_', '');
+    if (externalOperators.includes(name)) {
       expect('(');
       const argument = tokens.shift() ?? '';
       if (!accept(')')) throw new Error(`${token} supports only a literal argument`);
-      return literal(`(${environment.resolve(name, argument.replace(/^"|"$/g, ''))})`);
+      const json = environment.resolve(name, argument.replace(/^"|"$/g, ''));
+      return literal(`(${json})`);
     }
     const target = functions.get(name);
     if (!target) throw unexpected(token);
     environment.used.add(name);
     const operands = callArguments(name === 'sub');
-    const [first, second] = operands;
-    const args = operands.map(completeOf).map((jq) => (conditions.test(name) || name === 'del' ? readOnly(jq) : jq));
-    if (name === 'parent' && args.length > 0) throw new Error(`parent(N) ${unsupported}`);
-    if (iterators.test(name) && args.at(-1)?.includes('$_path'))
-      throw new Error(`key, path and parent are not supported inside ${token}`);
-    if (name === 'with' && second) args.push(originOf(second));
-    const jq = args.length > 0 ? `${target}(${args.join('; ')})` : target;
+    return compileCall({ token, name, target, operands });
+  }
+
+  function recursiveDescent(token: string): Expression {
+    if (isNext(clearsAttribute)) {
+      const effect = tokens[0] === 'comments' ? 'comments' : 'style';
+      tokens.splice(0, clearsAttribute.length);
+      environment.used.add(effect);
+      return { jq: '(.)', effects: effectOn('.', effect) };
+    }
+    if (token === '...') {
+      throw new Error('... is supported only before comments="" and style="". Use .. for all values');
+    }
+
+    const findsScalars = isNext(selectsScalars);
+    const skipped = findsScalars ? '$_inherited + [$_doc.aliases[][0]]' : '$_inherited';
     return {
-      jq: entryReaders.test(name) ? `(_unmerged("${token}") | ${jq})` : jq,
-      effects: structural.test(name) ? first && read(first) : read({ jq: '.' }),
-      visits: name === 'map' && first ? visitsOf(pipe({ jq: '.[]' }, first)) : 'empty',
-      ...(/^(true|false|null)$/.test(name) && literal(jq)),
-      ...(name === 'map' && first && { jq: `(if length == 0 then map(.) else [${applyTo('.[]', first)}] end)` }),
-      ...(inspectors.test(name) && { effects: inspected({ jq: '.' }) }),
-      ...(textOperators.test(name) && { effects: union(...[{ jq: '.' }, ...operands].map(inspected)) }),
-      ...(/^(join|unique|sort|min|max)$/.test(name) && {
-        effects: union(...[{ jq: '.[]' }, ...operands].map(inspected)),
-      }),
-      ...(/^(not|any|all)$/.test(name) && { effects: tested({ jq: name === 'not' ? '.' : '.[]' }) }),
-      ...(name === 'select' && first && { effects: tested(first) }),
-      ...(name === 'flatten' && { effects: inspectedAt({ jq: '.' }, 'recurse(.[] | arrays)') }),
-      ...(constructors.test(name) && { detached: 'true' }),
-      ...(replacers.test(name) && { detached: '(. == $_root)' }),
-      ...(name === 'toentries' && { effects: effectOn('.[]', 'copy') }),
-      ...(iterators.test(name) && first && { effects: iterationEffects(name, first) }),
-      ...(name === 'explode' && first && { effects: effectOn(first.jq, 'explode') }),
-      ...(name === 'del' && first && { effects: union(first.effects, tracked(first, 'delete')) }),
-      ...(name === 'with' && first && second && { effects: pipe(first, second).effects }),
-      ...(mutators.test(name) && { origin: '.' }),
-      ...(listMutators.test(name) && { origin: '.', movesItems: true }),
+      jq: `_descend($_root; ${skipped}; ${findsScalars})`,
+      effects: tracked({ jq: 'iterables' }, 'inspect'),
+    };
+  }
+
+  function parseUntil(closing: string): Expression {
+    const inner = parse();
+    expect(closing);
+    return inner;
+  }
+
+  function array(): Expression {
+    if (accept(']')) return literal('[]');
+    const inner = parseUntil(']');
+    const items = completeOf(inner);
+    return {
+      ...literal(`[${items}]`),
+      crosses: '"roots"',
+      withoutInput: '[]',
+      detached: '(. == $_root)',
+      effects: copied(inner),
+      visits: visitsOf(inner),
+      combined: `[${overAll(inner, items)}]`,
     };
   }
 
   function primary(): Expression {
     const token = tokens.shift();
-    if (token === '..' || token === '...') {
-      if (!/^(comments|style)\|?=""$/.test(tokens.slice(0, 3).join(''))) {
-        const findsScalars = /^\|select\((tag|type)=="!!(str|int|float|bool)"\)$/.test(tokens.slice(0, 7).join(''));
-        if (token === '..')
-          return {
-            jq: `_descend($_root; $_inherited${findsScalars ? ' + [$_doc.aliases[][0]]' : ''}; ${findsScalars})`,
-            effects: tracked({ jq: 'iterables' }, 'inspect'),
-          };
-        throw new Error('... is supported only before comments="" and style="". Use .. for all values');
-      }
-      const effect = tokens.splice(0, 3)[0] as Effect;
-      environment.used.add(effect);
-      return { jq: '(.)', effects: effectOn('.', effect) };
-    }
+    if (token === undefined) throw unexpected(token);
+    if (token === '..' || token === '...') return recursiveDescent(token);
     if (token === '{') return object();
-    if (token === '[' && accept(']')) return literal('[]');
-    if (token === '(' || token === '[') {
-      const inner = parse();
-      expect(token === '(' ? ')' : ']');
-      return token === '('
-        ? inner
-        : {
-            ...literal(`[${completeOf(inner)}]`),
-            crosses: '"roots"',
-            withoutInput: '[]',
-            detached: '(. == $_root)',
-            effects: copied(inner),
-            visits: visitsOf(inner),
-            combined: `[${overAll(inner, completeOf(inner))}]`,
-          };
-    }
-    if (token?.startsWith('.')) return field(token);
-    if (token && /^"./s.test(token))
-      return {
-        ...literal(stringLiteral(token)),
-        effects: union(
-          ...[...token.matchAll(stringPart)].map(([, code]) => code && inspected(compile(code, environment))),
-        ),
-        withoutInput: stringLiteral(token.replace(/\\\((?:[^()]|\([^()]*\))*\)/g, '')),
-      };
+    if (token === '[') return array();
+    if (token === '(') return parseUntil(')');
     if (token === '~') return literal('null');
-    if (token && /^-?\d/.test(token)) return literal(`(${environment.notations.encode(token)})`);
-    if (!token || !/^\$\w/.test(token)) return call(token);
-    const jq = `(select(${token} != _unbound) | ${token})`;
-    return { jq, withoutInput: jq, apply: (input) => `([${input}] as $_ignored | ${jq})` };
+    if (token.startsWith('.')) return field(token);
+    if (token.startsWith('"') && token.length > 1) return string(token);
+    if (/^-?\d/.test(token)) return literal(`(${environment.notations.encode(token)})`);
+    if (/^\$\w/.test(token)) return variable(token);
+    return call(token);
   }
 
   const expression = tokens.length > 0 ? parse() : { jq: '.' };

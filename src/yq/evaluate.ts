@@ -1,12 +1,12 @@
 // Runs a compiled expression in jq, over all input documents at once.
 
 import type { Environment } from './compile.ts';
-import { childOf, fromJson, toJson } from './documents.ts';
+import type { Evaluation } from './evaluation.ts';
 import { completeOf, type Expression } from './expression.ts';
 import type { YqIo } from './io.ts';
+import { childOf, fromJson, toJson } from './json.ts';
 import { prelude } from './prelude.ts';
-import type { Evaluation } from './print.ts';
-import type { Source } from './source.ts';
+import type { Path, Source } from './source.ts';
 
 export interface Input extends Source {
   file: string;
@@ -27,6 +27,8 @@ interface Query {
   isEvalAll: boolean;
 }
 
+type OutputLine = [results: unknown[], origins: Path[], detached: boolean, effects: Path[]];
+
 const eachDocument = `range($_docs | length) as $_n | $_docs[$_n] as $_doc
     | $_doc.value | . as $_root | [] as $_path | false as $_readOnly | $_doc.inherited as $_inherited`;
 
@@ -34,7 +36,7 @@ const numberWithLeadingZero = /\b0\d+/g;
 const debugLine = /^\["DEBUG:",(.*)\]$/gm;
 const jqErrorDecoration = /^jq: error( \(.*?\))?: _?| at <top-level>.*/gs;
 
-/** The jq program, which prints one `Evaluation` for each document. */
+/** The jq program, which prints one `OutputLine` for each document. */
 function jqFilter({ expression, inputs, isEvalAll }: Query, { notations }: State): string {
   const { jq, origin = jq, crosses = 'empty', combined, detached = 'false', effects = 'empty' } = expression;
   const combines = isEvalAll && Boolean(combined);
@@ -100,5 +102,8 @@ export async function evaluate(query: Query, state: State, io: YqIo): Promise<Ev
   if (result?.exitCode !== 0) throw new Error(errors.trim().replace(jqErrorDecoration, '').trim());
 
   const lines = result.stdout.split('\n').filter((line) => line !== '');
-  return lines.map((line) => fromJson(line, notations) as Evaluation);
+  return lines.map((line) => {
+    const [results, origins, detached, effects] = fromJson(line, notations) as OutputLine;
+    return { results, origins, detached, effects };
+  });
 }

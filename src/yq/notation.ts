@@ -36,6 +36,11 @@ export const numeralTags = ['int', 'float'].map((type) => ({
 export const dependsOnQuotes = (value: unknown): value is string =>
   typeof value === 'string' && /^(y|n|yes|no|on|off|[-+]?(0b[01_]+|\d+_[\d_.]*))$/i.test(value);
 
+/** A decimal number, unless it is below 1e-6, which jq prints with an exponent. */
+const preservedByJq = /^-?(0(?!\.0{6})|[1-9]\d*)(\.\d+)?$/;
+const numberParts = /^(?<whole>-?\d+)(?<fraction>\.\d+)?(?<exponent>E.*)?$/;
+const minTrailingZeros = 12;
+
 /** The notations in the inputs and the expression of one command. */
 export class Notations {
   /** By literal, the numbers that JSON cannot spell. */
@@ -47,12 +52,11 @@ export class Notations {
 
   /** Trailing zeros identify the notation without changing the value: 0644 becomes 644.000000000000. */
   encode(text: string, value = Number(text)): string {
-    // jq prints numbers below 1e-6 with an exponent.
-    if (/^-?(0(?!\.0{6})|[1-9]\d*)(\.\d+)?$/.test(text)) return text;
-    const [, whole, fraction = '.', exponent = ''] =
-      /^(-?\d+)(\.\d+)?(E.*)?$/.exec(String(value).replace('Infinity', '1e+999').toUpperCase()) ?? [];
+    if (preservedByJq.test(text)) return text;
+    const canonical = String(value).replace('Infinity', '1e+999').toUpperCase();
+    const { whole, fraction = '.', exponent = '' } = numberParts.exec(canonical)?.groups ?? {};
     if (!whole) return 'null';
-    for (let zeros = 12; ; zeros++) {
+    for (let zeros = minTrailingZeros; ; zeros++) {
       const literal = value === 0 ? `0E-${zeros}` : whole + fraction + '0'.repeat(zeros) + exponent;
       this.numbers[literal] ??= text;
       if (this.numbers[literal] === text) return literal;
@@ -70,11 +74,14 @@ export class Notations {
     visit(document, {
       Scalar: (position, scalar) => {
         const { value, source, type, tag } = scalar;
-        if (typeof value === 'number' && source && source !== String(value))
+        if (typeof value === 'number' && source && source !== String(value)) {
           Object.assign(scalar, { value: new Numeral(source, this.encode(source, value)), format: undefined });
+        }
         if (value === null && source !== 'null' && scalar !== document.contents) this.spellsNull = true;
-        if (position !== 'key' && dependsOnQuotes(value))
-          (type === Scalar.PLAIN && !tag ? this.plain : this.quoted).add(value);
+        if (position !== 'key' && dependsOnQuotes(value)) {
+          if (type === Scalar.PLAIN && !tag) this.plain.add(value);
+          else this.quoted.add(value);
+        }
       },
     });
   }
@@ -82,10 +89,11 @@ export class Notations {
   /** For a value that is new or copied. Strings in jq carry no mark, so this goes by the equal ones in the inputs. */
   needsQuotes(value: unknown): boolean {
     if (!dependsOnQuotes(value)) return false;
-    if (this.plain.has(value) && this.quoted.has(value))
+    if (this.plain.has(value) && this.quoted.has(value)) {
       throw new Error(
         `the input has both ${value} and "${value}", which differ for Kubernetes, and copying either ${unsupported}. Write the unquoted one as true, false or a decimal number`,
       );
+    }
     return !this.plain.has(value);
   }
 }

@@ -24,6 +24,12 @@ const flags = [
 
 export type Options = Partial<Record<(typeof flags)[number][0], string>>;
 
+const flagLines = flags.map(([name, short, help, placeholder = '']) => {
+  const shortForm = short ? `-${short},` : '   ';
+  const longForm = `--${name} ${placeholder}`.padEnd(24);
+  return `  ${shortForm} ${longForm}${help}\n`;
+});
+
 export const usage = `Usage: yq [eval|eval-all] [flags] [expression] [file ...]
 
 Examples:
@@ -31,19 +37,29 @@ Examples:
   yq -i '.spec.replicas = 3' web.yaml
 
 Flags:
-${flags.map(([name, short, text, value = '']) => `  ${short ? `-${short},` : '   '} --${`${name} ${value}`.padEnd(22)}${text}\n`).join('')}`;
+${flagLines.join('')}`;
 
-export const yqFlags = flags.map(([name, short, help, value]) => (value ? text : bool)(name, help, { short }));
+export const yqFlags = flags.map(([name, short, help, placeholder]) =>
+  placeholder ? text(name, help, { short }) : bool(name, help, { short }),
+);
 
 export function parseArguments(args: string[]): { options: Options; operands: string[] } {
   const options: Options = {};
   const operands: string[] = [];
   for (const token of scan(args, yqFlags)) {
-    if (token.type === 'flag') options[token.spec.name as keyof Options] = token.value === 'false' ? '' : token.value;
+    if (token.type === 'flag') {
+      options[token.spec.name as keyof Options] = token.value === 'false' ? '' : token.value;
+      continue;
+    }
+    const word = args[token.at]!;
     // An expression may start with a minus sign.
-    else if (token.type === 'operand' || /^-[^-a-z]/i.test(args[token.at]!)) operands.push(args[token.at]!);
-    else if (token.type === 'error')
-      throw new Error(`${token.spec ? 'flag needs an argument' : 'unknown or unsupported flag'}: ${token.error.flag}`);
+    const isExpression = /^-[^-a-z]/i.test(word);
+    if (token.type === 'operand' || isExpression) {
+      operands.push(word);
+    } else if (token.type === 'error') {
+      const problem = token.spec ? 'flag needs an argument' : 'unknown or unsupported flag';
+      throw new Error(`${problem}: ${token.error.flag}`);
+    }
   }
   return { options, operands };
 }
@@ -51,7 +67,8 @@ export function parseArguments(args: string[]): { options: Options; operands: st
 /** Expands an abbreviation such as "j". Undefined means automatic. */
 export function formatOf(given: string | undefined, supported: string[]): string | undefined {
   if (!given || /^a(uto)?$/.test(given)) return undefined;
-  const format = supported.find((name) => [name, name[0]].includes(given.replace(/^yml$/, 'yaml')));
+  const wanted = given === 'yml' ? 'yaml' : given;
+  const format = supported.find((name) => wanted === name || wanted === name[0]);
   if (!format) throw new Error(`unsupported format '${given}', please use [${supported.join('|')}]`);
   return format;
 }
