@@ -36,8 +36,9 @@ function mountsOf(model: Model, { volumes = [], secrets = [] }: Service): MountO
 /** Gives each VOLUME of the image an anonymous volume, so that its data outlasts a recreation. */
 export function addImageVolumes({ image, mounts = [] }: ContainerOptions, { Volumes, Labels }: DockerConfig = {}) {
   const paths = Object.keys(Volumes ?? {}).concat(officialImage(Labels?.[baseImageLabel] ?? image)?.volume ?? []);
-  for (const target of paths.map((path) => absolute(path, '/')))
+  for (const target of paths.map((path) => absolute(path, '/'))) {
     if (!mounts.some((each) => isWithin(target, absolute(each.target, '/')))) mounts.push({ type: 'volume', target });
+  }
 }
 
 function networksOf(model: Model, key: string, { network_mode: mode = '', networks = { default: null } }: Service) {

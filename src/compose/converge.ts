@@ -18,7 +18,7 @@ export async function prepare(context: Context, project: Project, keys: string[]
   const { model, declared } = project;
   const owner = { [label('project')]: model.name };
   await ensureImages(context, model, keys);
-  for (const kind of ['networks', 'volumes'] as const)
+  for (const kind of ['networks', 'volumes'] as const) {
     for (const key of new Set(keys.flatMap((each) => resourcesOf(model.services[each]!)[kind]))) {
       const { name = '', external, labels } = model[kind][key]!;
       if ((await context.daemon.call(kind)).some((each) => each.name === name)) continue;
@@ -26,6 +26,7 @@ export async function prepare(context: Context, project: Project, keys: string[]
       await context.daemon.call(`create${titles[kind]}`, name, { labels: { ...labels, ...owner } });
       progress(context, `${titles[kind]} ${name}`, 'Created');
     }
+  }
   const all = await containersOf(context, model.name);
   const containers = all.filter((each) => !declared.includes(labelOf(each, 'service')));
   const names = containers.map(({ name }) => name).join(' ');
@@ -36,8 +37,9 @@ export async function prepare(context: Context, project: Project, keys: string[]
 /** Passes its anonymous volumes on to `options`, and removes the container. */
 async function retire(context: Context, project: Project, old: ContainerRecord, options: ContainerOptions) {
   const kept = old.options.mounts?.filter(({ anonymous }) => anonymous) ?? [];
-  for (const mount of options.mounts?.filter(({ type, source }) => type === 'volume' && !source) ?? [])
+  for (const mount of options.mounts?.filter(({ type, source }) => type === 'volume' && !source) ?? []) {
     Object.assign(mount, { source: kept.find(({ target }) => target === mount.target)?.source, anonymous: true });
+  }
   // A failed creation deletes its unused anonymous volumes, so it is tried while the old container holds them.
   const name = options.name === old.name ? '' : options.name;
   const trial = kept.length > 0 && (await createContainer(context, { ...options, name }));

@@ -27,9 +27,12 @@ async function pullService(context: Context, model: Model, key: string): Promise
 export async function ensureImages(context: Context, model: Model, keys: string[]): Promise<void> {
   const isMissing = async (key: string) =>
     !(await context.daemon.call('findImage', imageOf(model, key), context.podman));
-  for (const key of keys)
+  for (const key of keys) {
     if (context.flags.bool('build') || (await isMissing(key))) await buildService(context, model, key);
-  for (const key of keys) if (await isMissing(key)) await pullService(context, model, key);
+  }
+  for (const key of keys) {
+    if (await isMissing(key)) await pullService(context, model, key);
+  }
 }
 
 const buildFlags = (dockerBuild.flags ?? []).filter(({ name }) => /^(build-arg|no-cache|pull|push|quiet)$/.test(name));
@@ -42,6 +45,7 @@ export const build = command('build [SERVICE...]', 'Build the images of services
 
 export const pull = command('pull [SERVICE...]', 'Pull the images that are not built', [], async (context) => {
   const { model, selected } = await openProject(context);
-  for (const key of context.args.length > 0 ? context.args : selected)
+  for (const key of context.args.length > 0 ? context.args : selected) {
     if (!model.services[key]?.build) await pullService(context, model, key);
+  }
 });

@@ -32,12 +32,14 @@ export async function waitFor(context: Context, { name, status: { id } }: Contai
 
 export async function waitForDependencies(context: Context, { model }: Project, key: string): Promise<void> {
   const all = context.flags.bool('no-deps') ? [] : await containersOf(context, model.name);
-  for (const [other, { condition = '', required }] of Object.entries(model.services[key]?.depends_on ?? {}))
-    for (const container of condition === 'service_started' ? [] : ofService(all, other))
+  for (const [other, { condition = '', required }] of Object.entries(model.services[key]?.depends_on ?? {})) {
+    for (const container of condition === 'service_started' ? [] : ofService(all, other)) {
       await waitFor(context, container, condition).catch(({ message }) => {
         if (required) throw new Error(`dependency failed to start: ${message}`);
         warn(context, `optional dependency "${other}" failed to start: ${message}`);
       });
+    }
+  }
 }
 
 function servicesInOrder({ project, containers }: Group): string[] {

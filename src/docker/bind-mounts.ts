@@ -8,34 +8,57 @@ import { TreeVolume } from '../machine/file-server/tree-volume.ts';
 import { type Context, DaemonClient, DaemonError } from './client.ts';
 
 const timeZoneFiles = /^\/(etc\/(localtime|timezone)$|usr\/share\/zoneinfo\b)/;
-const hostPaths: [RegExp, string][] = [
-  [/\/(docker|podman|containerd)\.sock$/, 'the engine here has no API socket, so containers cannot control it'],
-  [/^\/(proc|sys|dev|lib\/modules|var\/lib\/docker)(\/|$)/, 'the terminal has no kernel or devices of its own'],
-];
+const daemonSockets = /\/(docker|podman|containerd)\.sock$/;
+const systemPaths = /^\/(proc|sys|dev|lib\/modules|var\/lib\/docker)(\/|$)/;
+const npmInstall = /^npm (install|i|ci)( |$)/;
 
-/** Creates a missing source as a directory, as Docker does, and returns the mounts for the daemon. */
-export async function prepareMounts({ io }: Context, { mounts = [], args }: ContainerOptions): Promise<MountOptions[]> {
+const invalidMount = (reason: string) => new DaemonError(`invalid mount config for type "bind": ${reason}`);
+
+function rejectHostPath(source: string): void {
+  const refuse = (reason: string) => invalidMount(`cannot mount ${source}: ${reason}`);
+  if (daemonSockets.test(source)) throw refuse('the engine here has no API socket, so containers cannot control it');
+  if (systemPaths.test(source)) throw refuse('the terminal has no kernel or devices of its own');
+}
+
+/** Creates a missing source as a directory, as Docker does. Resolves with false if the mount is to be skipped. */
+async function ensureSource(io: Context['io'], { source = '', mustExist }: MountOptions): Promise<boolean> {
+  if (!io.node) rejectHostPath(source);
+  if (await io.files.stat(source)) return true;
+
+  if (timeZoneFiles.test(source)) {
+    io.stderr(`WARNING: ${source} does not exist here, and is not mounted. Containers use UTC.\n`);
+    return false;
+  }
+  if (mustExist) throw invalidMount(`bind source path does not exist: ${source}`);
+  await createSource(io, source);
+  return true;
+}
+
+/** Returns the mounts for the daemon. */
+export async function prepareMounts(
+  { io }: Context,
+  { mounts = [], args = [] }: ContainerOptions,
+): Promise<MountOptions[]> {
+  const isDirectory = (path: string) => io.files.tree?.lstat(path)?.type === 'directory';
+  const installsPackages = npmInstall.test(args.join(' '));
+
   const prepared: MountOptions[] = [];
   for (const mount of mounts) {
     const { type, source = '' } = mount;
-    const invalid = (reason: string) => new DaemonError(`invalid mount config for type "bind": ${reason}`);
-    const reason = type === 'bind' && !io.node && hostPaths.find(([pattern]) => pattern.test(source))?.[1];
-    if (reason) throw invalid(`cannot mount ${source}: ${reason}`);
-    if (type === 'bind' && !(await io.files.stat(source))) {
-      if (timeZoneFiles.test(source)) {
-        io.stderr(`WARNING: ${source} does not exist here, and is not mounted. Containers use UTC.\n`);
-        continue;
-      }
-      if (mount.mustExist) throw invalid(`bind source path does not exist: ${source}`);
-      await createSource(io, source);
+    if (type !== 'bind') {
+      prepared.push({ ...mount, cached: false, onNode: false });
+      continue;
     }
-    const isDirectory = (path: string) => type === 'bind' && io.files.tree?.lstat(path)?.type === 'directory';
+    if (!(await ensureSource(io, mount))) continue;
+
     // Packages have many files that are rarely edited, so an installation and node_modules are cached.
-    const cached = /^npm (install|i|ci)( |$)/.test(args?.join(' ') ?? '') && isDirectory(source);
-    prepared.push({ ...mount, cached, onNode: type === 'bind' && Boolean(io.node) });
+    const cached = installsPackages && isDirectory(source);
+    prepared.push({ ...mount, cached, onNode: Boolean(io.node) });
+    if (cached) continue;
+
     const modules = { source: `${source}/node_modules`, target: joinPath(mount.target, 'node_modules') };
-    const isCovered = cached || mounts.some(({ target }) => isWithin(cleanPath(target), modules.target));
-    if (!isCovered && isDirectory(modules.source)) prepared.push({ ...mount, ...modules, cached: true });
+    const hasOwnMount = mounts.some(({ target }) => isWithin(cleanPath(target), modules.target));
+    if (!hasOwnMount && isDirectory(modules.source)) prepared.push({ ...mount, ...modules, cached: true });
   }
   return prepared;
 }
@@ -61,8 +84,9 @@ export async function serveBindMounts(context: Context, container: ContainerReco
     const { source = '' } = mount;
     if (!isTerminalMount(mount) || !context.io.files.tree) continue;
     if (!context.io.files.tree.stat(source)) await createSource(context.io, source);
-    if (mount.cached && context.io.files.tree.lstat(source)?.type !== 'directory')
+    if (mount.cached && context.io.files.tree.lstat(source)?.type !== 'directory') {
       throw new Error(`${source} is no longer a directory`);
+    }
     await serveFiles(context, container, String(index), source);
   }
 }

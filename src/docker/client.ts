@@ -41,8 +41,9 @@ function daemonNode({ node, cluster }: Pick<DockerIo, 'node' | 'cluster'>): Node
   const first = nodes.find(
     ({ state, runtime }) => state === 'starting' || (state === 'running' && runtime === 'linux'),
   );
-  if (!first)
+  if (!first) {
     throw refuse('it needs a running Linux node. Hollow nodes run no processes, and Docker hosts are never used');
+  }
   if (first.state === 'starting') throw refuse(`${first.name} is still starting`);
   return node ?? connectNode(cluster, first.name);
 }
@@ -57,7 +58,8 @@ export class DaemonClient {
   }
 
   async call<Name extends keyof DockerdCalls>(name: Name, ...args: Parameters<DockerdCalls[Name]>) {
-    return decodeValue(await (await this.post(name, args)).text()) as Awaited<ReturnType<DockerdCalls[Name]>>;
+    const response = await this.post(name, args);
+    return decodeValue(await response.text()) as Awaited<ReturnType<DockerdCalls[Name]>>;
   }
 
   async open<Name extends keyof DockerdProcesses>(
@@ -97,15 +99,20 @@ export async function relay(
   const terminal = tty ? io.tty : undefined;
   const reader = stdin?.getReader();
   const cleanups = [io.signal && onAbort(io.signal, () => process.kill()), terminal?.onResize(process.resize)];
+
   const send = async () => {
     const writer = process.stdin.getWriter();
-    for (let part = await reader?.read(); part?.value; part = await reader?.read())
+    for (let part = await reader?.read(); part?.value; part = await reader?.read()) {
       await writeChunks(writer, part.value);
+    }
     await writer.close();
   };
   const receive = async (stream: ReadableStream<Uint8Array>, write: (data: Uint8Array) => void) => {
-    for await (const chunk of chunksOf(stream)) if (!io.signal?.aborted) write(chunk);
+    for await (const chunk of chunksOf(stream)) {
+      if (!io.signal?.aborted) write(chunk);
+    }
   };
+
   try {
     if (terminal) process.resize(terminal.columns, terminal.rows);
     if (reader) {
@@ -123,8 +130,11 @@ export async function relay(
   }
 }
 
-export const errorText = (error: unknown, podman: boolean): string =>
-  `${podman ? 'Error: ' : error instanceof DaemonError ? 'Error response from daemon: ' : ''}${messageOf(error)}\n`;
+export function errorText(error: unknown, podman: boolean): string {
+  const line = `${messageOf(error)}\n`;
+  if (podman) return `Error: ${line}`;
+  return error instanceof DaemonError ? `Error response from daemon: ${line}` : line;
+}
 
 /** Continues after a failure, and resolves with the exit code. */
 export async function forEach(
@@ -133,12 +143,13 @@ export async function forEach(
   action: (item: string) => Promise<unknown>,
 ): Promise<number> {
   let code = 0;
-  for (const item of items)
+  for (const item of items) {
     await action(item).catch((error) => {
       io.signal?.throwIfAborted();
       io.stderr(errorText(error, podman));
       code = 1;
     });
+  }
   return code;
 }
 
@@ -154,20 +165,21 @@ export async function getImage({ daemon, podman }: Context, reference: string): 
 export function newName({ podman }: Context, text: string): string {
   const name = fullName(text);
   if (name.includes('@')) throw new Error('refusing to create a tag with a digest reference');
-  return podman && !/^([^/]*[.:][^/]*|localhost)\//.test(text) ? fullName(`localhost/${text}`) : name;
+  const hasRegistry = /^([^/]*[.:][^/]*|localhost)\//.test(text);
+  return podman && !hasRegistry ? fullName(`localhost/${text}`) : name;
 }
 
 export const displayName = ({ podman }: Context, name: string): string => (podman ? name : familiarName(name));
 
 /** NAME=VALUE pairs. A bare name takes its value from `defaults`, and is dropped if it has none there. */
 export function assignments(items: string[], defaults?: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(
-    items.flatMap((item) => {
-      const [name = '', ...value] = item.split('=');
-      if (value.length > 0 || !defaults) return [[name, value.join('=')]];
-      return Object.hasOwn(defaults, name) ? [[name, defaults[name] ?? '']] : [];
-    }),
-  );
+  const values = new Map<string, string>();
+  for (const item of items) {
+    const [name = '', ...value] = item.split('=');
+    if (value.length > 0 || !defaults) values.set(name, value.join('='));
+    else if (Object.hasOwn(defaults, name)) values.set(name, defaults[name] ?? '');
+  }
+  return Object.fromEntries(values);
 }
 
 export async function readFile({ io }: Context, path: string): Promise<Uint8Array> {
@@ -184,8 +196,9 @@ export async function writeArchive(
   stdin?: Streams['stdin'],
 ) {
   const toStdout = ['', '-'].includes(path);
-  if (toStdout && io.stdoutIsTty)
+  if (toStdout && io.stdoutIsTty) {
     throw new Error('cowardly refusing to save to a terminal. Use the -o flag or redirect');
+  }
   const parts: Uint8Array[] = [];
   let size = 0;
   const stdout = (data: Uint8Array) => {
@@ -194,6 +207,9 @@ export async function writeArchive(
     parts.push(data);
   };
   const code = await relay(io, await start(), { stdin, stdout });
-  if (code === 0) await (toStdout ? io.stdout(concat(parts)) : io.files.write(path, concat(parts)));
-  return code;
+  if (code !== 0) return code;
+
+  if (toStdout) io.stdout(concat(parts));
+  else await io.files.write(path, concat(parts));
+  return 0;
 }

@@ -16,7 +16,8 @@ export async function createContainer(context: Context, options: ContainerOption
   }
   const { id, matched } = await getImage(context, options.image);
   const mounts = await prepareMounts(context, options);
-  return daemon.call('create', id, { ...options, mounts, image: (podman && matched) || options.image });
+  const image = podman && matched ? matched : options.image;
+  return daemon.call('create', id, { ...options, mounts, image });
 }
 
 /** Opens the published ports on the terminal's localhost until the container exits and is not restarted. */
@@ -30,16 +31,21 @@ function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRec
     return { host, port };
   });
   const close = () => {
-    for (const { host, port } of ports) if (io.ports?.get(host) === port) io.ports.delete(host);
+    for (const { host, port } of ports) {
+      if (io.ports?.get(host) === port) io.ports.delete(host);
+    }
   };
   if (ports.length > 0) new DaemonClient({ ...io, signal: undefined }).call('wait', id, true).then(close, close);
 }
 
 /** Runs `start`, and connects the container to the terminal for as long as it runs. */
 async function launch<T>(context: Context, container: ContainerRecord, start: () => Promise<T>): Promise<T> {
-  for (const { host } of container.options.ports ?? [])
-    if ((context.io.ports?.get(host)?.kind ?? 'container') !== 'container')
+  for (const { host } of container.options.ports ?? []) {
+    const listener = context.io.ports?.get(host);
+    if (listener && listener.kind !== 'container') {
       throw new DaemonError(`listen tcp4 0.0.0.0:${host}: bind: address already in use`);
+    }
+  }
   await serveBindMounts(context, container);
   const result = await start();
   forwardPorts(context, container);

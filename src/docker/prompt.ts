@@ -3,11 +3,20 @@
 import { abortable } from '../lib/async/abortable.ts';
 import type { DockerIo } from './io.ts';
 
+const ctrlC = '\x03';
+const ctrlD = '\x04';
+const backspaceKeys = ['\x7f', '\b'];
+const controlCharacter = /\p{Cc}/u;
+/** Sent by cursor keys, and around a paste. */
+const escapeSequence = /\p{Cc}\[[\d;]*[A-Z~]/gu;
+
 /** Rejects after Ctrl-C or Ctrl-D. */
 export async function promptLine(io: DockerIo, label: string, hidden = false): Promise<string> {
   const reader = io.stdin?.getReader();
   const decoder = new TextDecoder();
-  const echo = (text: string) => hidden || io.stdout(text);
+  const echo = (text: string) => {
+    if (!hidden) io.stdout(text);
+  };
   const typed: string[] = [];
   io.stdout(label);
   io.tty?.setRaw?.(true);
@@ -15,12 +24,15 @@ export async function promptLine(io: DockerIo, label: string, hidden = false): P
     while (reader) {
       const { value } = await (io.signal ? abortable(reader.read(), io.signal) : reader.read());
       if (!value) break;
-      // without the escape sequences of cursor keys and of a paste
-      for (const key of decoder.decode(value, { stream: true }).replace(/\p{Cc}\[[\d;]*[A-Z~]/gu, '')) {
+      const keys = decoder.decode(value, { stream: true }).replace(escapeSequence, '');
+      for (const key of keys) {
         if (key === '\r' || key === '\n') return typed.join('');
-        if (key === '\x03' || key === '\x04') throw new Error('login canceled');
-        if ((key === '\x7f' || key === '\b') && typed.pop()) echo('\b \b');
-        if (/\p{Cc}/u.test(key)) continue;
+        if (key === ctrlC || key === ctrlD) throw new Error('login canceled');
+        if (backspaceKeys.includes(key) && typed.length > 0) {
+          typed.pop();
+          echo('\b \b');
+        }
+        if (controlCharacter.test(key)) continue;
         typed.push(key);
         echo(key);
       }

@@ -14,11 +14,11 @@ export const publicRegistryError = (action: string, advice: string, example: str
 
 /** `host` is on localhost, and `error` is what the daemon reported. */
 export async function hintAfter({ io, podman }: Context, host: string, error: string): Promise<void> {
-  if (/no basic auth credentials|^unauthorized|: unauthorized/m.test(error))
+  if (/no basic auth credentials|^unauthorized|: unauthorized/m.test(error)) {
     io.hint?.(`The registry requires a login: ${podman ? 'podman' : 'docker'} login ${host}`);
-  else if (/no space left|status: 500/.test(error))
+  } else if (/no space left|status: 500/.test(error)) {
     io.hint?.(`The registry's volume may be full. See ${manualUrl('docker/building-images.md#storage')}`);
-  else if (/dial tcp/.test(error)) {
+  } else if (/dial tcp/.test(error)) {
     const services = await io.listServices().catch(() => []);
     const { name, namespace } = serviceOnLocalhost(services, localhostPortOf(host) ?? 0)?.metadata ?? {};
     io.hint?.(

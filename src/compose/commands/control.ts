@@ -36,7 +36,7 @@ export const down = command('down [SERVICE...]', 'Remove containers and networks
   if (args.length === 0 && flags.bool('remove-orphans')) containers.push(...all.filter(isOrphan));
   await removeAll(context, { project, containers });
   if (args.length > 0) return;
-  for (const kind of flags.bool('volumes') ? (['networks', 'volumes'] as const) : (['networks'] as const))
+  for (const kind of flags.bool('volumes') ? (['networks', 'volumes'] as const) : (['networks'] as const)) {
     for (const each of (await daemon.call(kind)).filter(({ labels }) => labels[label('project')] === name)) {
       const declared = Object.values(project?.model[kind] ?? {}).find((own) => own.name === each.name);
       // A volume that the files no longer declare keeps its data.
@@ -44,4 +44,5 @@ export const down = command('down [SERVICE...]', 'Remove containers and networks
       const failure = await daemon.call(`remove${titles[kind]}`, each.name).catch((error: Error) => error);
       progress(context, `${titles[kind]} ${each.name}`, failure ? `Not removed: ${failure.message}` : 'Removed');
     }
+  }
 });

@@ -57,7 +57,9 @@ export const run = command('run SERVICE [COMMAND...]', 'Run a one-off container'
   if (flags.changed('entrypoint')) options.entrypoint = splitCommand(flags.string('entrypoint'), scope);
   if (flags.changed('entrypoint') || words.length > 0) options.args = words;
   if (!flags.bool('service-ports')) options.ports = [];
-  for (const name of ['user', 'workdir'] as const) if (flags.changed(name)) options[name] = flags.string(name);
+  for (const name of ['user', 'workdir'] as const) {
+    if (flags.changed(name)) options[name] = flags.string(name);
+  }
   const container = await createContainer(context, options);
   if (!flags.bool('detach')) return startAttached(context, container, options.stdin);
   await startContainer(context, container);

@@ -55,15 +55,18 @@ export const up = command('up [SERVICE...]', 'Create, update and start container
   const project = await openProject(context);
   const { services } = project.model;
   const keys = project.selected.filter((key) => !flags.bool('no-deps') || args.length === 0 || args.includes(key));
-  for (const value of flags.list('scale'))
-    if (!project.declared.includes(/^(.+)=\d+$/.exec(value)?.[1] ?? ''))
+  for (const value of flags.list('scale')) {
+    if (!project.declared.includes(/^(.+)=\d+$/.exec(value)?.[1] ?? '')) {
       throw new Error(`invalid --scale option "${value}". Should be SERVICE=NUM, for a service of this project`);
+    }
+  }
   if (keys.length === 0) throw new Error('no service selected');
   await prepare(context, project, keys);
   const containers = await converge(context, project, keys);
   if (!flags.bool('detach') && !flags.bool('wait')) return runAttached(context, project, containers);
   await startAll(context, { project, containers });
   const isJob = (key: string) => keys.some((each) => services[each]?.depends_on?.[key]?.condition === completion);
-  for (const each of flags.bool('wait') ? containers : [])
+  for (const each of flags.bool('wait') ? containers : []) {
     await waitFor(context, each, isJob(labelOf(each, 'service')) ? completion : 'ready');
+  }
 });

@@ -73,7 +73,9 @@ export async function loadProject({ cwd, read, services: named, ...options }: Op
   async function addVariables(folder: string): Promise<void> {
     const given = options.envFiles.map((path) => ({ path }));
     const found = await readEnvFiles(given.length > 0 ? given : [{ path: `${folder}/.env`, required: false }]);
-    for (const [name, value] of found) if (!values.has(name)) values.set(name, value);
+    for (const [name, value] of found) {
+      if (!values.has(name)) values.set(name, value);
+    }
   }
 
   function interpolated(value: unknown, path: Path): unknown {
@@ -111,8 +113,9 @@ export async function loadProject({ cwd, read, services: named, ...options }: Op
     }
     const name =
       options.name || values.get('COMPOSE_PROJECT_NAME') || derived.toLowerCase().replace(/^[\W_]+|[^\w-]/g, '');
-    if (!/^[a-z\d][a-z\d_-]*$/.test(name))
+    if (!/^[a-z\d][a-z\d_-]*$/.test(name)) {
       throw new Error(`invalid project name "${name}": use only lowercase letters, digits, hyphens and underscores`);
+    }
     values.set('COMPOSE_PROJECT_NAME', name);
 
     let merged: unknown;
@@ -126,7 +129,9 @@ export async function loadProject({ cwd, read, services: named, ...options }: Op
     const all = new Map(Object.entries(model.services ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)));
     if (all.size === 0) throw errorAt([], 'empty compose file: it has no services');
     normalize(model, folder, values);
-    for (const key of named) if (!all.has(key)) throw new Error(`no such service: ${key}`);
+    for (const key of named) {
+      if (!all.has(key)) throw new Error(`no such service: ${key}`);
+    }
     const implied = named.flatMap((key) => all.get(key)?.profiles ?? []);
     const active = [...setting(options.profiles, 'COMPOSE_PROFILES', ','), ...implied];
     const isEnabled = ({ profiles }: Service) =>

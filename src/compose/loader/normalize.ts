@@ -21,8 +21,9 @@ export function normalize(model: Model, folder: string, variables: Map<string, s
   }
   const prefix = `${model.name}_`;
   model.networks = { default: {}, ...model.networks };
-  for (const kind of resourceKinds)
+  for (const kind of resourceKinds) {
     model[kind] = mapValues(model[kind] ?? {}, (own, key) => ({ name: own.external ? key : prefix + key, ...own }));
+  }
 }
 
 /** The keys of the top-level resources that a service uses. */
@@ -41,9 +42,10 @@ export function withDependencies(services: Model['services'], names = Object.key
   const add = (name: string, chain: string[]) => {
     const cycle = chain.includes(name) && [...chain.slice(chain.indexOf(name)), name].join(' -> ');
     if (cycle) throw errorAt(['services', name, 'depends_on'], `dependency cycle detected: ${cycle}`);
-    for (const [other, { required }] of Object.entries((!ordered.has(name) && services[name]?.depends_on) || {}))
+    for (const [other, { required }] of Object.entries((!ordered.has(name) && services[name]?.depends_on) || {})) {
       if (Object.hasOwn(services, other)) add(other, [...chain, name]);
       else if (required) throw invalid(name, `depends on undefined service "${other}"`, 'depends_on');
+    }
     ordered.add(name);
   };
   for (const name of names) add(name, []);

@@ -63,8 +63,9 @@ export function fields<Rules extends Record<string, Rule>>(rules: Rules, short?:
   const check = table((value, at) => {
     const key = String(at.path.at(-1));
     if (Object.hasOwn(rules, key)) return rules[key]!(value, at);
-    if (!key.startsWith('x-'))
+    if (!key.startsWith('x-')) {
       at.warn(`${at.path.join('.')} is unknown or not supported here, and is ignored`, at.path);
+    }
     return value;
   });
   type Checked = { [Key in keyof Rules]?: ReturnType<Rules[Key]> };

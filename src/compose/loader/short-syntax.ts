@@ -12,8 +12,9 @@ export function parsePorts(value: string, path: Path): object[] {
     return Array.from({ length: last - first + 1 }, (_, index) => first + index);
   };
   const [targets, hosts] = [range(container, 'containerPort'), host && range(host, 'hostPort')];
-  if (hosts && targets.length > 1 && hosts.length !== targets.length)
+  if (hosts && targets.length > 1 && hosts.length !== targets.length) {
     throw errorAt(path, `invalid ranges specified for container and host Ports: ${container} and ${host}`);
+  }
   return targets.map((target, index) => {
     const published = hosts && { published: targets.length > 1 ? hosts[index] : host };
     return { ...(ip && { host_ip: ip }), target, ...published, protocol: protocol?.toLowerCase() ?? 'tcp' };

@@ -39,10 +39,12 @@ export function parseSource(file: string, text: string) {
     const tag = base === undefined ? undefined : find(path).tag;
     if (tag === '!reset' || tag === '!override') return tag === '!reset' ? undefined : own;
     const key = String(path.at(-1));
-    if (isObject(own) && isObject(base))
+    if (isObject(own) && isObject(base)) {
       return { ...base, ...mapValues(own, (value, name) => merge(base[name], value, [...path, name])) };
-    if (!Array.isArray(own) || !Array.isArray(base) || /^(command|entrypoint|test)$/.test(key))
+    }
+    if (!Array.isArray(own) || !Array.isArray(base) || /^(command|entrypoint|test)$/.test(key)) {
       return own === null && isObject(base) ? base : own;
+    }
     // Mounts with the same target replace each other.
     const identity = (item: { target?: string }) => (key !== 'ports' && item?.target) || JSON.stringify(item);
     return [...new Map([...base, ...own].map((item) => [identity(item), item])).values()];

@@ -24,12 +24,14 @@ async function readFirst({ io }: Context, paths: string[]) {
   return undefined;
 }
 
+function isScriptOrProgram({ data = new Uint8Array() }: Entry): boolean {
+  const magic = String.fromCharCode(...data.subarray(0, 4));
+  return magic.startsWith('#!') || magic === '\x7fELF';
+}
+
 /** Earlier releases had no modes outside nodes, and made scripts and programs executable. Returns their names. */
 function makeExecutable(entries: Entry[]): string[] {
-  const programs = entries.filter(
-    ({ header, data }) =>
-      header.mode === 0o644 && /^(#!|\x7fELF)/.test(String.fromCharCode(...(data?.subarray(0, 4) ?? []))),
-  );
+  const programs = entries.filter((entry) => entry.header.mode === 0o644 && isScriptOrProgram(entry));
   for (const { header } of programs) header.mode = 0o755;
   return programs.map(({ header }) => header.name);
 }
@@ -37,8 +39,9 @@ function makeExecutable(entries: Entry[]): string[] {
 async function readEntry(context: Context, prefix: string, entry: DirectoryEntry): Promise<Entry> {
   const { name, type, mode } = entry;
   if (type === 'directory') return directoryEntry(name, { mode });
-  if (type === 'symlink')
+  if (type === 'symlink') {
     return { header: { name, type, mode, size: 0, linkname: await context.io.files.readlink(prefix + name) } };
+  }
   return fileEntry(name, await readFile(context, prefix + name), mode);
 }
 
@@ -47,13 +50,15 @@ async function readContext(context: Context, directory: string, dockerfile = '')
   const prefix = root.replace(/\/?$/, '/');
   const files = await context.io.files.readdir(root, { recursive: true }).catch(ignoreMissing);
   if (!files) throw new Error(`unable to prepare context: path "${directory}" not found`);
-  const ignoreFile = await readFirst(context, [
-    ...(dockerfile ? [`${dockerfile}.dockerignore`] : []),
-    ...(context.podman ? [`${prefix}.containerignore`] : []),
-    `${prefix}.dockerignore`,
-  ]);
+
+  const ignorePaths: string[] = [];
+  if (dockerfile) ignorePaths.push(`${dockerfile}.dockerignore`);
+  if (context.podman) ignorePaths.push(`${prefix}.containerignore`);
+  ignorePaths.push(`${prefix}.dockerignore`);
+  const ignoreFile = await readFirst(context, ignorePaths);
   const isIgnored = ignoreMatcher(ignoreFile?.text.split('\n') ?? []);
   const included = files.filter(({ name }) => !isIgnored(name));
+
   const entries: Entry[] = [];
   let size = 0;
   for (const file of included) {
@@ -69,6 +74,37 @@ async function readContext(context: Context, directory: string, dockerfile = '')
 /** Manifests and notes often lie next to the code, and `COPY . .` takes them along. */
 const notSource = /\.(?:ya?ml|md|sh|log|tar|out)$|(?:^|\/)(?:\.git|node_modules)\//;
 
+/** A COPY or ADD from the build context. The group has every operand but the destination. */
+const copyInstruction = /^\s*(?:COPY|ADD)\s+(?!.*--from)(.*)\s\S+\s*$/gim;
+const currentDirectory = /(?<=^|\s)\.\/?(?=\s|$)/g;
+/** An operand in the shell form or the JSON form. */
+const copyOperand = /[^\s[\]",]+/g;
+/** A build argument whose name suggests a secret, or a URL with a user. */
+const credential = /^\w*(?:pass|secret|token|key|auth|cred)|:\/\/.*@/i;
+
+function copiedPatterns(dockerfile: string): string[] {
+  const patterns: string[] = [];
+  for (const [, operands = ''] of dockerfile.matchAll(copyInstruction)) {
+    for (const [operand] of operands.replace(currentDirectory, '*').matchAll(copyOperand)) patterns.push(operand);
+  }
+  return patterns;
+}
+
+/** The command that repeats this build from any directory. Undefined if it might contain a credential. */
+function rebuildCommand({ flags, podman }: Context, root: string, dockerfile: string): string | undefined {
+  if (flags.list('build-arg').some((arg) => credential.test(arg))) return undefined;
+
+  const words = [podman ? 'podman' : 'docker', 'build'];
+  for (const name of ['tag', 'build-arg', 'target']) {
+    for (const value of flags.list(name)) {
+      if (value) words.push(`--${name}`, value);
+    }
+  }
+  if (flags.changed('file')) words.push('-f', dockerfile);
+  words.push(root);
+  return words.map((word) => shellQuote(word)).join(' ');
+}
+
 /** Records the Dockerfile and the files that it copies, for `why`. */
 async function recordSources(
   context: Context,
@@ -76,35 +112,24 @@ async function recordSources(
   dockerfile: { path: string; text: string },
   entries: Entry[],
 ) {
-  const { io, flags, podman, args } = context;
-  const [root = '', path = ''] = [args[0] ?? '.', dockerfile.path].map((each) => absolute(each, io.cwd));
-  const sources = [...dockerfile.text.matchAll(/^\s*(?:COPY|ADD)\s+(?!.*--from)(.*)\s\S+\s*$/gim)].flatMap(
-    ([, words = '']) => words.replace(/(?<=^|\s)\.\/?(?=\s|$)/g, '*').match(/[^\s[\]",]+/g) ?? [],
-  );
+  const { io, args } = context;
+  const root = absolute(args[0] ?? '.', io.cwd);
+  const path = absolute(dockerfile.path, io.cwd);
+
+  const sources = copiedPatterns(dockerfile.text);
   const isCopied = ignoreMatcher(sources);
   const files = new Map<string, Uint8Array>();
-  for (const { header, data } of entries)
-    if (data && isCopied(header.name) && (sources.includes(header.name) || !notSource.test(header.name)))
-      files.set(`${root}/${header.name}`, data);
+  for (const { header, data } of entries) {
+    const isSource = sources.includes(header.name) || !notSource.test(header.name);
+    if (data && isSource && isCopied(header.name)) files.set(`${root}/${header.name}`, data);
+  }
+
   const read = async (file: string) => {
     const content = await io.files.read(file);
     return content === undefined ? content : toBytes(content);
   };
   files.set(path, (await read(path)) ?? new Uint8Array());
-  const options = ['tag', 'build-arg', 'target'].flatMap((name) =>
-    flags.list(name).flatMap((value) => (value ? [`--${name}`, value] : [])),
-  );
-  const words = [
-    podman ? 'podman' : 'docker',
-    'build',
-    ...options,
-    ...(flags.changed('file') ? ['-f', path] : []),
-    root,
-  ];
-  const hasCredential = flags
-    .list('build-arg')
-    .some((arg) => /^\w*(?:pass|secret|token|key|auth|cred)|:\/\/.*@/i.test(arg));
-  const command = hasCredential ? undefined : words.map((word) => shellQuote(word)).join(' ');
+  const command = rebuildCommand(context, root, path);
   await recordBuild(root, { imageId, command, files, read });
 }
 
@@ -116,9 +141,29 @@ function parseOutput(value: string): {
 } {
   const { type, dest, name, push } = assignments((value || 'type=image').split(','));
   if (type === 'oci' || (type === 'docker' && dest)) return { output: `${type}-archive`, dest: dest ?? '', name };
-  if (type === 'docker' || type === 'image' || type === 'registry')
-    return { name, ...((push === 'true' || type === 'registry') && { push: true }) };
+  if (type === 'docker' || type === 'image' || type === 'registry') {
+    const pushes = push === 'true' || type === 'registry';
+    return pushes ? { name, push: true } : { name };
+  }
   throw new Error(`--output ${value} is not supported here: use type=docker or type=oci, with dest=FILE`);
+}
+
+async function readStdin({ io }: Context) {
+  const bytes = io.stdin ? await collect(io.stdin) : new Uint8Array();
+  return { path: '', ...decodeText(bytes) };
+}
+
+/** Reads the Dockerfile and the build context. For "-", the former is standard input and the latter is empty. */
+async function readInputs(context: Context, directory: string) {
+  const { flags, podman } = context;
+  const file = directory === '-' ? '-' : flags.string('file');
+  const names = podman ? ['Containerfile', 'Dockerfile'] : ['Dockerfile', 'dockerfile'];
+  const candidates = file ? [file] : names.map((name) => `${directory}/${name}`);
+  const dockerfile = file === '-' ? await readStdin(context) : await readFirst(context, candidates);
+  const entries = directory === '-' ? [] : await readContext(context, directory, dockerfile?.path);
+  if (!dockerfile) throw new Error(`failed to read dockerfile: open ${file || names[0]}: no such file or directory`);
+  if (dockerfile.binary) throw new Error('failed to read dockerfile: it is not a text file');
+  return { dockerfile, entries };
 }
 
 export const build: DockerCommand = {
@@ -145,19 +190,13 @@ export const build: DockerCommand = {
   async action(context) {
     const { io, flags, daemon, podman } = context;
     const [directory = '.'] = context.args;
-    if (/^(\w+:\/\/|git@)/.test(directory))
+    if (/^(\w+:\/\/|git@)/.test(directory)) {
       throw new Error('a remote build context needs the internet: drop its folder on the editor instead');
+    }
     checkPlatform(context);
     const { output, dest = '', name, push = flags.bool('push') } = parseOutput(flags.string('output'));
-    const file = directory === '-' ? '-' : flags.string('file');
-    const names = podman ? ['Containerfile', 'Dockerfile'] : ['Dockerfile', 'dockerfile'];
-    const dockerfile =
-      file === '-'
-        ? { path: '', ...decodeText(io.stdin ? await collect(io.stdin) : new Uint8Array()) }
-        : await readFirst(context, file ? [file] : names.map((each) => `${directory}/${each}`));
-    const entries = directory === '-' ? [] : await readContext(context, directory, dockerfile?.path);
-    if (!dockerfile) throw new Error(`failed to read dockerfile: open ${file || names[0]}: no such file or directory`);
-    if (dockerfile.binary) throw new Error('failed to read dockerfile: it is not a text file');
+    const { dockerfile, entries } = await readInputs(context, directory);
+
     const options: BuildOptions = {
       dockerfile: dockerfile.text,
       filename: baseName(dockerfile.path) || 'Dockerfile',
@@ -178,19 +217,25 @@ export const build: DockerCommand = {
     };
     if (push && output) throw new Error('--push cannot be combined with an archive as --output');
     if (push && options.tags.length === 0) throw new Error('tag is needed when pushing to registry');
-    const stdin = streamOf(
-      concat([toBytes(`${JSON.stringify(options)}\n`), await packEntries(entries, io.clock.now())]),
-    );
+
+    const optionsLine = toBytes(`${JSON.stringify(options)}\n`);
+    const archive = await packEntries(entries, io.clock.now());
+    const stdin = streamOf(concat([optionsLine, archive]));
     if (output) return writeArchive(context, dest, () => daemon.open('build'), stdin);
+
     const parts: Uint8Array[] = [];
     const code = await relay(io, await daemon.open('build'), { stdin, stdout: (data) => parts.push(data) });
     if (code > 1) throw new Error('the connection to the node was lost during the build');
     if (code !== 0) return code;
+
     const id = new TextDecoder().decode(concat(parts));
     if (dockerfile.path && !io.node) await recordSources(context, id, dockerfile, entries);
-    if (podman || options.quiet) io.stdout(`${podman ? id.replace('sha256:', '') : id}\n`);
+    if (podman) io.stdout(`${id.replace('sha256:', '')}\n`);
+    else if (options.quiet) io.stdout(`${id}\n`);
     if (flags.changed('iidfile')) await io.files.write(flags.string('iidfile'), id);
-    const pushed = push ? options.tags.map((name) => ({ id, name })) : [];
-    return pushed.length > 0 ? pushImages(context, pushed, options.quiet ? () => {} : io.stderr) : 0;
+    if (!push) return 0;
+
+    const images = options.tags.map((name) => ({ id, name }));
+    return pushImages(context, images, options.quiet ? () => {} : io.stderr);
   },
 };

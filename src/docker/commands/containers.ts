@@ -18,13 +18,18 @@ export const commandOf = ({ config }: ContainerRecord): string[] => [
   ...(config.Entrypoint ?? []),
   ...(config.Cmd ?? []),
 ];
-export const openPorts = ({ status, options }: ContainerRecord) => (status.state === 'running' && options.ports) || [];
+
+export function openPorts({ status, options }: ContainerRecord) {
+  if (status.state !== 'running') return [];
+  return options.ports ?? [];
+}
 
 export const stateOf = ({ status, restarting }: ContainerRecord): string => (restarting ? 'restarting' : status.state);
 
 function portsText(container: ContainerRecord): string {
+  if (container.status.state !== 'running') return '';
   const open = openPorts(container);
-  const exposed = Object.keys((container.status.state === 'running' && container.config.ExposedPorts) || {});
+  const exposed = Object.keys(container.config.ExposedPorts ?? {});
   return [
     ...exposed.filter((port) => !open.some((each) => port === `${each.container}/tcp`)),
     ...open.map((each) => `0.0.0.0:${each.host}->${each.container}/tcp`),
@@ -33,11 +38,12 @@ function portsText(container: ContainerRecord): string {
 
 function statusText(context: Context, { status, restarting, health }: ContainerRecord): string {
   if (restarting) return `Restarting (${status.exitCode}) ${timeSince(context, status.finishedAt)} ago`;
-  const note = health ? ` (${health.status === 'starting' ? 'health: ' : ''}${health.status})` : '';
-  if (status.state === 'running') return `Up ${timeSince(context, status.startedAt)}${note}`;
-  return status.state === 'created'
-    ? 'Created'
-    : `Exited (${status.exitCode}) ${timeSince(context, status.finishedAt)} ago`;
+  if (status.state === 'created') return 'Created';
+  if (status.state !== 'running') return `Exited (${status.exitCode}) ${timeSince(context, status.finishedAt)} ago`;
+
+  const uptime = `Up ${timeSince(context, status.startedAt)}`;
+  if (!health) return uptime;
+  return health.status === 'starting' ? `${uptime} (health: starting)` : `${uptime} (${health.status})`;
 }
 
 const headers = {
@@ -79,8 +85,8 @@ export const ps: DockerCommand = {
   ],
   async action(context) {
     const { flags, daemon } = context;
-    const all =
-      flags.bool('all') || flags.bool('latest') || flags.list('filter').some((each) => each.startsWith('status='));
+    const filtersByStatus = flags.list('filter').some((filter) => filter.startsWith('status='));
+    const all = flags.bool('all') || flags.bool('latest') || filtersByStatus;
     const rows = filtered(context, await daemon.call('containers'), {
       name: ({ name }, value) => [name, `/${name}`].some((each) => matchesPattern(value, each)),
       id: ({ status }, value) => status.id.startsWith(value),
@@ -107,11 +113,9 @@ export const logs: DockerCommand = {
     text('tail', 'Number of lines to show from the end', { short: 'n', default: 'all' }),
   ],
   async action({ daemon, io, flags, args: [name = ''] }) {
-    const tail = flags.int('tail') >= 0 && { tailLines: flags.int('tail') };
-    return relay(
-      io,
-      await daemon.open('logs', name, { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail }),
-    );
+    const tail = flags.int('tail') >= 0 ? { tailLines: flags.int('tail') } : {};
+    const options = { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail };
+    return relay(io, await daemon.open('logs', name, options));
   },
 };
 
@@ -133,7 +137,10 @@ export const port: DockerCommand = {
       ({ container }) => !wanted || container === Number.parseInt(wanted, 10),
     );
     if (wanted && ports.length === 0) throw new Error(`no public port '${wanted}' published for ${name}`);
-    for (const { host, container } of ports) io.stdout(`${wanted ? '' : `${container}/tcp -> `}0.0.0.0:${host}\n`);
+    for (const { host, container } of ports) {
+      const prefix = wanted ? '' : `${container}/tcp -> `;
+      io.stdout(`${prefix}0.0.0.0:${host}\n`);
+    }
   },
 };
 
@@ -145,7 +152,10 @@ const perContainer = (
   async action(context) {
     const { flags, daemon, args, io } = context;
     const names = flags.bool('all') ? (await daemon.call('containers')).map(({ status }) => status.id) : args;
-    return forEach(context, names, async (name) => io.stdout(`${(await action(context, name)) ?? name}\n`));
+    return forEach(context, names, async (name) => {
+      const result = await action(context, name);
+      io.stdout(`${result ?? name}\n`);
+    });
   },
 });
 

@@ -6,12 +6,15 @@ import { systemRandom } from '../../env/system-random.ts';
 import { serveBindMounts, serveFiles } from '../bind-mounts.ts';
 import { type DockerCommand, relay } from '../client.ts';
 
+const containerPath = /^(?<container>[^/.:][^:]*):(?<path>.*)$/s;
+
 /** A local path with a colon must begin with "/" or ".". The path keeps a final "/" or "/.", which has a meaning. */
 function parseOperand(operand: string, folder: string) {
-  const [, container = '', path = operand] = /^([^/.:][^:]*):(.*)$/s.exec(operand) ?? [];
+  const { container = '', path = operand } = containerPath.exec(operand)?.groups ?? {};
   if (operand === '-') throw new Error('tar streams are not supported here: use "docker exec" with tar');
   if (!path) throw new Error('a path cannot be empty');
-  return { container, path: path.startsWith('/') ? path : `${container ? '' : folder}/${path}` };
+  if (path.startsWith('/')) return { container, path };
+  return { container, path: container ? `/${path}` : `${folder}/${path}` };
 }
 
 export const cp: DockerCommand = {
@@ -25,10 +28,12 @@ export const cp: DockerCommand = {
     const to = parseOperand(args[1] ?? '', io.cwd);
     if (from.container && to.container) throw new Error('copying between containers is not supported');
     if (!from.container && !to.container) throw new Error('must specify at least one container source');
+
     const container = await daemon.call('container', from.container || to.container);
     await serveBindMounts(context, container);
     const terminal = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
     if (terminal) await serveFiles(context, container, terminal, '/');
+
     const options = { from: from.path, to: to.path, inward: !from.container, follow: flags.bool('follow-link') };
     const code = await relay(io, await daemon.open('copy', container.status.id, { ...options, terminal }));
     await io.files.sync();

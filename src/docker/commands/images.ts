@@ -26,14 +26,29 @@ export const sizeOf = ({ layers }: ImageRecord): number => layers.reduce((sum, {
  * An untagged image, or a name in a registry on localhost, has no digest unless it was pushed or pulled.
  * Pods find other images by that of their manifest.
  */
-export const digestOf = ({
-  name,
-  repoDigests,
-  manifest,
-}: Pick<ImageRecord, 'repoDigests' | 'manifest'> & { name: string }) =>
-  [name, ...repoDigests]
-    .find((each) => each.includes('@') && (!name || repositoryOf(each) === repositoryOf(name)))
-    ?.split('@')[1] ?? (!name || localhostPortOf(name) ? '<none>' : manifest.digest);
+export function digestOf(image: Pick<ImageRecord, 'repoDigests' | 'manifest'> & { name: string }): string {
+  const { name, repoDigests, manifest } = image;
+  for (const reference of [name, ...repoDigests]) {
+    const [, digest] = reference.split('@');
+    const isSameRepository = !name || repositoryOf(reference) === repositoryOf(name);
+    if (digest !== undefined && isSameRepository) return digest;
+  }
+  return !name || localhostPortOf(name) ? '<none>' : manifest.digest;
+}
+
+const taggedName = /^[^@]*:(?<tag>[\w.-]+)(@|$)/;
+
+/** One entry for each name of an image, or one with an empty name if it has none. */
+function entriesOf(image: ImageRecord) {
+  const names = image.names.length > 0 ? image.names : [''];
+  return names.map((name) => ({ ...image, name }));
+}
+
+function matchesReference({ name }: { name: string }, pattern: string): boolean {
+  const matches = globMatcher(pattern);
+  const spellings = [name, familiarName(name), name.replace(/^localhost\//, '')];
+  return spellings.some((spelling) => matches(spelling) || matches(repositoryOf(spelling)));
+}
 
 const createdHeaders = { CreatedSince: 'CREATED', CreatedAt: 'CREATED AT' };
 const created = (context: Context, time = '') => ({
@@ -54,20 +69,16 @@ export const images: DockerCommand = {
   async action(context) {
     const all = (await context.daemon.call('images'))
       .sort((a, b) => (b.document.created ?? '').localeCompare(a.document.created ?? ''))
-      .flatMap((image) => (image.names.length > 0 ? image.names : ['']).map((name) => ({ ...image, name })));
-    const reference = ({ name }: { name: string }, pattern: string) =>
-      [name, familiarName(name), name.replace(/^localhost\//, '')]
-        .flatMap((each) => [each, repositoryOf(each)])
-        .some(globMatcher(pattern));
+      .flatMap(entriesOf);
     const rows = filtered(context, all, {
-      reference,
+      reference: matchesReference,
       dangling: ({ name }, value) => String(!name) === value,
       label: ({ document }, value) => hasLabel(document.config?.Labels, value),
     })
-      .filter((image) => context.args.every((pattern) => reference(image, pattern)))
+      .filter((image) => context.args.every((pattern) => matchesReference(image, pattern)))
       .map((image) => ({
         Repository: repositoryOf(displayName(context, image.name)) || '<none>',
-        Tag: /^[^@]*:([\w.-]+)(@|$)/.exec(image.name)?.[1] ?? '<none>',
+        Tag: taggedName.exec(image.name)?.groups?.['tag'] ?? '<none>',
         Digest: digestOf(image),
         ID: displayId(context, image.id),
         ...created(context, image.document.created),
@@ -114,11 +125,12 @@ export const tree: DockerCommand = {
     const all = await context.daemon.call('images');
     const layers = image.document.rootfs.diff_ids.map((id, index, ids) => {
       const chain = ids.slice(0, index + 1).join();
-      const names = all
-        .flatMap(({ document, names }) => (document.rootfs.diff_ids.join() === chain ? names : []))
-        .join(' ');
+      const endingHere = all.filter(({ document }) => document.rootfs.diff_ids.join() === chain);
+      const names = endingHere.flatMap((other) => other.names).join(' ');
       const size = humanSize(image.layers[index]?.size ?? 0).padStart(7);
-      return `${index === ids.length - 1 ? '└' : '├'}── ID: ${shortId(id)} Size: ${size}${names && ` Top Layer of: [${names}]`}\n`;
+      const branch = index === ids.length - 1 ? '└──' : '├──';
+      const note = names ? ` Top Layer of: [${names}]` : '';
+      return `${branch} ID: ${shortId(id)} Size: ${size}${note}\n`;
     });
     context.io.stdout(`Image ID: ${shortId(image.id)}\nTags:     [${image.names.join(' ')}]\n`);
     context.io.stdout(`Size:     ${humanSize(sizeOf(image))}\nImage Layers\n${layers.join('')}`);
@@ -145,9 +157,12 @@ export const rmi: DockerCommand = {
   ],
   async action(context) {
     const { daemon, flags, io } = context;
-    const all =
-      flags.bool('all') && (await daemon.call('images')).flatMap(({ id, names }) => (names.length > 0 ? names : id));
-    return forEach(context, all || context.args, async (reference) => {
+    let references = context.args;
+    if (flags.bool('all')) {
+      const all = await daemon.call('images');
+      references = all.flatMap(({ id, names }) => (names.length > 0 ? names : [id]));
+    }
+    return forEach(context, references, async (reference) => {
       if (!(await daemon.call('findImage', reference, context.podman))) {
         const lines = await daemon.call('removeUnusableImage', reference, context.podman);
         for (const line of lines) io.stdout(`${line}\n`);
@@ -170,8 +185,9 @@ export const save: DockerCommand = {
   async action(context) {
     const { flags, daemon, args } = context;
     const format = flags.string('format') || 'docker-archive';
-    if (format !== 'docker-archive' && format !== 'oci-archive')
+    if (format !== 'docker-archive' && format !== 'oci-archive') {
       throw new Error(`the format "${format}" is not supported here: use docker-archive or oci-archive`);
+    }
     const found = await Promise.all(args.map((reference) => getImage(context, reference)));
     const references = found.map(({ id, matched }) => matched ?? id);
     return writeArchive(context, flags.string('output'), () => daemon.open('save', references, format));
@@ -187,9 +203,8 @@ export const load: DockerCommand = {
   ],
   async action(context) {
     const { flags, io, daemon } = context;
-    const stdin = flags.changed('input')
-      ? streamOf(await readFile(context, flags.string('input')))
-      : !io.tty && io.stdin;
+    let stdin = io.tty ? undefined : io.stdin;
+    if (flags.changed('input')) stdin = streamOf(await readFile(context, flags.string('input')));
     if (!stdin) throw new Error('requested load from stdin, but stdin is empty');
     return relay(io, await daemon.open('load'), { stdin });
   },

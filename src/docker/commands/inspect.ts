@@ -2,12 +2,15 @@
 
 import { text } from '../../command/flags.ts';
 import { type ContainerRecord, type ImageRecord, type PublishedPort, volumeDirectory } from '../../dockerd/api.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { type Context, type DockerCommand, displayName, forEach, getImage } from '../client.ts';
 import { commandOf, openPorts, stateOf } from './containers.ts';
 import { formatter } from './format.ts';
 import { sizeOf } from './images.ts';
 import { describeNetwork } from './networks.ts';
 import { describeVolume } from './volumes.ts';
+
+const objectTypes = ['container', 'image', 'network', 'volume'];
 
 const timestamp = (time: number) => (time ? new Date(time).toISOString() : '0001-01-01T00:00:00Z');
 const emptyConfig = {
@@ -37,15 +40,15 @@ function describeImage(context: Context, image: ImageRecord) {
   };
 }
 
-const bindings = (ports: PublishedPort[] = []) =>
-  Object.fromEntries(
-    ports.map(({ container }) => [
-      `${container}/tcp`,
-      ports
-        .filter((port) => port.container === container)
-        .map(({ host }) => ({ HostIp: '0.0.0.0', HostPort: String(host) })),
-    ]),
-  );
+function bindings(ports: PublishedPort[] = []) {
+  const byPort: Record<string, object[]> = {};
+  for (const { host, container } of ports) {
+    const key = `${container}/tcp`;
+    byPort[key] ??= [];
+    byPort[key].push({ HostIp: '0.0.0.0', HostPort: String(host) });
+  }
+  return byPort;
+}
 
 function describeContainer(container: ContainerRecord) {
   const { status, options, health, restarting } = container;
@@ -107,6 +110,25 @@ function describeContainer(container: ContainerRecord) {
   };
 }
 
+/** Without a type, tries each in turn. If all fail, the error for the image decides the message. */
+async function describeObject(context: Context, name: string, type: string): Promise<object> {
+  if (type === 'container') return describeContainer(await context.daemon.call('container', name));
+  if (type === 'image') return describeImage(context, await getImage(context, name));
+  if (type === 'network') return describeNetwork(context, name);
+  if (type === 'volume') return describeVolume(context, name);
+
+  let imageError: unknown;
+  for (const candidate of objectTypes) {
+    try {
+      return await describeObject(context, name, candidate);
+    } catch (error) {
+      if (candidate === 'image') imageError = error;
+    }
+  }
+  if (messageOf(imageError).startsWith('No such')) throw new Error(`Error: No such object: ${name}`);
+  throw imageError;
+}
+
 export const inspect = (kind?: 'image' | 'container' | 'network' | 'volume'): DockerCommand => ({
   use: 'inspect NAME|ID...',
   short: `Show the details of ${kind ?? 'containers or image'}s`,
@@ -116,25 +138,17 @@ export const inspect = (kind?: 'image' | 'container' | 'network' | 'volume'): Do
     ...(kind ? [] : [text('type', 'image, container, network or volume')]),
   ],
   async action(context) {
-    const { flags, io, daemon } = context;
+    const { flags, io } = context;
     const type = kind ?? flags.string('type');
-    if (!['', 'image', 'container', 'network', 'volume'].includes(type))
-      throw new Error(`"${type}" is not a valid value for --type`);
+    if (type && !objectTypes.includes(type)) throw new Error(`"${type}" is not a valid value for --type`);
     const found: object[] = [];
     const code = await forEach(context, context.args, async (name) => {
-      const image = async () => describeImage(context, await getImage(context, name));
-      const container = async () => describeContainer(await daemon.call('container', name));
-      const missing = (error: Error) =>
-        Promise.reject(/^No such/.test(error.message) ? new Error(`Error: No such object: ${name}`) : error);
-      const network = () => describeNetwork(context, name);
-      const volume = () => describeVolume(context, name);
-      const networkOrVolume = () => network().catch(volume);
-      const others = (error: Error) => networkOrVolume().catch(() => missing(error));
-      const any = () => container().catch(image).catch(others);
-      found.push(await ({ image, container, network, volume }[type] ?? any)());
+      found.push(await describeObject(context, name, type));
     });
+
     const format = flags.string('format');
-    if (['', 'json'].includes(format)) io.stdout(`${JSON.stringify(found, null, format ? 0 : 4)}\n`);
+    if (!format) io.stdout(`${JSON.stringify(found, null, 4)}\n`);
+    else if (format === 'json') io.stdout(`${JSON.stringify(found)}\n`);
     else for (const line of found.map(formatter(format))) io.stdout(`${line}\n`);
     return code;
   },

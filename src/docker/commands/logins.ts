@@ -16,7 +16,8 @@ interface DockerConfigFile {
 
 function configPath({ io }: Context): string {
   const { DOCKER_CONFIG, HOME = '' } = io.environment();
-  return `${DOCKER_CONFIG || `${HOME}/.docker`}/config.json`;
+  const directory = DOCKER_CONFIG || `${HOME}/.docker`;
+  return `${directory}/config.json`;
 }
 
 /** Rejects if the file is malformed, so that a login does not overwrite it. */
@@ -37,36 +38,44 @@ const writeConfig = (context: Context, config: DockerConfigFile) =>
 /** "localhost:5000" of "http://localhost:5000/v2/". */
 const serverHost = (server: string) => server.replace(/^https?:\/\//, '').replace(/\/.*/, '');
 
+const credentialPair = /^(?<username>[^:]*):(?<password>.*)$/s;
+
 /** Only those of registries on localhost. A malformed file gives a warning, as in Docker. */
 export async function readLogins(context: Context): Promise<Logins> {
   const config = await readConfig(context).catch((error) => context.io.stderr(`WARNING: ${messageOf(error)}\n`));
   const logins: Logins = {};
   for (const [server, entry] of Object.entries(config?.auths ?? {})) {
     const pair = entry?.auth ? attempt(() => textOfBase64(entry.auth ?? '')) : undefined;
-    const [, username = entry?.username, password = entry?.password] = /^([^:]*):(.*)$/s.exec(pair ?? '') ?? [];
-    if (username && password && localhostPortOf(serverHost(server)))
-      logins[serverHost(server)] = { username, password };
+    const decoded = credentialPair.exec(pair ?? '')?.groups;
+    const { username, password } = decoded ?? entry ?? {};
+    const host = serverHost(server);
+    if (username && password && localhostPortOf(host)) logins[host] = { username, password };
   }
   return logins;
 }
 
 async function readCredentials(context: Context, host: string) {
   const { flags, io, podman } = context;
-  let [username, password] = [flags.string('username'), flags.string('password')];
+  let username = flags.string('username');
+  let password = flags.string('password');
   if (flags.bool('password-stdin')) {
     if (password) throw new Error('--password and --password-stdin are mutually exclusive');
     if (!username) throw new Error('Must provide --username with --password-stdin');
     password = new TextDecoder().decode(io.stdin && (await collect(io.stdin))).replace(/\r?\n$/, '');
-  } else if (password && !podman)
+  } else if (password && !podman) {
     io.stderr('WARNING! Using --password via the CLI is insecure. Use --password-stdin.\n');
-  const stored = !username && !password && (await readLogins(context))[host];
+  }
+
+  const stored = username || password ? undefined : (await readLogins(context))[host];
   if (stored) {
     io.stdout('Authenticating with existing credentials...\n');
     return stored;
   }
+
   if (!flags.bool('password-stdin')) {
-    if (!(username && password) && !io.tty)
+    if (!(username && password) && !io.tty) {
       throw new Error('Cannot perform an interactive login from a non TTY device');
+    }
     username ||= (await promptLine(io, 'Username: ')).trim();
     if (!username) throw new Error('Non-null Username Required');
     password ||= await promptLine(io, 'Password: ', true);
@@ -88,12 +97,13 @@ export const login: DockerCommand = {
   async action(context) {
     const { io, daemon, podman } = context;
     const host = serverHost(context.args[0] ?? 'docker.io');
-    if (!localhostPortOf(host))
+    if (!localhostPortOf(host)) {
       throw publicRegistryError(
         `log in to ${host}`,
         'Pods can use the images that you build without a push, so no login is needed. Do not type a real password here.',
         'docker login localhost:5000',
       );
+    }
     const config = await readConfig(context);
     const credentials = await readCredentials(context, host);
     await daemon.call('login', host, credentials).catch(async (error) => {
@@ -119,9 +129,9 @@ export const logout: DockerCommand = {
     const [server = 'https://index.docker.io/v1/'] = context.args;
     const config = await readConfig(context);
     const auths = withoutHost(config, serverHost(server));
-    if (Object.keys(auths).length < Object.keys(config.auths ?? {}).length)
+    if (Object.keys(auths).length < Object.keys(config.auths ?? {}).length) {
       await writeConfig(context, { ...config, auths });
-    else if (podman) throw new Error(`not logged into ${server}`);
+    } else if (podman) throw new Error(`not logged into ${server}`);
     io.stdout(`${podman ? 'Removed' : 'Removing'} login credentials for ${server}\n`);
   },
 };

@@ -13,7 +13,12 @@ export const mountFlags = [
 
 /** All but the first three have no effect here. */
 const volumeModes = 'ro rw nocopy z Z U cached delegated consistent private rprivate'.split(' ');
-const mountKeys: Record<string, string> = { src: 'source', dst: 'target', destination: 'target', ro: 'readonly' };
+const keyAliases = new Map([
+  ['src', 'source'],
+  ['dst', 'target'],
+  ['destination', 'target'],
+  ['ro', 'readonly'],
+]);
 const knownKeys = 'type source target readonly volume-nocopy tmpfs-size tmpfs-mode consistency'.split(' ');
 
 function parseVolume(text: string, folder: string): MountOptions {
@@ -33,15 +38,17 @@ function parseMount(text: string, folder: string): MountOptions {
   const fields = new Map<string, string>();
   for (const field of text.split(',')) {
     const [name = '', ...value] = field.split('=');
-    const key = (Object.hasOwn(mountKeys, name) && mountKeys[name]) || name;
+    const key = keyAliases.get(name) ?? name;
     if (!knownKeys.includes(key)) throw invalid(`unexpected key '${name}' in '${field}'`);
     fields.set(key, value.length > 0 ? value.join('=') : 'true');
   }
+
   const isSet = (key: string) => {
     const value = fields.get(key) ?? 'false';
     if (!/^(true|false|1|0)$/i.test(value)) throw invalid(`invalid value for ${key}: ${value}`);
     return /^(true|1)$/i.test(value);
   };
+
   const { type = 'volume', source = '', target } = Object.fromEntries(fields);
   if (!target) throw invalid('target is required');
   const options = { target, readOnly: isSet('readonly') };
@@ -49,17 +56,20 @@ function parseMount(text: string, folder: string): MountOptions {
   if (type === 'tmpfs') {
     if (source) throw invalid('a tmpfs mount has no source');
     const given = ['size', 'mode'].filter((key) => fields.has(`tmpfs-${key}`));
-    return { type, tmpfs: given.map((key) => `${key}=${fields.get(`tmpfs-${key}`)}`).join(), ...options };
+    const settings = given.map((key) => [key, fields.get(`tmpfs-${key}`)].join('='));
+    return { type, tmpfs: settings.join(','), ...options };
   }
   if (type !== 'bind') throw invalid(`mount type unknown: ${type}`);
   if (!/^[./]/.test(source)) throw invalid(`invalid mount path: '${source}' mount path must be absolute`);
   return { type, source: absolute(source, folder), mustExist: true, ...options };
 }
 
+const genericMountOption = /^(r[ow]|(no)?(exec|suid|dev|atime))$/;
+
 export function parseTmpfs(text: string): MountOptions {
   const [target = '', ...rest] = text.split(':');
   const options = rest.join(':').split(',');
-  const tmpfs = options.filter((option) => !/^(r[ow]|(no)?(exec|suid|dev|atime)|)$/.test(option)).join();
+  const tmpfs = options.filter((option) => option !== '' && !genericMountOption.test(option)).join();
   return { type: 'tmpfs', target, readOnly: options.includes('ro'), tmpfs };
 }
 

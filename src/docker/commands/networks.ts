@@ -17,8 +17,9 @@ export const networkCommands: DockerCommand[] = [
       bool('attachable', 'Has no effect on a bridge network'),
     ],
     async action({ daemon, io, flags, podman, args: [name = ''] }) {
-      if (flags.string('driver') !== 'bridge')
+      if (flags.string('driver') !== 'bridge') {
         throw new Error(`the driver "${flags.string('driver')}" is not supported here: use bridge`);
+      }
       const { id } = await daemon.call('createNetwork', name, { labels: assignments(flags.list('label')) });
       io.stdout(`${podman ? name : id}\n`);
     },

@@ -10,6 +10,7 @@ export const platformFlag = text(
 
 export function checkPlatform({ flags, io }: Context): void {
   const platform = flags.string('platform');
-  if (!/^((linux\/)?i?386)?$/.test(platform))
+  if (!/^((linux\/)?i?386)?$/.test(platform)) {
     io.stderr(`WARNING: --platform=${platform} has no effect: the nodes are linux/386\n`);
+  }
 }

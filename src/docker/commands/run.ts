@@ -75,11 +75,13 @@ function parseRestart(value: string): NonNullable<ContainerOptions['restart']> {
 
 function healthOptions({ flags }: Context): HealthConfig {
   const given = flags.given.filter(([name]) => name.startsWith('health-'));
-  if (flags.bool('no-healthcheck') && given.length > 0)
+  if (flags.bool('no-healthcheck') && given.length > 0) {
     throw new Error('--no-healthcheck conflicts with --health-* options');
+  }
   if (flags.bool('no-healthcheck')) return { Test: ['NONE'] };
-  for (const [name, value] of given)
+  for (const [name, value] of given) {
     if (name !== 'health-cmd' && value.startsWith('-')) throw new Error(`--${name} cannot be negative`);
+  }
   const nanoseconds = (name: string) => Math.round(flags.duration(`health-${name}`) * 1e6);
   return {
     Test: flags.string('health-cmd') ? ['CMD-SHELL', flags.string('health-cmd')] : [],
@@ -93,8 +95,9 @@ function healthOptions({ flags }: Context): HealthConfig {
 
 function parseAmount({ flags }: Context, name: string): number {
   const [, count, unit = ''] = /^(\d*\.?\d+)([kmg]?)i?b?$/.exec(flags.string(name).toLowerCase() || '0') ?? [];
-  if (!count || (unit && name === 'cpus'))
+  if (!count || (unit && name === 'cpus')) {
     throw new Error(`invalid argument "${flags.string(name)}" for "--${name}" flag`);
+  }
   return Number(count) * 1024 ** ' kmg'.indexOf(unit);
 }
 
@@ -119,8 +122,9 @@ async function createFromFlags(context: Context): Promise<ContainerRecord> {
     /^net(work)?$/.test(name) ? value : [],
   );
   const aliases = [...flags.list('network-alias'), ...flags.list('net-alias')];
-  if (first === 'host' && flags.changed('publish'))
+  if (first === 'host' && flags.changed('publish')) {
     context.io.stderr('WARNING: Published ports are discarded when using host network mode\n');
+  }
   const options: ContainerOptions = {
     ...(await processOptions(context)),
     image: reference,
@@ -193,8 +197,9 @@ export const start: DockerCommand = {
   flags: [bool('attach', "Attach to the container's output", { short: 'a' }), interactiveFlag],
   async action(context) {
     const { flags, args, daemon } = context;
-    if (!flags.bool('attach') && !flags.bool('interactive'))
+    if (!flags.bool('attach') && !flags.bool('interactive')) {
       return forEach(context, args, (name) => startDetached(context, name));
+    }
     if (args.length > 1) throw new Error('you cannot start and attach multiple containers at once');
     return startAttached(context, await daemon.call('container', args[0] ?? ''), flags.bool('interactive'));
   },
@@ -207,8 +212,9 @@ export const restart: DockerCommand = {
   flags: stopFlags,
   action: (context) =>
     forEach(context, context.args, async (name) => {
-      if ((await context.daemon.call('container', name)).options.autoRemove)
+      if ((await context.daemon.call('container', name)).options.autoRemove) {
         throw new Error(`${name} was started with --rm, so it cannot be restarted here`);
+      }
       await context.daemon.call('stop', name, stopTimeout(context));
       await startDetached(context, name);
     }),

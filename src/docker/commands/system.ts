@@ -28,9 +28,9 @@ export const info: DockerCommand = {
   async action(context) {
     const { daemon, io } = context;
     await version.action?.(context);
-    io.stdout(
-      ` Containers: ${(await daemon.call('containers')).length}\n Images: ${(await daemon.call('images')).length}\n`,
-    );
+    const containers = await daemon.call('containers');
+    const images = await daemon.call('images');
+    io.stdout(` Containers: ${containers.length}\n Images: ${images.length}\n`);
   },
 };
 
@@ -51,7 +51,8 @@ export const builders: DockerCommand = {
 /** Each resolves with the lines to print. */
 const pruners = {
   async 'stopped containers'({ daemon }: Context) {
-    const ids = (await daemon.call('containers')).flatMap((each) => (isActive(each) ? [] : each.status.id));
+    const containers = await daemon.call('containers');
+    const ids = containers.filter((container) => !isActive(container)).map(({ status }) => status.id);
     for (const id of ids) await daemon.call('remove', id, false);
     return ids;
   },
@@ -74,7 +75,16 @@ async function confirm({ io }: Context, warning: string): Promise<boolean> {
   return /^y(es)?\s/i.test(`${answer}\n`);
 }
 
-export const prune = (...kinds: (keyof typeof pruners)[]): DockerCommand => ({
+type Prunable = keyof typeof pruners;
+
+/** How the warning names what is removed, which depends on --all. */
+function warningName(kind: Prunable, all: boolean): string {
+  if (kind === 'unused volumes' && !all) return 'unused anonymous volumes';
+  if (kind === 'dangling images' && all) return 'images without a container (even if pods use them)';
+  return kind;
+}
+
+export const prune = (...kinds: Prunable[]): DockerCommand => ({
   use: 'prune',
   short: `Remove all ${kinds.join(', ')}`,
   flags: [
@@ -84,12 +94,13 @@ export const prune = (...kinds: (keyof typeof pruners)[]): DockerCommand => ({
   ],
   async action(context) {
     const { flags, io } = context;
-    const chosen = kinds.length > 1 && flags.bool('volumes') ? [...kinds, 'unused anonymous volumes' as const] : kinds;
-    const what = chosen
-      .join(', ')
-      .replace('unused volumes', flags.bool('all') ? '$&' : 'unused anonymous volumes')
-      .replace('dangling images', flags.bool('all') ? 'images without a container (even if pods use them)' : '$&');
+    const chosen = [...kinds];
+    if (kinds.length > 1 && flags.bool('volumes')) chosen.push('unused anonymous volumes');
+
+    const what = chosen.map((kind) => warningName(kind, flags.bool('all'))).join(', ');
     if (!flags.bool('force') && !(await confirm(context, `This will remove all ${what}.`))) return;
-    for (const kind of chosen) for (const line of await pruners[kind](context)) io.stdout(`${line}\n`);
+    for (const kind of chosen) {
+      for (const line of await pruners[kind](context)) io.stdout(`${line}\n`);
+    }
   },
 });

@@ -103,8 +103,9 @@ export const push = (program: 'docker' | 'podman'): DockerCommand => ({
     if (!flags.bool('all-tags') && !hasTag(destination)) print('Using default tag: latest\n');
     print(`The push refers to repository [${repositoryOf(name)}]\n`);
     const code = await pushImages(context, await imagesToPush(context, source, name), print);
-    if (code === 0 && flags.bool('quiet') && !podman)
+    if (code === 0 && flags.bool('quiet') && !podman) {
       io.stdout(`${flags.bool('all-tags') ? repositoryOf(name) : name}\n`);
+    }
     return code;
   },
 });

@@ -20,8 +20,9 @@ const reasons: Record<string, string> = {
 
 export function rejectUnsupported(path: string, word: string): void {
   const reason = Object.entries(reasons).find(([words]) => words.split(' ').includes(word))?.[1];
-  if (reason)
+  if (reason) {
     throw new Error(
       `"${path} ${word}" is not supported here: ${reason}. See ${manualUrl('docker/building-images.md#commands')}`,
     );
+  }
 }
